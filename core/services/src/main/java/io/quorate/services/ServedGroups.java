@@ -10,8 +10,8 @@ import io.quorate.node.GroupTasks;
 import io.quorate.node.Node;
 import io.quorate.node.Protocols;
 import io.quorate.services.auth.AuthPorts;
-import io.quorate.services.auth.Floors;
 import io.quorate.services.auth.Gate;
+import io.quorate.services.auth.MinPolicyVersions;
 import io.quorate.services.backup.BackupService;
 import io.quorate.services.backup.CutServer;
 import io.quorate.services.backup.RestoreService;
@@ -117,7 +117,7 @@ public final class ServedGroups {
   private final KnownReplicas replicas;
   private final Forwarder forwarder;
   private final Parties parties;
-  private final Floors floors;
+  private final MinPolicyVersions minVersions;
   private final SpaceReport space;
   private final RpcMethods rpcs;
 
@@ -150,7 +150,7 @@ public final class ServedGroups {
     this.replicas = new KnownReplicas(node, keeper);
     this.forwarder = new Forwarder(node, unread, replicas, new ReplicaHints(ofDefault.store()));
     this.parties = new Parties(keeper, forwarder);
-    this.floors = new Floors(ofDefault.services().served(), keeper, parties);
+    this.minVersions = new MinPolicyVersions(ofDefault.services().served(), keeper, parties);
     this.members =
         new MemberServices(
             ofDefault.services().served(),
@@ -171,9 +171,9 @@ public final class ServedGroups {
   /// call names.
   private RpcMethods ofAll(AuthPorts auth) {
     var served = ofDefault.services().served();
-    var gate = new Gate(served, floors, auth, settings.services().maxTxnOps());
+    var gate = new Gate(served, minVersions, auth, settings.services().maxTxnOps());
 
-    served.offer(GroupService.METHODS, new GroupService(served, keeper, floors));
+    served.offer(GroupService.METHODS, new GroupService(served, keeper, minVersions));
     var lists = new GroupListService(served, keeper, forwarder, settings.limits());
     served.offer(GroupListService.METHODS, lists);
     served.offer(RestoreService.METHODS, new RestoreService(served, keeper));
@@ -229,7 +229,7 @@ public final class ServedGroups {
   /// Starts those parts of a group that need other groups.
   private void complete(GroupServices services) {
     members.serve(services);
-    floors.serve(services);
+    minVersions.serve(services);
     startTasks(services);
   }
 

@@ -1,9 +1,9 @@
 /// The services that a node offers on its key-value stores. They run on the loop of the node.
 /// [ServedGroups] starts and connects them, for the server and for the simulator.
 ///
-/// A package uses only packages on lower floors.
+/// A package uses only packages in lower layers.
 ///
-/// | floor | package | task | begin reading at |
+/// | layer | package | task | begin reading at |
 /// | --- | --- | --- | --- |
 /// | 6 | `recovery` | makes a new group or cluster from surviving replicas | `Recovery`, `Survivor` |
 /// | 6 | `backup` | backups and restores | `ConsistentCut` |

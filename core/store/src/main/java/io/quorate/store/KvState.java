@@ -465,8 +465,8 @@ final class KvState {
               : transactions.reserve(asked);
       case Action.Announce(var notice) -> announce(notice);
       case Action.ChangePolicy(var change) -> change(change);
-      case Action.RaiseFloor(var floor) -> {
-        guard.raise(floor);
+      case Action.RaiseMinVersion(var minVersion) -> {
+        guard.raise(minVersion);
         yield done();
       }
       case Action.IssueToken(var issue) -> doneUnless(policy.issue(issue));

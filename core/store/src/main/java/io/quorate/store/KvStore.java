@@ -201,7 +201,7 @@ public final class KvStore implements StateMachine<Outcome> {
   private @Nullable CommandObserver commandObserver;
   private Notice.Observer noticeObserver = (position, notice) -> {};
   private Consumer<TreeChange> treeObserver = _ -> {};
-  private Runnable floorObserver = () -> {};
+  private Runnable minVersionObserver = () -> {};
 
   private KvStore(Ports ports, Limits limits, DiskRoom disk, SharedEngine engine) {
     this.disk = disk;
@@ -261,10 +261,10 @@ public final class KvStore implements StateMachine<Outcome> {
     if (commandObserver != null) {
       commandObserver.onCommandStart(command);
     }
-    long floor = guard().floor();
+    long minVersion = guard().minVersion();
     var outcome = state.apply(command, responseNeeded);
-    if (guard().floor() != floor) {
-      floorObserver.run();
+    if (guard().minVersion() != minVersion) {
+      minVersionObserver.run();
     }
     if (commandObserver != null) {
       commandObserver.onCommandEnd(outcome);
@@ -312,7 +312,7 @@ public final class KvStore implements StateMachine<Outcome> {
     purgedBefore += replaced.purger().purgedVersions();
     state = new KvState(ports, limits, disk, installation.take(), counts);
     replaced.retire(true);
-    floorObserver.run();
+    minVersionObserver.run();
     state.observeNotices(noticeObserver);
     state.observeTree(treeObserver);
     treeObserver.accept(new TreeChange.Replacement());
@@ -468,15 +468,15 @@ public final class KvStore implements StateMachine<Outcome> {
     return state.policy();
   }
 
-  /// The floor, and the owners of sessions.
+  /// The minimum version, and the owners of sessions.
   public Guard guard() {
     return state.guard();
   }
 
-  /// Registers an action that runs when the floor may have risen. In `default`, it rises with the
-  /// policy.
-  public void observeFloor(Runnable by) {
-    floorObserver = by;
+  /// Registers an action that runs when the minimum version may have risen. In `default`, it rises
+  /// with the policy.
+  public void observeMinVersion(Runnable by) {
+    minVersionObserver = by;
   }
 
   /// The sessions with their stored answers.

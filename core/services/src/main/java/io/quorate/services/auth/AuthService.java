@@ -125,15 +125,18 @@ final class AuthService {
   private record Call<T>(Rpc.Metadata metadata, T request, Rpc.Reply reply) {}
 
   private final ServedGroup served;
-  private final Floors floors;
+  private final MinPolicyVersions minVersions;
   private final AuthPorts.Passwords passwords;
   private final PasswordQueue queue;
 
   /// @param served that of the group `default`
   AuthService(
-      ServedGroup served, Floors floors, AuthPorts.Passwords passwords, PasswordQueue queue) {
+      ServedGroup served,
+      MinPolicyVersions minVersions,
+      AuthPorts.Passwords passwords,
+      PasswordQueue queue) {
     this.served = served;
-    this.floors = floors;
+    this.minVersions = minVersions;
     this.passwords = passwords;
     this.queue = queue;
   }
@@ -181,7 +184,7 @@ final class AuthService {
   // Reads
 
   private void status(Call<AuthStatusRequest> call) {
-    var policy = floors.policy();
+    var policy = minVersions.policy();
     call.reply.complete(
         AuthStatusResponse.newBuilder()
             .setHeader(header())
@@ -190,7 +193,7 @@ final class AuthService {
   }
 
   private void user(Call<AuthUserGetRequest> call) {
-    var user = floors.policy().user(call.request.getName());
+    var user = minVersions.policy().user(call.request.getName());
     if (user == null) {
       call.reply.fail(Failure.USER_NOT_FOUND);
     } else {
@@ -203,18 +206,18 @@ final class AuthService {
     call.reply.complete(
         AuthUserListResponse.newBuilder()
             .setHeader(header())
-            .addAllUsers(floors.policy().users().keySet()));
+            .addAllUsers(minVersions.policy().users().keySet()));
   }
 
   private void roles(Call<AuthRoleListRequest> call) {
     call.reply.complete(
         AuthRoleListResponse.newBuilder()
             .setHeader(header())
-            .addAllRoles(floors.policy().roles().keySet()));
+            .addAllRoles(minVersions.policy().roles().keySet()));
   }
 
   private void role(Call<AuthRoleGetRequest> call, int group) {
-    var role = floors.policy().roles().get(call.request.getRole());
+    var role = minVersions.policy().roles().get(call.request.getRole());
     if (role == null) {
       call.reply.fail(Failure.ROLE_NOT_FOUND);
       return;
@@ -318,7 +321,8 @@ final class AuthService {
         group, type, Bytes.of(key.toByteArray()), Bytes.of(rangeEnd.toByteArray()));
   }
 
-  /// Also a failed change waits for the floors, because it may repeat one that has had no answer.
+  /// Also a failed change waits for the minimum versions, because it may repeat one that has had no
+  /// answer.
   ///
   /// The check of the caller may be outdated: `default` knows the policy, and checks it again.
   private void propose(Call<?> call, PolicyChange change) {
@@ -330,7 +334,8 @@ final class AuthService {
     var reply = call.reply;
     var answer =
         ServedGroup.replyTo(
-            reply, outcome -> floors.whenRaised(() -> served.answer(outcome, reply), reply::fail));
+            reply,
+            outcome -> minVersions.whenRaised(() -> served.answer(outcome, reply), reply::fail));
     var encoded =
         command.by(call.metadata.caller().authority(Node.DEFAULT_GROUP, command)).encode();
     served.whenSupported(

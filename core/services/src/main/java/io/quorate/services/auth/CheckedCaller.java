@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
 
 /// The client of one call or stream, and its rights as of the last check.
 final class CheckedCaller implements Caller {
-  private final Floors floors;
+  private final MinPolicyVersions minVersions;
   private final Logins logins;
   private final ApiMethod<?> method;
   private final Credentials credentials;
@@ -49,12 +49,12 @@ final class CheckedCaller implements Caller {
   private String name = "";
 
   CheckedCaller(
-      Floors floors,
+      MinPolicyVersions minVersions,
       Logins logins,
       ApiMethod<?> method,
       Credentials credentials,
       Supplier<Demand> standing) {
-    this.floors = floors;
+    this.minVersions = minVersions;
     this.logins = logins;
     this.method = method;
     this.credentials = credentials;
@@ -84,7 +84,7 @@ final class CheckedCaller implements Caller {
   /// to `default` before the node has caught up.
   boolean mayHaveUnknownHome(Rpc.Metadata metadata) {
     boolean hasCredentials = credentials.token() != null || credentials.commonName() != null;
-    if (!floors.policy().isEnabled()
+    if (!minVersions.policy().isEnabled()
         || isRouted
         || home != User.NO_HOME
         || !hasCredentials
@@ -93,7 +93,7 @@ final class CheckedCaller implements Caller {
       return false;
     }
     // A monitor needs no role, and must get the status of a node that has no quorum.
-    if (method.scope() == Scope.DIAGNOSTIC && !floors.knowsLeader()) {
+    if (method.scope() == Scope.DIAGNOSTIC && !minVersions.knowsLeader()) {
       return false;
     }
     var user = permit.user() == null ? currentUser() : permit.user();
@@ -103,7 +103,7 @@ final class CheckedCaller implements Caller {
   /// The claimed user as the policy has it now; null if its login has ended.
   private @Nullable User currentUser() {
     var claimed = claimedUser();
-    var present = claimed == null ? null : floors.policy().user(claimed.name());
+    var present = claimed == null ? null : minVersions.policy().user(claimed.name());
     return claimed != null && present != null && present.continues(claimed) ? present : null;
   }
 
@@ -118,12 +118,12 @@ final class CheckedCaller implements Caller {
 
   @Override
   public boolean isOutdated() {
-    return permit.version() != floors.policy().version();
+    return permit.version() != minVersions.policy().version();
   }
 
   /// Whether data may be sent without another check.
   boolean isCurrent() {
-    return !isOutdated() && !floors.isBehind();
+    return !isOutdated() && !minVersions.isBehind();
   }
 
   @Override
@@ -141,13 +141,15 @@ final class CheckedCaller implements Caller {
       var login = logins.find(token);
       return login == null ? null : login.user();
     }
-    return credentials.commonName() == null ? null : floors.policy().user(credentials.commonName());
+    return credentials.commonName() == null
+        ? null
+        : minVersions.policy().user(credentials.commonName());
   }
 
   /// It is known before any check.
   @Override
   public @Nullable String restrictedName() {
-    if (!floors.policy().isEnabled()) {
+    if (!minVersions.policy().isEnabled()) {
       return null;
     }
     var user = claimedUser();
@@ -162,7 +164,7 @@ final class CheckedCaller implements Caller {
       then.run();
       return;
     }
-    floors.catchUp(
+    minVersions.catchUp(
         () -> {
           if (isStranger()) {
             denied.accept(strangersDenial());
@@ -182,7 +184,7 @@ final class CheckedCaller implements Caller {
   }
 
   private boolean isStranger() {
-    return floors.policy().isEnabled() && claimedUser() == null;
+    return minVersions.policy().isEnabled() && claimedUser() == null;
   }
 
   /// Checks a request against this node's policy. If that denies it, checks it against the newest.
@@ -205,7 +207,7 @@ final class CheckedCaller implements Caller {
       Runnable allowed,
       Consumer<Failure> denied,
       Consumer<RpcError> failed) {
-    floors.catchUp(
+    minVersions.catchUp(
         () -> {
           var denial = denial(demand);
           if (denial == null) {
@@ -219,7 +221,7 @@ final class CheckedCaller implements Caller {
 
   /// Why this node's policy denies a request. Returns null and renews the permit if it does not.
   @Nullable Failure denial(Supplier<Demand> asked) {
-    var policy = floors.policy();
+    var policy = minVersions.policy();
     if (!policy.isEnabled()) {
       permit =
           policy.version() == 0
@@ -306,7 +308,7 @@ final class CheckedCaller implements Caller {
   private boolean mayUse(Rights rights, Demand demand) {
     for (var use : demand.uses()) {
       boolean isHome = GroupDirectory.meansHome(use.group(), home);
-      var number = isHome ? OptionalInt.of(home) : floors.numberOf(use.group());
+      var number = isHome ? OptionalInt.of(home) : minVersions.numberOf(use.group());
       if (number.isEmpty() || !use.isAllowed(rights, number.getAsInt())) {
         return false;
       }

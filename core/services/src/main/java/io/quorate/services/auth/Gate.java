@@ -24,7 +24,7 @@ public final class Gate {
 
   private final Node<Outcome> node;
   private final ServedGroup served;
-  private final Floors floors;
+  private final MinPolicyVersions minVersions;
   private final int maxTxnOps;
   private final LargeRequests large;
   private final Logins logins;
@@ -42,19 +42,19 @@ public final class Gate {
   /// Also offers etcd's `Auth`.
   ///
   /// @param served that of the group `default`
-  public Gate(ServedGroup served, Floors floors, AuthPorts ports, int maxTxnOps) {
+  public Gate(ServedGroup served, MinPolicyVersions minVersions, AuthPorts ports, int maxTxnOps) {
     this.node = served.node();
     this.served = served;
     this.maxTxnOps = maxTxnOps;
     this.large = new LargeRequests(maxTxnOps, served.store().heldBytes());
-    this.floors = floors;
+    this.minVersions = minVersions;
     this.logins = new Logins(served, ports);
     var passwords = new PasswordQueue(ports.worker());
     served.offer(
-        AuthService.METHODS, new AuthService(served, floors, ports.passwords(), passwords));
+        AuthService.METHODS, new AuthService(served, minVersions, ports.passwords(), passwords));
     served.offer(LoginService.METHODS, new LoginService(served, logins, ports, passwords));
     this.audit = ports.audit();
-    floors.onPolicyChange(() -> List.copyOf(lasting).forEach(Lasting::onPolicyChange));
+    minVersions.onPolicyChange(() -> List.copyOf(lasting).forEach(Lasting::onPolicyChange));
   }
 
   /// The same methods, for callers who have the right.
@@ -71,8 +71,8 @@ public final class Gate {
                 new GuardedStream(this, method, rpc, metadata, responses).begin());
   }
 
-  Floors floors() {
-    return floors;
+  MinPolicyVersions minVersions() {
+    return minVersions;
   }
 
   /// Runs an action in the next turn.
@@ -81,7 +81,7 @@ public final class Gate {
   }
 
   CheckedCaller caller(ApiMethod<?> method, Rpc.Metadata metadata, Supplier<Demand> standing) {
-    return new CheckedCaller(floors, logins, method, metadata.credentials(), standing);
+    return new CheckedCaller(minVersions, logins, method, metadata.credentials(), standing);
   }
 
   LargeRequests.Intake intake(ApiMethod<?> method, CheckedCaller caller) {
@@ -106,7 +106,7 @@ public final class Gate {
   void audit(
       ApiMethod<?> method, Rpc.Metadata metadata, Bytes request, CheckedCaller caller, int code) {
     if (audit != null) {
-      var target = method.targetOf(request, floors.policy());
+      var target = method.targetOf(request, minVersions.policy());
       var groups = served.store().groups();
       for (var named : method.groupsOf(metadata, request, groups)) {
         var group = groups.resolve(named, caller.home());

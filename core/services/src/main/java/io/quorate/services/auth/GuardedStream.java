@@ -228,8 +228,8 @@ final class GuardedStream implements StreamRpc.Requests, Gate.Lasting {
   // Changes of the policy
 
   private boolean maySend() {
-    var floors = gate.floors();
-    return allowedIn == floors.policy().version() && !floors.isBehind();
+    var minVersions = gate.minVersions();
+    return allowedIn == minVersions.policy().version() && !minVersions.isBehind();
   }
 
   @Override
@@ -271,7 +271,7 @@ final class GuardedStream implements StreamRpc.Requests, Gate.Lasting {
       watchers.cancelRefused(
           keys -> caller.denial(() -> new KeyUses(metadata.groupName()).read(keys).demand()));
     }
-    allowedIn = gate.floors().policy().version();
+    allowedIn = gate.minVersions().policy().version();
     if (!maySend()) {
       catchUp();
       return;
@@ -299,7 +299,7 @@ final class GuardedStream implements StreamRpc.Requests, Gate.Lasting {
 
     /// If not, the stream resumes when the policy has changed, or when this node has caught up.
     private boolean isOpen() {
-      if (gate.floors().isBehind()) {
+      if (gate.minVersions().isBehind()) {
         catchUp();
       }
       return held.isEmpty() && maySend();

@@ -2,7 +2,7 @@
 ///
 /// All calls of clients pass the [io.quorate.services.auth.Gate], whatever their transport. The
 /// declaration of each method, an [io.quorate.services.rpc.ApiMethod], has the right that it needs.
-/// The package `store.auth` explains versions of the policy and floors.
+/// The package `store.auth` explains versions of the policy and minimum versions.
 ///
 /// A large request is parsed only after [io.quorate.services.auth.LargeRequests] has checked its
 /// limits and its caller.
@@ -10,9 +10,9 @@
 /// **Promise.** After a change of users or roles is answered, no write that it forbids is accepted,
 /// and no read or watch that it forbids reveals a later write. Four rules keep it:
 ///
-/// 1. A change is answered only when all groups have raised their floors.
-/// 2. A group applies no command whose version is below its floor.
-/// 3. A node sends no data while a floor that it has applied is above its own policy.
+/// 1. A change is answered only when all groups have raised their minimum versions.
+/// 2. A group applies no command whose version is below its minimum version.
+/// 3. A node sends no data while a minimum version that it has applied is above its own policy.
 /// 4. If the policy has changed during a call, the node checks the call again before it sends data.
 ///
 /// A node may lag, so it catches up with `default` before it denies a call.

@@ -12,7 +12,7 @@ import io.quorate.api.quorate.DeleteGroupResponse;
 import io.quorate.api.quorate.GroupsGrpc;
 import io.quorate.base.Bytes;
 import io.quorate.base.FeatureLevel;
-import io.quorate.services.auth.Floors;
+import io.quorate.services.auth.MinPolicyVersions;
 import io.quorate.services.groups.GroupKeeper;
 import io.quorate.services.groups.GroupServices;
 import io.quorate.services.groups.ServedGroup;
@@ -56,10 +56,10 @@ public final class GroupService {
   private final ServedGroup served;
   private final GroupKeeper groups;
 
-  private final Floors floors;
+  private final MinPolicyVersions minVersions;
 
-  public GroupService(ServedGroup served, GroupKeeper groups, Floors floors) {
-    this.floors = floors;
+  public GroupService(ServedGroup served, GroupKeeper groups, MinPolicyVersions minVersions) {
+    this.minVersions = minVersions;
     this.served = served;
     this.groups = groups;
   }
@@ -111,7 +111,7 @@ public final class GroupService {
           if (setup.owner() == null) {
             groups.whenCurrent(answer);
           } else {
-            floors.whenRaised(answer, reply::fail);
+            minVersions.whenRaised(answer, reply::fail);
           }
         },
         reply);

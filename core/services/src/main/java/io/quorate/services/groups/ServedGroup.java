@@ -259,8 +259,8 @@ public final class ServedGroup {
 
   /// Encodes a command with the authority of its caller.
   ///
-  /// A check that is older than this node's policy does not count. So a new group needs no floor at
-  /// first: a node that serves it knows the policy of its creation.
+  /// A check that is older than this node's policy does not count. So a new group needs no minimum
+  /// version at first: a node that serves it knows the policy of its creation.
   ///
   /// @param call gets the failure if the command must not be proposed
   public void authorize(

@@ -4,7 +4,7 @@ import io.quorate.base.Bytes;
 import io.quorate.base.Codec;
 import io.quorate.base.MalformedException;
 import io.quorate.base.WireReader;
-import io.quorate.store.auth.Floor;
+import io.quorate.store.auth.MinPolicyVersion;
 import io.quorate.store.auth.Token;
 import io.quorate.store.command.TransactionCommands.Decide;
 import io.quorate.store.command.TransactionCommands.Finish;
@@ -237,7 +237,7 @@ public sealed interface Action {
 
   record ChangePolicy(PolicyChange change) implements Keyless {}
 
-  record RaiseFloor(Floor floor) implements Keyless {}
+  record RaiseMinVersion(MinPolicyVersion minVersion) implements Keyless {}
 
   record IssueToken(Token.Issue issue) implements Keyless {}
 
@@ -299,7 +299,7 @@ public sealed interface Action {
       case NOTICE -> new Announce(Notice.CODEC.decode(bytes));
       case CHANGE_PLAN -> new ChangePlan(PlanChange.CODEC.decode(bytes));
       case CHANGE_POLICY -> new ChangePolicy(PolicyChange.CODEC.decode(bytes));
-      case RAISE_FLOOR -> new RaiseFloor(Floor.CODEC.decode(bytes));
+      case RAISE_MIN_VERSION -> new RaiseMinVersion(MinPolicyVersion.CODEC.decode(bytes));
       case ISSUE_TOKEN -> new IssueToken(Token.Issue.CODEC.decode(bytes));
       case EXTEND_TOKEN -> new ExtendToken(Token.CODEC.decode(bytes));
       case TREE_OPEN -> TreeCommand.Open.read(new WireReader(bytes));

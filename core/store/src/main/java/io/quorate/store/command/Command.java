@@ -65,7 +65,7 @@ public record Command(
     LOAD_PART(31, "LoadPart", Sender.NODE, Action.Load.class),
     /// The package `auth` describes these commands, which concern users and roles.
     CHANGE_POLICY(32, "ChangePolicy", Sender.CLIENT, Action.ChangePolicy.class),
-    RAISE_FLOOR(33, "RaiseFloor", Sender.NODE, Action.RaiseFloor.class),
+    RAISE_MIN_VERSION(33, "RaiseFloor", Sender.NODE, Action.RaiseMinVersion.class),
     ISSUE_TOKEN(34, "Authenticate", Sender.NODE, Action.IssueToken.class),
     EXTEND_TOKEN(35, "ExtendToken", Sender.NODE, Action.ExtendToken.class),
     /// The package `tree` describes these commands, which serve the clients of ZooKeeper.

@@ -17,14 +17,14 @@ import org.jspecify.annotations.Nullable;
 /// | 01, name | a [User] |
 /// | 02, name | a [Role] |
 /// | 03, hash | a [Token] |
-/// | 04 | the floor |
+/// | 04 | the minimum version |
 /// | 05, session id | the id of the session's owner |
 final class AuthRecords {
   static final int STATE = 0;
   static final int USER = 1;
   static final int ROLE = 2;
   static final int TOKEN = 3;
-  static final int FLOOR = 4;
+  static final int MIN_VERSION = 4;
   static final int OWNER = 5;
 
   /// Takes a changed record.

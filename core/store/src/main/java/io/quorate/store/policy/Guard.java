@@ -5,7 +5,7 @@ import io.quorate.base.Bytes;
 import io.quorate.base.WireReader;
 import io.quorate.base.WireWriter;
 import io.quorate.store.auth.Authority;
-import io.quorate.store.auth.Floor;
+import io.quorate.store.auth.MinPolicyVersion;
 import io.quorate.store.command.Action;
 import io.quorate.store.command.Command;
 import io.quorate.store.engine.EngineView;
@@ -31,9 +31,9 @@ public final class Guard {
   /// The id of each session's owner. A session that was opened without authentication has none.
   private final Map<Long, Long> owners = new TreeMap<>();
 
-  private long floor;
+  private long minVersion;
 
-  /// Loads the floor and the owners from an engine.
+  /// Loads the minimum version and the owners from an engine.
   ///
   /// @param keys the newest state
   /// @param memtable gives the memtable that receives the changes
@@ -47,7 +47,7 @@ public final class Guard {
     this.sessions = sessions;
     this.keys = keys;
     this.memtable = memtable;
-    AuthRecords.read(stored, AuthRecords.FLOOR, (_, value) -> floor = value.u64());
+    AuthRecords.read(stored, AuthRecords.MIN_VERSION, (_, value) -> minVersion = value.u64());
     AuthRecords.read(
         stored,
         AuthRecords.OWNER,
@@ -57,8 +57,8 @@ public final class Guard {
 
   /// Commands that an earlier version of the policy has allowed have no effect. In `default`, this
   /// is the version of the policy itself.
-  public long floor() {
-    return Math.max(floor, policy.version());
+  public long minVersion() {
+    return Math.max(minVersion, policy.version());
   }
 
   /// Why a command must have no effect; null if it may be applied.
@@ -68,7 +68,7 @@ public final class Guard {
     var authority = command.authority();
     if (!command.type().mayComeFromClients() || authority.isOfNode()) {
       return null;
-    } else if (authority.version() < floor()) {
+    } else if (authority.version() < minVersion()) {
       boolean isAllowed =
           command.type() == Command.Type.CHANGE_POLICY && policy.stillAllowsChanges(authority);
       return isAllowed ? null : Failure.POLICY_CHANGED;
@@ -83,7 +83,7 @@ public final class Guard {
 
   /// Why a lease must not be renewed; null if it may.
   public @Nullable Failure refusalToRenew(long lease, Authority authority) {
-    if (authority.version() < floor()) {
+    if (authority.version() < minVersion()) {
       return Failure.POLICY_CHANGED;
     }
     return !authority.isRestricted() || mayUse(List.of(lease), authority)
@@ -136,12 +136,14 @@ public final class Guard {
     return AuthRecords.key(AuthRecords.OWNER, AuthRecords.number(session));
   }
 
-  public void raise(Floor next) {
-    if (next.version() > floor) {
-      floor = next.version();
+  public void raise(MinPolicyVersion next) {
+    if (next.version() > minVersion) {
+      minVersion = next.version();
       memtable
           .get()
-          .putAuth(AuthRecords.key(AuthRecords.FLOOR, Bytes.EMPTY), AuthRecords.number(floor));
+          .putAuth(
+              AuthRecords.key(AuthRecords.MIN_VERSION, Bytes.EMPTY),
+              AuthRecords.number(minVersion));
       if (next.isEnabled()) {
         endSessionsWithoutOwner();
       }
@@ -155,7 +157,7 @@ public final class Guard {
 
   /// Writes everything, also the policy, to compare replicas.
   public void write(WireWriter out) {
-    out.varint(floor);
+    out.varint(minVersion);
     owners.forEach((session, owner) -> {
       out.u64(session);
       out.u64(owner);

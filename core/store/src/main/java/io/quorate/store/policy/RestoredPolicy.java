@@ -19,13 +19,13 @@ public final class RestoredPolicy {
     this.engine = engine;
   }
 
-  /// Keeps the users and roles of a snapshot. Ends its tokens, and removes its floor, the owners of
-  /// its sessions, and the permissions in groups that are not restored.
+  /// Keeps the users and roles of a snapshot. Ends its tokens, and removes its minimum version, the
+  /// owners of its sessions, and the permissions in groups that are not restored.
   ///
   /// @return whether there is a policy. If so, the store needs the feature level of users
   public static boolean fromSnapshot(Engine engine, IntPredicate isRestored) {
     var restored = new RestoredPolicy(engine);
-    for (int kind : List.of(AuthRecords.TOKEN, AuthRecords.FLOOR, AuthRecords.OWNER)) {
+    for (int kind : List.of(AuthRecords.TOKEN, AuthRecords.MIN_VERSION, AuthRecords.OWNER)) {
       AuthRecords.read(
           engine,
           kind,

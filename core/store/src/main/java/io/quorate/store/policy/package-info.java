@@ -5,8 +5,8 @@
 /// the version in the command's [io.quorate.store.auth.Authority].
 ///
 /// Another group cannot read `default` while it applies a command, because its replicas would
-/// diverge. It stores one number instead, its *floor*. A command with a version below the floor has
-/// no effect, and its node checks the call again.
+/// diverge. It stores one number instead, its *minimum version*. A command with a version below the
+/// minimum version has no effect, and its node checks the call again.
 ///
 /// Two rights depend on the state at the time of the command, so [Guard] checks them: a session
 /// serves only its owner, and a lease only users who may write all of its keys.

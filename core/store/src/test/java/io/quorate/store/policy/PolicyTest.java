@@ -8,7 +8,7 @@ import io.quorate.base.Bytes;
 import io.quorate.base.MalformedException;
 import io.quorate.store.StoreHarness;
 import io.quorate.store.auth.Authority;
-import io.quorate.store.auth.Floor;
+import io.quorate.store.auth.MinPolicyVersion;
 import io.quorate.store.auth.Permission;
 import io.quorate.store.auth.Token;
 import io.quorate.store.command.Command;
@@ -95,7 +95,10 @@ class PolicyTest {
     apply(issue("token", 100, 0));
     grantLease();
     assertThat(by("ann", Command.of(Command.Type.OPEN_SESSION, AuthRecords.number(5)))).isNull();
-    apply(Command.of(Command.Type.RAISE_FLOOR, Floor.CODEC.encode(new Floor(99, true))));
+    apply(
+        Command.of(
+            Command.Type.RAISE_MIN_VERSION,
+            MinPolicyVersion.CODEC.encode(new MinPolicyVersion(99, true))));
     return store.store.digest();
   }
 
@@ -106,7 +109,7 @@ class PolicyTest {
     other.install(store.image(10), "2");
     assertThat(other.store.digest()).isEqualTo(digest);
     assertThat(other.store.policy().isEnabled()).isTrue();
-    assertThat(other.store.guard().floor()).isEqualTo(99);
+    assertThat(other.store.guard().minVersion()).isEqualTo(99);
   }
 
   @Test

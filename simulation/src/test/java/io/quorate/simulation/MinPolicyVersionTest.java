@@ -19,7 +19,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /// A change of the policy is in force at a node whose replica of `default` lags.
-class FloorTest extends AuthFixture {
+class MinPolicyVersionTest extends AuthFixture {
   private static final int LAGGING = 2;
 
   private Group<Outcome> group(int node, int place) {
@@ -142,7 +142,7 @@ class FloorTest extends AuthFixture {
         .isEqualTo("9 etcdserver: role name not found");
   }
 
-  /// The call waits for the group, which has no floor yet when the node learns of it.
+  /// The call waits for the group, which has no minimum version yet when the node learns of it.
   @Test
   void newGroupRefusesAWriteThatWasCheckedBeforeItsCreation() {
     withhold(LAGGING, 0, true);
@@ -154,8 +154,8 @@ class FloorTest extends AuthFixture {
         anonymous.in("new").at(LAGGING).begin("etcdserverpb.KV/Put", put("late"), Empty.parser());
     withhold(LAGGING, 0, false);
     assertThat(outcome(call)).isEqualTo("3 etcdserver: user name is empty");
-    assertThat(scenario.store(world.host(LAGGING), group(LAGGING, 2).number()).guard().floor())
-        .as("the refusal has not needed the group's first floor")
+    assertThat(scenario.store(world.host(LAGGING), group(LAGGING, 2).number()).guard().minVersion())
+        .as("the refusal has not needed the group's first minimum version")
         .isZero();
   }
 }

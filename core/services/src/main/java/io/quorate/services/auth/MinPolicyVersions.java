@@ -13,7 +13,7 @@ import io.quorate.services.groups.GroupServices;
 import io.quorate.services.groups.ServedGroup;
 import io.quorate.services.groups.Whereabouts;
 import io.quorate.services.rpc.RpcError;
-import io.quorate.store.auth.Floor;
+import io.quorate.store.auth.MinPolicyVersion;
 import io.quorate.store.command.Command;
 import io.quorate.store.policy.Policy;
 import io.quorate.store.request.Outcome;
@@ -24,9 +24,9 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Consumer;
 
-/// Raises the floors of the groups to the version of the policy, and reports whether this node's
-/// policy is behind a floor.
-public final class Floors {
+/// Raises the minimum versions of the groups to the version of the policy, and reports whether this
+/// node's policy is behind a minimum version.
+public final class MinPolicyVersions {
   private static final long RETRY_NANOS = 1_000_000_000;
 
   private final Node<Outcome> node;
@@ -34,10 +34,10 @@ public final class Floors {
   private final GroupKeeper groups;
   private final Parties parties;
 
-  /// The groups that this node leads, and whose floor it is raising.
+  /// The groups that this node leads, and whose minimum version it is raising.
   private final Set<Integer> raising = new TreeSet<>();
 
-  /// The highest floor that this node has applied in any group.
+  /// The highest minimum version that this node has applied in any group.
   private long highest;
 
   private Runnable listener = () -> {};
@@ -45,19 +45,20 @@ public final class Floors {
   private boolean isPlanned;
 
   /// @param ofDefault that of the group `default`
-  public Floors(ServedGroup ofDefault, GroupKeeper groups, Parties parties) {
+  public MinPolicyVersions(ServedGroup ofDefault, GroupKeeper groups, Parties parties) {
     this.parties = parties;
     this.node = ofDefault.node();
     this.ofDefault = ofDefault;
     this.groups = groups;
   }
 
-  /// Follows the floor of a group, and raises it whenever this node leads the group.
+  /// Follows the minimum version of a group, and raises it whenever this node leads the group.
   public void serve(GroupServices group) {
-    raising.remove(group.number()); // an earlier replica may have stopped while it raised the floor
-    group.store().observeFloor(() -> onFloor(group));
+    raising.remove(
+        group.number()); // an earlier replica may have stopped while it raised the minimum version
+    group.store().observeMinVersion(() -> onMinVersion(group));
     group.group().onLeadership(_ -> raiseIfLeader(group));
-    onFloor(group);
+    onMinVersion(group);
     raiseIfLeader(group);
   }
 
@@ -76,8 +77,8 @@ public final class Floors {
     return policy().version() < highest;
   }
 
-  private void onFloor(GroupServices group) {
-    highest = Math.max(highest, group.store().guard().floor());
+  private void onMinVersion(GroupServices group) {
+    highest = Math.max(highest, group.store().guard().minVersion());
     if (policy().version() != seenVersion && !isPlanned) {
       isPlanned = true;
       groups.whenCurrent(this::onNewVersion);
@@ -92,7 +93,7 @@ public final class Floors {
   }
 
   private boolean isLow(GroupServices group) {
-    return group.store().guard().floor() < policy().version();
+    return group.store().guard().minVersion() < policy().version();
   }
 
   private void raiseIfLeader(GroupServices group) {
@@ -122,8 +123,9 @@ public final class Floors {
   }
 
   private Bytes raising() {
-    var floor = new Floor(policy().version(), policy().isEnabled());
-    return Command.of(Command.Type.RAISE_FLOOR, Floor.CODEC.encode(floor)).encode();
+    var minVersion = new MinPolicyVersion(policy().version(), policy().isEnabled());
+    return Command.of(Command.Type.RAISE_MIN_VERSION, MinPolicyVersion.CODEC.encode(minVersion))
+        .encode();
   }
 
   private static Callback<Outcome> step(Runnable then, Consumer<RpcError> failed) {
@@ -138,7 +140,7 @@ public final class Floors {
         why -> failed.accept(RpcError.of(why)));
   }
 
-  /// Continues when all groups have a floor of at least this node's present version.
+  /// Continues when all groups have a minimum version of at least this node's present version.
   public void whenRaised(Runnable then, Consumer<RpcError> failed) {
     groups.whenCurrent(() -> {
       var numbers = new TreeSet<Integer>();
