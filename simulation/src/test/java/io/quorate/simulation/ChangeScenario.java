@@ -16,9 +16,9 @@ import io.quorate.node.Node;
 import io.quorate.node.Protocols;
 import io.quorate.simulation.world.AdminCall;
 import io.quorate.simulation.world.AdminCalls;
-import io.quorate.simulation.world.KvMachines;
 import io.quorate.simulation.world.SimulatedCluster;
 import io.quorate.simulation.world.SimulatedDisk;
+import io.quorate.simulation.world.SimulatedStores;
 import io.quorate.simulation.world.Site;
 import io.quorate.simulation.world.Trace;
 import io.quorate.simulation.world.World;
@@ -56,7 +56,7 @@ final class ChangeScenario {
   ChangeScenario(int nodes, Protocol protocol) {
     cluster =
         new SimulatedCluster(
-            1, World.Settings.of(nodes, protocol), new KvMachines(), 2, Trace.NONE);
+            1, World.Settings.of(nodes, protocol), new SimulatedStores(), 2, Trace.NONE);
     world = cluster.world;
     calls = cluster.calls;
     SimulatedCluster.GROUPS.forEach(group -> written.put(group, new ArrayList<>()));

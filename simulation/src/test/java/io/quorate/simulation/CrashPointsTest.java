@@ -13,9 +13,9 @@ import io.quorate.simulation.workloads.KvClients;
 import io.quorate.simulation.workloads.KvRequests;
 import io.quorate.simulation.world.Caller;
 import io.quorate.simulation.world.Draw;
-import io.quorate.simulation.world.KvMachines;
 import io.quorate.simulation.world.SimulatedDisk;
 import io.quorate.simulation.world.SimulatedHost;
+import io.quorate.simulation.world.SimulatedStores;
 import io.quorate.simulation.world.Trace;
 import io.quorate.simulation.world.World;
 import java.util.ArrayList;
@@ -64,7 +64,7 @@ class CrashPointsTest {
 
   private static final class Run {
     final Story story;
-    final KvMachines machines = new KvMachines();
+    final SimulatedStores machines = new SimulatedStores();
     final KvHistory history = new KvHistory();
     final World world;
     final KvClients clients;

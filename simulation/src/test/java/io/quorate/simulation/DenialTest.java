@@ -16,7 +16,7 @@ import io.quorate.services.etcd.EtcdServices;
 import io.quorate.services.rpc.Credentials;
 import io.quorate.services.zookeeper.TreeService;
 import io.quorate.simulation.checks.Checker;
-import io.quorate.simulation.world.KvMachines;
+import io.quorate.simulation.world.SimulatedStores;
 import io.quorate.simulation.world.World;
 import java.util.Arrays;
 import java.util.List;
@@ -83,7 +83,7 @@ class DenialTest extends AuthFixture {
   DenialTest() {
     super(
         new Scenario(
-            1, World.Settings.of(1, Raft.PROTOCOL), KvMachines.ofProduction(), Checker.NONE));
+            1, World.Settings.of(1, Raft.PROTOCOL), SimulatedStores.ofProduction(), Checker.NONE));
   }
 
   static Stream<Named<MethodDescriptor>> methods() {

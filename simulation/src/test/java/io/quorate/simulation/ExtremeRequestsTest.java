@@ -38,9 +38,9 @@ import io.quorate.services.rpc.RpcMethods;
 import io.quorate.services.rpc.StreamRpc;
 import io.quorate.simulation.ExtremeRequest.Change;
 import io.quorate.simulation.checks.Checker;
-import io.quorate.simulation.world.KvMachines;
 import io.quorate.simulation.world.SimulatedDisk;
 import io.quorate.simulation.world.SimulatedHost;
+import io.quorate.simulation.world.SimulatedStores;
 import io.quorate.simulation.world.World;
 import io.quorate.store.directory.GroupEntry;
 import java.time.Duration;
@@ -161,7 +161,8 @@ class ExtremeRequestsTest {
       this.random = random;
       var protocols = Scenario.protocols();
       var settings = World.Settings.of(nodes, protocols.get(random.nextInt(protocols.size())));
-      scenario = new Scenario(random.nextLong(), settings, KvMachines.ofProduction(), Checker.NONE);
+      scenario =
+          new Scenario(random.nextLong(), settings, SimulatedStores.ofProduction(), Checker.NONE);
       host = scenario.world.host(0);
       scenario.begin();
       scenario.serve();

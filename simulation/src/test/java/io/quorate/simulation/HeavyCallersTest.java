@@ -25,7 +25,7 @@ import io.quorate.services.rpc.Rpc;
 import io.quorate.simulation.checks.Checker;
 import io.quorate.simulation.workloads.HeavyRequest;
 import io.quorate.simulation.workloads.ServedCall;
-import io.quorate.simulation.world.KvMachines;
+import io.quorate.simulation.world.SimulatedStores;
 import io.quorate.simulation.world.World;
 import java.lang.management.ManagementFactory;
 import java.util.ArrayList;
@@ -55,7 +55,7 @@ class HeavyCallersTest extends AuthFixture {
   HeavyCallersTest() {
     super(
         new Scenario(
-            1, World.Settings.of(1, Raft.PROTOCOL), KvMachines.ofProduction(), Checker.NONE));
+            1, World.Settings.of(1, Raft.PROTOCOL), SimulatedStores.ofProduction(), Checker.NONE));
   }
 
   @BeforeEach

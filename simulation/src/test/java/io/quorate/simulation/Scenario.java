@@ -18,8 +18,8 @@ import io.quorate.simulation.era.ClusterChecker;
 import io.quorate.simulation.workloads.SimulatedClient;
 import io.quorate.simulation.world.Caller;
 import io.quorate.simulation.world.Draw;
-import io.quorate.simulation.world.KvMachines;
 import io.quorate.simulation.world.SimulatedHost;
+import io.quorate.simulation.world.SimulatedStores;
 import io.quorate.simulation.world.Trace;
 import io.quorate.simulation.world.World;
 import io.quorate.store.KvStore;
@@ -50,13 +50,13 @@ final class Scenario {
       };
 
   final World world;
-  private final KvMachines machines;
+  private final SimulatedStores machines;
 
   Scenario(long seed, World.Settings settings, Checker watch) {
-    this(seed, settings, new KvMachines(), watch);
+    this(seed, settings, new SimulatedStores(), watch);
   }
 
-  Scenario(long seed, World.Settings settings, KvMachines machines, Checker watch) {
+  Scenario(long seed, World.Settings settings, SimulatedStores machines, Checker watch) {
     this.machines = machines;
     machines.serveOnDemand();
     world = new World(seed, settings, machines, watch, Trace.NONE);

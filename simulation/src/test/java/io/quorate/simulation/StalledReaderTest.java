@@ -12,7 +12,7 @@ import io.quorate.api.DeleteRangeRequest;
 import io.quorate.api.DeleteRangeResponse;
 import io.quorate.api.errors.Failure;
 import io.quorate.simulation.trials.StalledReader;
-import io.quorate.simulation.world.KvMachines;
+import io.quorate.simulation.world.SimulatedStores;
 import io.quorate.simulation.world.Site;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -76,7 +76,7 @@ class StalledReaderTest {
 
     assertThat(readers).allMatch(reader -> reader.bytes() < 16 << 10);
     for (var site : scenario.with(GROUP_A)) {
-      assertThat(unreadAt(site)).isLessThan(KvMachines.UNREAD_BYTES + 400_000);
+      assertThat(unreadAt(site)).isLessThan(SimulatedStores.UNREAD_BYTES + 400_000);
     }
     readers.forEach(StalledReader::cancel);
     scenario.world.run(SECOND);

@@ -10,7 +10,7 @@ import io.quorate.client.QuorateClient;
 import io.quorate.server.disk.Directories;
 import io.quorate.server.local.LocalMember;
 import io.quorate.server.local.ProcessCluster;
-import io.quorate.server.local.ProcessCluster.Machine;
+import io.quorate.server.local.ProcessCluster.Host;
 import io.quorate.server.net.FreePorts;
 import java.io.File;
 import java.io.IOException;
@@ -108,8 +108,8 @@ public final class Cluster implements AutoCloseable {
         Built.jar("cli/target/lib", "cli").toString());
   }
 
-  private Machine machine(int node) {
-    return nodes.machine(node - 1);
+  private Host host(int node) {
+    return nodes.host(node - 1);
   }
 
   private Launch launch(int node) {
@@ -117,11 +117,11 @@ public final class Cluster implements AutoCloseable {
   }
 
   public int size() {
-    return nodes.machines().size();
+    return nodes.hosts().size();
   }
 
   public String endpoint(int node) {
-    return machine(node).member().endpoint();
+    return host(node).member().endpoint();
   }
 
   public String endpoints() {
@@ -129,15 +129,15 @@ public final class Cluster implements AutoCloseable {
   }
 
   public int clientPort(int node) {
-    return machine(node).member().clientPort();
+    return host(node).member().clientPort();
   }
 
   public int peerPort(int node) {
-    return machine(node).member().peerPort();
+    return host(node).member().peerPort();
   }
 
   public String peerUrl(int node) {
-    return machine(node).member().peerUrl();
+    return host(node).member().peerUrl();
   }
 
   /// Prepares one more node, whose flags let it join. It is neither a member nor started yet.
@@ -225,7 +225,7 @@ public final class Cluster implements AutoCloseable {
   }
 
   public Path data(int node) {
-    return machine(node).data();
+    return host(node).data();
   }
 
   /// The files with large values, of all groups.
@@ -237,7 +237,7 @@ public final class Cluster implements AutoCloseable {
 
   /// Changes the data directory of a node before its first start.
   public void data(int node, Path elsewhere) {
-    nodes.move(node - 1, machine(node).member(), elsewhere);
+    nodes.move(node - 1, host(node).member(), elsewhere);
   }
 
   /// Runs each node on a host of its own from its next start, instead of on loopback.
@@ -278,7 +278,7 @@ public final class Cluster implements AutoCloseable {
     var command = new ArrayList<>(launch.runner);
     command.addAll(launch.program);
     launch.logged = log(node).length();
-    machine(node).process().start(command, List.of(flags));
+    host(node).process().start(command, List.of(flags));
   }
 
   public Cluster startAll() throws IOException {
@@ -318,13 +318,13 @@ public final class Cluster implements AutoCloseable {
     } catch (ConditionTimeoutException e) {
       throw new AssertionError(
           "%s did not log \"%s\", but:%n%s"
-              .formatted(machine(node).member().name(), text, log(node).substring(launch.logged)),
+              .formatted(host(node).member().name(), text, log(node).substring(launch.logged)),
           e);
     }
   }
 
   public String log(int node) {
-    return machine(node).process().log();
+    return host(node).process().log();
   }
 
   public boolean isUp(int node) {
@@ -338,7 +338,7 @@ public final class Cluster implements AutoCloseable {
 
   /// The id of the node's last process.
   public long pid(int node) {
-    return machine(node).process().process().pid();
+    return host(node).process().process().pid();
   }
 
   /// @param name such as `STOP` or `CONT`
@@ -350,7 +350,7 @@ public final class Cluster implements AutoCloseable {
   ///
   /// @return the exit code
   public int terminate(int node) throws InterruptedException {
-    var process = machine(node).process().process();
+    var process = host(node).process().process();
     process.destroy();
     return process.waitFor();
   }
@@ -359,7 +359,7 @@ public final class Cluster implements AutoCloseable {
   ///
   /// @return the exit code
   public int awaitExit(int node) throws InterruptedException {
-    var process = machine(node).process().process();
+    var process = host(node).process().process();
     assertThat(process.waitFor(PATIENCE)).as("n%s ends:%n%s", node, log(node)).isTrue();
     return process.exitValue();
   }
@@ -388,9 +388,7 @@ public final class Cluster implements AutoCloseable {
   @Override
   public void close() {
     nodes.close();
-    nodes
-        .machines()
-        .forEach(each -> Leftovers.add(nodes.directory().resolve(each.member().name())));
+    nodes.hosts().forEach(each -> Leftovers.add(nodes.directory().resolve(each.member().name())));
   }
 
   /// The result of a finished command.

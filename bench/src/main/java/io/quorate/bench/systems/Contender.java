@@ -77,7 +77,7 @@ public final class Contender extends ConnectedCluster {
 
   @Override
   protected List<String> commandOf(int node, List<String> program) {
-    return Hosts.at(machine(node).member().host(), program);
+    return Hosts.at(host(node).member().host(), program);
   }
 
   @Override
@@ -91,11 +91,11 @@ public final class Contender extends ConnectedCluster {
   }
 
   public int port(int node) {
-    return machine(node).member().clientPort();
+    return host(node).member().clientPort();
   }
 
   public String peerUrl(int node) {
-    return machine(node).member().peerUrl();
+    return host(node).member().peerUrl();
   }
 
   /// Starts an empty node that joins the others.
@@ -104,6 +104,6 @@ public final class Contender extends ConnectedCluster {
   }
 
   public long[] pids() {
-    return machines().stream().mapToLong(each -> each.process().process().pid()).toArray();
+    return hosts().stream().mapToLong(each -> each.process().process().pid()).toArray();
   }
 }

@@ -52,7 +52,7 @@ public final class TreeNodes implements Ensemble {
 
   @Override
   public long[] pids() {
-    return nodes.machines().stream().mapToLong(each -> each.process().process().pid()).toArray();
+    return nodes.hosts().stream().mapToLong(each -> each.process().process().pid()).toArray();
   }
 
   @Override

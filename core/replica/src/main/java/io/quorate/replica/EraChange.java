@@ -64,8 +64,8 @@ final class EraChange {
       records = List.of();
       start(ofState);
     }
-    if (replica.machine().isMember()) {
-      replica.machine().restore(applier.decided(), records);
+    if (replica.consensus().isMember()) {
+      replica.consensus().restore(applier.decided(), records);
       replica.moveTo(new ReplicaState.Active());
     }
   }
@@ -103,7 +103,7 @@ final class EraChange {
   /// Enters the era if this is the first step in it.
   void beforeStep() {
     if (replica.state() instanceof ReplicaState.Waiting) {
-      replica.machine().enter(applier.decided());
+      replica.consensus().enter(applier.decided());
       replica.moveTo(new ReplicaState.Active());
       takeEarlyMessages();
     }
@@ -143,7 +143,7 @@ final class EraChange {
     }
     var entries = fetched.subList(0, count);
     gate.stepAfter(log.writeFetched(entries));
-    replica.machine().onCaughtUp(entries.getLast().point());
+    replica.consensus().onCaughtUp(entries.getLast().point());
     onDecided(entries);
     startNextEra();
   }
@@ -161,7 +161,7 @@ final class EraChange {
   /// everything before.
   private void start(Era next) {
     moveTo(next);
-    eraFrame = log.writeCheckpoint(replica.machine(), applier.decided());
+    eraFrame = log.writeCheckpoint(replica.consensus(), applier.decided());
     gate.stepAfter(eraFrame);
   }
 
@@ -199,7 +199,7 @@ final class EraChange {
     if (message.era() < era().number() || replica.hasLeft()) {
       return;
     } else if (replica.state() instanceof ReplicaState.Active && message.era() == era().number()) {
-      replica.machine().receive(from, message.message());
+      replica.consensus().receive(from, message.message());
     } else {
       early.add(from, message);
     }

@@ -48,7 +48,7 @@ record ImageSwitch(
       eraChange.moveTo(its);
     }
     applier.onInstalled(state);
-    replica.machine().onCaughtUp(point);
+    replica.consensus().onCaughtUp(point);
     if (isOtherEra) {
       replica.reportEra(applier.decided().index());
     }

@@ -96,7 +96,7 @@ final class OriginCounting {
     if (standing == null || standing.readIndex() == Standing.NO_INDEX) {
       return;
     }
-    replica.machine().mark(index);
+    replica.consensus().mark(index);
     var mark = new ReplicaMessage.Mark(replica.era().number(), standing.term(), origin, index);
     replica.era().voters().forEach(voter -> send(voter, mark));
   }
@@ -178,7 +178,7 @@ final class OriginCounting {
     long byQuorum = Quorum.of(replica.era()).decidedUpTo(id -> acknowledged.getOrDefault(id, 0L));
     var decided = ownMarks.headSet(Math.min(byQuorum, held()), true);
     if (!decided.isEmpty()) {
-      replica.machine().add(new Input.Counted(term, decided.last()));
+      replica.consensus().add(new Input.Counted(term, decided.last()));
       decided.clear();
     }
   }

@@ -19,7 +19,7 @@ final class Participation {
   private final OrderedBatches ordered;
 
   private ReplicaState state;
-  private EraMachine machine;
+  private EraConsensus machine;
   private Leadership leadership = Leadership.NONE;
 
   /// The highest term so far, with its leader if this replica has known one.
@@ -42,7 +42,7 @@ final class Participation {
     this.ordered = ordered;
     this.state = restored == null ? new ReplicaState.Created() : ReplicaState.Waiting.FOR_NOBODY;
     this.machine =
-        new EraMachine(
+        new EraConsensus(
             restored == null ? firstEra : restored, settings.protocols(), settings.self());
   }
 
@@ -55,13 +55,13 @@ final class Participation {
     state = next;
   }
 
-  EraMachine machine() {
+  EraConsensus consensus() {
     return machine;
   }
 
   void replaceMachine(Era next) {
     ordered.clear();
-    machine = new EraMachine(next, settings.protocols(), settings.self());
+    machine = new EraConsensus(next, settings.protocols(), settings.self());
   }
 
   Era era() {

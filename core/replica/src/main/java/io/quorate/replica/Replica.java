@@ -212,7 +212,7 @@ public final class Replica<R> {
             eraChange);
     this.counting = new OriginCounting(participation, ports.proximity(), parts, this::whenDurable);
     this.effects =
-        new MachineEffects(
+        new ConsensusEffects(
             participation, log, gate, applier, catchUp, eraChange, ordered, counting, listener);
     if (hasBegun()) {
       eraChange.restore(history, stateMachine.durableState());
@@ -281,8 +281,8 @@ public final class Replica<R> {
     return eras.after(applied());
   }
 
-  private EraMachine machine() {
-    return participation.machine();
+  private EraConsensus consensus() {
+    return participation.consensus();
   }
 
   /// See [StateMachine#featureLevel()].
@@ -303,8 +303,8 @@ public final class Replica<R> {
       return;
     }
     boolean hasRoom =
-        machine().undecidedBytes() == 0 || ports.memory().undecided().fits(batch.size());
-    if (!hasRoom || applier.isFull() || !machine().propose(batch)) {
+        consensus().undecidedBytes() == 0 || ports.memory().undecided().fits(batch.size());
+    if (!hasRoom || applier.isFull() || !consensus().propose(batch)) {
       listener.onRefused(batch.id(), Refusal.FULL);
     } else {
       ordered.add(batch.id());
@@ -324,7 +324,7 @@ public final class Replica<R> {
   public void barrier(ReadId id) {
     wake();
     if (participation.takesRequests()) {
-      machine().add(new Input.ReadBarrier(id));
+      consensus().add(new Input.ReadBarrier(id));
     } else {
       listener.onReadLost(id);
     }
@@ -333,21 +333,21 @@ public final class Replica<R> {
   /// Hands leadership over if this replica leads.
   public void transfer(ReplicaId to) {
     wake();
-    machine().add(new Input.Transfer(to));
+    consensus().add(new Input.Transfer(to));
   }
 
   /// Tells another member each decision at once, up to an index, while this replica leads.
   public void notifyPromptly(ReplicaId member, long upTo) {
     wake();
     if (participation.takesRequests() && era().isMember(member)) {
-      machine().add(new Input.Awaits(member, upTo));
+      consensus().add(new Input.Awaits(member, upTo));
     }
   }
 
   /// Decides an entry without an effect, if this replica leads.
   public void proposeNoOp() {
     wake();
-    machine().add(new Input.Propose(new Payload.NoOp()));
+    consensus().add(new Input.Propose(new Payload.NoOp()));
   }
 
   /// Proposes a stop-sign, if this replica leads. [#era()] shows whether it was decided.
@@ -356,7 +356,7 @@ public final class Replica<R> {
   public void proposeStopSign(Era next) {
     require(next.number() == era().number() + 1, "era %s cannot follow %s", next, era());
     wake();
-    machine().add(new Input.Propose(new Payload.StopSign(next)));
+    consensus().add(new Input.Propose(new Payload.StopSign(next)));
   }
 
   /// The network suspects a node, or no longer does.
@@ -370,8 +370,8 @@ public final class Replica<R> {
         if (!isDown(member) || participation.leadership().isLedBy(member)) {
           wake();
         }
-        if (!sleeper.isAsleep() && hasBegun() && machine().isMember()) {
-          machine().add(new Input.Suspect(member, suspicion));
+        if (!sleeper.isAsleep() && hasBegun() && consensus().isMember()) {
+          consensus().add(new Input.Suspect(member, suspicion));
         }
         if (suspicion == Input.Suspicion.REFUSED) {
           catchUp.onUnreachable(member);
@@ -472,7 +472,7 @@ public final class Replica<R> {
 
   /// Whether [#step] has something to do now.
   public boolean wantsStep(long now) {
-    return canStep() && (machine().wantsStep(now) || isHanging(now) != machine().isImpaired());
+    return canStep() && (consensus().wantsStep(now) || isHanging(now) != consensus().isImpaired());
   }
 
   private boolean canStep() {
@@ -523,7 +523,7 @@ public final class Replica<R> {
 
   /// Whether another replica should lead, because journal or storage do not answer here.
   public boolean isImpaired() {
-    return machine().isImpaired();
+    return consensus().isImpaired();
   }
 
   /// Steps the consensus machine once with all inputs.
@@ -533,15 +533,15 @@ public final class Replica<R> {
     }
     writeCheckpointIfDue();
     eraChange.beforeStep();
-    if (isHanging(now) != machine().isImpaired()) {
-      machine().onImpaired(!machine().isImpaired());
+    if (isHanging(now) != consensus().isImpaired()) {
+      consensus().onImpaired(!consensus().isImpaired());
     }
-    machine().limitWindow(ports.memory().window().getAsLong());
+    consensus().limitWindow(ports.memory().window().getAsLong());
     var leadership = participation.leadership();
-    machine().step(now, effects);
+    consensus().step(now, effects);
     counting.afterStep(leadership);
     lastStep = now;
-    ports.memory().undecided().set(machine().undecidedBytes());
+    ports.memory().undecided().set(consensus().undecidedBytes());
     log.writeDecidedBesideRecords(applier.decided().index());
     eraChange.afterStep();
   }
@@ -556,9 +556,9 @@ public final class Replica<R> {
 
   private void deliver(ReplicaId to, Message message) {
     if (to.equals(id())) {
-      machine().add(new Input.Received(to, message));
+      consensus().add(new Input.Received(to, message));
     } else if (isFollowing) {
-      machine().write(message, ports.outbox().begin(to));
+      consensus().write(message, ports.outbox().begin(to));
       ports.outbox().end();
     }
   }
@@ -626,7 +626,7 @@ public final class Replica<R> {
   public boolean writeCheckpointIfDue() {
     boolean isDue = log.isCheckpointDue();
     if (isDue) {
-      log.writeCheckpoint(machine(), applier.decided());
+      log.writeCheckpoint(consensus(), applier.decided());
     }
     return isDue;
   }
@@ -681,7 +681,7 @@ public final class Replica<R> {
     public boolean isAtRest() {
       return canStep()
           && participation.state() instanceof ReplicaState.Active
-          && !machine().isImpaired()
+          && !consensus().isImpaired()
           && stateMachine.maySleep()
           && stateMachine.isFlushed()
           && flushAt == Long.MAX_VALUE
@@ -695,13 +695,13 @@ public final class Replica<R> {
     @Override
     public void onAsleep() {
       readers.clear();
-      machine().limitWindow(0); // a replica that is down will catch up from the journal
+      consensus().limitWindow(0); // a replica that is down will catch up from the journal
       listener.onSleepChange();
     }
 
     @Override
     public void onAwake(long pausedNanos) {
-      machine().onSlept(pausedNanos);
+      consensus().onSlept(pausedNanos);
       listener.onSleepChange();
     }
 
@@ -793,8 +793,8 @@ public final class Replica<R> {
     long deadline = Math.min(flushAt, catchUpSource.nextDeadline());
     deadline = Math.min(deadline, readers.nextDeadline());
     if (canStep()) {
-      deadline = Math.min(deadline, machine().nextDeadline());
-      deadline = Math.min(deadline, machine().isImpaired() ? Long.MAX_VALUE : hangDeadline());
+      deadline = Math.min(deadline, consensus().nextDeadline());
+      deadline = Math.min(deadline, consensus().isImpaired() ? Long.MAX_VALUE : hangDeadline());
     } else {
       deadline = Math.min(deadline, participation.nextDeadline());
     }
@@ -804,7 +804,7 @@ public final class Replica<R> {
 
   /// Does what is due, except for the consensus machine's step.
   public void tick(long now) {
-    machine()
+    consensus()
         .onSlept(slowDisks.pausedNanos(now, voters(), participation.leadership().leader() != null));
     catchUpSource.tick(now);
     if (readers.tick(now)) {
@@ -845,7 +845,7 @@ public final class Replica<R> {
   public boolean isCurrent() {
     return hasBegun()
         && isFollowing
-        && machine().isMember()
+        && consensus().isMember()
         && participation.leadership().leader() != null
         && !catchUp.isInstalling()
         && catchUp.target() - applied() <= MAX_LAG
@@ -869,7 +869,7 @@ public final class Replica<R> {
 
   /// The consensus machine's own view. Its role is `waiting` until the era is entered.
   public Status status() {
-    return machine().status();
+    return consensus().status();
   }
 
   /// What this replica can vouch for in its era; null if it takes no part now.
@@ -885,7 +885,7 @@ public final class Replica<R> {
 
   /// The size of the undecided entries in memory.
   public long undecidedBytes() {
-    return machine().undecidedBytes();
+    return consensus().undecidedBytes();
   }
 
   public List<ReplicaId> voters() {

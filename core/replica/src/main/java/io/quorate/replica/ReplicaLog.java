@@ -111,7 +111,7 @@ final class ReplicaLog {
     return checkpointFrame;
   }
 
-  void writeRecord(EraMachine machine, JournalRecord record) {
+  void writeRecord(EraConsensus machine, JournalRecord record) {
     require(
         checkpointFrame >= journal.segmentStart(),
         "a record of group %s precedes its checkpoint in a journal segment",
@@ -212,7 +212,7 @@ final class ReplicaLog {
 
   /// Writes everything that a start needs, except for decided entries. So no older segment has to
   /// be kept for it.
-  long writeCheckpoint(EraMachine machine, Point decided) {
+  long writeCheckpoint(EraConsensus machine, Point decided) {
     var era = machine.era();
     var earlier = eras.all().stream().filter(each -> each.number() < era.number()).toList();
     return write(

@@ -3,8 +3,8 @@
 ///
 /// [Replica] is the entry point, and [StateMachine] is the port to the replicated state.
 /// [ReplicaState] lists the states of a replica, and [Participation] holds the present one.
-/// [EraMachine] holds the consensus machine and its inputs, and [MachineEffects] takes its outputs.
-/// [ReplicaLog] writes the replica's journal items, which [JournalItems] defines.
+/// [EraConsensus] holds the consensus machine and its inputs, and [ConsensusEffects] takes its
+/// outputs. [ReplicaLog] writes the replica's journal items, which [JournalItems] defines.
 ///
 /// **Durability**
 ///

@@ -39,8 +39,8 @@ public abstract class ConnectedCluster extends ProcessCluster {
   /// Opens the channels, and starts all nodes.
   protected final void startAll(ChannelCredentials credentials) throws IOException {
     Runtime.getRuntime().addShutdownHook(atEnd);
-    for (int node = 0; node < machines().size(); node++) {
-      var member = machine(node).member();
+    for (int node = 0; node < hosts().size(); node++) {
+      var member = host(node).member();
       channels.add(
           Grpc.newChannelBuilderForAddress(member.host(), member.clientPort(), credentials)
               .build());
@@ -57,7 +57,7 @@ public abstract class ConnectedCluster extends ProcessCluster {
     }
     var flags = flags(node);
     flags.addAll(List.of(more));
-    machine(node).process().start(commandOf(node, program), flags);
+    host(node).process().start(commandOf(node, program), flags);
   }
 
   /// The command line that runs the program of a node.
@@ -117,9 +117,9 @@ public abstract class ConnectedCluster extends ProcessCluster {
   }
 
   private void pause(String what) throws IOException, InterruptedException {
-    for (var machine : machines()) {
-      if (machine.process().hasEndedByItself()) {
-        throw failure("%s, and %s has ended".formatted(what, machine.member().name()));
+    for (var host : hosts()) {
+      if (host.process().hasEndedByItself()) {
+        throw failure("%s, and %s has ended".formatted(what, host.member().name()));
       }
     }
     // Otherwise gRPC waits a second or more after each attempt to reach a node that starts.
@@ -130,9 +130,9 @@ public abstract class ConnectedCluster extends ProcessCluster {
   /// The message has the last line of each node's log.
   private IOException failure(String what) {
     var text = new StringBuilder("the %s cluster failed: %s".formatted(name, what));
-    for (var machine : machines()) {
-      var last = machine.process().log().lines().reduce("no log", (_, line) -> line);
-      text.append("%n  %s: %s".formatted(machine.member().name(), last));
+    for (var host : hosts()) {
+      var last = host.process().log().lines().reduce("no log", (_, line) -> line);
+      text.append("%n  %s: %s".formatted(host.member().name(), last));
     }
     return new IOException(text.toString());
   }

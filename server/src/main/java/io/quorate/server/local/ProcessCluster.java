@@ -13,9 +13,9 @@ import java.util.function.IntFunction;
 /// Nodes of Quorate or etcd as child processes, numbered from 0. Closing the cluster kills them.
 public class ProcessCluster implements AutoCloseable {
   /// A node, with its data directory.
-  public record Machine(LocalMember member, Path data, NodeProcess process) {}
+  public record Host(LocalMember member, Path data, NodeProcess process) {}
 
-  private final List<Machine> machines = new CopyOnWriteArrayList<>();
+  private final List<Host> hosts = new CopyOnWriteArrayList<>();
   private final Path directory;
   private final String token;
   private final int founders;
@@ -33,61 +33,60 @@ public class ProcessCluster implements AutoCloseable {
   /// Prepares one more node, whose flags let it join.
   public final void add(LocalMember member) {
     var process = new NodeProcess(directory.resolve(member.name() + ".log"));
-    machines.add(new Machine(member, directory.resolve(member.name()), process));
+    hosts.add(new Host(member, directory.resolve(member.name()), process));
   }
 
   /// Gives a node other addresses or another data directory from its next start.
   public final void move(int node, LocalMember member, Path data) {
-    machines.set(node, new Machine(member, data, machine(node).process));
+    hosts.set(node, new Host(member, data, host(node).process));
   }
 
   public final Path directory() {
     return directory;
   }
 
-  public final List<Machine> machines() {
-    return List.copyOf(machines);
+  public final List<Host> hosts() {
+    return List.copyOf(hosts);
   }
 
-  public final Machine machine(int node) {
-    return machines.get(node);
+  public final Host host(int node) {
+    return hosts.get(node);
   }
 
   /// The client addresses of all nodes.
   public final List<String> addresses() {
-    return machines.stream().map(each -> each.member.endpoint()).toList();
+    return hosts.stream().map(each -> each.member.endpoint()).toList();
   }
 
   /// The flags that start a node. The caller may add to the list.
   public List<String> flags(int node) {
-    var machine = machine(node);
-    var members =
-        machines.stream().limit(Math.max(founders, node + 1)).map(Machine::member).toList();
+    var host = host(node);
+    var members = hosts.stream().limit(Math.max(founders, node + 1)).map(Host::member).toList();
     return node < founders
-        ? machine.member.flags(members, token, machine.data)
-        : machine.member.joinFlags(members, token, machine.data);
+        ? host.member.flags(members, token, host.data)
+        : host.member.joinFlags(members, token, host.data);
   }
 
   public final boolean isAlive(int node) {
-    return machine(node).process.isAlive();
+    return host(node).process.isAlive();
   }
 
   /// Kills a node with SIGKILL.
   public final void kill(int node) {
-    machine(node).process.kill();
+    host(node).process.kill();
   }
 
   /// Kills a node, and deletes its data.
   public final void wipe(int node) throws IOException {
     kill(node);
-    Directories.delete(machine(node).data);
+    Directories.delete(host(node).data);
   }
 
   /// The first running node that considers itself the leader.
   ///
   /// @param statusOf asks a node for its status
   public final OptionalInt leader(IntFunction<StatusResponse> statusOf) {
-    for (int node = 0; node < machines.size(); node++) {
+    for (int node = 0; node < hosts.size(); node++) {
       try {
         if (isAlive(node) && leads(statusOf.apply(node))) {
           return OptionalInt.of(node);
@@ -105,6 +104,6 @@ public class ProcessCluster implements AutoCloseable {
 
   @Override
   public void close() {
-    machines.forEach(each -> each.process.kill());
+    hosts.forEach(each -> each.process.kill());
   }
 }

@@ -36,6 +36,6 @@ class ConnectedClusterTest {
     var cluster = new Scripts("exec sleep 60", directory);
     cluster.close();
     assertThatThrownBy(() -> cluster.start(0)).hasMessage("the cluster is closed");
-    assertThat(cluster.machines()).noneMatch(each -> each.process().isAlive());
+    assertThat(cluster.hosts()).noneMatch(each -> each.process().isAlive());
   }
 }

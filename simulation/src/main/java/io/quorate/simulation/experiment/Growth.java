@@ -11,9 +11,9 @@ import io.quorate.services.placement.PlacerTask;
 import io.quorate.services.rpc.Rpc;
 import io.quorate.simulation.experiment.Testbed.Traffic;
 import io.quorate.simulation.world.Draw;
-import io.quorate.simulation.world.KvMachines;
 import io.quorate.simulation.world.SimulatedCluster;
 import io.quorate.simulation.world.SimulatedHost;
+import io.quorate.simulation.world.SimulatedStores;
 import io.quorate.simulation.world.Trace;
 import io.quorate.simulation.world.World;
 import io.quorate.store.directory.GroupEntry;
@@ -65,7 +65,7 @@ public final class Growth {
   /// @param replicas those of each group; 0 puts each group on all nodes
   public Growth(long seed, int nodes, Protocol protocol, int replicas) {
     var settings = World.Settings.ofProduction(nodes, protocol);
-    cluster = new SimulatedCluster(seed, settings, KvMachines.ofProduction(), 0, Trace.NONE);
+    cluster = new SimulatedCluster(seed, settings, SimulatedStores.ofProduction(), 0, Trace.NONE);
     world = cluster.world;
     draw = new Draw(seed);
     tally = new Tally(protocol, world.timeline()::now);

@@ -25,9 +25,9 @@ import io.quorate.simulation.workloads.TransactionWorkload;
 import io.quorate.simulation.workloads.UserWorkload;
 import io.quorate.simulation.workloads.Workload;
 import io.quorate.simulation.world.Draw;
-import io.quorate.simulation.world.KvMachines;
 import io.quorate.simulation.world.SimulatedCluster;
 import io.quorate.simulation.world.SimulatedHost;
+import io.quorate.simulation.world.SimulatedStores;
 import io.quorate.simulation.world.Trace;
 import io.quorate.simulation.world.World;
 import io.quorate.simulation.zookeeper.TreeWorkload;
@@ -85,7 +85,7 @@ public final class Simulation {
     mix = new Mix(plan, draw.split(), checks == Checks.ALL, machine != null);
     cluster =
         new SimulatedCluster(
-            draw.below(Long.MAX_VALUE), mix.settings, new KvMachines(), mix.spares, trace);
+            draw.below(Long.MAX_VALUE), mix.settings, new SimulatedStores(), mix.spares, trace);
     world = cluster.world;
     if (checks == Checks.HISTORY) {
       world.replaceChecker(Checker.NONE);

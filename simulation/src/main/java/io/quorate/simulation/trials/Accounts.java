@@ -2,9 +2,9 @@ package io.quorate.simulation.trials;
 
 import static io.quorate.simulation.checks.ViolationException.check;
 
-import io.quorate.simulation.world.KvMachines;
 import io.quorate.simulation.world.SimulatedCluster;
 import io.quorate.simulation.world.SimulatedHost;
+import io.quorate.simulation.world.SimulatedStores;
 import io.quorate.store.KvStore;
 import java.util.List;
 import java.util.Objects;
@@ -39,7 +39,7 @@ public final class Accounts {
     long unread = cluster.machines.unread(host).bytes();
     // A stream may send one response beyond the limit.
     check(
-        unread <= KvMachines.UNREAD_BYTES + (1 << 20),
+        unread <= SimulatedStores.UNREAD_BYTES + (1 << 20),
         "F4",
         "%s holds %s unread bytes",
         host,

@@ -14,8 +14,8 @@ import java.util.function.UnaryOperator;
 /// Calls nodes for clients. A node that is down or crashes never answers.
 ///
 /// @param stamp adds what this client sends with each call
-public record Caller(KvMachines machines, UnaryOperator<Rpc.Metadata> stamp) {
-  public Caller(KvMachines machines) {
+public record Caller(SimulatedStores machines, UnaryOperator<Rpc.Metadata> stamp) {
+  public Caller(SimulatedStores machines) {
     this(machines, metadata -> metadata);
   }
 

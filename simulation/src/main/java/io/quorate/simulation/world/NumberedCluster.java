@@ -12,7 +12,7 @@ public abstract class NumberedCluster {
   /// Creates a cluster without starting its nodes.
   protected NumberedCluster(long seed, int nodes, Protocol protocol, Trace trace) {
     var settings = World.Settings.ofProduction(nodes, protocol);
-    var cluster = new SimulatedCluster(seed, settings, KvMachines.ofProduction(), 0, trace);
+    var cluster = new SimulatedCluster(seed, settings, SimulatedStores.ofProduction(), 0, trace);
     world = cluster.world;
     caller = cluster.caller;
   }

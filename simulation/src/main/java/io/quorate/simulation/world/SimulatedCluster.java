@@ -39,7 +39,7 @@ public final class SimulatedCluster {
 
   private static final int ZONES = 3;
 
-  public final KvMachines machines;
+  public final SimulatedStores machines;
   public final ClusterChecker checker = new ClusterChecker();
   public final World world;
 
@@ -56,7 +56,7 @@ public final class SimulatedCluster {
 
   /// @param spares the number of hosts beside the founders
   public SimulatedCluster(
-      long seed, World.Settings settings, KvMachines machines, int spares, Trace trace) {
+      long seed, World.Settings settings, SimulatedStores machines, int spares, Trace trace) {
     this.machines = machines;
     world = new World(seed, settings, machines, checker, trace);
     caller = new Caller(machines);

@@ -104,7 +104,7 @@ public final class World {
   private final Timeline timeline = new Timeline();
   private final Settings settings;
   private final Members members;
-  private final KvMachines machines;
+  private final SimulatedStores machines;
   private Checker checker;
   private final Trace trace;
   private final SimulatedNetwork network;
@@ -120,7 +120,8 @@ public final class World {
   private long operations;
   private @Nullable CrashPoint crashPoint;
 
-  public World(long seed, Settings settings, KvMachines machines, Checker checker, Trace trace) {
+  public World(
+      long seed, Settings settings, SimulatedStores machines, Checker checker, Trace trace) {
     this.draw = new Draw(seed);
     this.trace = trace;
     trace.clock(timeline::now);

@@ -33,7 +33,7 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 
 /// The real key-value stores and services of each host. The storage survives restarts.
-public final class KvMachines {
+public final class SimulatedStores {
   private static final KvStore.Limits SMALL =
       new KvStore.Limits(
           4 << 10, 2 << 10, 8 << 10, 4, 1 << 10, 1 << 20, 2, new ValueLog.Sizes(24, 64, 512));
@@ -76,16 +76,16 @@ public final class KvMachines {
   private Function<SimulatedHost, String> clientUrl = _ -> "http://client";
 
   /// Stores with little memory, so that all of their storage code is used.
-  public KvMachines() {
+  public SimulatedStores() {
     this(SMALL);
   }
 
-  private KvMachines(KvStore.Limits limits) {
+  private SimulatedStores(KvStore.Limits limits) {
     this.limits = limits;
   }
 
-  public static KvMachines ofProduction() {
-    return new KvMachines(KvStore.Limits.DEFAULT);
+  public static SimulatedStores ofProduction() {
+    return new SimulatedStores(KvStore.Limits.DEFAULT);
   }
 
   /// Sets the zones of the hosts, and the time after which a node counts as dead. Each node then

@@ -14,7 +14,7 @@ import java.util.List;
 
 /// Carries out what a consensus machine asks for during its step. A machine that has decided a
 /// stop-sign no longer reports leaders or elections.
-record MachineEffects(
+record ConsensusEffects(
     Participation replica,
     ReplicaLog log,
     DurabilityGate gate,
@@ -27,7 +27,7 @@ record MachineEffects(
     implements Effects {
   @Override
   public void journal(JournalRecord record) {
-    log.writeRecord(replica.machine(), record);
+    log.writeRecord(replica.consensus(), record);
     applier.expect(record.entries());
     counting.onJournaled(record.entries());
   }

@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
 /// One era's consensus machine on this replica, and the inputs that wait for its next step.
 ///
 /// Holds everything that belongs to the era alone: a new era replaces this object as a whole.
-final class EraMachine {
+final class EraConsensus {
   /// Bytes of messages and proposals that may wait for the next step. No step takes place while a
   /// slow disk still writes learnt entries. Messages beyond the limit are dropped, as if the
   /// network had lost them.
@@ -90,7 +90,7 @@ final class EraMachine {
   private boolean isImpaired;
 
   /// An era that has not been entered yet.
-  EraMachine(Era era, Function<String, Protocol> protocols, Self self) {
+  EraConsensus(Era era, Function<String, Protocol> protocols, Self self) {
     require(
         era.featureLevel() <= FeatureLevel.UNDERSTOOD,
         "era %d needs feature level %d, but this version supports only up to %d: install a newer"
