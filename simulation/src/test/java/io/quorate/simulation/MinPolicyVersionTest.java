@@ -154,7 +154,11 @@ class MinPolicyVersionTest extends AuthFixture {
         anonymous.in("new").at(LAGGING).begin("etcdserverpb.KV/Put", put("late"), Empty.parser());
     withhold(LAGGING, 0, false);
     assertThat(outcome(call)).isEqualTo("3 etcdserver: user name is empty");
-    assertThat(scenario.store(world.host(LAGGING), group(LAGGING, 2).number()).guard().minVersion())
+    assertThat(
+            scenario
+                .store(world.host(LAGGING), group(LAGGING, 2).number())
+                .authorizer()
+                .minVersion())
         .as("the refusal has not needed the group's first minimum version")
         .isZero();
   }

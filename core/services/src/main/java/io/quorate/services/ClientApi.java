@@ -1,6 +1,6 @@
 package io.quorate.services;
 
-import io.quorate.services.auth.Gate;
+import io.quorate.services.auth.Authorizer;
 import io.quorate.services.backup.BackupService;
 import io.quorate.services.backup.RestoreService;
 import io.quorate.services.commit.TransactionService;
@@ -44,7 +44,7 @@ public final class ClientApi {
             EtcdServices.TABLES,
             QueueServices.TABLES,
             MemberServices.TABLES,
-            Gate.TABLES,
+            Authorizer.TABLES,
             List.<MethodTable<?>>of(TreeService.METHODS),
             OF_ALL_GROUPS)
         .flatMap(List::stream)

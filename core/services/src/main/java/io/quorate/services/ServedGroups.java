@@ -10,7 +10,7 @@ import io.quorate.node.GroupTasks;
 import io.quorate.node.Node;
 import io.quorate.node.Protocols;
 import io.quorate.services.auth.AuthPorts;
-import io.quorate.services.auth.Gate;
+import io.quorate.services.auth.Authorizer;
 import io.quorate.services.auth.MinPolicyVersions;
 import io.quorate.services.backup.BackupService;
 import io.quorate.services.backup.CutServer;
@@ -171,7 +171,7 @@ public final class ServedGroups {
   /// call names.
   private RpcMethods ofAll(AuthPorts auth) {
     var served = ofDefault.services().served();
-    var gate = new Gate(served, minVersions, auth, settings.services().maxTxnOps());
+    var authorizer = new Authorizer(served, minVersions, auth, settings.services().maxTxnOps());
 
     served.offer(GroupService.METHODS, new GroupService(served, keeper, minVersions));
     var lists = new GroupListService(served, keeper, forwarder, settings.limits());
@@ -191,13 +191,13 @@ public final class ServedGroups {
     served.offer(BackupService.METHODS, new BackupService(ofDefault.services(), keeper, forwarder));
     served.offer(DevService.METHODS, dev);
     var own = GroupRouting.of(node, served.rpcs(), keeper, ClientApi::named);
-    var forNodes = gate.guard(own, ClientApi::named);
+    var forNodes = authorizer.protect(own, ClientApi::named);
     CutServer.addTo(forNodes, keeper);
     parties.addTo(forNodes);
     lists.addTo(forNodes);
     recoveries.addTo(forNodes);
     ForwardedServer.listen(node, unread, replicas, forNodes);
-    return gate.guard(
+    return authorizer.protect(
         ReplicaRouting.of(node, own, keeper, forwarder, ClientApi::named), ClientApi::named);
   }
 

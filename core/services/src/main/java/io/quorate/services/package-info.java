@@ -8,7 +8,7 @@
 /// | 6 | `recovery` | makes a new group or cluster from surviving replicas | `Recovery`, `Survivor` |
 /// | 6 | `backup` | backups and restores | `ConsistentCut` |
 /// | 5 | `directory` | creates, lists and deletes groups | `GroupService` |
-/// | 4 | `auth` | checks rights, and manages users and roles | `Gate` |
+/// | 4 | `auth` | checks rights, and manages users and roles | `Authorizer` |
 /// | 3 | `commit` | transactions across groups | `TransactionCommit` |
 /// | 3 | `queue` | locks and elections | `OwnerQueue` |
 /// | 3 | `members` | changes of members and protocols | `Planner`, `Steering` |

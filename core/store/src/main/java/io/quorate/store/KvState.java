@@ -47,7 +47,7 @@ import io.quorate.store.mvcc.Meta;
 import io.quorate.store.mvcc.Meta.Revisions;
 import io.quorate.store.mvcc.PendingDelete;
 import io.quorate.store.mvcc.Version;
-import io.quorate.store.policy.Guard;
+import io.quorate.store.policy.CommandAuthorizer;
 import io.quorate.store.policy.Policy;
 import io.quorate.store.query.ResponseBudget;
 import io.quorate.store.query.Responses;
@@ -110,7 +110,7 @@ final class KvState {
   private final Leases leases;
   private final Sessions sessions;
   private final Policy policy;
-  private final Guard guard;
+  private final CommandAuthorizer authorizer;
   private final GroupChanges groupChanges;
   private final GroupLoader loader;
   private final Transactions transactions;
@@ -167,7 +167,7 @@ final class KvState {
             shared == null ? null : shared.caches());
     this.keys = new LayeredKeys(memtables, cache, new EngineKeys(stored));
     this.policy = new Policy(stored, memtables::active);
-    this.guard = new Guard(stored, policy, sessions, keys, memtables::active);
+    this.authorizer = new CommandAuthorizer(stored, policy, sessions, keys, memtables::active);
     this.groupChanges = new GroupChanges(cluster, policy);
     this.loader = new GroupLoader(stored, memtables, keys, leases);
     var spans = new Spans(revisions.newest());
@@ -325,8 +325,8 @@ final class KvState {
     return policy;
   }
 
-  Guard guard() {
-    return guard;
+  CommandAuthorizer authorizer() {
+    return authorizer;
   }
 
   MemtableFlusher flusher() {
@@ -404,7 +404,7 @@ final class KvState {
     try {
       var command = Command.decode(bytes);
       var action = command.action();
-      var refusal = guard.refusal(command, action);
+      var refusal = authorizer.refusal(command, action);
       if (refusal == null) {
         refusal = tree.refusal(action, featureLevel);
       }
@@ -466,7 +466,7 @@ final class KvState {
       case Action.Announce(var notice) -> announce(notice);
       case Action.ChangePolicy(var change) -> change(change);
       case Action.RaiseMinVersion(var minVersion) -> {
-        guard.raise(minVersion);
+        authorizer.raise(minVersion);
         yield done();
       }
       case Action.IssueToken(var issue) -> doneUnless(policy.issue(issue));
@@ -592,7 +592,7 @@ final class KvState {
         leases.remove(id, expired, memtables.active());
         for (long session : sessions.ofLease(id)) {
           sessions.end(session);
-          guard.onSessionEnd(session);
+          authorizer.onSessionEnd(session);
         }
       }
     }
@@ -613,7 +613,7 @@ final class KvState {
     if (failure != null) {
       return new Outcome.Failed(failure);
     }
-    guard.onSessionOpen(id, authority);
+    authorizer.onSessionOpen(id, authority);
     return Outcome.Done.ofPosition(revisions.newest(), id);
   }
 
@@ -672,7 +672,7 @@ final class KvState {
   private Outcome change(PolicyChange change) {
     var failure = policy.change(change, cluster.groups()::exists);
     if (policy.isEnabled()) {
-      guard.endSessionsWithoutOwner();
+      authorizer.endSessionsWithoutOwner();
     }
     return doneUnless(failure);
   }
@@ -849,7 +849,7 @@ final class KvState {
           featureLevel,
           sessions,
           transactions,
-          guard);
+          authorizer);
     }
   }
 }

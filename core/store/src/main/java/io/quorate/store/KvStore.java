@@ -23,7 +23,7 @@ import io.quorate.store.lease.Leases;
 import io.quorate.store.mvcc.Alarm;
 import io.quorate.store.mvcc.Lessorship;
 import io.quorate.store.mvcc.Meta;
-import io.quorate.store.policy.Guard;
+import io.quorate.store.policy.CommandAuthorizer;
 import io.quorate.store.policy.Policy;
 import io.quorate.store.query.PartOutcome;
 import io.quorate.store.query.Query;
@@ -261,9 +261,9 @@ public final class KvStore implements StateMachine<Outcome> {
     if (commandObserver != null) {
       commandObserver.onCommandStart(command);
     }
-    long minVersion = guard().minVersion();
+    long minVersion = authorizer().minVersion();
     var outcome = state.apply(command, responseNeeded);
-    if (guard().minVersion() != minVersion) {
+    if (authorizer().minVersion() != minVersion) {
       minVersionObserver.run();
     }
     if (commandObserver != null) {
@@ -469,8 +469,8 @@ public final class KvStore implements StateMachine<Outcome> {
   }
 
   /// The minimum version, and the owners of sessions.
-  public Guard guard() {
-    return state.guard();
+  public CommandAuthorizer authorizer() {
+    return state.authorizer();
   }
 
   /// Registers an action that runs when the minimum version may have risen. In `default`, it rises

@@ -78,7 +78,7 @@ public final class MinPolicyVersions {
   }
 
   private void onMinVersion(GroupServices group) {
-    highest = Math.max(highest, group.store().guard().minVersion());
+    highest = Math.max(highest, group.store().authorizer().minVersion());
     if (policy().version() != seenVersion && !isPlanned) {
       isPlanned = true;
       groups.whenCurrent(this::onNewVersion);
@@ -93,7 +93,7 @@ public final class MinPolicyVersions {
   }
 
   private boolean isLow(GroupServices group) {
-    return group.store().guard().minVersion() < policy().version();
+    return group.store().authorizer().minVersion() < policy().version();
   }
 
   private void raiseIfLeader(GroupServices group) {

@@ -24,7 +24,8 @@ import java.util.OptionalInt;
 import java.util.TreeSet;
 import java.util.stream.Stream;
 
-/// The keys and groups that the calls of `Transactions` concern, for the gate and the audit log.
+/// The keys and groups that the calls of `Transactions` concern, for the authorizer and the audit
+/// log.
 final class TransactionAccess {
   private TransactionAccess() {}
 

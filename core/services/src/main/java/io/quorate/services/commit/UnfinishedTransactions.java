@@ -152,8 +152,8 @@ public final class UnfinishedTransactions {
     return user != null
         && !user.isRoot()
         && (coordinator == null
-            || !coordinator.store().guard().isOpen(id.session())
-            || coordinator.store().guard().belongsToAnother(id.session(), user.id()));
+            || !coordinator.store().authorizer().isOpen(id.session())
+            || coordinator.store().authorizer().belongsToAnother(id.session(), user.id()));
   }
 
   /// Asks the groups with locks twice, because the transaction may end while a silent group delays

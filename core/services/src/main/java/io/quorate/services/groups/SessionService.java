@@ -94,7 +94,7 @@ public final class SessionService {
     }
     Runnable check =
         () -> {
-          var guard = served.store().guard();
+          var guard = served.store().authorizer();
           if (!guard.isOpen(session)) {
             call.onResult(new Outcome.Failed(Failure.SESSION_ENDED));
           } else if (guard.belongsToAnother(session, user.id())) {
@@ -103,7 +103,7 @@ public final class SessionService {
             then.run();
           }
         };
-    if (served.store().guard().isOpen(session)) {
+    if (served.store().authorizer().isOpen(session)) {
       check.run();
     } else {
       served.afterBarrier(call, check);

@@ -222,7 +222,7 @@ final class ActiveLessor {
       boolean renew, long id, Authority authority, Consumer<@Nullable LeaseState> answer) {
     // A renewal that will be refused must not delay the expiry.
     var known =
-        renew && store.guard().refusalToRenew(id, authority) == null ? leases.get(id) : null;
+        renew && store.authorizer().refusalToRenew(id, authority) == null ? leases.get(id) : null;
     if (known != null) {
       known.renewals++;
     }
@@ -231,7 +231,7 @@ final class ActiveLessor {
           @Override
           public void onResult(Long index) {
             confirmed();
-            var refusal = renew ? store.guard().refusalToRenew(id, authority) : null;
+            var refusal = renew ? store.authorizer().refusalToRenew(id, authority) : null;
             if (refusal == null) {
               reply(renew, id, answer);
             } else {

@@ -18,8 +18,8 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/// The declaration of a method of the client API. The gate, the routing, the audit log and the JSON
-/// gateway know a method only through it.
+/// The declaration of a method of the client API. The authorizer, the routing, the audit log and
+/// the JSON gateway know a method only through it.
 ///
 /// A declaration begins with a descriptor, a scope and a right, and ends with a handler:
 ///

@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 
 /// The client of one call, as the node has checked it.
 public interface Caller {
-  /// A client that has not passed the gate. Its commands fail once the cluster has had users.
+  /// A client that has not passed the authorizer. Its commands fail once the cluster has had users.
   Caller UNCHECKED = new FixedCaller(Authority.ANONYMOUS);
 
   /// The node itself.

@@ -1,7 +1,7 @@
 /// Serves the clients of ZooKeeper. [io.quorate.store.tree] describes the state of a tree.
 ///
 /// A connection is one stream of [TreeService#CONNECT], and each message holds whole frames. So the
-/// gate, the routing, the forwarding and the simulator treat it like any other call.
+/// authorizer, the routing, the forwarding and the simulator treat it like any other call.
 ///
 /// | promise of ZooKeeper | rule | class |
 /// | --- | --- | --- |

@@ -16,7 +16,7 @@ import io.quorate.store.mvcc.RetainedChanges;
 import io.quorate.store.mvcc.StoreView;
 import io.quorate.store.mvcc.StoredLeases;
 import io.quorate.store.mvcc.Version;
-import io.quorate.store.policy.Guard;
+import io.quorate.store.policy.CommandAuthorizer;
 import io.quorate.store.query.Responses;
 import io.quorate.store.session.Sessions;
 import java.util.List;
@@ -79,7 +79,7 @@ public record StoreHash(int hash, long compacted, long revision, long newest)
       long featureLevel,
       Sessions sessions,
       Transactions transactions,
-      Guard guard) {
+      CommandAuthorizer authorizer) {
     var upper = new CRC32();
     var lower = new CRC32C();
     var out = new WireWriter();
@@ -94,7 +94,7 @@ public record StoreHash(int hash, long compacted, long revision, long newest)
     ClusterPlan.CODEC.write(directory.plan(), out);
     sessions.write(out);
     transactions.write(out);
-    guard.write(out);
+    authorizer.write(out);
     leases.ttls().forEach((id, ttlSeconds) -> add(id, ttlSeconds, keys, out));
     update(upper, out);
     update(lower, out);

@@ -109,7 +109,7 @@ class PolicyTest {
     other.install(store.image(10), "2");
     assertThat(other.store.digest()).isEqualTo(digest);
     assertThat(other.store.policy().isEnabled()).isTrue();
-    assertThat(other.store.guard().minVersion()).isEqualTo(99);
+    assertThat(other.store.authorizer().minVersion()).isEqualTo(99);
   }
 
   @Test

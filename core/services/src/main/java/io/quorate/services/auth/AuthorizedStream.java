@@ -20,8 +20,8 @@ import org.jspecify.annotations.Nullable;
 ///
 /// While responses are held back, the service sees a client that does not read. So a watcher gets
 /// no events then, and none of its events have to be dropped.
-final class GuardedStream implements StreamRpc.Requests, Gate.Lasting {
-  private final Gate gate;
+final class AuthorizedStream implements StreamRpc.Requests, Authorizer.Lasting {
+  private final Authorizer authorizer;
   private final ApiMethod<?> method;
   private final StreamRpc rpc;
   private final Rpc.Metadata metadata;
@@ -49,23 +49,25 @@ final class GuardedStream implements StreamRpc.Requests, Gate.Lasting {
 
   private boolean isOver;
 
-  GuardedStream(
-      Gate gate,
+  AuthorizedStream(
+      Authorizer authorizer,
       ApiMethod<?> method,
       StreamRpc rpc,
       Rpc.Metadata metadata,
       StreamRpc.Responses client) {
-    this.gate = gate;
+    this.authorizer = authorizer;
     this.method = method;
     this.rpc = rpc;
     this.metadata = metadata;
     this.client = client;
-    this.caller = gate.caller(method, metadata, this::standing);
-    this.intake = gate.intake(method, caller);
+    this.caller = authorizer.caller(method, metadata, this::standing);
+    this.intake = authorizer.intake(method, caller);
   }
 
   private Demand standing() {
-    return first == null ? method.demandToOpen(metadata) : gate.demand(method, metadata, first);
+    return first == null
+        ? method.demandToOpen(metadata)
+        : authorizer.demand(method, metadata, first);
   }
 
   StreamRpc.Requests begin() {
@@ -113,7 +115,7 @@ final class GuardedStream implements StreamRpc.Requests, Gate.Lasting {
     caller.onRouted();
     client.chargeTo(caller.home());
     allowedIn = caller.permit().version();
-    gate.add(this);
+    authorizer.add(this);
     service = rpc.open(metadata.by(caller), new Responses());
   }
 
@@ -138,7 +140,7 @@ final class GuardedStream implements StreamRpc.Requests, Gate.Lasting {
     var requests = requireNonNull(service);
     Runnable allowed =
         () -> {
-          gate.audit(method, metadata, request, caller, 0);
+          authorizer.audit(method, metadata, request, caller, 0);
           requests.onRequest(request);
         };
     if (requests instanceof StreamRpc.Forwarded) {
@@ -151,7 +153,7 @@ final class GuardedStream implements StreamRpc.Requests, Gate.Lasting {
             intake.release();
             allowed.run();
           };
-      check(() -> gate.demand(method, metadata, request), released, this::refuse);
+      check(() -> authorizer.demand(method, metadata, request), released, this::refuse);
     } else {
       first = first == null ? request : first;
       check(this::standing, allowed, this::deny);
@@ -167,7 +169,7 @@ final class GuardedStream implements StreamRpc.Requests, Gate.Lasting {
       deny(denial);
     } else {
       intake.release();
-      gate.audit(method, metadata, Bytes.EMPTY, caller, denial.code().number());
+      authorizer.audit(method, metadata, Bytes.EMPTY, caller, denial.code().number());
       watchers.onRefused(denial);
     }
   }
@@ -210,7 +212,7 @@ final class GuardedStream implements StreamRpc.Requests, Gate.Lasting {
 
   private void abort(RpcError error) {
     if (!isOver) {
-      gate.audit(method, metadata, Bytes.EMPTY, caller, error.code().number());
+      authorizer.audit(method, metadata, Bytes.EMPTY, caller, error.code().number());
       close();
       client.fail(error);
       onInterrupted();
@@ -222,13 +224,13 @@ final class GuardedStream implements StreamRpc.Requests, Gate.Lasting {
     held.clear();
     arrived.clear();
     intake.release();
-    gate.remove(this);
+    authorizer.remove(this);
   }
 
   // Changes of the policy
 
   private boolean maySend() {
-    var minVersions = gate.minVersions();
+    var minVersions = authorizer.minVersions();
     return allowedIn == minVersions.policy().version() && !minVersions.isBehind();
   }
 
@@ -249,7 +251,7 @@ final class GuardedStream implements StreamRpc.Requests, Gate.Lasting {
   private void catchUp() {
     if (!isCatchingUp) {
       isCatchingUp = true;
-      gate.later(
+      authorizer.later(
           () -> caller.checkNewest(this::standing, this::onCaughtUp, this::deny, this::abort));
     }
   }
@@ -271,7 +273,7 @@ final class GuardedStream implements StreamRpc.Requests, Gate.Lasting {
       watchers.cancelRefused(
           keys -> caller.denial(() -> new KeyUses(metadata.groupName()).read(keys).demand()));
     }
-    allowedIn = gate.minVersions().policy().version();
+    allowedIn = authorizer.minVersions().policy().version();
     if (!maySend()) {
       catchUp();
       return;
@@ -299,7 +301,7 @@ final class GuardedStream implements StreamRpc.Requests, Gate.Lasting {
 
     /// If not, the stream resumes when the policy has changed, or when this node has caught up.
     private boolean isOpen() {
-      if (gate.minVersions().isBehind()) {
+      if (authorizer.minVersions().isBehind()) {
         catchUp();
       }
       return held.isEmpty() && maySend();
@@ -326,7 +328,7 @@ final class GuardedStream implements StreamRpc.Requests, Gate.Lasting {
     @Override
     public void fail(RpcError why) {
       if (!isOver) {
-        gate.audit(method, metadata, Bytes.EMPTY, caller, why.code().number());
+        authorizer.audit(method, metadata, Bytes.EMPTY, caller, why.code().number());
       }
       close();
       client.fail(why);

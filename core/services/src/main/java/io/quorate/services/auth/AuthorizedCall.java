@@ -9,12 +9,12 @@ import io.quorate.services.rpc.Rpc;
 import io.quorate.services.rpc.RpcError;
 import org.jspecify.annotations.Nullable;
 
-/// One unary call on its way through the [Gate], and its answer on the way back.
-final class GuardedCall implements Rpc.Reply, Gate.Lasting {
+/// One unary call on its way through the [Authorizer], and its answer on the way back.
+final class AuthorizedCall implements Rpc.Reply, Authorizer.Lasting {
   /// How often a call is checked again because the policy keeps changing.
   private static final int MAX_RETRIES = 20;
 
-  private final Gate gate;
+  private final Authorizer authorizer;
   private final ApiMethod<?> method;
   private final Rpc rpc;
   private final Rpc.Metadata metadata;
@@ -30,26 +30,26 @@ final class GuardedCall implements Rpc.Reply, Gate.Lasting {
   private int retries;
   private boolean isAnswered;
 
-  GuardedCall(
-      Gate gate,
+  AuthorizedCall(
+      Authorizer authorizer,
       ApiMethod<?> method,
       Rpc rpc,
       Rpc.Metadata metadata,
       Bytes request,
       Rpc.Reply reply) {
-    this.gate = gate;
+    this.authorizer = authorizer;
     this.method = method;
     this.rpc = rpc;
     this.metadata = metadata;
     this.request = request;
     this.reply = reply;
-    this.caller = gate.caller(method, metadata, this::demand);
-    this.intake = gate.intake(method, caller);
+    this.caller = authorizer.caller(method, metadata, this::demand);
+    this.intake = authorizer.intake(method, caller);
   }
 
   private Demand demand() {
     if (demand == null) {
-      demand = gate.demand(method, metadata, request);
+      demand = authorizer.demand(method, metadata, request);
     }
     return demand;
   }
@@ -108,7 +108,7 @@ final class GuardedCall implements Rpc.Reply, Gate.Lasting {
       return;
     }
     cancel = action;
-    gate.add(this);
+    authorizer.add(this);
     reply.whenCancelled(action);
   }
 
@@ -177,9 +177,9 @@ final class GuardedCall implements Rpc.Reply, Gate.Lasting {
 
   private void end(int code) {
     isAnswered = true;
-    gate.remove(this);
+    authorizer.remove(this);
     intake.release();
     int outcome = code != 0 && isCancelled() ? Code.CANCELLED.number() : code;
-    gate.audit(method, metadata, intake.mayParse() ? request : Bytes.EMPTY, caller, outcome);
+    authorizer.audit(method, metadata, intake.mayParse() ? request : Bytes.EMPTY, caller, outcome);
   }
 }

@@ -22,7 +22,7 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// Checks the [Authority] of commands and lease renewals against the state of one group.
-public final class Guard {
+public final class CommandAuthorizer {
   private final Policy policy;
   private final Sessions sessions;
   private final LayeredKeys keys;
@@ -37,7 +37,7 @@ public final class Guard {
   ///
   /// @param keys the newest state
   /// @param memtable gives the memtable that receives the changes
-  public Guard(
+  public CommandAuthorizer(
       EngineView stored,
       Policy policy,
       Sessions sessions,

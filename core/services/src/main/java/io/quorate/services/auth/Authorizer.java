@@ -18,7 +18,7 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// The one check that all calls of clients pass, before they are routed to a group.
-public final class Gate {
+public final class Authorizer {
   public static final List<MethodTable<?>> TABLES =
       List.of(AuthService.METHODS, LoginService.METHODS);
 
@@ -42,7 +42,8 @@ public final class Gate {
   /// Also offers etcd's `Auth`.
   ///
   /// @param served that of the group `default`
-  public Gate(ServedGroup served, MinPolicyVersions minVersions, AuthPorts ports, int maxTxnOps) {
+  public Authorizer(
+      ServedGroup served, MinPolicyVersions minVersions, AuthPorts ports, int maxTxnOps) {
     this.node = served.node();
     this.served = served;
     this.maxTxnOps = maxTxnOps;
@@ -60,15 +61,15 @@ public final class Gate {
   /// The same methods, for callers who have the right.
   ///
   /// @param declared gives the declaration of a method by its full name
-  public RpcMethods guard(RpcMethods all, Function<String, ApiMethod<?>> declared) {
+  public RpcMethods protect(RpcMethods all, Function<String, ApiMethod<?>> declared) {
     return all.map(
         declared,
         (method, rpc) ->
             (metadata, request, reply) ->
-                new GuardedCall(this, method, rpc, metadata, request, reply).begin(),
+                new AuthorizedCall(this, method, rpc, metadata, request, reply).begin(),
         (method, rpc) ->
             (metadata, responses) ->
-                new GuardedStream(this, method, rpc, metadata, responses).begin());
+                new AuthorizedStream(this, method, rpc, metadata, responses).begin());
   }
 
   MinPolicyVersions minVersions() {
