@@ -4,7 +4,7 @@ import io.quorate.server.config.AutoCompaction;
 import io.quorate.server.config.Endpoint;
 import io.quorate.server.config.ServerConfig;
 import io.quorate.server.config.Version;
-import io.quorate.services.ServedGroups;
+import io.quorate.services.ServiceWiring;
 import io.quorate.services.etcd.EtcdServices;
 import io.quorate.services.placement.PlacerTask;
 import io.quorate.services.zookeeper.TreeService;
@@ -14,8 +14,8 @@ import io.quorate.store.directory.Retention;
 final class GroupSettings {
   private GroupSettings() {}
 
-  static ServedGroups.Settings of(ServerConfig config) {
-    return new ServedGroups.Settings(
+  static ServiceWiring.Settings of(ServerConfig config) {
+    return new ServiceWiring.Settings(
         config.name(),
         config.urls().advertiseClient().stream().map(Endpoint::url).toList(),
         new EtcdServices.Settings(

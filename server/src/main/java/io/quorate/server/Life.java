@@ -14,7 +14,7 @@ import io.quorate.server.metrics.ActivityRecorder;
 import io.quorate.server.metrics.GroupMetrics;
 import io.quorate.server.metrics.ServerMetrics;
 import io.quorate.server.zookeeper.FourLetterWords;
-import io.quorate.services.ServedGroups;
+import io.quorate.services.ServiceWiring;
 import io.quorate.services.dev.NodeControl;
 import io.quorate.store.engine.EngineException;
 import java.io.IOException;
@@ -119,7 +119,7 @@ final class Life {
     }
   }
 
-  private ServedGroups startGroups() throws DamageException {
+  private ServiceWiring startGroups() throws DamageException {
     var node = parts.node;
     node.start();
 
@@ -129,7 +129,7 @@ final class Life {
     }
     // Must run before the first turn, which already calls the listeners.
     var groups =
-        new ServedGroups(
+        new ServiceWiring(
             node,
             parts.stores,
             parts.unread,

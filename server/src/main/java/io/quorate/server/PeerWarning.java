@@ -3,7 +3,7 @@ package io.quorate.server;
 import io.netty.channel.EventLoop;
 import io.quorate.server.config.Endpoint;
 import io.quorate.server.config.ServerConfig;
-import io.quorate.services.ServedGroups;
+import io.quorate.services.ServiceWiring;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
@@ -20,11 +20,11 @@ final class PeerWarning {
           + " --peer-trusted-ca-file";
 
   private final boolean arePeersVerified;
-  private final Optional<ServedGroups> groups;
+  private final Optional<ServiceWiring> groups;
   private boolean isLogged;
 
   /// @param groups empty if the node is out of service
-  PeerWarning(ServerConfig config, Optional<ServedGroups> groups) {
+  PeerWarning(ServerConfig config, Optional<ServiceWiring> groups) {
     this.arePeersVerified =
         config.tls().peer().trusted().isPresent()
             && config.urls().listenPeer().stream().allMatch(Endpoint::isTls);

@@ -1,6 +1,6 @@
 package io.quorate.server;
 
-import io.quorate.services.ServedGroups;
+import io.quorate.services.ServiceWiring;
 import io.quorate.services.etcd.EtcdServices;
 import io.quorate.services.rpc.RpcMethods;
 import java.util.Optional;
@@ -11,8 +11,8 @@ import org.jspecify.annotations.Nullable;
 /// @param rpcs the methods for clients
 /// @param groups empty if the node is out of service
 /// @param outOfService the reason why the node is permanently out of service, or null
-record Started(RpcMethods rpcs, Optional<ServedGroups> groups, @Nullable String outOfService) {
-  static Started serving(ServedGroups groups) {
+record Started(RpcMethods rpcs, Optional<ServiceWiring> groups, @Nullable String outOfService) {
+  static Started serving(ServiceWiring groups) {
     return new Started(groups.rpcs(), Optional.of(groups), null);
   }
 

@@ -1,5 +1,5 @@
 /// The services that a node offers on its key-value stores. They run on the loop of the node.
-/// [ServedGroups] starts and connects them, for the server and for the simulator.
+/// [ServiceWiring] starts and connects them, for the server and for the simulator.
 ///
 /// A package uses only packages in lower layers.
 ///
@@ -18,7 +18,7 @@
 /// | 2 | `placement` | chooses the nodes of placed groups | `Placer` |
 /// | 2 | `upkeep` | periodic tasks of a group | `AutoCompactor` |
 /// | 2 | `peers` | the questions to other nodes | `NodeApi` |
-/// | 1 | `groups` | the groups of this node, and their lookup | `ServedGroup`, `GroupKeeper` |
+/// | 1 | `groups` | the groups of this node, and their lookup | `ServedGroup`, `GroupRegistry` |
 /// | 1 | `forwarding` | passes calls on to a node with the replica | `Forwarder` |
 /// | 1 | `lease` | keeps the time of leases | `Lessor` |
 /// | 1 | `dev` | stops and starts the nodes of `quorate dev` | `DevService` |

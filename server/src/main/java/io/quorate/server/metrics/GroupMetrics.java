@@ -1,6 +1,6 @@
 package io.quorate.server.metrics;
 
-import io.quorate.services.ServedGroups;
+import io.quorate.services.ServiceWiring;
 import io.quorate.services.groups.GroupServices;
 import java.util.List;
 import java.util.Optional;
@@ -20,10 +20,10 @@ public final class GroupMetrics {
   private static final List<String> LABELS = List.of("group", "owner");
 
   private final NodeMetrics metrics = new NodeMetrics();
-  private final Optional<ServedGroups> groups;
+  private final Optional<ServiceWiring> groups;
 
   /// @param groups empty if the node is out of service
-  public GroupMetrics(Optional<ServedGroups> groups) {
+  public GroupMetrics(Optional<ServiceWiring> groups) {
     this.groups = groups;
     metrics
         .gauges(
@@ -90,7 +90,7 @@ public final class GroupMetrics {
       ToDoubleFunction<GroupServices> value) {
     groups.ifPresent(served -> {
       var owners = served.ofDefault().store().policy().owners();
-      var all = served.keeper().all().stream().filter(isMeant).toList();
+      var all = served.registry().all().stream().filter(isMeant).toList();
       all.stream()
           .limit(MAX_GROUPS)
           .forEach(each ->

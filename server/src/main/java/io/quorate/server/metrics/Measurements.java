@@ -1,7 +1,7 @@
 package io.quorate.server.metrics;
 
 import io.quorate.node.Node;
-import io.quorate.services.ServedGroups;
+import io.quorate.services.ServiceWiring;
 import io.quorate.services.commit.TransactionLatencies;
 import io.quorate.services.etcd.ReadLatencies;
 import io.quorate.store.KvStore;
@@ -32,8 +32,8 @@ public final class Measurements {
   /// Where the groups report their durations.
   ///
   /// @param info takes log lines about normal operation
-  public ServedGroups.Reports reports(Consumer<String> info) {
-    return new ServedGroups.Reports(reads, transactions, info);
+  public ServiceWiring.Reports reports(Consumer<String> info) {
+    return new ServiceWiring.Reports(reads, transactions, info);
   }
 
   ReadLatencies reads() {

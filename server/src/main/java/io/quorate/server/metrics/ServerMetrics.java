@@ -12,7 +12,7 @@ import io.quorate.server.net.NettyNetwork;
 import io.quorate.server.rocksdb.StorageTimes;
 import io.quorate.server.rpc.RpcCounters;
 import io.quorate.server.tls.Tls;
-import io.quorate.services.ServedGroups;
+import io.quorate.services.ServiceWiring;
 import io.quorate.store.request.Outcome;
 import java.util.List;
 import java.util.Optional;
@@ -30,7 +30,7 @@ public final class ServerMetrics {
   /// @param clients the number of gRPC connections
   public record Sources(
       Node<Outcome> node,
-      Optional<ServedGroups> groups,
+      Optional<ServiceWiring> groups,
       Measurements measurements,
       FlushTimes journal,
       StorageTimes storage,

@@ -1,7 +1,7 @@
 package io.quorate.server.metrics;
 
-import io.quorate.services.ServedGroups;
-import io.quorate.services.groups.GroupKeeper;
+import io.quorate.services.ServiceWiring;
+import io.quorate.services.groups.GroupRegistry;
 import io.quorate.services.lease.LeaseCounters;
 import io.quorate.services.placement.PlacerTask;
 import io.quorate.services.placement.Reason;
@@ -211,7 +211,7 @@ final class StoreMetrics {
         .gauge(
             "quorate_transactions_unfinished",
             "Number of transactions across groups that have locked keys, counted in each group.",
-            () -> ofGroups(GroupKeeper::unfinishedTransactions))
+            () -> ofGroups(GroupRegistry::unfinishedTransactions))
         .histograms(
             "quorate_transaction_duration_seconds",
             "Time to commit a transaction across groups, in seconds.",
@@ -225,15 +225,15 @@ final class StoreMetrics {
   /// Totals. [GroupMetrics] has the series of single groups.
   private void groups() {
     metrics
-        .gauge("quorate_groups", "Number of groups.", () -> ofGroups(GroupKeeper::count))
+        .gauge("quorate_groups", "Number of groups.", () -> ofGroups(GroupRegistry::count))
         .gauge(
             "quorate_groups_with_alarm",
             "Number of groups in which an alarm is raised.",
-            () -> ofGroups(GroupKeeper::withAlarm))
+            () -> ofGroups(GroupRegistry::withAlarm))
         .gauge(
             "quorate_groups_without_leader",
             "Number of groups of which this node knows no leader.",
-            () -> ofGroups(GroupKeeper::withoutLeader))
+            () -> ofGroups(GroupRegistry::withoutLeader))
         .gauge(
             "quorate_groups_without_quorum",
             "Number of groups, also on other nodes, of which this node reaches no quorum.",
@@ -290,12 +290,12 @@ final class StoreMetrics {
     }
   }
 
-  private double ofServed(ToDoubleFunction<ServedGroups> value) {
+  private double ofServed(ToDoubleFunction<ServiceWiring> value) {
     return sources.groups().map(value::applyAsDouble).orElse(0.0);
   }
 
-  private double ofGroups(ToDoubleFunction<GroupKeeper> value) {
-    return ofServed(groups -> value.applyAsDouble(groups.keeper()));
+  private double ofGroups(ToDoubleFunction<GroupRegistry> value) {
+    return ofServed(groups -> value.applyAsDouble(groups.registry()));
   }
 
   private double ofLeases(ToDoubleFunction<LeaseCounters> value) {

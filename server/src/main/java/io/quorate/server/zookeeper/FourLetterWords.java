@@ -2,8 +2,8 @@ package io.quorate.server.zookeeper;
 
 import io.quorate.server.config.Version;
 import io.quorate.server.config.ZooKeeperConfig;
-import io.quorate.services.ServedGroups;
-import io.quorate.services.groups.GroupKeeper;
+import io.quorate.services.ServiceWiring;
+import io.quorate.services.groups.GroupRegistry;
 import io.quorate.services.groups.GroupServices;
 import io.quorate.services.zookeeper.TreeService;
 import java.util.ArrayList;
@@ -20,24 +20,24 @@ public final class FourLetterWords {
       "This ZooKeeper instance is not currently serving requests\n";
 
   private final ZooKeeperConfig config;
-  private final Optional<ServedGroups> groups;
+  private final Optional<ServiceWiring> groups;
 
   /// @param groups empty if the node is out of service
-  public FourLetterWords(ZooKeeperConfig config, Optional<ServedGroups> groups) {
+  public FourLetterWords(ZooKeeperConfig config, Optional<ServiceWiring> groups) {
     this.config = config;
     this.groups = groups;
   }
 
   String answer(String word, ZooKeeperConfig.Url url) {
-    var keeper = groups.map(ServedGroups::keeper).filter(each -> serves(each, url.group()));
-    var here = keeper.map(each -> each.named(url.group()));
+    var registry = groups.map(ServiceWiring::registry).filter(each -> serves(each, url.group()));
+    var here = registry.map(each -> each.named(url.group()));
     return switch (word) {
       case "ruok" -> "imok";
-      case "isro" -> keeper.isPresent() ? "rw" : "null";
+      case "isro" -> registry.isPresent() ? "rw" : "null";
       case "envi" -> "Environment:\nzookeeper.version=%s\n".formatted(VERSION);
-      case "srvr", "stat" -> keeper.isPresent() ? summary(here) : NOT_SERVING;
-      case "mntr" -> keeper.isPresent() ? figures(here) : NOT_SERVING;
-      case "conf" -> keeper.isPresent() ? settings(url) : NOT_SERVING;
+      case "srvr", "stat" -> registry.isPresent() ? summary(here) : NOT_SERVING;
+      case "mntr" -> registry.isPresent() ? figures(here) : NOT_SERVING;
+      case "conf" -> registry.isPresent() ? settings(url) : NOT_SERVING;
       default -> word + " is not executed because it is not in the whitelist.\n";
     };
   }
@@ -48,8 +48,8 @@ public final class FourLetterWords {
     var lines = new ArrayList<String>();
     for (var url : config.listen()) {
       groups
-          .map(ServedGroups::keeper)
-          .flatMap(keeper -> refusal(keeper, url.group()))
+          .map(ServiceWiring::registry)
+          .flatMap(registry -> refusal(registry, url.group()))
           .ifPresent(why ->
               lines.add(
                   "the port %s refuses ZooKeeper's clients: %s"
@@ -58,9 +58,9 @@ public final class FourLetterWords {
     return lines;
   }
 
-  private static Optional<String> refusal(GroupKeeper keeper, String group) {
-    var here = keeper.named(group);
-    if (keeper.numberOf(group).isEmpty()) {
+  private static Optional<String> refusal(GroupRegistry registry, String group) {
+    var here = registry.named(group);
+    if (registry.numberOf(group).isEmpty()) {
       return Optional.of("create the group that its URL names");
     }
     return here == null || here.mayBeTree()
@@ -69,14 +69,14 @@ public final class FourLetterWords {
   }
 
   /// A node without the replica forwards its connections.
-  private static boolean serves(GroupKeeper keeper, String group) {
-    var number = keeper.numberOf(group);
-    var here = keeper.named(group);
-    if (number.isEmpty() || keeper.ofDefault().served().node().outOfService() != null) {
+  private static boolean serves(GroupRegistry registry, String group) {
+    var number = registry.numberOf(group);
+    var here = registry.named(group);
+    if (number.isEmpty() || registry.ofDefault().served().node().outOfService() != null) {
       return false;
     }
     return here == null
-        ? keeper.isElsewhere(number.getAsInt())
+        ? registry.isElsewhere(number.getAsInt())
         : here.mayBeTree()
             && here.group().leadership().leader() != null
             && here.group().fitness().refusal() == null;

@@ -5,7 +5,7 @@ import static java.util.Objects.requireNonNull;
 import io.quorate.journal.DamageException;
 import io.quorate.journal.DiskException;
 import io.quorate.node.Node;
-import io.quorate.services.ServedGroups;
+import io.quorate.services.ServiceWiring;
 import io.quorate.services.commit.TransactionLatencies;
 import io.quorate.services.etcd.EtcdServices;
 import io.quorate.services.etcd.ReadLatencies;
@@ -269,7 +269,7 @@ public final class SimulatedStores {
   private RpcMethods serve(SimulatedHost host, Node<Outcome> node) {
     var self = node.members().nodes().get(node.id());
     var settings =
-        new ServedGroups.Settings(
+        new ServiceWiring.Settings(
             self == null ? "" : self.name(),
             List.of(clientUrl.apply(host)),
             new EtcdServices.Settings(
@@ -279,9 +279,9 @@ public final class SimulatedStores {
             placement.apply(host),
             TREES);
     var reports =
-        new ServedGroups.Reports(new ReadLatencies(), new TransactionLatencies(), node::log);
+        new ServiceWiring.Reports(new ReadLatencies(), new TransactionLatencies(), node::log);
     try {
-      return new ServedGroups(
+      return new ServiceWiring(
               node,
               requireNonNull(openers.get(host.id())),
               unread(host),

@@ -8,7 +8,7 @@ import io.quorate.node.Callback;
 import io.quorate.node.Countdown;
 import io.quorate.node.Node;
 import io.quorate.services.commit.Parties;
-import io.quorate.services.groups.GroupKeeper;
+import io.quorate.services.groups.GroupRegistry;
 import io.quorate.services.groups.GroupServices;
 import io.quorate.services.groups.ServedGroup;
 import io.quorate.services.groups.Whereabouts;
@@ -31,7 +31,7 @@ public final class MinPolicyVersions {
 
   private final Node<Outcome> node;
   private final ServedGroup ofDefault;
-  private final GroupKeeper groups;
+  private final GroupRegistry groups;
   private final Parties parties;
 
   /// The groups that this node leads, and whose minimum version it is raising.
@@ -45,7 +45,7 @@ public final class MinPolicyVersions {
   private boolean isPlanned;
 
   /// @param ofDefault that of the group `default`
-  public MinPolicyVersions(ServedGroup ofDefault, GroupKeeper groups, Parties parties) {
+  public MinPolicyVersions(ServedGroup ofDefault, GroupRegistry groups, Parties parties) {
     this.parties = parties;
     this.node = ofDefault.node();
     this.ofDefault = ofDefault;

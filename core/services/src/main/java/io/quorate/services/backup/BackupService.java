@@ -4,7 +4,7 @@ import io.quorate.api.errors.Code;
 import io.quorate.api.quorate.BackupsGrpc;
 import io.quorate.base.Bytes;
 import io.quorate.services.forwarding.Forwarder;
-import io.quorate.services.groups.GroupKeeper;
+import io.quorate.services.groups.GroupRegistry;
 import io.quorate.services.groups.GroupServices;
 import io.quorate.services.rpc.ApiMethod;
 import io.quorate.services.rpc.IgnoredRequests;
@@ -30,11 +30,11 @@ public final class BackupService {
   private static final int MAX_STREAMS = 4;
 
   private final GroupServices ofDefault;
-  private final GroupKeeper groups;
+  private final GroupRegistry groups;
   private final Forwarder forwarder;
   private final Set<Stream> streams = new LinkedHashSet<>();
 
-  public BackupService(GroupServices ofDefault, GroupKeeper groups, Forwarder forwarder) {
+  public BackupService(GroupServices ofDefault, GroupRegistry groups, Forwarder forwarder) {
     this.forwarder = forwarder;
     this.ofDefault = ofDefault;
     this.groups = groups;

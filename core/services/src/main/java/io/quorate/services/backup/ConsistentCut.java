@@ -3,7 +3,7 @@ package io.quorate.services.backup;
 import io.quorate.node.Countdown;
 import io.quorate.node.Node;
 import io.quorate.services.forwarding.Forwarder;
-import io.quorate.services.groups.GroupKeeper;
+import io.quorate.services.groups.GroupRegistry;
 import io.quorate.services.groups.GroupServices;
 import io.quorate.services.groups.Whereabouts;
 import io.quorate.services.peers.Cut.Report;
@@ -52,7 +52,7 @@ final class ConsistentCut {
 
   private final Node<Outcome> node;
   private final GroupServices ofDefault;
-  private final GroupKeeper groups;
+  private final GroupRegistry groups;
   private final Forwarder forwarder;
   private final Consumer<List<CutPart>> then;
   private final Consumer<String> failed;
@@ -71,7 +71,7 @@ final class ConsistentCut {
   /// @param failed takes the reason if there is no cut
   ConsistentCut(
       GroupServices ofDefault,
-      GroupKeeper groups,
+      GroupRegistry groups,
       Forwarder forwarder,
       Consumer<List<CutPart>> then,
       Consumer<String> failed) {

@@ -3,7 +3,7 @@ package io.quorate.services.backup;
 import io.quorate.api.errors.Failure;
 import io.quorate.base.Bytes;
 import io.quorate.base.MalformedException;
-import io.quorate.services.groups.GroupKeeper;
+import io.quorate.services.groups.GroupRegistry;
 import io.quorate.services.peers.Cut;
 import io.quorate.services.peers.NodeApi;
 import io.quorate.services.rpc.RpcMethods;
@@ -13,16 +13,16 @@ import org.jspecify.annotations.Nullable;
 /// Serves a [RemoteCutPart] of another node. The snapshot lasts as long as the stream.
 public final class CutServer implements StreamRpc.Requests {
 
-  private final GroupKeeper groups;
+  private final GroupRegistry groups;
   private final StreamRpc.Responses responses;
   private @Nullable LocalCutPart part;
 
-  private CutServer(GroupKeeper groups, StreamRpc.Responses responses) {
+  private CutServer(GroupRegistry groups, StreamRpc.Responses responses) {
     this.groups = groups;
     this.responses = responses;
   }
 
-  public static void addTo(RpcMethods forNodes, GroupKeeper groups) {
+  public static void addTo(RpcMethods forNodes, GroupRegistry groups) {
     forNodes
         .streams()
         .put(

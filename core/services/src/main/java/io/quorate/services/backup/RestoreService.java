@@ -14,7 +14,7 @@ import io.quorate.node.CallFailure;
 import io.quorate.node.Callback;
 import io.quorate.services.directory.GroupSettingsMessages;
 import io.quorate.services.directory.NewGroups;
-import io.quorate.services.groups.GroupKeeper;
+import io.quorate.services.groups.GroupRegistry;
 import io.quorate.services.groups.LoadingReplica;
 import io.quorate.services.groups.ServedGroup;
 import io.quorate.services.groups.Whereabouts;
@@ -56,10 +56,10 @@ public final class RestoreService {
               .unary(RestoreService::cancel));
 
   private final ServedGroup served;
-  private final GroupKeeper groups;
+  private final GroupRegistry groups;
 
   /// @param served that of the group `default`
-  public RestoreService(ServedGroup served, GroupKeeper groups) {
+  public RestoreService(ServedGroup served, GroupRegistry groups) {
     this.served = served;
     this.groups = groups;
   }

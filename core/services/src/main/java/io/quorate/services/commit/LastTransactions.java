@@ -4,7 +4,7 @@ import io.quorate.api.errors.Code;
 import io.quorate.node.Callback;
 import io.quorate.node.Countdown;
 import io.quorate.services.forwarding.Forwarder;
-import io.quorate.services.groups.GroupKeeper;
+import io.quorate.services.groups.GroupRegistry;
 import io.quorate.services.groups.GroupServices;
 import io.quorate.services.peers.Step;
 import io.quorate.services.rpc.RpcError;
@@ -35,7 +35,7 @@ public final class LastTransactions {
   public record Survivors(@Nullable GroupServices here, List<Forwarder> elsewhere) {}
 
   private final GroupServices own;
-  private final GroupKeeper groups;
+  private final GroupRegistry groups;
   private final Parties parties;
   private final IntFunction<@Nullable Survivors> lost;
   private final Map<TransactionId, Request.Txn> committed = new TreeMap<>();
@@ -44,7 +44,7 @@ public final class LastTransactions {
   /// @param lost gives null for a group that has a quorum, or is deleted
   public LastTransactions(
       GroupServices own,
-      GroupKeeper groups,
+      GroupRegistry groups,
       Parties parties,
       IntFunction<@Nullable Survivors> lost) {
     this.own = own;

@@ -5,7 +5,7 @@ import io.quorate.base.Bytes;
 import io.quorate.base.FeatureLevel;
 import io.quorate.node.Callback;
 import io.quorate.services.forwarding.Forwarder;
-import io.quorate.services.groups.GroupKeeper;
+import io.quorate.services.groups.GroupRegistry;
 import io.quorate.services.groups.ServedGroup;
 import io.quorate.services.groups.Whereabouts;
 import io.quorate.services.peers.NodeApi;
@@ -19,10 +19,10 @@ import org.jspecify.annotations.Nullable;
 
 /// Reaches any group for the steps of transactions, and takes the steps that other nodes send.
 public final class Parties {
-  private final GroupKeeper groups;
+  private final GroupRegistry groups;
   private final Forwarder forwarder;
 
-  public Parties(GroupKeeper groups, Forwarder forwarder) {
+  public Parties(GroupRegistry groups, Forwarder forwarder) {
     this.groups = groups;
     this.forwarder = forwarder;
   }

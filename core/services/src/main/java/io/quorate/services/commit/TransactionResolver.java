@@ -4,7 +4,7 @@ import io.quorate.node.Callback;
 import io.quorate.node.Countdown;
 import io.quorate.node.GroupTasks;
 import io.quorate.node.Scheduler;
-import io.quorate.services.groups.GroupKeeper;
+import io.quorate.services.groups.GroupRegistry;
 import io.quorate.services.groups.GroupServices;
 import io.quorate.services.peers.Step;
 import io.quorate.store.command.Command;
@@ -34,7 +34,7 @@ public final class TransactionResolver {
   private static final long PATIENCE_NANOS = 2_000_000_000;
 
   private final Scheduler node;
-  private final GroupKeeper groups;
+  private final GroupRegistry groups;
   private final Parties parties;
   private final GroupServices own;
 
@@ -42,7 +42,7 @@ public final class TransactionResolver {
   private final Map<TransactionId, Long> since = new TreeMap<>();
 
   public TransactionResolver(
-      Scheduler node, GroupKeeper groups, Parties parties, GroupServices own) {
+      Scheduler node, GroupRegistry groups, Parties parties, GroupServices own) {
     this.parties = parties;
     this.node = node;
     this.groups = groups;

@@ -19,7 +19,7 @@ import io.quorate.node.Countdown;
 import io.quorate.services.commit.TransactionCommit.Share;
 import io.quorate.services.contention.Hold;
 import io.quorate.services.etcd.EtcdServices;
-import io.quorate.services.groups.GroupKeeper;
+import io.quorate.services.groups.GroupRegistry;
 import io.quorate.services.groups.GroupServices;
 import io.quorate.services.groups.ServedGroup;
 import io.quorate.services.peers.Step;
@@ -70,7 +70,7 @@ public final class TransactionService {
               .unaryWithBytes(TransactionService::reserve));
 
   private final ServedGroup served;
-  private final GroupKeeper groups;
+  private final GroupRegistry groups;
   private final Parties parties;
   private final TransactionLatencies latencies;
   private final EtcdServices.Settings settings;
@@ -78,7 +78,7 @@ public final class TransactionService {
   /// @param served that of the group `default`
   public TransactionService(
       ServedGroup served,
-      GroupKeeper groups,
+      GroupRegistry groups,
       Parties parties,
       TransactionLatencies latencies,
       EtcdServices.Settings settings) {

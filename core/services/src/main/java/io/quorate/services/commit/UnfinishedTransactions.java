@@ -13,7 +13,7 @@ import io.quorate.api.quorate.TransactionsGrpc;
 import io.quorate.base.MalformedException;
 import io.quorate.node.Callback;
 import io.quorate.node.Countdown;
-import io.quorate.services.groups.GroupKeeper;
+import io.quorate.services.groups.GroupRegistry;
 import io.quorate.services.groups.GroupServices;
 import io.quorate.services.groups.ServedGroup;
 import io.quorate.services.peers.Step;
@@ -52,11 +52,11 @@ public final class UnfinishedTransactions {
   private record Locks(Party group, OpenTransactions.Held held) {}
 
   private final ServedGroup served;
-  private final GroupKeeper groups;
+  private final GroupRegistry groups;
   private final Parties parties;
 
   /// @param served that of the group `default`
-  public UnfinishedTransactions(ServedGroup served, GroupKeeper groups, Parties parties) {
+  public UnfinishedTransactions(ServedGroup served, GroupRegistry groups, Parties parties) {
     this.served = served;
     this.groups = groups;
     this.parties = parties;

@@ -12,7 +12,7 @@ import io.quorate.consensus.Era;
 import io.quorate.node.Countdown;
 import io.quorate.node.Node;
 import io.quorate.services.forwarding.Forwarder;
-import io.quorate.services.groups.GroupKeeper;
+import io.quorate.services.groups.GroupRegistry;
 import io.quorate.services.groups.GroupServices;
 import io.quorate.services.groups.ServedGroup;
 import io.quorate.services.peers.NodeApi;
@@ -37,13 +37,13 @@ public final class GroupListService {
 
   private final ServedGroup served;
   private final Forwarder forwarder;
-  private final GroupKeeper groups;
+  private final GroupRegistry groups;
   private final GroupLimits ofNode;
 
   /// @param served that of the group `default`
   /// @param ofNode the limits of groups that have none of their own
   public GroupListService(
-      ServedGroup served, GroupKeeper groups, Forwarder forwarder, GroupLimits ofNode) {
+      ServedGroup served, GroupRegistry groups, Forwarder forwarder, GroupLimits ofNode) {
     this.forwarder = forwarder;
     this.served = served;
     this.groups = groups;

@@ -13,7 +13,7 @@ import io.quorate.api.quorate.GroupsGrpc;
 import io.quorate.base.Bytes;
 import io.quorate.base.FeatureLevel;
 import io.quorate.services.auth.MinPolicyVersions;
-import io.quorate.services.groups.GroupKeeper;
+import io.quorate.services.groups.GroupRegistry;
 import io.quorate.services.groups.GroupServices;
 import io.quorate.services.groups.ServedGroup;
 import io.quorate.services.rpc.ApiMethod;
@@ -54,11 +54,11 @@ public final class GroupService {
   private static final long CLOSE_RETRY_NANOS = 200_000_000;
 
   private final ServedGroup served;
-  private final GroupKeeper groups;
+  private final GroupRegistry groups;
 
   private final MinPolicyVersions minVersions;
 
-  public GroupService(ServedGroup served, GroupKeeper groups, MinPolicyVersions minVersions) {
+  public GroupService(ServedGroup served, GroupRegistry groups, MinPolicyVersions minVersions) {
     this.minVersions = minVersions;
     this.served = served;
     this.groups = groups;

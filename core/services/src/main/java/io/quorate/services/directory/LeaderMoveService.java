@@ -4,7 +4,7 @@ import io.quorate.api.errors.Code;
 import io.quorate.api.quorate.GroupsGrpc;
 import io.quorate.api.quorate.MoveGroupLeaderRequest;
 import io.quorate.api.quorate.MoveGroupLeaderResponse;
-import io.quorate.services.groups.GroupKeeper;
+import io.quorate.services.groups.GroupRegistry;
 import io.quorate.services.groups.ServedGroup;
 import io.quorate.services.rpc.ApiMethod;
 import io.quorate.services.rpc.MethodTable;
@@ -25,9 +25,9 @@ public final class LeaderMoveService {
               .unary(LeaderMoveService::move));
 
   private final ServedGroup ofDefault;
-  private final GroupKeeper groups;
+  private final GroupRegistry groups;
 
-  public LeaderMoveService(ServedGroup ofDefault, GroupKeeper groups) {
+  public LeaderMoveService(ServedGroup ofDefault, GroupRegistry groups) {
     this.ofDefault = ofDefault;
     this.groups = groups;
   }

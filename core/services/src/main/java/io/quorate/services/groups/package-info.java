@@ -1,6 +1,6 @@
 /// The groups of a node, as all services use them.
 ///
-/// [GroupKeeper] opens and deletes replicas as the directory says, and locates a group.
+/// [GroupRegistry] opens and deletes replicas as the directory says, and locates a group.
 /// [ServedGroup] proposes the commands of callers, waits for barriers, and encodes answers.
 ///
 /// **Quota and alarms**

@@ -10,7 +10,7 @@ import io.quorate.consensus.Era;
 import io.quorate.node.CallFailure;
 import io.quorate.services.commit.LastTransactions;
 import io.quorate.services.commit.Parties;
-import io.quorate.services.groups.GroupKeeper;
+import io.quorate.services.groups.GroupRegistry;
 import io.quorate.services.groups.GroupServices;
 import io.quorate.services.groups.ServedGroup;
 import io.quorate.services.rpc.Credentials;
@@ -44,7 +44,7 @@ final class Recovery {
   /// @param clientApi gives the methods as clients call them
   record Ports(
       ServedGroup served,
-      GroupKeeper groups,
+      GroupRegistry groups,
       Parties parties,
       OtherNodes others,
       Supplier<RpcMethods> clientApi) {}

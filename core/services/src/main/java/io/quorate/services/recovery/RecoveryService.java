@@ -7,7 +7,7 @@ import io.quorate.base.Bytes;
 import io.quorate.node.Node;
 import io.quorate.services.commit.Parties;
 import io.quorate.services.forwarding.Forwarder;
-import io.quorate.services.groups.GroupKeeper;
+import io.quorate.services.groups.GroupRegistry;
 import io.quorate.services.groups.ServedGroup;
 import io.quorate.services.rpc.ApiMethod;
 import io.quorate.services.rpc.MethodTable;
@@ -33,7 +33,7 @@ public final class RecoveryService {
   public static final long MAX_BUMP = 1_000_000_000_000_000L;
 
   private final ServedGroup served;
-  private final GroupKeeper groups;
+  private final GroupRegistry groups;
   private final OtherNodes others;
   private final Recovery.Ports ports;
   private long attempts;
@@ -42,7 +42,7 @@ public final class RecoveryService {
   /// @param clientApi gives the methods as clients call them
   public RecoveryService(
       ServedGroup served,
-      GroupKeeper groups,
+      GroupRegistry groups,
       Parties parties,
       Forwarder forwarder,
       Supplier<RpcMethods> clientApi) {

@@ -4,7 +4,7 @@ import io.quorate.api.errors.Code;
 import io.quorate.api.errors.Failure;
 import io.quorate.node.CallFailure;
 import io.quorate.node.Node;
-import io.quorate.services.groups.GroupKeeper;
+import io.quorate.services.groups.GroupRegistry;
 import io.quorate.services.groups.GroupServices;
 import io.quorate.services.rpc.ApiMethod;
 import io.quorate.services.rpc.IgnoredRequests;
@@ -27,9 +27,9 @@ public final class GroupRouting {
       new RpcError(Code.UNAVAILABLE, "quorate: the group has just started on this node: try again");
 
   private final Node<Outcome> node;
-  private final GroupKeeper groups;
+  private final GroupRegistry groups;
 
-  private GroupRouting(Node<Outcome> node, GroupKeeper groups) {
+  private GroupRouting(Node<Outcome> node, GroupRegistry groups) {
     this.node = node;
     this.groups = groups;
   }
@@ -40,7 +40,7 @@ public final class GroupRouting {
   public static RpcMethods of(
       Node<Outcome> node,
       RpcMethods ofDefault,
-      GroupKeeper groups,
+      GroupRegistry groups,
       Function<String, ApiMethod<?>> declared) {
     var routing = new GroupRouting(node, groups);
     return ofDefault.map(declared, routing::unary, routing::stream);

@@ -5,7 +5,7 @@ import io.quorate.consensus.ReplicaId;
 import io.quorate.node.Callback;
 import io.quorate.node.Node;
 import io.quorate.services.forwarding.Replicas;
-import io.quorate.services.groups.GroupKeeper;
+import io.quorate.services.groups.GroupRegistry;
 import io.quorate.services.groups.Whereabouts;
 import java.util.List;
 import java.util.function.Consumer;
@@ -14,9 +14,9 @@ import java.util.function.Function;
 /// Finds the replicas of groups in this node's directory.
 public final class KnownReplicas implements Replicas {
   private final Node<?> node;
-  private final GroupKeeper groups;
+  private final GroupRegistry groups;
 
-  public KnownReplicas(Node<?> node, GroupKeeper groups) {
+  public KnownReplicas(Node<?> node, GroupRegistry groups) {
     this.node = node;
     this.groups = groups;
   }

@@ -3,7 +3,7 @@ package io.quorate.services.routing;
 import io.quorate.base.Bytes;
 import io.quorate.node.Node;
 import io.quorate.services.forwarding.Forwarder;
-import io.quorate.services.groups.GroupKeeper;
+import io.quorate.services.groups.GroupRegistry;
 import io.quorate.services.groups.Whereabouts;
 import io.quorate.services.rpc.ApiMethod;
 import io.quorate.services.rpc.Rpc;
@@ -20,10 +20,10 @@ public final class ReplicaRouting {
   private static final int UNKNOWN = Integer.MAX_VALUE;
 
   private final Node<?> node;
-  private final GroupKeeper groups;
+  private final GroupRegistry groups;
   private final Forwarder forwarder;
 
-  private ReplicaRouting(Node<?> node, GroupKeeper groups, Forwarder forwarder) {
+  private ReplicaRouting(Node<?> node, GroupRegistry groups, Forwarder forwarder) {
     this.node = node;
     this.groups = groups;
     this.forwarder = forwarder;
@@ -33,7 +33,7 @@ public final class ReplicaRouting {
   public static RpcMethods of(
       Node<?> node,
       RpcMethods own,
-      GroupKeeper groups,
+      GroupRegistry groups,
       Forwarder forwarder,
       Function<String, ApiMethod<?>> declared) {
     var routing = new ReplicaRouting(node, groups, forwarder);

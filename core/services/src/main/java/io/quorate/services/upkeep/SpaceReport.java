@@ -5,7 +5,7 @@ import io.quorate.node.DiskStates;
 import io.quorate.node.GroupTasks;
 import io.quorate.node.Node;
 import io.quorate.replica.ImageEvent;
-import io.quorate.services.groups.GroupKeeper;
+import io.quorate.services.groups.GroupRegistry;
 import io.quorate.services.groups.GroupServices;
 import io.quorate.store.apply.DeleteWait;
 import io.quorate.store.directory.GroupEntry;
@@ -26,7 +26,7 @@ public final class SpaceReport {
   private static final int MAX_NAMES = 5;
 
   private final Node<?> node;
-  private final GroupKeeper groups;
+  private final GroupRegistry groups;
   private final Consumer<String> info;
 
   /// The last event of each image that arrives or waits, by the number of its group.
@@ -39,7 +39,7 @@ public final class SpaceReport {
   private List<String> loggedRefusing = List.of();
 
   /// @param info takes log lines about normal operation
-  public SpaceReport(Node<?> node, GroupKeeper groups, Consumer<String> info) {
+  public SpaceReport(Node<?> node, GroupRegistry groups, Consumer<String> info) {
     this.node = node;
     this.groups = groups;
     this.info = info;

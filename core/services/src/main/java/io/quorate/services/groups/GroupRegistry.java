@@ -35,7 +35,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// A node has the replicas that confirmed eras name. So it may lack a group that exists, while it
 /// joins or leaves. Only the directory records whether a group is deleted.
-public final class GroupKeeper {
+public final class GroupRegistry {
   /// Starts what serves the clients of a group on this node.
   public interface Starter {
     GroupServices start(String name, Group<Outcome> group);
@@ -78,7 +78,7 @@ public final class GroupKeeper {
   private final Map<Integer, Runnable> limitListeners = new TreeMap<>();
 
   /// @param onLoading takes each replica of a restored group when it is opened
-  public GroupKeeper(
+  public GroupRegistry(
       Node<Outcome> node,
       GroupServices ofDefault,
       KvStores stores,

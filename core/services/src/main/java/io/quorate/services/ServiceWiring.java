@@ -35,7 +35,7 @@ import io.quorate.services.etcd.ReadLatencies;
 import io.quorate.services.forwarding.ForwardedServer;
 import io.quorate.services.forwarding.Forwarder;
 import io.quorate.services.forwarding.ReplicaHints;
-import io.quorate.services.groups.GroupKeeper;
+import io.quorate.services.groups.GroupRegistry;
 import io.quorate.services.groups.GroupServices;
 import io.quorate.services.groups.KvStores;
 import io.quorate.services.groups.LoadingReplica;
@@ -73,7 +73,7 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /// Starts the services and background tasks of each group of a node.
-public final class ServedGroups {
+public final class ServiceWiring {
   /// The settings of all groups.
   ///
   /// @param nodeName the name that the node publishes
@@ -112,7 +112,7 @@ public final class ServedGroups {
   private final LeaderHistory history = new LeaderHistory();
   private final DevService dev = new DevService();
   private final Parts ofDefault;
-  private final GroupKeeper keeper;
+  private final GroupRegistry registry;
   private final MemberServices members;
   private final KnownReplicas replicas;
   private final Forwarder forwarder;
@@ -129,7 +129,7 @@ public final class ServedGroups {
   /// @param unread the node's account of unread responses
   /// @param auth the cryptography for users, and the audit log
   /// @throws DamageException if the data of a group are damaged
-  public ServedGroups(
+  public ServiceWiring(
       Node<Outcome> node,
       KvStores stores,
       Unread unread,
@@ -145,24 +145,24 @@ public final class ServedGroups {
     this.settings = settings;
     this.reports = reports;
     this.ofDefault = serve(GroupEntry.DEFAULT, node.group());
-    this.keeper =
-        new GroupKeeper(node, ofDefault.services(), stores, this::start, this::startLoading);
-    this.replicas = new KnownReplicas(node, keeper);
+    this.registry =
+        new GroupRegistry(node, ofDefault.services(), stores, this::start, this::startLoading);
+    this.replicas = new KnownReplicas(node, registry);
     this.forwarder = new Forwarder(node, unread, replicas, new ReplicaHints(ofDefault.store()));
-    this.parties = new Parties(keeper, forwarder);
-    this.minVersions = new MinPolicyVersions(ofDefault.services().served(), keeper, parties);
+    this.parties = new Parties(registry, forwarder);
+    this.minVersions = new MinPolicyVersions(ofDefault.services().served(), registry, parties);
     this.members =
         new MemberServices(
             ofDefault.services().served(),
-            keeper::all,
+            registry::all,
             settings.services(),
             settings.placement(),
             reports.info());
-    this.space = new SpaceReport(node, keeper, reports.info());
+    this.space = new SpaceReport(node, registry, reports.info());
     space.addTo(ofDefault.services().served().tasks());
     complete(ofDefault.services());
-    keeper.open();
-    new Reclaimer(node, keeper::all).addTo(ofDefault.services().served().tasks());
+    registry.open();
+    new Reclaimer(node, registry::all).addTo(ofDefault.services().served().tasks());
     node.onService(_ -> endStreamsIfOut());
     this.rpcs = ofAll(auth);
   }
@@ -173,32 +173,33 @@ public final class ServedGroups {
     var served = ofDefault.services().served();
     var authorizer = new Authorizer(served, minVersions, auth, settings.services().maxTxnOps());
 
-    served.offer(GroupService.METHODS, new GroupService(served, keeper, minVersions));
-    var lists = new GroupListService(served, keeper, forwarder, settings.limits());
+    served.offer(GroupService.METHODS, new GroupService(served, registry, minVersions));
+    var lists = new GroupListService(served, registry, forwarder, settings.limits());
     served.offer(GroupListService.METHODS, lists);
-    served.offer(RestoreService.METHODS, new RestoreService(served, keeper));
-    var recoveries = new RecoveryService(served, keeper, parties, forwarder, this::rpcs);
+    served.offer(RestoreService.METHODS, new RestoreService(served, registry));
+    var recoveries = new RecoveryService(served, registry, parties, forwarder, this::rpcs);
     served.offer(RecoveryService.METHODS, recoveries);
-    var work = new RecentWork(node, keeper::all, members.placer().history());
+    var work = new RecentWork(node, registry::all, members.placer().history());
     served.offer(OverviewService.METHODS, new OverviewService(served, history, work));
-    served.offer(LeaderMoveService.METHODS, new LeaderMoveService(served, keeper));
+    served.offer(LeaderMoveService.METHODS, new LeaderMoveService(served, registry));
     served.offer(
         TransactionService.METHODS,
         new TransactionService(
-            served, keeper, parties, reports.transactions(), settings.services()));
+            served, registry, parties, reports.transactions(), settings.services()));
     served.offer(
-        UnfinishedTransactions.METHODS, new UnfinishedTransactions(served, keeper, parties));
-    served.offer(BackupService.METHODS, new BackupService(ofDefault.services(), keeper, forwarder));
+        UnfinishedTransactions.METHODS, new UnfinishedTransactions(served, registry, parties));
+    served.offer(
+        BackupService.METHODS, new BackupService(ofDefault.services(), registry, forwarder));
     served.offer(DevService.METHODS, dev);
-    var own = GroupRouting.of(node, served.rpcs(), keeper, ClientApi::named);
+    var own = GroupRouting.of(node, served.rpcs(), registry, ClientApi::named);
     var forNodes = authorizer.protect(own, ClientApi::named);
-    CutServer.addTo(forNodes, keeper);
+    CutServer.addTo(forNodes, registry);
     parties.addTo(forNodes);
     lists.addTo(forNodes);
     recoveries.addTo(forNodes);
     ForwardedServer.listen(node, unread, replicas, forNodes);
     return authorizer.protect(
-        ReplicaRouting.of(node, own, keeper, forwarder, ClientApi::named), ClientApi::named);
+        ReplicaRouting.of(node, own, registry, forwarder, ClientApi::named), ClientApi::named);
   }
 
   /// Watches would fall silent, and leases would expire. Their clients continue at another node.
@@ -207,7 +208,7 @@ public final class ServedGroups {
     if (why != null) {
       var error = RpcError.outOfService(why);
       forwarder.endStreams(error);
-      keeper.all().forEach(each -> each.leaderless().endOpen(error));
+      registry.all().forEach(each -> each.leaderless().endOpen(error));
     }
   }
 
@@ -265,7 +266,7 @@ public final class ServedGroups {
   }
 
   private boolean proposeElsewhere(int group, Bytes command, Callback<Outcome> call) {
-    boolean exists = keeper.exists(group);
+    boolean exists = registry.exists(group);
     if (exists) {
       parties.proposeElsewhere(group, command, call);
     }
@@ -296,7 +297,7 @@ public final class ServedGroups {
       new CorruptionCheck(node, services.name(), group, store)
           .addTo(tasks, settings.corruptionCheckNanos());
     }
-    new TransactionResolver(node, keeper, parties, services).addTo(tasks);
+    new TransactionResolver(node, registry, parties, services).addTo(tasks);
     new DeletionResolver(node, services).addTo(tasks);
   }
 
@@ -310,7 +311,7 @@ public final class ServedGroups {
           services.quota().setLimit(limits.quotaBytes());
           compactor.retain(limits.retention());
         };
-    keeper.followLimits(services.number(), follow);
+    registry.followLimits(services.number(), follow);
     tasks.once(
         store::isTree, () -> follow.accept(ofDefault.store().groups().limitsOf(services.number())));
   }
@@ -342,8 +343,8 @@ public final class ServedGroups {
     return ofDefault;
   }
 
-  public GroupKeeper keeper() {
-    return keeper;
+  public GroupRegistry registry() {
+    return registry;
   }
 
   public Unread unread() {
