@@ -34,7 +34,7 @@ import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// The threads, files and sockets of one [Life] of a node, and the node that uses them.
+/// The threads, files and sockets of one [NodeLifecycle] of a node, and the node that uses them.
 final class Parts {
   private static final Logger LOG = LoggerFactory.getLogger(Server.class);
   private static final long MILLISECOND = 1_000_000;

@@ -15,8 +15,9 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// A node in this process. It has one [Life] at a time: a node that joins a cluster gets new ids,
-/// and starts again with them. All methods may be called on any thread but the node's loop.
+/// A node in this process. It has one [NodeLifecycle] at a time: a node that joins a cluster gets
+/// new ids, and starts again with them. All methods may be called on any thread but the node's
+/// loop.
 public final class Server {
   private static final Logger LOG = LoggerFactory.getLogger(Server.class);
 
@@ -29,7 +30,7 @@ public final class Server {
   /// Held while a life begins or ends.
   private final Object change = new Object();
 
-  private volatile Life life;
+  private volatile NodeLifecycle life;
   private volatile boolean isStopping;
 
   private Server(ServerConfig config, Consumer<Throwable> failed, Optional<NodeControl> control)
@@ -40,7 +41,7 @@ public final class Server {
     StartupChecks.requireWayIntoCluster(config);
     ForcedCluster.prepare(config);
     synchronized (change) {
-      life = new Life(config, new Events(), failed, control);
+      life = new NodeLifecycle(config, new Events(), failed, control);
     }
   }
 
@@ -135,13 +136,13 @@ public final class Server {
     synchronized (change) {
       life.end(true);
       if (!isStopping) {
-        life = new Life(config, new Events(), failed, control);
+        life = new NodeLifecycle(config, new Events(), failed, control);
       }
     }
   }
 
   /// The events of one life.
-  private final class Events implements Life.Owner {
+  private final class Events implements NodeLifecycle.Owner {
     private boolean hasEnded;
 
     @Override

@@ -6,7 +6,8 @@ import java.util.concurrent.TimeoutException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Ends one [Life] of a node, step by step and each with a time limit. Runs outside the loop.
+/// Ends one [NodeLifecycle] of a node, step by step and each with a time limit. Runs outside the
+/// loop.
 final class Shutdown {
   private static final Logger LOG = LoggerFactory.getLogger(Server.class);
   private static final long MILLISECOND = 1_000_000;

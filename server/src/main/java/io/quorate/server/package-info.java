@@ -1,5 +1,5 @@
-/// Runs a node as a process: sockets, files and threads. [Server] is the handle of a node. A [Life]
-/// starts its [Parts], [NodeLoop] runs its turns, and [Shutdown] ends it.
+/// Runs a node as a process: sockets, files and threads. [Server] is the handle of a node. A
+/// [NodeLifecycle] starts its [Parts], [NodeLoop] runs its turns, and [Shutdown] ends it.
 ///
 /// | package | content |
 /// | --- | --- |

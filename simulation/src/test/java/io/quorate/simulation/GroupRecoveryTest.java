@@ -52,7 +52,7 @@ import io.quorate.store.command.TransactionCommands.Decide;
 import io.quorate.store.command.TransactionCommands.Prepare;
 import io.quorate.store.directory.GroupDirectory;
 import io.quorate.store.directory.Target;
-import io.quorate.store.mvcc.TransactionRecord.Participant;
+import io.quorate.store.mvcc.TransactionRecord.PreparedGroup;
 import io.quorate.store.request.Outcome;
 import io.quorate.store.request.TransactionId;
 import io.quorate.store.snapshot.PartWriter;
@@ -604,7 +604,7 @@ class GroupRecoveryTest {
   }
 
   private void decide(Open open, Site at) {
-    var participants = List.of(new Participant(GROUP_B, open.position));
+    var participants = List.of(new PreparedGroup(GROUP_B, open.position));
     var request =
         Decide.CODEC.encode(new Decide(GROUP_A, part(writing("a", "both", "")), participants));
     var command = new Command(Command.Type.TXN_DECIDE, open.id.session(), 1, 0, request);

@@ -24,7 +24,7 @@ import io.quorate.store.command.Command;
 import io.quorate.store.command.TransactionCommands.Decide;
 import io.quorate.store.command.TransactionCommands.Prepare;
 import io.quorate.store.directory.GroupEntry;
-import io.quorate.store.mvcc.TransactionRecord.Participant;
+import io.quorate.store.mvcc.TransactionRecord.PreparedGroup;
 import io.quorate.store.request.Outcome;
 import io.quorate.store.request.TransactionId;
 import java.util.List;
@@ -61,7 +61,7 @@ class LeavingTest {
             GROUP_B,
             Command.of(Command.Type.TXN_PREPARE, Prepare.CODEC.encode(prepare)).encode());
     long position = new WireReader(((Outcome.Done) prepared).body()).u64();
-    var decide = new Decide(GROUP_A, part, List.of(new Participant(GROUP_B, position)));
+    var decide = new Decide(GROUP_A, part, List.of(new PreparedGroup(GROUP_B, position)));
     scenario.propose(
         first,
         GROUP_A,

@@ -39,7 +39,7 @@ import io.quorate.simulation.world.World;
 import io.quorate.store.command.Command;
 import io.quorate.store.command.TransactionCommands.Decide;
 import io.quorate.store.command.TransactionCommands.Prepare;
-import io.quorate.store.mvcc.TransactionRecord.Participant;
+import io.quorate.store.mvcc.TransactionRecord.PreparedGroup;
 import io.quorate.store.request.Outcome;
 import io.quorate.store.request.TransactionId;
 import io.quorate.store.request.TransactionPart;
@@ -254,7 +254,7 @@ abstract class TransactionScenario {
   }
 
   void decide(long position, GroupPart.Builder part) {
-    var participants = List.of(new Participant(ZAB, position));
+    var participants = List.of(new PreparedGroup(ZAB, position));
     var request = Decide.CODEC.encode(new Decide(PAXOS, part(part), participants));
     var command =
         new Command(Command.Type.TXN_DECIDE, session.number(), number, number - 1, request);

@@ -61,7 +61,7 @@ public final class Advice {
     var shown = metrics.getFirst();
     var list =
         shown.ranking().stream()
-            .map(entry -> entry.getKey() + " " + Words.spread(entry.getValue()))
+            .map(entry -> entry.getKey() + " " + ResultFormatter.spread(entry.getValue()))
             .collect(Collectors.joining(", "));
     var text = new StringBuilder();
     if (!isAll(best)) {
@@ -71,18 +71,18 @@ public final class Advice {
     }
     text.append("; ").append(measure.titleWithUnit());
     if (shown.nodes() > 0) {
-      text.append(", ").append(Words.nodes(List.of(shown.nodes())));
+      text.append(", ").append(ResultFormatter.nodes(List.of(shown.nodes())));
     }
     text.append(": ").append(list);
     if (metrics.size() > 1) {
       var others = metrics.stream().skip(1).map(Metric::nodes).toList();
-      text.append("; likewise with ").append(Words.nodes(others));
+      text.append("; likewise with ").append(ResultFormatter.nodes(others));
     }
     return new Sentence(measure.concern(), best, text.append('.').toString());
   }
 
   private static String either(List<String> protocols) {
-    return Words.list(protocols).replace(" and ", " or ");
+    return ResultFormatter.list(protocols).replace(" and ", " or ");
   }
 
   /// Why no protocol is ahead.
@@ -132,7 +132,7 @@ public final class Advice {
             .collect(Collectors.joining("; "));
     sentences.add(
         new Sentence(
-            "Partial network failures, with " + Words.nodes(List.of(nodes)),
+            "Partial network failures, with " + ResultFormatter.nodes(List.of(nodes)),
             best,
             "%s: of %s kinds of partition in which a node still reaches a majority, writes resumed within four election timeouts with %s."
                 .formatted(verdict, kinds, each)));
@@ -150,6 +150,6 @@ public final class Advice {
                     .formatted(each.partition().label(), each.inTime(), each.runs()))
             .toList();
     return "%s in %s, not always in %s"
-        .formatted(missed.getKey(), kinds - not.size(), Words.list(list));
+        .formatted(missed.getKey(), kinds - not.size(), ResultFormatter.list(list));
   }
 }

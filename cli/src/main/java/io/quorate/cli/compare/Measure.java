@@ -288,7 +288,7 @@ public enum Measure {
   /// Describes how a figure differs from another one, such as `23 ms sooner`.
   String difference(double figure, double other) {
     boolean isLess = figure < other;
-    var amount = Words.number(Math.abs(figure - other));
+    var amount = ResultFormatter.number(Math.abs(figure - other));
     boolean isTime = unit.equals("ms") || unit.equals("one-way delays");
     var less = unit.equals("KiB") ? "less" : "fewer";
     var word = isTime ? isLess ? "sooner" : "later" : isLess ? less : "more";

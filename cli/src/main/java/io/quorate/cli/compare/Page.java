@@ -53,7 +53,7 @@ public final class Page {
     html.append("<!DOCTYPE html>\n");
     line("<html lang=\"en\"><head><meta charset=\"utf-8\"/>");
     line("<meta name=\"viewport\" content=\"width=device-width, initial-scale=1\"/>");
-    line("<title>Quorate: %s compared</title>", Words.list(figures.protocols()));
+    line("<title>Quorate: %s compared</title>", ResultFormatter.list(figures.protocols()));
     html.append("<style>\n").append(style()).append("</style></head>\n<body><main>\n");
     head();
     verdict();
@@ -88,7 +88,7 @@ public final class Page {
 
   private void head() {
     var setting = figures.setting();
-    line("<h1>Which consensus protocol: %s?</h1>", Words.list(figures.protocols()));
+    line("<h1>Which consensus protocol: %s?</h1>", ResultFormatter.list(figures.protocols()));
     line(
         "<p>Store, clients and faults are the same for all; only the protocol differs. All figures"
             + " were measured by one run of <code>%s</code>.</p>",
@@ -246,7 +246,7 @@ public final class Page {
   }
 
   private void cell(PartitionFigure figure) {
-    var pause = Words.seconds(figure.gap().median());
+    var pause = ResultFormatter.seconds(figure.gap().median());
     if (!figure.partition().leavesQuorum(figure.nodes())) {
       line("<td class=\"none\">–</td>");
     } else if (figure.isAlwaysInTime()) {

@@ -87,8 +87,9 @@ final class Plot {
     }
     var value =
         samples.isEnough()
-            ? Words.spread(samples)
-            : "%s, too few runs (%s)".formatted(Words.number(samples.median()), samples.count());
+            ? ResultFormatter.spread(samples)
+            : "%s, too few runs (%s)"
+                .formatted(ResultFormatter.number(samples.median()), samples.count());
     text(Math.max(end, high) + 5, middle + 4, "value", "start", value);
   }
 
@@ -199,7 +200,7 @@ final class Plot {
     for (int i = 0; i * step <= end + step / 2; i++) {
       double x = x(i * step, end);
       line("axis", x, y(0), x, y(0) + 4);
-      text(x, y(0) + 15, "value", "middle", Words.number(i * step));
+      text(x, y(0) + 15, "value", "middle", ResultFormatter.number(i * step));
     }
     text((LEFT + WIDTH - RIGHT) / 2.0, HEIGHT - 3, "value", "middle", unit);
   }

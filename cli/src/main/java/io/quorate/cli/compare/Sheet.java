@@ -41,7 +41,7 @@ public record Sheet(String title, List<String> heads, List<List<String>> rows) {
         if (sizes) {
           row.add(String.valueOf(metric.nodes()));
         }
-        metric.of().values().forEach(samples -> row.add(Words.spread(samples)));
+        metric.of().values().forEach(samples -> row.add(ResultFormatter.spread(samples)));
         rows.add(row);
       }
     }
@@ -81,10 +81,10 @@ public record Sheet(String title, List<String> heads, List<List<String>> rows) {
         .formatted(
             figure.inTime(),
             figure.runs(),
-            Words.seconds(figure.gap().median()),
-            Words.number(figure.answering().median()),
+            ResultFormatter.seconds(figure.gap().median()),
+            ResultFormatter.number(figure.answering().median()),
             figure.nodes(),
-            Words.number(figure.leaderships().median()),
-            Words.number(figure.terms().median()));
+            ResultFormatter.number(figure.leaderships().median()),
+            ResultFormatter.number(figure.terms().median()));
   }
 }

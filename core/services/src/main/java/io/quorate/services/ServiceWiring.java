@@ -16,7 +16,7 @@ import io.quorate.services.backup.BackupService;
 import io.quorate.services.backup.CutServer;
 import io.quorate.services.backup.RestoreService;
 import io.quorate.services.backup.RestoreTimeout;
-import io.quorate.services.commit.Parties;
+import io.quorate.services.commit.Participants;
 import io.quorate.services.commit.TransactionLatencies;
 import io.quorate.services.commit.TransactionResolver;
 import io.quorate.services.commit.TransactionService;
@@ -116,7 +116,7 @@ public final class ServiceWiring {
   private final MemberServices members;
   private final KnownReplicas replicas;
   private final Forwarder forwarder;
-  private final Parties parties;
+  private final Participants participants;
   private final MinPolicyVersions minVersions;
   private final SpaceReport space;
   private final RpcMethods rpcs;
@@ -149,8 +149,8 @@ public final class ServiceWiring {
         new GroupRegistry(node, ofDefault.services(), stores, this::start, this::startLoading);
     this.replicas = new KnownReplicas(node, registry);
     this.forwarder = new Forwarder(node, unread, replicas, new ReplicaHints(ofDefault.store()));
-    this.parties = new Parties(registry, forwarder);
-    this.minVersions = new MinPolicyVersions(ofDefault.services().served(), registry, parties);
+    this.participants = new Participants(registry, forwarder);
+    this.minVersions = new MinPolicyVersions(ofDefault.services().served(), registry, participants);
     this.members =
         new MemberServices(
             ofDefault.services().served(),
@@ -177,7 +177,7 @@ public final class ServiceWiring {
     var lists = new GroupListService(served, registry, forwarder, settings.limits());
     served.offer(GroupListService.METHODS, lists);
     served.offer(RestoreService.METHODS, new RestoreService(served, registry));
-    var recoveries = new RecoveryService(served, registry, parties, forwarder, this::rpcs);
+    var recoveries = new RecoveryService(served, registry, participants, forwarder, this::rpcs);
     served.offer(RecoveryService.METHODS, recoveries);
     var work = new RecentWork(node, registry::all, members.placer().history());
     served.offer(OverviewService.METHODS, new OverviewService(served, history, work));
@@ -185,16 +185,16 @@ public final class ServiceWiring {
     served.offer(
         TransactionService.METHODS,
         new TransactionService(
-            served, registry, parties, reports.transactions(), settings.services()));
+            served, registry, participants, reports.transactions(), settings.services()));
     served.offer(
-        UnfinishedTransactions.METHODS, new UnfinishedTransactions(served, registry, parties));
+        UnfinishedTransactions.METHODS, new UnfinishedTransactions(served, registry, participants));
     served.offer(
         BackupService.METHODS, new BackupService(ofDefault.services(), registry, forwarder));
     served.offer(DevService.METHODS, dev);
     var own = GroupRouting.of(node, served.rpcs(), registry, ClientApi::named);
     var forNodes = authorizer.protect(own, ClientApi::named);
     CutServer.addTo(forNodes, registry);
-    parties.addTo(forNodes);
+    participants.addTo(forNodes);
     lists.addTo(forNodes);
     recoveries.addTo(forNodes);
     ForwardedServer.listen(node, unread, replicas, forNodes);
@@ -268,7 +268,7 @@ public final class ServiceWiring {
   private boolean proposeElsewhere(int group, Bytes command, Callback<Outcome> call) {
     boolean exists = registry.exists(group);
     if (exists) {
-      parties.proposeElsewhere(group, command, call);
+      participants.proposeElsewhere(group, command, call);
     }
     return exists;
   }
@@ -297,7 +297,7 @@ public final class ServiceWiring {
       new CorruptionCheck(node, services.name(), group, store)
           .addTo(tasks, settings.corruptionCheckNanos());
     }
-    new TransactionResolver(node, registry, parties, services).addTo(tasks);
+    new TransactionResolver(node, registry, participants, services).addTo(tasks);
     new DeletionResolver(node, services).addTo(tasks);
   }
 

@@ -66,8 +66,8 @@ import io.quorate.store.space.Recount;
 import io.quorate.store.space.RemovalPacer;
 import io.quorate.store.space.SpaceAccount;
 import io.quorate.store.space.StoreSpace;
+import io.quorate.store.spans.SpanScanner;
 import io.quorate.store.spans.Spans;
-import io.quorate.store.spans.Surveyor;
 import io.quorate.store.tree.Tree;
 import io.quorate.store.tree.TreeChange;
 import io.quorate.store.txn.DeleteRules;
@@ -102,7 +102,7 @@ final class KvState {
   private final KvWrites writes;
   private final CompactionPurger purger;
   private final VersionCacheLoader cacheLoader;
-  private final Surveyor surveyor;
+  private final SpanScanner spanScanner;
   private final Tidier tidier;
   private final Recount recount;
   private final StoreSpace space;
@@ -183,7 +183,7 @@ final class KvState {
             Meta.applied(stored),
             () -> revisions,
             sessions::flush,
-            this::surveyIfNeeded,
+            this::scanIfNeeded,
             new MemtableFlusher.Size(limits.flushCommands(), limits.flushBytes()));
     var readers = ports.readers();
     var fetcher = new Fetcher(engine, readers.lookups().getLast(), cache, limits.loopKeys());
@@ -199,7 +199,7 @@ final class KvState {
             layers, deletes, limits.memtableBytes(), limits.loopKeys(), this::responseBudget);
     this.hashJobs = new HashJobs(engine, ports.readers().background(), flusher, () -> revisions);
     this.heldHistories = new HeldHistories(engine, readers.background(), flusher);
-    var snapshots = new SnapshotReads(layers, limits.shortReadSteps(), this::surveyIfNeeded);
+    var snapshots = new SnapshotReads(layers, limits.shortReadSteps(), this::scanIfNeeded);
     this.reads = new KvReads(layers, snapshots, hashJobs, limits.responseBytes(), () -> revisions);
     this.writes =
         new KvWrites(
@@ -227,7 +227,8 @@ final class KvState {
             engine, ports.storage(), flusher, deletes, account, pacer, () -> revisions.compacted());
     deletes.onDeleteWritten(purger::purgeIfNeeded);
     this.cacheLoader = new VersionCacheLoader(engine, ports.readers().background(), cache);
-    this.surveyor = new Surveyor(engine, ports.storage(), spans, limits.spanKeys(), purger::purged);
+    this.spanScanner =
+        new SpanScanner(engine, ports.storage(), spans, limits.spanKeys(), purger::purged);
     this.tidier = new Tidier(engine, ports.storage());
     this.recount = new Recount(engine, ports.storage(), account);
     this.space =
@@ -240,12 +241,12 @@ final class KvState {
     recount.countIfNeeded();
     purger.purgeIfNeeded();
     cacheLoader.loadIfNeeded();
-    surveyor.surveyIfNeeded();
+    spanScanner.scanIfNeeded();
     tidier.tidyIfNeeded();
   }
 
-  private void surveyIfNeeded() {
-    surveyor.surveyIfNeeded();
+  private void scanIfNeeded() {
+    spanScanner.scanIfNeeded();
   }
 
   void observe(WriteObserver by) {
@@ -357,7 +358,7 @@ final class KvState {
     isRetired = true;
     purger.stop();
     cacheLoader.stop();
-    surveyor.stop();
+    spanScanner.stop();
     tidier.stop();
     recount.stop();
     hashJobs.stop();

@@ -54,7 +54,7 @@ public final class Faults {
     world.trace().line(() -> "fault " + fault);
     if (world.trace().hasOnlooker()) {
       var onlooker = world.trace().onlooker();
-      onlooker.onFault(new FaultWords(who -> onlooker.nameOf(host(who).id())).of(fault));
+      onlooker.onFault(new FaultFormatter(who -> onlooker.nameOf(host(who).id())).of(fault));
     }
     switch (fault) {
       case Fault.Crash(var who, int operations, var loss, long away) ->

@@ -250,7 +250,7 @@ final class LockScript {
             .setResult(Compare.CompareResult.EQUAL)
             .setCreateRevision(holder.token);
     var put = RequestOp.newBuilder().setRequestPut(Clients.putOf(KEY, value));
-    var entry = EntryWords.guarded(KEY + "=" + value, holder.token);
+    var entry = EntryFormatter.guarded(KEY + "=" + value, holder.token);
     var write =
         new Request<>(
             "put " + entry,

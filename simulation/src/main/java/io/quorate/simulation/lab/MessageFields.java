@@ -119,14 +119,14 @@ final class MessageFields {
         add("State", note.state().name().toLowerCase(Locale.ROOT));
         add("Round", note.round());
         add("Current epoch", note.currentEpoch());
-        add("Last zxid", ZabWords.zxid(note.last()));
+        add("Last zxid", ZabFormatter.zxid(note.last()));
         add("Vote", note.vote() == null ? "none" : names.of(note.vote()));
       }
       case ZabMessage.CEpoch last -> add("Accepted epoch", last.acceptedEpoch());
       case ZabMessage.AckEpoch ack -> {
         add("Epoch", ack.epoch());
         add("Current epoch", ack.currentEpoch());
-        addList("Last zxid of each epoch", ack.ends(), ZabWords::zxid);
+        addList("Last zxid of each epoch", ack.ends(), ZabFormatter::zxid);
       }
       case ZabMessage.AckLeader ack -> add("Epoch", ack.epoch());
       case ZabMessage.Ack ack -> {
@@ -143,7 +143,7 @@ final class MessageFields {
 
   private void addSaid(Said said) {
     switch (said) {
-      case Said.Trunc trunc -> add("Last zxid to keep", ZabWords.zxid(trunc.to()));
+      case Said.Trunc trunc -> add("Last zxid to keep", ZabFormatter.zxid(trunc.to()));
       case Said.Diff diff -> addList("Proposals", diff.entries(), this::withZxid);
       case Said.Propose propose -> {
         addList("Proposals", propose.entries(), this::withZxid);
@@ -187,7 +187,7 @@ final class MessageFields {
   }
 
   private String withZxid(Entry entry) {
-    return "%s with zxid %s".formatted(text(entry), ZabWords.zxid(entry.point()));
+    return "%s with zxid %s".formatted(text(entry), ZabFormatter.zxid(entry.point()));
   }
 
   private String text(Entry entry) {

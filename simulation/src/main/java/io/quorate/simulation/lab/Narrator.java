@@ -56,7 +56,7 @@ final class Narrator {
     this.replica = replica;
     this.facts = facts;
     this.words = replica.words();
-    this.hasLeaders = !(hasProposersOnly && words instanceof PaxosWords);
+    this.hasLeaders = !(hasProposersOnly && words instanceof PaxosFormatter);
     facts.inputs.forEach(this::addInput);
     if (hasLeaders) {
       addReasons(facts.before, facts.emissions);
@@ -148,7 +148,7 @@ final class Narrator {
   /// The reasons are written for the log of a node, and for all protocols.
   private String reason(ElectionEvent.Cause cause) {
     var subject = Names.of(replica.node);
-    if (cause.reason() == ElectionEvent.Reason.VOTED && words instanceof PaxosWords) {
+    if (cause.reason() == ElectionEvent.Reason.VOTED && words instanceof PaxosFormatter) {
       return "%s has given its promise to %s"
           .formatted(subject, names.of(requireNonNull(cause.peer())));
     }

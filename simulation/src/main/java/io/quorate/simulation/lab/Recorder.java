@@ -47,7 +47,7 @@ final class Recorder implements Onlooker {
   private final List<Recording.Life> lives = new ArrayList<>();
   private final List<Recording.Link> links = new ArrayList<>();
   private final Set<String> refused = new TreeSet<>();
-  private final EntryWords entryWords = new EntryWords(() -> now() < 0);
+  private final EntryFormatter entryWords = new EntryFormatter(() -> now() < 0);
   private final Timers timers = new Timers();
   private final Quorums quorums = new Quorums(names);
   private Supplier<Clients.Demand> demand = () -> Clients.Demand.ANY;

@@ -32,7 +32,7 @@ final class ReplicaView {
   private static final String STARTING = "starting";
 
   /// @param term see [Recording.LogEntry]
-  record Held(Entry entry, String term, EntryWords.Label label) {}
+  record Held(Entry entry, String term, EntryFormatter.Label label) {}
 
   final int node;
   final int group;
@@ -46,7 +46,7 @@ final class ReplicaView {
   /// The sentences about its steps since the last one that changed something.
   private final Set<String> told = new TreeSet<>();
 
-  private final EntryWords entryWords;
+  private final EntryFormatter entryWords;
 
   /// The latest record of a vote or a promise.
   private @Nullable JournalRecord pledge;
@@ -56,7 +56,11 @@ final class ReplicaView {
 
   /// @param decidedLog shared by the replicas of the group
   ReplicaView(
-      int node, int group, Era era, NavigableMap<Long, Held> decidedLog, EntryWords entryWords) {
+      int node,
+      int group,
+      Era era,
+      NavigableMap<Long, Held> decidedLog,
+      EntryFormatter entryWords) {
     this.entryWords = entryWords;
     this.decidedLog = decidedLog;
     this.node = node;
@@ -112,7 +116,7 @@ final class ReplicaView {
   }
 
   /// The words for a payload at a position of this log.
-  EntryWords.Label label(Payload payload, long index) {
+  EntryFormatter.Label label(Payload payload, long index) {
     return entryWords.of(
         payload,
         text ->
@@ -240,7 +244,7 @@ final class ReplicaView {
     return switch (record) {
       case PaxosRecord.Accepted accepted -> accepted.ballot().toString();
       case PaxosRecord _ -> "";
-      case ZabRecord _ -> ZabWords.zxid(entry.point());
+      case ZabRecord _ -> ZabFormatter.zxid(entry.point());
       default -> String.valueOf(entry.term());
     };
   }

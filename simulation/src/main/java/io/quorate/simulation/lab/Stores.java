@@ -89,7 +89,7 @@ final class Stores {
         .filter(key -> key.getLease() == 0)
         .sorted(Comparator.comparingLong(KeyValue::getModRevision).reversed())
         .limit(SHOWN)
-        .map(key -> EntryWords.pair(bytes(key.getKey()), bytes(key.getValue())))
+        .map(key -> EntryFormatter.pair(bytes(key.getKey()), bytes(key.getValue())))
         .sorted()
         .toList();
   }

@@ -4,7 +4,7 @@ import io.quorate.consensus.Message;
 import java.util.List;
 
 /// The terms of one protocol, as its paper has them.
-sealed interface Vocabulary permits RaftWords, PaxosWords, ZabWords {
+sealed interface Vocabulary permits RaftFormatter, PaxosFormatter, ZabFormatter {
   /// The words for a message.
   ///
   /// @param sending what its sender does; `PEERS` stands for the receivers
@@ -17,9 +17,9 @@ sealed interface Vocabulary permits RaftWords, PaxosWords, ZabWords {
 
   static Vocabulary of(String protocol) {
     return switch (protocol) {
-      case "raft" -> new RaftWords();
-      case "paxos" -> new PaxosWords();
-      case "zab" -> new ZabWords();
+      case "raft" -> new RaftFormatter();
+      case "paxos" -> new PaxosFormatter();
+      case "zab" -> new ZabFormatter();
       default -> throw new IllegalArgumentException("no vocabulary for " + protocol);
     };
   }

@@ -607,7 +607,7 @@ public final class SimulatedHost implements SimulatedNetwork.Host, SimulatedDisk
 
   private void afterStep(List<Input> inputs, List<Emission> emissions) {
     if (world.trace().isOn()) {
-      TraceWords.step(this, inputs, emissions).forEach(line -> world.trace().line(() -> line));
+      TraceFormatter.step(this, inputs, emissions).forEach(line -> world.trace().line(() -> line));
     }
     if (inputs.stream().anyMatch(input -> input instanceof Input.CaughtUp)
         && draw.chance(endsAfterCatchUp)) {

@@ -7,11 +7,11 @@ import io.quorate.base.FeatureLevel;
 import io.quorate.node.Callback;
 import io.quorate.node.Countdown;
 import io.quorate.node.Node;
-import io.quorate.services.commit.Parties;
+import io.quorate.services.commit.Participants;
+import io.quorate.services.groups.GroupLocation;
 import io.quorate.services.groups.GroupRegistry;
 import io.quorate.services.groups.GroupServices;
 import io.quorate.services.groups.ServedGroup;
-import io.quorate.services.groups.Whereabouts;
 import io.quorate.services.rpc.RpcError;
 import io.quorate.store.auth.MinPolicyVersion;
 import io.quorate.store.command.Command;
@@ -32,7 +32,7 @@ public final class MinPolicyVersions {
   private final Node<Outcome> node;
   private final ServedGroup ofDefault;
   private final GroupRegistry groups;
-  private final Parties parties;
+  private final Participants participants;
 
   /// The groups that this node leads, and whose minimum version it is raising.
   private final Set<Integer> raising = new TreeSet<>();
@@ -45,8 +45,8 @@ public final class MinPolicyVersions {
   private boolean isPlanned;
 
   /// @param ofDefault that of the group `default`
-  public MinPolicyVersions(ServedGroup ofDefault, GroupRegistry groups, Parties parties) {
-    this.parties = parties;
+  public MinPolicyVersions(ServedGroup ofDefault, GroupRegistry groups, Participants participants) {
+    this.participants = participants;
     this.node = ofDefault.node();
     this.ofDefault = ofDefault;
     this.groups = groups;
@@ -172,10 +172,10 @@ public final class MinPolicyVersions {
   }
 
   private void raise(int number, Runnable then, Consumer<RpcError> failed) {
-    if (groups.locate(number) instanceof Whereabouts.Here(var here)) {
+    if (groups.locate(number) instanceof GroupLocation.Here(var here)) {
       raise(here, then, failed);
     } else {
-      parties.proposeElsewhere(number, raising(), step(then, failed));
+      participants.proposeElsewhere(number, raising(), step(then, failed));
     }
   }
 

@@ -3,9 +3,9 @@ package io.quorate.services.backup;
 import io.quorate.node.Countdown;
 import io.quorate.node.Node;
 import io.quorate.services.forwarding.Forwarder;
+import io.quorate.services.groups.GroupLocation;
 import io.quorate.services.groups.GroupRegistry;
 import io.quorate.services.groups.GroupServices;
-import io.quorate.services.groups.Whereabouts;
 import io.quorate.services.peers.Cut.Report;
 import io.quorate.services.peers.Cut.State;
 import io.quorate.services.peers.Cut.Step;
@@ -165,7 +165,7 @@ final class ConsistentCut {
       parts.computeIfAbsent(
           entry.number(),
           number ->
-              groups.locate(number) instanceof Whereabouts.Here(var here)
+              groups.locate(number) instanceof GroupLocation.Here(var here)
                   ? new LocalCutPart(here)
                   : new RemoteCutPart(forwarder, number, entry.name()));
     }

@@ -14,10 +14,10 @@ import io.quorate.node.CallFailure;
 import io.quorate.node.Callback;
 import io.quorate.services.directory.GroupSettingsMessages;
 import io.quorate.services.directory.NewGroups;
+import io.quorate.services.groups.GroupLocation;
 import io.quorate.services.groups.GroupRegistry;
 import io.quorate.services.groups.LoadingReplica;
 import io.quorate.services.groups.ServedGroup;
-import io.quorate.services.groups.Whereabouts;
 import io.quorate.services.rpc.ApiMethod;
 import io.quorate.services.rpc.Caller;
 import io.quorate.services.rpc.MethodTable;
@@ -158,7 +158,7 @@ public final class RestoreService {
   /// Finds the replica of a restore that this node may not have heard of yet. If the restore is
   /// finished, the call is a repetition, and succeeds.
   private void findReplica(int number, Rpc.Reply reply, Consumer<LoadingReplica> then) {
-    if (groups.locate(number) instanceof Whereabouts.Loading(var known)) {
+    if (groups.locate(number) instanceof GroupLocation.Loading(var known)) {
       then.accept(known);
       return;
     }
@@ -167,7 +167,7 @@ public final class RestoreService {
         () ->
             groups.whenCurrent(() -> {
               var restores = served.store().groups().restores();
-              if (groups.locate(number) instanceof Whereabouts.Loading(var found)) {
+              if (groups.locate(number) instanceof GroupLocation.Loading(var found)) {
                 then.accept(found);
               } else if (restores.finished().contains(number)) {
                 answer(reply);

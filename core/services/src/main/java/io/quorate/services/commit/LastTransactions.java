@@ -10,8 +10,8 @@ import io.quorate.services.peers.Step;
 import io.quorate.services.rpc.RpcError;
 import io.quorate.store.commit.Transactions;
 import io.quorate.store.mvcc.TransactionRecord.Committed;
-import io.quorate.store.mvcc.TransactionRecord.Participant;
 import io.quorate.store.mvcc.TransactionRecord.Prepared;
+import io.quorate.store.mvcc.TransactionRecord.PreparedGroup;
 import io.quorate.store.request.Outcome;
 import io.quorate.store.request.Request;
 import io.quorate.store.request.TransactionId;
@@ -36,7 +36,7 @@ public final class LastTransactions {
 
   private final GroupServices own;
   private final GroupRegistry groups;
-  private final Parties parties;
+  private final Participants participants;
   private final IntFunction<@Nullable Survivors> lost;
   private final Map<TransactionId, Request.Txn> committed = new TreeMap<>();
   private @Nullable RpcError error;
@@ -45,11 +45,11 @@ public final class LastTransactions {
   public LastTransactions(
       GroupServices own,
       GroupRegistry groups,
-      Parties parties,
+      Participants participants,
       IntFunction<@Nullable Survivors> lost) {
     this.own = own;
     this.groups = groups;
-    this.parties = parties;
+    this.participants = participants;
     this.lost = lost;
   }
 
@@ -80,8 +80,8 @@ public final class LastTransactions {
 
   /// A participant without a quorum needs the decision for its own recovery. A coordinator's name
   /// comes before those of its participants, so two groups never wait for each other.
-  private void deliver(Committed decision, Participant participant, Runnable done) {
-    int number = participant.group();
+  private void deliver(Committed decision, PreparedGroup prepared, Runnable done) {
+    int number = prepared.group();
     if (lost.apply(number) != null) {
       error =
           new RpcError(
@@ -94,9 +94,9 @@ public final class LastTransactions {
     inGroup(
         number,
         done,
-        party ->
+        participant ->
             TransactionEnd.finish(
-                party, decision.id(), participant.position(), step(number, _ -> {}, done)));
+                participant, decision.id(), prepared.position(), step(number, _ -> {}, done)));
   }
 
   /// If the coordinator has no quorum, a decision counts only if one of its survivors knows it.
@@ -112,36 +112,36 @@ public final class LastTransactions {
     var survivors = lost.apply(number);
     if (survivors == null) {
       var settle = new Step.Settle(id, prepared.acknowledged(), own.number());
-      inGroup(number, done, party -> party.take(settle, step(number, follow, done)));
+      inGroup(number, done, participant -> participant.take(settle, step(number, follow, done)));
     } else {
       Countdown.forAll(
-          partiesOf(number, survivors),
-          (party, asked) ->
-              party.take(new Step.Recall(id, own.number()), step(number, follow, asked)),
+          participantsOf(number, survivors),
+          (participant, asked) ->
+              participant.take(new Step.Recall(id, own.number()), step(number, follow, asked)),
           done);
     }
   }
 
-  private List<Party> partiesOf(int number, Survivors survivors) {
-    var all = new ArrayList<Party>();
+  private List<Participant> participantsOf(int number, Survivors survivors) {
+    var all = new ArrayList<Participant>();
     if (survivors.here != null) {
-      all.add(new LocalParty(survivors.here));
+      all.add(new LocalParticipant(survivors.here));
     }
     survivors.elsewhere.forEach(
-        way -> all.add(new RemoteParty(number, groups.nameOf(number), way)));
+        way -> all.add(new RemoteParticipant(number, groups.nameOf(number), way)));
     return all;
   }
 
   /// Skips a group that is deleted.
-  private void inGroup(int number, Runnable done, Consumer<Party> action) {
-    parties.find(
+  private void inGroup(int number, Runnable done, Consumer<Participant> action) {
+    participants.find(
         number,
         () -> onSilence(number, done),
-        party -> {
-          if (party == null) {
+        participant -> {
+          if (participant == null) {
             done.run();
           } else {
-            action.accept(party);
+            action.accept(participant);
           }
         });
   }

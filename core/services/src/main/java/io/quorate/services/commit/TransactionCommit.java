@@ -15,7 +15,7 @@ import io.quorate.services.rpc.SessionId;
 import io.quorate.store.command.Command;
 import io.quorate.store.command.TransactionCommands.Decide;
 import io.quorate.store.command.TransactionCommands.Prepare;
-import io.quorate.store.mvcc.TransactionRecord.Participant;
+import io.quorate.store.mvcc.TransactionRecord.PreparedGroup;
 import io.quorate.store.request.Footprint;
 import io.quorate.store.request.Outcome;
 import io.quorate.store.request.TransactionId;
@@ -34,7 +34,7 @@ import org.jspecify.annotations.Nullable;
 /// client repeats the call at another node, both nodes may drive it: the first decision counts.
 final class TransactionCommit {
   /// A group's share in the transaction.
-  record Share(Party group, TransactionPart part) {}
+  record Share(Participant group, TransactionPart part) {}
 
   /// Takes the end of the transaction. One of its methods is called, once.
   interface Result {
@@ -56,7 +56,7 @@ final class TransactionCommit {
   private final TransactionId id;
   private final List<Share> shares;
   private final GroupServices coordinator;
-  private final List<Share> participants;
+  private final List<Share> others;
   private final Result result;
 
   /// The positions of the prepares, by the number of the group.
@@ -77,7 +77,7 @@ final class TransactionCommit {
     this.caller = caller;
     this.sequence = sequence;
     this.coordinator = coordinator;
-    this.participants = shares.subList(1, shares.size());
+    this.others = shares.subList(1, shares.size());
     this.shares = shares;
     this.id =
         new TransactionId(coordinator.number(), sequence.session().number(), sequence.number());
@@ -92,7 +92,7 @@ final class TransactionCommit {
       return;
     }
     var claimed =
-        participants.stream()
+        others.stream()
             .filter(share -> holds.get(share.group.number()) == Step.Holds.NOTHING_BESIDE_CLAIMS)
             .toList();
     var pauses = coordinator.notices().pauses();
@@ -107,9 +107,7 @@ final class TransactionCommit {
   /// coordinator, because a decision cannot wait.
   private void prepare(boolean waits) {
     Countdown.forAll(
-        waits ? shares : participants,
-        (share, done) -> prepare(share, waits, done),
-        this::onPrepared);
+        waits ? shares : others, (share, done) -> prepare(share, waits, done), this::onPrepared);
   }
 
   private void prepare(Share share, boolean waits, Runnable done) {
@@ -159,10 +157,10 @@ final class TransactionCommit {
   }
 
   private void decide() {
-    var prepares = new ArrayList<Participant>();
-    for (var share : participants) {
+    var prepares = new ArrayList<PreparedGroup>();
+    for (var share : others) {
       int group = share.group.number();
-      prepares.add(new Participant(group, requireNonNull(positions.get(group))));
+      prepares.add(new PreparedGroup(group, requireNonNull(positions.get(group))));
     }
     var request =
         Decide.CODEC.encode(new Decide(id.coordinator(), shares.getFirst().part, prepares));
@@ -208,7 +206,7 @@ final class TransactionCommit {
     if (outcome instanceof Outcome.Settled(Outcome.Done(long revision, _), _)) {
       commit(revision);
     } else {
-      participants.forEach(each -> follow(each, Callback.ignored()));
+      others.forEach(each -> follow(each, Callback.ignored()));
 
       answerAborted(outcome);
     }
@@ -226,7 +224,7 @@ final class TransactionCommit {
     var revisions = new TreeMap<Integer, Long>();
     revisions.put(id.coordinator(), revision);
     Countdown.forAll(
-        participants, (share, done) -> commit(share, revisions, done), () -> onFollowed(revisions));
+        others, (share, done) -> commit(share, revisions, done), () -> onFollowed(revisions));
   }
 
   private void commit(Share share, Map<Integer, Long> revisions, Runnable done) {

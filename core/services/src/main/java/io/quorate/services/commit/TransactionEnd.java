@@ -43,7 +43,8 @@ public final class TransactionEnd {
   /// Has a participant follow the decision.
   ///
   /// @param position the prepare to commit; 0 if there is none
-  static void finish(Party participant, TransactionId id, long position, Callback<Outcome> call) {
+  static void finish(
+      Participant participant, TransactionId id, long position, Callback<Outcome> call) {
     var request = Finish.CODEC.encode(new Finish(id, position));
     participant.take(new Step.Propose(Command.of(Command.Type.TXN_FINISH, request).encode()), call);
   }

@@ -35,15 +35,15 @@ public final class TransactionResolver {
 
   private final Scheduler node;
   private final GroupRegistry groups;
-  private final Parties parties;
+  private final Participants participants;
   private final GroupServices own;
 
   /// When this node first saw each transaction, or last tried to end it.
   private final Map<TransactionId, Long> since = new TreeMap<>();
 
   public TransactionResolver(
-      Scheduler node, GroupRegistry groups, Parties parties, GroupServices own) {
-    this.parties = parties;
+      Scheduler node, GroupRegistry groups, Participants participants, GroupServices own) {
+    this.participants = participants;
     this.node = node;
     this.groups = groups;
     this.own = own;
@@ -94,7 +94,7 @@ public final class TransactionResolver {
   /// Follows the coordinator's decision. If it is deleted, it has decided nothing that counts.
   private void resolve(Holding held) {
     var id = held.id();
-    parties.find(
+    participants.find(
         id.coordinator(),
         () -> {},
         coordinator -> {
@@ -115,7 +115,7 @@ public final class TransactionResolver {
   }
 
   private void finish(TransactionId id, long position) {
-    TransactionEnd.finish(new LocalParty(own), id, position, Callback.ignored());
+    TransactionEnd.finish(new LocalParticipant(own), id, position, Callback.ignored());
   }
 
   // Decisions
@@ -151,7 +151,7 @@ public final class TransactionResolver {
   private void findOpen(
       int number, List<Step.Decided> prepares, Consumer<List<Step.Decided>> then) {
     Runnable silent = () -> then.accept(prepares);
-    parties.find(
+    participants.find(
         number,
         silent,
         participant -> {

@@ -71,7 +71,7 @@ public final class TransactionService {
 
   private final ServedGroup served;
   private final GroupRegistry groups;
-  private final Parties parties;
+  private final Participants participants;
   private final TransactionLatencies latencies;
   private final EtcdServices.Settings settings;
 
@@ -79,13 +79,13 @@ public final class TransactionService {
   public TransactionService(
       ServedGroup served,
       GroupRegistry groups,
-      Parties parties,
+      Participants participants,
       TransactionLatencies latencies,
       EtcdServices.Settings settings) {
     this.latencies = latencies;
     this.served = served;
     this.groups = groups;
-    this.parties = parties;
+    this.participants = participants;
     this.settings = settings;
   }
 
@@ -121,7 +121,7 @@ public final class TransactionService {
   /// What a transaction does in a group.
   private interface Reader<P, T> {
     /// Returns null and fails the call if the part is not valid.
-    @Nullable T read(P part, Party group);
+    @Nullable T read(P part, Participant group);
   }
 
   /// Finds the groups of all parts, and reads the parts in the order of the groups' names.
@@ -153,7 +153,7 @@ public final class TransactionService {
       Consumer<List<T>> then) {
     while (!left.isEmpty()) {
       var name = left.firstKey();
-      var group = parties.named(name, reply::isCancelled);
+      var group = participants.named(name, reply::isCancelled);
       if (group == null) {
         whenOpen(name, reply, () -> collect(left, found, reader, reply, then));
         return;
@@ -172,7 +172,8 @@ public final class TransactionService {
     groups.find(
         name,
         why -> {
-          if (why == CallFailure.NO_REPLICA && parties.named(name, reply::isCancelled) != null) {
+          if (why == CallFailure.NO_REPLICA
+              && participants.named(name, reply::isCancelled) != null) {
             then.run();
           } else {
             reply.fail(why);
@@ -251,8 +252,8 @@ public final class TransactionService {
   }
 
   /// Returns null and fails the call if the replica has moved away since the call was routed.
-  private static @Nullable GroupServices coordinator(Party first, Rpc.Reply reply) {
-    if (first instanceof LocalParty local) {
+  private static @Nullable GroupServices coordinator(Participant first, Rpc.Reply reply) {
+    if (first instanceof LocalParticipant local) {
       return local.group();
     }
     reply.fail(CallFailure.NO_REPLICA);
@@ -400,7 +401,7 @@ public final class TransactionService {
 
   // Reservations
 
-  private record Reservation(Party group, List<KeyRange> ranges) {}
+  private record Reservation(Participant group, List<KeyRange> ranges) {}
 
   private void reserve(
       Rpc.Metadata metadata, ReserveRequest request, Bytes bytes, Rpc.Reply reply) {

@@ -46,20 +46,21 @@ public final class UnfinishedTransactions {
               .unary(UnfinishedTransactions::resolve));
 
   /// The answer of one group.
-  private record Report(Party group, OpenTransactions open) {}
+  private record Report(Participant group, OpenTransactions open) {}
 
   /// The locks of one transaction in a group.
-  private record Locks(Party group, OpenTransactions.Held held) {}
+  private record Locks(Participant group, OpenTransactions.Held held) {}
 
   private final ServedGroup served;
   private final GroupRegistry groups;
-  private final Parties parties;
+  private final Participants participants;
 
   /// @param served that of the group `default`
-  public UnfinishedTransactions(ServedGroup served, GroupRegistry groups, Parties parties) {
+  public UnfinishedTransactions(
+      ServedGroup served, GroupRegistry groups, Participants participants) {
     this.served = served;
     this.groups = groups;
-    this.parties = parties;
+    this.participants = participants;
   }
 
   /// Asks all groups, also those without a replica here.
@@ -82,8 +83,8 @@ public final class UnfinishedTransactions {
   }
 
   private void ask(int number, Consumer<Report> answered, Runnable done) {
-    var party = parties.named(groups.nameOf(number), () -> false);
-    if (party == null) {
+    var participant = participants.named(groups.nameOf(number), () -> false);
+    if (participant == null) {
       done.run();
       return;
     }
@@ -91,14 +92,14 @@ public final class UnfinishedTransactions {
         outcome -> {
           try {
             if (outcome instanceof Outcome.Done(_, var body)) {
-              answered.accept(new Report(party, OpenTransactions.CODEC.decode(body)));
+              answered.accept(new Report(participant, OpenTransactions.CODEC.decode(body)));
             }
           } catch (MalformedException e) {
             served.node().log("a node has sent an unreadable list of transactions");
           }
           done.run();
         };
-    party.take(new Step.ListOpen(), Callback.of(read, _ -> done.run()));
+    participant.take(new Step.ListOpen(), Callback.of(read, _ -> done.run()));
   }
 
   private void list(Rpc.Metadata metadata, ListTransactionsRequest request, Rpc.Reply reply) {

@@ -1,9 +1,9 @@
 /// Transactions across groups, as a node drives them. `io.quorate.store.commit` has their effect on
 /// a group.
 ///
-/// [TransactionCommit] drives a commit, on a node with the replica of the coordinator. A [Party]
-/// takes its steps in one group, on this node or another. [TransactionResolver] ends what such a
-/// node has left behind. Requests that meet a lock wait in
+/// [TransactionCommit] drives a commit, on a node with the replica of the coordinator. A
+/// [Participant] takes its steps in one group, on this node or another. [TransactionResolver] ends
+/// what such a node has left behind. Requests that meet a lock wait in
 /// [io.quorate.services.contention.LockWaits].
 @NullMarked
 package io.quorate.services.commit;

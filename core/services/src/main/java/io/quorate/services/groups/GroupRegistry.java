@@ -317,7 +317,7 @@ public final class GroupRegistry {
     return served.containsKey(number) || listed.containsKey(number);
   }
 
-  /// False if no group that has a name is [Whereabouts.Elsewhere].
+  /// False if no group that has a name is [GroupLocation.Elsewhere].
   public boolean mayLackSome() {
     var seat = plan.seats().get(node.id());
     return !isComplete()
@@ -327,19 +327,19 @@ public final class GroupRegistry {
   }
 
   /// The one lookup for a call that needs a group.
-  public Whereabouts locate(int number) {
+  public GroupLocation locate(int number) {
     var here = served.get(number);
     var restored = loading.get(number);
     if (here != null) {
-      return isBetterElsewhere(here) ? new Whereabouts.Elsewhere() : new Whereabouts.Here(here);
+      return isBetterElsewhere(here) ? new GroupLocation.Elsewhere() : new GroupLocation.Here(here);
     } else if (restored != null) {
-      return new Whereabouts.Loading(restored);
+      return new GroupLocation.Loading(restored);
     } else if (exists(number) || directory.restores().pending().containsKey(number)) {
-      return new Whereabouts.Elsewhere();
+      return new GroupLocation.Elsewhere();
     }
     return number > directory.lastNumber()
-        ? new Whereabouts.NotYetKnown()
-        : new Whereabouts.Deleted();
+        ? new GroupLocation.NotYetKnown()
+        : new GroupLocation.Deleted();
   }
 
   /// A replica without a quorum stays in use, because its state may be all that is left. Calls for
@@ -360,7 +360,7 @@ public final class GroupRegistry {
 
   /// Whether the calls for a group go to another node.
   public boolean isElsewhere(int number) {
-    return locate(number) instanceof Whereabouts.Elsewhere;
+    return locate(number) instanceof GroupLocation.Elsewhere;
   }
 
   /// The groups whose replica here is not fit.
@@ -392,7 +392,7 @@ public final class GroupRegistry {
   /// The groups that exist, but that this node does not serve.
   public List<GroupEntry> unserved() {
     return directory.groups().stream()
-        .filter(entry -> !(locate(entry.number()) instanceof Whereabouts.Here))
+        .filter(entry -> !(locate(entry.number()) instanceof GroupLocation.Here))
         .toList();
   }
 

@@ -97,7 +97,7 @@ public final class MemberServices {
         .group()
         .onEra(era ->
             info.accept(
-                GroupEntry.logLine(services.name(), EraWords.beginning(era, node.members()))));
+                GroupEntry.logLine(services.name(), EraFormatter.beginning(era, node.members()))));
     steer(services.group());
   }
 

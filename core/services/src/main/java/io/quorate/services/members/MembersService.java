@@ -322,7 +322,7 @@ final class MembersService {
     if (isReached) {
       response.addWaiting(change.setDescription(because));
     } else {
-      var steps = EraWords.steps(its, check.plan().placement(number), check.members());
+      var steps = EraFormatter.steps(its, check.plan().placement(number), check.members());
       response.addGroups(
           change.setDescription(reason == null ? steps : "%s (%s)".formatted(steps, because)));
     }

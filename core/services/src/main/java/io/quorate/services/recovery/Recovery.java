@@ -9,7 +9,7 @@ import io.quorate.base.MalformedException;
 import io.quorate.consensus.Era;
 import io.quorate.node.CallFailure;
 import io.quorate.services.commit.LastTransactions;
-import io.quorate.services.commit.Parties;
+import io.quorate.services.commit.Participants;
 import io.quorate.services.groups.GroupRegistry;
 import io.quorate.services.groups.GroupServices;
 import io.quorate.services.groups.ServedGroup;
@@ -45,7 +45,7 @@ final class Recovery {
   record Ports(
       ServedGroup served,
       GroupRegistry groups,
-      Parties parties,
+      Participants participants,
       OtherNodes others,
       Supplier<RpcMethods> clientApi) {}
 
@@ -113,7 +113,7 @@ final class Recovery {
     response.setKeptRevision(store.revision());
     log("recovering from the replica on this node, at revision " + store.revision());
     new LastTransactions(
-            survivor, ports.groups, ports.parties, group -> survivorsIfLost(group, census))
+            survivor, ports.groups, ports.participants, group -> survivorsIfLost(group, census))
         .end(store.transactions(), committed -> takeSnapshot(store, committed), this::fail);
   }
 

@@ -5,7 +5,7 @@ import io.quorate.api.quorate.GroupsGrpc;
 import io.quorate.api.quorate.RecoverGroupRequest;
 import io.quorate.base.Bytes;
 import io.quorate.node.Node;
-import io.quorate.services.commit.Parties;
+import io.quorate.services.commit.Participants;
 import io.quorate.services.forwarding.Forwarder;
 import io.quorate.services.groups.GroupRegistry;
 import io.quorate.services.groups.ServedGroup;
@@ -43,13 +43,13 @@ public final class RecoveryService {
   public RecoveryService(
       ServedGroup served,
       GroupRegistry groups,
-      Parties parties,
+      Participants participants,
       Forwarder forwarder,
       Supplier<RpcMethods> clientApi) {
     this.served = served;
     this.groups = groups;
     this.others = new OtherNodes(served.node(), forwarder);
-    this.ports = new Recovery.Ports(served, groups, parties, others, clientApi);
+    this.ports = new Recovery.Ports(served, groups, participants, others, clientApi);
   }
 
   /// Adds the methods for other nodes.

@@ -5,8 +5,8 @@ import io.quorate.consensus.ReplicaId;
 import io.quorate.node.Callback;
 import io.quorate.node.Node;
 import io.quorate.services.forwarding.Replicas;
+import io.quorate.services.groups.GroupLocation;
 import io.quorate.services.groups.GroupRegistry;
-import io.quorate.services.groups.Whereabouts;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -44,7 +44,7 @@ public final class KnownReplicas implements Replicas {
     if (node.outOfService() != null) {
       then.accept(false);
     } else if (groups.numbered(number) != null
-        || groups.locate(number) instanceof Whereabouts.Loading) {
+        || groups.locate(number) instanceof GroupLocation.Loading) {
       then.accept(!groups.isElsewhere(number));
     } else {
       // The other node's directory may be ahead of this one.

@@ -3,8 +3,8 @@ package io.quorate.services.routing;
 import io.quorate.base.Bytes;
 import io.quorate.node.Node;
 import io.quorate.services.forwarding.Forwarder;
+import io.quorate.services.groups.GroupLocation;
 import io.quorate.services.groups.GroupRegistry;
-import io.quorate.services.groups.Whereabouts;
 import io.quorate.services.rpc.ApiMethod;
 import io.quorate.services.rpc.Rpc;
 import io.quorate.services.rpc.RpcMethods;
@@ -52,7 +52,7 @@ public final class ReplicaRouting {
             rpc.call(metadata, request, reply);
           };
       int number = neededGroup(method, metadata, request);
-      if (groups.locate(number) instanceof Whereabouts.NotYetKnown) {
+      if (groups.locate(number) instanceof GroupLocation.NotYetKnown) {
         Runnable again = () -> route.accept(neededGroup(method, metadata, request));
         groups.ofDefault().served().afterBarrier(reply, () -> groups.whenCurrent(again));
       } else {

@@ -1,7 +1,7 @@
 package io.quorate.store.command;
 
 import io.quorate.base.Codec;
-import io.quorate.store.mvcc.TransactionRecord.Participant;
+import io.quorate.store.mvcc.TransactionRecord.PreparedGroup;
 import io.quorate.store.request.Footprint;
 import io.quorate.store.request.KeyRange;
 import io.quorate.store.request.TransactionId;
@@ -60,18 +60,18 @@ public final class TransactionCommands {
   ///
   /// @param coordinator the number of this group
   /// @param participants the other groups
-  public record Decide(int coordinator, TransactionPart part, List<Participant> participants)
+  public record Decide(int coordinator, TransactionPart part, List<PreparedGroup> participants)
       implements Action.OfPart {
     public static final Codec<Decide> CODEC =
         Codec.of(
             (decide, out) -> {
               out.u32(decide.coordinator);
               TransactionPart.CODEC.write(decide.part, out);
-              Participant.LIST_CODEC.write(decide.participants, out);
+              PreparedGroup.LIST_CODEC.write(decide.participants, out);
             },
             in ->
                 new Decide(
-                    in.u32(), TransactionPart.CODEC.read(in), Participant.LIST_CODEC.read(in)));
+                    in.u32(), TransactionPart.CODEC.read(in), PreparedGroup.LIST_CODEC.read(in)));
   }
 
   /// Ends a transaction in a participant.

@@ -42,7 +42,8 @@ public sealed interface TransactionRecord {
 
   /// This group has decided to commit the transaction, and not all participants are known to have
   /// done so.
-  record Committed(TransactionId id, List<Participant> participants) implements TransactionRecord {
+  record Committed(TransactionId id, List<PreparedGroup> participants)
+      implements TransactionRecord {
     public Committed {
       participants = List.copyOf(participants);
     }
@@ -74,14 +75,14 @@ public sealed interface TransactionRecord {
   /// A group in which a transaction is prepared.
   ///
   /// @param position see [Prepared]
-  record Participant(int group, long position) {
-    public static final Codec<List<Participant>> LIST_CODEC =
-        Codec.<Participant>of(
+  record PreparedGroup(int group, long position) {
+    public static final Codec<List<PreparedGroup>> LIST_CODEC =
+        Codec.<PreparedGroup>of(
                 (each, out) -> {
                   out.u32(each.group);
                   out.varint(each.position);
                 },
-                in -> new Participant(in.u32(), in.count()))
+                in -> new PreparedGroup(in.u32(), in.count()))
             .list(5);
   }
 
@@ -107,7 +108,7 @@ public sealed interface TransactionRecord {
             case Committed committed -> {
               out.u8(COMMITTED);
               TransactionId.CODEC.write(committed.id, out);
-              Participant.LIST_CODEC.write(committed.participants, out);
+              PreparedGroup.LIST_CODEC.write(committed.participants, out);
             }
             case Closed(boolean isFinal) -> out.u8(isFinal ? CLOSED_FINALLY : CLOSED);
             case Reserved reserved -> {
@@ -131,7 +132,7 @@ public sealed interface TransactionRecord {
                     leases(in),
                     TransactionPart.CODEC.read(in));
             case COMMITTED ->
-                new Committed(TransactionId.CODEC.read(in), Participant.LIST_CODEC.read(in));
+                new Committed(TransactionId.CODEC.read(in), PreparedGroup.LIST_CODEC.read(in));
             case CLOSED, CLOSED_FINALLY -> new Closed(kind == CLOSED_FINALLY);
             case RESERVED ->
                 new Reserved(

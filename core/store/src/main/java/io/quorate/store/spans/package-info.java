@@ -11,7 +11,7 @@
 /// [RecentCounts] spares the later pages of a list that work.
 ///
 /// The tree is derived from the engine and never stored. It changes only the cost of a read, so
-/// replicas need not agree on it. [Spans] keeps it current, and [Surveyor] builds it in the
+/// replicas need not agree on it. [Spans] keeps it current, and [SpanScanner] builds it in the
 /// background after a start.
 @NullMarked
 package io.quorate.store.spans;

@@ -14,7 +14,7 @@ import io.quorate.store.command.Command;
 import io.quorate.store.command.TransactionCommands.Decide;
 import io.quorate.store.command.TransactionCommands.Finish;
 import io.quorate.store.command.TransactionCommands.Prepare;
-import io.quorate.store.mvcc.TransactionRecord.Participant;
+import io.quorate.store.mvcc.TransactionRecord.PreparedGroup;
 import io.quorate.store.request.TransactionId;
 import io.quorate.store.request.TransactionPart;
 import java.util.List;
@@ -53,7 +53,8 @@ class SurvivingDecisionsTest {
   }
 
   private void decide(long number, int group, long position) throws MalformedException {
-    var decide = new Decide(COORDINATOR, writing("own"), List.of(new Participant(group, position)));
+    var decide =
+        new Decide(COORDINATOR, writing("own"), List.of(new PreparedGroup(group, position)));
     var request = Decide.CODEC.encode(decide);
     coordinator.entry(
         List.of(new Command(Command.Type.TXN_DECIDE, session, number, 0, request).encode()));

@@ -27,7 +27,7 @@ import io.quorate.store.command.TransactionCommands.Finish;
 import io.quorate.store.command.TransactionCommands.Prepare;
 import io.quorate.store.command.TransactionCommands.Reserve;
 import io.quorate.store.directory.NodeEntry;
-import io.quorate.store.mvcc.TransactionRecord.Participant;
+import io.quorate.store.mvcc.TransactionRecord.PreparedGroup;
 import io.quorate.store.request.Footprint;
 import io.quorate.store.request.KeyRange;
 import io.quorate.store.request.Outcome;
@@ -302,7 +302,7 @@ class TransactionsTest {
   }
 
   private Outcome decide(long session, long number, TransactionPart part) {
-    var request = Decide.CODEC.encode(new Decide(1, part, List.of(new Participant(2, 300))));
+    var request = Decide.CODEC.encode(new Decide(1, part, List.of(new PreparedGroup(2, 300))));
     return apply(
         new Command(Command.Type.TXN_DECIDE, session, number, number - 1, request).encode());
   }

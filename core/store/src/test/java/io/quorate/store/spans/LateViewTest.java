@@ -32,7 +32,7 @@ class LateViewTest {
 
     var engine = new SharedEngine(engines, store.storage, "1", engines.open("1"));
     var spans = new Spans(store.store.revision());
-    new Surveyor(engine, store.storage, spans, 4, () -> 0).surveyIfNeeded();
+    new SpanScanner(engine, store.storage, spans, 4, () -> 0).scanIfNeeded();
     store.settle();
 
     var all = StoreHarness.parsed(rangeOf("k", "l")).keys();

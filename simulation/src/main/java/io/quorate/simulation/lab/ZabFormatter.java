@@ -8,7 +8,7 @@ import io.quorate.consensus.zab.ZabMessage.Said;
 import java.util.List;
 
 /// The terms of Zab.
-record ZabWords() implements Vocabulary {
+record ZabFormatter() implements Vocabulary {
   @Override
   public String title() {
     return "Zab";

@@ -7,7 +7,7 @@ import io.quorate.consensus.paxos.PaxosMessage;
 import java.util.List;
 
 /// The terms of Multi-Paxos.
-record PaxosWords() implements Vocabulary {
+record PaxosFormatter() implements Vocabulary {
   @Override
   public String title() {
     return "Multi-Paxos";

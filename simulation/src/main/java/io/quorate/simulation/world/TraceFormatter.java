@@ -8,8 +8,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /// Describes the steps of a protocol machine for the trace.
-final class TraceWords {
-  private TraceWords() {}
+final class TraceFormatter {
+  private TraceFormatter() {}
 
   static List<String> step(Object who, List<Input> inputs, List<Emission> emissions) {
     var lines = new ArrayList<String>();

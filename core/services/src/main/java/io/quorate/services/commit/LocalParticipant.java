@@ -27,11 +27,11 @@ import java.util.function.Consumer;
 /// Takes the steps of transactions in a group that has a replica on this node.
 ///
 /// @param isAbandoned whether the client has gone; any thread may ask
-record LocalParty(GroupServices group, BooleanSupplier isAbandoned) implements Party {
+record LocalParticipant(GroupServices group, BooleanSupplier isAbandoned) implements Participant {
   /// A group without a leader passes no barrier.
   private static final long BARRIER_PATIENCE_NANOS = 2_000_000_000;
 
-  LocalParty(GroupServices group) {
+  LocalParticipant(GroupServices group) {
     this(group, () -> false);
   }
 

@@ -13,7 +13,7 @@ import io.quorate.store.request.TransactionPart;
 import java.util.function.Consumer;
 
 /// A group in a transaction, with or without a replica on this node.
-sealed interface Party permits LocalParty, RemoteParty {
+sealed interface Participant permits LocalParticipant, RemoteParticipant {
   int number();
 
   String name();

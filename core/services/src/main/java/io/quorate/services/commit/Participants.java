@@ -5,9 +5,9 @@ import io.quorate.base.Bytes;
 import io.quorate.base.FeatureLevel;
 import io.quorate.node.Callback;
 import io.quorate.services.forwarding.Forwarder;
+import io.quorate.services.groups.GroupLocation;
 import io.quorate.services.groups.GroupRegistry;
 import io.quorate.services.groups.ServedGroup;
-import io.quorate.services.groups.Whereabouts;
 import io.quorate.services.peers.NodeApi;
 import io.quorate.services.peers.Step;
 import io.quorate.services.rpc.Rpc;
@@ -18,11 +18,11 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /// Reaches any group for the steps of transactions, and takes the steps that other nodes send.
-public final class Parties {
+public final class Participants {
   private final GroupRegistry groups;
   private final Forwarder forwarder;
 
-  public Parties(GroupRegistry groups, Forwarder forwarder) {
+  public Participants(GroupRegistry groups, Forwarder forwarder) {
     this.groups = groups;
     this.forwarder = forwarder;
   }
@@ -32,34 +32,34 @@ public final class Parties {
     remote(number).take(new Step.Propose(command), call);
   }
 
-  private Party remote(int number) {
-    return new RemoteParty(number, groups.nameOf(number), forwarder);
+  private Participant remote(int number) {
+    return new RemoteParticipant(number, groups.nameOf(number), forwarder);
   }
 
   /// A group by its name; null if this node knows none, or is still loading it.
-  @Nullable Party named(String name, BooleanSupplier isAbandoned) {
+  @Nullable Participant named(String name, BooleanSupplier isAbandoned) {
     var number = groups.numberOf(name);
     if (number.isEmpty()) {
       return null;
     }
     return switch (groups.locate(number.getAsInt())) {
-      case Whereabouts.Here(var here) -> new LocalParty(here, isAbandoned);
-      case Whereabouts.Elsewhere _ -> remote(number.getAsInt());
-      case Whereabouts.Loading _, Whereabouts.Deleted _, Whereabouts.NotYetKnown _ -> null;
+      case GroupLocation.Here(var here) -> new LocalParticipant(here, isAbandoned);
+      case GroupLocation.Elsewhere _ -> remote(number.getAsInt());
+      case GroupLocation.Loading _, GroupLocation.Deleted _, GroupLocation.NotYetKnown _ -> null;
     };
   }
 
   /// Finds a group that exists or existed.
   ///
   /// @param then takes null if the group is deleted
-  void find(int number, Runnable failed, Consumer<@Nullable Party> then) {
+  void find(int number, Runnable failed, Consumer<@Nullable Participant> then) {
     if (groups.isElsewhere(number)) {
       then.accept(remote(number));
     } else {
       groups.find(
           number,
           _ -> failed.run(),
-          here -> then.accept(here == null ? null : new LocalParty(here)));
+          here -> then.accept(here == null ? null : new LocalParticipant(here)));
     }
   }
 
@@ -71,31 +71,32 @@ public final class Parties {
             serve(
                 request.group(),
                 reply,
-                party -> take(party, request.step(), ServedGroup.replyTo(reply, then))));
+                participant ->
+                    take(participant, request.step(), ServedGroup.replyTo(reply, then))));
     NodeApi.INSPECT.offer(
         forNodes,
         (request, reply, then) ->
             serve(
                 request.group(),
                 reply,
-                party -> party.inspect(request.id(), request.part(), reply, then)));
+                participant -> participant.inspect(request.id(), request.part(), reply, then)));
   }
 
-  private void serve(int number, Rpc.Reply reply, Consumer<LocalParty> then) {
+  private void serve(int number, Rpc.Reply reply, Consumer<LocalParticipant> then) {
     var here = groups.numbered(number);
     if (here == null) {
       reply.fail(Failure.NO_REPLICA);
     } else {
-      then.accept(new LocalParty(here, reply::isCancelled));
+      then.accept(new LocalParticipant(here, reply::isCancelled));
     }
   }
 
   /// The command may carry the rights of a user, and a new group may not support them yet.
-  private static void take(LocalParty party, Step step, Callback<Outcome> call) {
-    party
+  private static void take(LocalParticipant participant, Step step, Callback<Outcome> call) {
+    participant
         .group()
         .served()
         .whenSupported(
-            FeatureLevel.USERS, Failure.NO_USERS_YET, call, () -> party.take(step, call));
+            FeatureLevel.USERS, Failure.NO_USERS_YET, call, () -> participant.take(step, call));
   }
 }

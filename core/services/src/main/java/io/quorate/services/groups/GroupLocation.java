@@ -1,18 +1,18 @@
 package io.quorate.services.groups;
 
 /// Where a group is served, as far as this node's directory knows.
-public sealed interface Whereabouts {
+public sealed interface GroupLocation {
   /// This node has the replica, and no other node is known to serve it better.
-  record Here(GroupServices services) implements Whereabouts {}
+  record Here(GroupServices services) implements GroupLocation {}
 
   /// The group exists. This node has no replica that serves it, or one that is unfit.
-  record Elsewhere() implements Whereabouts {}
+  record Elsewhere() implements GroupLocation {}
 
   /// This node has the replica of a restored group, which no client may use yet.
-  record Loading(LoadingReplica replica) implements Whereabouts {}
+  record Loading(LoadingReplica replica) implements GroupLocation {}
 
-  record Deleted() implements Whereabouts {}
+  record Deleted() implements GroupLocation {}
 
   /// The group may be newer than this node's directory.
-  record NotYetKnown() implements Whereabouts {}
+  record NotYetKnown() implements GroupLocation {}
 }

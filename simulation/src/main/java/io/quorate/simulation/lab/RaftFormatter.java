@@ -4,7 +4,7 @@ import io.quorate.consensus.Message;
 import io.quorate.consensus.raft.RaftMessage;
 
 /// The terms of Raft.
-record RaftWords() implements Vocabulary {
+record RaftFormatter() implements Vocabulary {
   @Override
   public String title() {
     return "Raft";

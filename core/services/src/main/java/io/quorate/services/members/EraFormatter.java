@@ -10,8 +10,8 @@ import java.util.Set;
 import java.util.function.Predicate;
 
 /// Describes eras and their changes to operators.
-final class EraWords {
-  private EraWords() {}
+final class EraFormatter {
+  private EraFormatter() {}
 
   /// Such as "era 2 begins: zab; voters n1, n2; learners n3".
   static String beginning(Era era, Members members) {

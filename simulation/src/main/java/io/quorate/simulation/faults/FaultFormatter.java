@@ -8,7 +8,7 @@ import java.util.function.Function;
 /// Describes a fault in a sentence.
 ///
 /// @param names returns the name of the node that a fault strikes now
-record FaultWords(Function<Who, String> names) {
+record FaultFormatter(Function<Who, String> names) {
   String of(Fault fault) {
     return switch (fault) {
       case Fault.Crash crash ->

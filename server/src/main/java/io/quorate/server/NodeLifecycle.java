@@ -32,7 +32,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// One life of a node: from the opening of its data directory to its [Shutdown].
-final class Life {
+final class NodeLifecycle {
   /// Learns what happens to the node. Called on the loop, so no method may block.
   interface Owner {
     /// The node serves clients.
@@ -64,7 +64,8 @@ final class Life {
   ///
   /// @param failed called once if the node must stop
   /// @param control empty unless the node belongs to `quorate dev`
-  Life(ServerConfig config, Owner owner, Consumer<Throwable> failed, Optional<NodeControl> control)
+  NodeLifecycle(
+      ServerConfig config, Owner owner, Consumer<Throwable> failed, Optional<NodeControl> control)
       throws IOException, InterruptedException {
     this.config = config;
     this.owner = owner;

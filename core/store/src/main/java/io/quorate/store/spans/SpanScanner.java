@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 /// - A span that is unknown or has grown to twice its size is split.
 /// - Loose bounds are tightened once they have slowed a read.
 /// - After a compaction, small neighbours are merged.
-public final class Surveyor {
+public final class SpanScanner {
   /// How many full spans a step scans.
   private static final int STEP_SPANS = 16;
 
@@ -45,7 +45,7 @@ public final class Surveyor {
 
   /// @param spanKeys the number of keys in a new span
   /// @param purged the last compaction whose discarded versions have left the engine
-  public Surveyor(
+  public SpanScanner(
       SharedEngine engine, Worker storage, Spans spans, int spanKeys, LongSupplier purged) {
     this.engine = engine;
     this.storage = storage;
@@ -56,7 +56,7 @@ public final class Surveyor {
   }
 
   /// Starts work if there is some, and none is in progress.
-  public void surveyIfNeeded() {
+  public void scanIfNeeded() {
     if (isWorking || isStopped) {
       return;
     }
@@ -83,7 +83,7 @@ public final class Surveyor {
         rest -> {
           loose = rest.orElse(null);
           isWorking = false;
-          surveyIfNeeded();
+          scanIfNeeded();
         });
   }
 
@@ -138,16 +138,16 @@ public final class Surveyor {
     Optional<KeyRange> run(Optional<KeyRange> toTighten) {
       var rest = toTighten.orElse(null);
       while (!isOver()) {
-        var heavy = spans.tree().first(KeyRange.ALL, Surveyor.this::isHeavy);
+        var heavy = spans.tree().first(KeyRange.ALL, SpanScanner.this::isHeavy);
         if (heavy != null) {
-          survey(heavy);
+          scan(heavy);
           continue;
         }
         var next = rest == null ? null : spans.tree().first(rest, Summary::isLoose);
         if (rest == null || next == null) {
           return Optional.empty();
         }
-        var end = survey(next);
+        var end = scan(next);
         rest = end == null ? null : new KeyRange(end, rest.to(), false);
       }
       return Optional.ofNullable(rest);
@@ -161,7 +161,7 @@ public final class Surveyor {
     /// keeps what was known about it.
     ///
     /// @return the end of the scanned keys
-    private @Nullable Bytes survey(Span span) {
+    private @Nullable Bytes scan(Span span) {
       var parts = new ArrayList<Span>();
       var from = span.keys().from();
       var summary = none;

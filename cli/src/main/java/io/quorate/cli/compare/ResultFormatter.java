@@ -4,8 +4,8 @@ import java.util.List;
 import java.util.Locale;
 
 /// Formats numbers and lists.
-final class Words {
-  private Words() {}
+final class ResultFormatter {
+  private ResultFormatter() {}
 
   /// Formats a number with about three significant digits.
   static String number(double value) {

@@ -17,7 +17,7 @@ import java.util.function.Consumer;
 
 /// Sends the steps of transactions to a node with a replica of their group. Silence never counts as
 /// an answer: a step without one has an unknown outcome.
-record RemoteParty(int number, String name, Forwarder forwarder) implements Party {
+record RemoteParticipant(int number, String name, Forwarder forwarder) implements Participant {
   @Override
   public void authorize(
       Caller caller, Command command, Callback<Outcome> call, Consumer<Bytes> then) {

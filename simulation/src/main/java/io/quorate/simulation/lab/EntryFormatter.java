@@ -21,7 +21,7 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 
 /// Describes the content of the log entries of a run in a few words.
-final class EntryWords {
+final class EntryFormatter {
   private static final int MAX_CHARACTERS = 32;
 
   /// @param isInternal whether the cluster wrote the entry for itself
@@ -33,7 +33,7 @@ final class EntryWords {
   private final BooleanSupplier isPreparing;
 
   /// @param isPreparing whether a scene is being set up. Its entries then count as internal
-  EntryWords(BooleanSupplier isPreparing) {
+  EntryFormatter(BooleanSupplier isPreparing) {
     this.isPreparing = isPreparing;
   }
 
