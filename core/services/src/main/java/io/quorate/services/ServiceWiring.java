@@ -36,9 +36,9 @@ import io.quorate.services.forwarding.ForwardedServer;
 import io.quorate.services.forwarding.Forwarder;
 import io.quorate.services.forwarding.ReplicaHints;
 import io.quorate.services.groups.GroupRegistry;
-import io.quorate.services.groups.GroupServices;
 import io.quorate.services.groups.KvStores;
 import io.quorate.services.groups.LoadingReplica;
+import io.quorate.services.groups.ServedGroup;
 import io.quorate.services.lease.Lessor;
 import io.quorate.services.members.MemberServices;
 import io.quorate.services.placement.PlacerTask;
@@ -100,7 +100,7 @@ public final class ServiceWiring {
       ReadLatencies reads, TransactionLatencies transactions, Consumer<String> info) {}
 
   /// The parts that serve one group.
-  public record Parts(KvStore store, WatchHub watches, Lessor lessor, GroupServices services) {}
+  public record Parts(KvStore store, WatchHub watches, Lessor lessor, ServedGroup services) {}
 
   private final Node<Outcome> node;
   private final KvStores stores;
@@ -150,19 +150,19 @@ public final class ServiceWiring {
     this.replicas = new KnownReplicas(node, registry);
     this.forwarder = new Forwarder(node, unread, replicas, new ReplicaHints(ofDefault.store()));
     this.participants = new Participants(registry, forwarder);
-    this.minVersions = new MinPolicyVersions(ofDefault.services().served(), registry, participants);
+    this.minVersions = new MinPolicyVersions(ofDefault.services(), registry, participants);
     this.members =
         new MemberServices(
-            ofDefault.services().served(),
+            ofDefault.services(),
             registry::all,
             settings.services(),
             settings.placement(),
             reports.info());
     this.space = new SpaceReport(node, registry, reports.info());
-    space.addTo(ofDefault.services().served().tasks());
+    space.addTo(ofDefault.services().tasks());
     complete(ofDefault.services());
     registry.open();
-    new Reclaimer(node, registry::all).addTo(ofDefault.services().served().tasks());
+    new Reclaimer(node, registry::all).addTo(ofDefault.services().tasks());
     node.onService(_ -> endStreamsIfOut());
     this.rpcs = ofAll(auth);
   }
@@ -170,7 +170,7 @@ public final class ServiceWiring {
   /// The methods of `default` and of the whole cluster, checked, and routed by the group that a
   /// call names.
   private RpcMethods ofAll(AuthPorts auth) {
-    var served = ofDefault.services().served();
+    var served = ofDefault.services();
     var authorizer = new Authorizer(served, minVersions, auth, settings.services().maxTxnOps());
 
     served.offer(GroupService.METHODS, new GroupService(served, registry, minVersions));
@@ -212,11 +212,9 @@ public final class ServiceWiring {
     }
   }
 
-  private GroupServices start(String name, Group<Outcome> group) {
+  private ServedGroup start(String name, Group<Outcome> group) {
     var services = serve(name, group).services();
-    services
-        .served()
-        .continueTermsAfter(ofDefault.store().groups().restores().erasBefore(group.number()));
+    services.continueTermsAfter(ofDefault.store().groups().restores().erasBefore(group.number()));
     complete(services);
     return services;
   }
@@ -228,7 +226,7 @@ public final class ServiceWiring {
   }
 
   /// Starts those parts of a group that need other groups.
-  private void complete(GroupServices services) {
+  private void complete(ServedGroup services) {
     members.serve(services);
     minVersions.serve(services);
     startTasks(services);
@@ -273,10 +271,10 @@ public final class ServiceWiring {
     return exists;
   }
 
-  private void startTasks(GroupServices services) {
+  private void startTasks(ServedGroup services) {
     var group = services.group();
     var store = services.store();
-    var tasks = services.served().tasks();
+    var tasks = services.tasks();
     var publication =
         new Publication(
             node.id(),
@@ -301,9 +299,9 @@ public final class ServiceWiring {
     new DeletionResolver(node, services).addTo(tasks);
   }
 
-  private void followLimits(GroupServices services) {
+  private void followLimits(ServedGroup services) {
     var store = services.store();
-    var tasks = services.served().tasks();
+    var tasks = services.tasks();
     var compactor = new AutoCompactor(tasks, services.group(), store);
     Consumer<GroupLimits> follow =
         own -> {

@@ -1,7 +1,7 @@
 package io.quorate.server.metrics;
 
 import io.quorate.services.ServiceWiring;
-import io.quorate.services.groups.GroupServices;
+import io.quorate.services.groups.ServedGroup;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
@@ -66,7 +66,7 @@ public final class GroupMetrics {
         tree -> tree.treeCounts().watches());
   }
 
-  private void addTreeGauge(String name, String help, ToLongFunction<GroupServices> value) {
+  private void addTreeGauge(String name, String help, ToLongFunction<ServedGroup> value) {
     metrics.gauges(
         "quorate_tree_" + name,
         help,
@@ -80,14 +80,14 @@ public final class GroupMetrics {
     return bytes < 0 ? Double.POSITIVE_INFINITY : (double) bytes;
   }
 
-  private void add(NodeMetrics.Values values, ToDoubleFunction<GroupServices> value) {
+  private void add(NodeMetrics.Values values, ToDoubleFunction<ServedGroup> value) {
     add(values, _ -> true, value);
   }
 
   private void add(
       NodeMetrics.Values values,
-      Predicate<GroupServices> isMeant,
-      ToDoubleFunction<GroupServices> value) {
+      Predicate<ServedGroup> isMeant,
+      ToDoubleFunction<ServedGroup> value) {
     groups.ifPresent(served -> {
       var owners = served.ofDefault().store().policy().owners();
       var all = served.registry().all().stream().filter(isMeant).toList();

@@ -4,7 +4,7 @@ import io.quorate.server.config.Version;
 import io.quorate.server.config.ZooKeeperConfig;
 import io.quorate.services.ServiceWiring;
 import io.quorate.services.groups.GroupRegistry;
-import io.quorate.services.groups.GroupServices;
+import io.quorate.services.groups.ServedGroup;
 import io.quorate.services.zookeeper.TreeService;
 import java.util.ArrayList;
 import java.util.List;
@@ -72,7 +72,7 @@ public final class FourLetterWords {
   private static boolean serves(GroupRegistry registry, String group) {
     var number = registry.numberOf(group);
     var here = registry.named(group);
-    if (number.isEmpty() || registry.ofDefault().served().node().outOfService() != null) {
+    if (number.isEmpty() || registry.ofDefault().node().outOfService() != null) {
       return false;
     }
     return here == null
@@ -82,8 +82,8 @@ public final class FourLetterWords {
             && here.group().fitness().refusal() == null;
   }
 
-  private static String mode(Optional<GroupServices> here) {
-    var group = here.map(GroupServices::group).orElse(null);
+  private static String mode(Optional<ServedGroup> here) {
+    var group = here.map(ServedGroup::group).orElse(null);
     if (group == null || !group.replica().voters().contains(group.replica().id())) {
       return "observer";
     } else if (group.replica().era().members().size() == 1) {
@@ -92,7 +92,7 @@ public final class FourLetterWords {
     return group.isLeader() ? "leader" : "follower";
   }
 
-  private static String summary(Optional<GroupServices> here) {
+  private static String summary(Optional<ServedGroup> here) {
     var lines = new ArrayList<>(List.of("Zookeeper version: " + VERSION));
     here.ifPresent(tree -> {
       lines.add("Connections: " + tree.treeCounts().connections());
@@ -103,7 +103,7 @@ public final class FourLetterWords {
     return text(lines);
   }
 
-  private static String figures(Optional<GroupServices> here) {
+  private static String figures(Optional<ServedGroup> here) {
     var lines =
         new ArrayList<>(List.of("zk_version\t" + VERSION, "zk_server_state\t" + mode(here)));
     here.ifPresent(tree -> {

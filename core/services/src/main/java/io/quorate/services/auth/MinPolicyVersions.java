@@ -10,7 +10,6 @@ import io.quorate.node.Node;
 import io.quorate.services.commit.Participants;
 import io.quorate.services.groups.GroupLocation;
 import io.quorate.services.groups.GroupRegistry;
-import io.quorate.services.groups.GroupServices;
 import io.quorate.services.groups.ServedGroup;
 import io.quorate.services.rpc.RpcError;
 import io.quorate.store.auth.MinPolicyVersion;
@@ -53,7 +52,7 @@ public final class MinPolicyVersions {
   }
 
   /// Follows the minimum version of a group, and raises it whenever this node leads the group.
-  public void serve(GroupServices group) {
+  public void serve(ServedGroup group) {
     raising.remove(
         group.number()); // an earlier replica may have stopped while it raised the minimum version
     group.store().observeMinVersion(() -> onMinVersion(group));
@@ -77,7 +76,7 @@ public final class MinPolicyVersions {
     return policy().version() < highest;
   }
 
-  private void onMinVersion(GroupServices group) {
+  private void onMinVersion(ServedGroup group) {
     highest = Math.max(highest, group.store().authorizer().minVersion());
     if (policy().version() != seenVersion && !isPlanned) {
       isPlanned = true;
@@ -92,11 +91,11 @@ public final class MinPolicyVersions {
     listener.run();
   }
 
-  private boolean isLow(GroupServices group) {
+  private boolean isLow(ServedGroup group) {
     return group.store().authorizer().minVersion() < policy().version();
   }
 
-  private void raiseIfLeader(GroupServices group) {
+  private void raiseIfLeader(ServedGroup group) {
     if (isLow(group) && group.group().isLeader() && raising.add(group.number())) {
       Runnable again =
           () -> {
@@ -110,16 +109,11 @@ public final class MinPolicyVersions {
     }
   }
 
-  private void raise(GroupServices group, Runnable then, Consumer<RpcError> failed) {
+  private void raise(ServedGroup group, Runnable then, Consumer<RpcError> failed) {
     var command = raising();
     var call = step(then, failed);
-    group
-        .served()
-        .whenSupported(
-            FeatureLevel.USERS,
-            Failure.NO_USERS_YET,
-            call,
-            () -> group.group().propose(command, call));
+    group.whenSupported(
+        FeatureLevel.USERS, Failure.NO_USERS_YET, call, () -> group.group().propose(command, call));
   }
 
   private Bytes raising() {

@@ -5,7 +5,7 @@ import io.quorate.api.quorate.BackupsGrpc;
 import io.quorate.base.Bytes;
 import io.quorate.services.forwarding.Forwarder;
 import io.quorate.services.groups.GroupRegistry;
-import io.quorate.services.groups.GroupServices;
+import io.quorate.services.groups.ServedGroup;
 import io.quorate.services.rpc.ApiMethod;
 import io.quorate.services.rpc.IgnoredRequests;
 import io.quorate.services.rpc.MethodTable;
@@ -29,12 +29,12 @@ public final class BackupService {
   /// Maximum number of running backups. Each keeps the files of all groups.
   private static final int MAX_STREAMS = 4;
 
-  private final GroupServices ofDefault;
+  private final ServedGroup ofDefault;
   private final GroupRegistry groups;
   private final Forwarder forwarder;
   private final Set<Stream> streams = new LinkedHashSet<>();
 
-  public BackupService(GroupServices ofDefault, GroupRegistry groups, Forwarder forwarder) {
+  public BackupService(ServedGroup ofDefault, GroupRegistry groups, Forwarder forwarder) {
     this.forwarder = forwarder;
     this.ofDefault = ofDefault;
     this.groups = groups;

@@ -5,7 +5,7 @@ import io.quorate.node.Node;
 import io.quorate.services.forwarding.Forwarder;
 import io.quorate.services.groups.GroupLocation;
 import io.quorate.services.groups.GroupRegistry;
-import io.quorate.services.groups.GroupServices;
+import io.quorate.services.groups.ServedGroup;
 import io.quorate.services.peers.Cut.Report;
 import io.quorate.services.peers.Cut.State;
 import io.quorate.services.peers.Cut.Step;
@@ -51,7 +51,7 @@ final class ConsistentCut {
   private static final int MAX_LOSSES = 16;
 
   private final Node<Outcome> node;
-  private final GroupServices ofDefault;
+  private final ServedGroup ofDefault;
   private final GroupRegistry groups;
   private final Forwarder forwarder;
   private final Consumer<List<CutPart>> then;
@@ -70,12 +70,12 @@ final class ConsistentCut {
   /// @param then takes the parts, with that of `default` first, and has to close them
   /// @param failed takes the reason if there is no cut
   ConsistentCut(
-      GroupServices ofDefault,
+      ServedGroup ofDefault,
       GroupRegistry groups,
       Forwarder forwarder,
       Consumer<List<CutPart>> then,
       Consumer<String> failed) {
-    this.node = ofDefault.served().node();
+    this.node = ofDefault.node();
     this.ofDefault = ofDefault;
     this.groups = groups;
     this.forwarder = forwarder;

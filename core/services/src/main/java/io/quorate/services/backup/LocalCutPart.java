@@ -6,7 +6,7 @@ import io.quorate.api.quorate.SaveBackupResponse;
 import io.quorate.base.Bytes;
 import io.quorate.node.Callback;
 import io.quorate.services.etcd.SnapshotSender;
-import io.quorate.services.groups.GroupServices;
+import io.quorate.services.groups.ServedGroup;
 import io.quorate.services.peers.Cut.Report;
 import io.quorate.services.peers.Cut.State;
 import io.quorate.services.peers.Cut.Step;
@@ -18,12 +18,12 @@ import org.jspecify.annotations.Nullable;
 
 /// A replica on this node as a part of a cut.
 final class LocalCutPart implements CutPart {
-  private final GroupServices group;
+  private final ServedGroup group;
   private @Nullable StoreSnapshot snapshot;
   private @Nullable SnapshotSender sender;
   private boolean isClosed;
 
-  LocalCutPart(GroupServices group) {
+  LocalCutPart(ServedGroup group) {
     this.group = group;
   }
 
@@ -43,7 +43,7 @@ final class LocalCutPart implements CutPart {
     group
         .store()
         .snapshot(
-            group.served().node().members().cluster(),
+            group.node().members().cluster(),
             taken -> {
               if (isClosed) {
                 taken.close();
@@ -90,7 +90,7 @@ final class LocalCutPart implements CutPart {
     snapshot = null;
     sender =
         new SnapshotSender(
-            group.served().node(),
+            group.node(),
             sent,
             to,
             (piece, isLast) -> {

@@ -5,7 +5,7 @@ import io.quorate.node.Callback;
 import io.quorate.node.Countdown;
 import io.quorate.services.forwarding.Forwarder;
 import io.quorate.services.groups.GroupRegistry;
-import io.quorate.services.groups.GroupServices;
+import io.quorate.services.groups.ServedGroup;
 import io.quorate.services.peers.Step;
 import io.quorate.services.rpc.RpcError;
 import io.quorate.store.commit.Transactions;
@@ -32,9 +32,9 @@ public final class LastTransactions {
   ///
   /// @param here null if this node has none
   /// @param elsewhere each reaches one of the other replicas
-  public record Survivors(@Nullable GroupServices here, List<Forwarder> elsewhere) {}
+  public record Survivors(@Nullable ServedGroup here, List<Forwarder> elsewhere) {}
 
-  private final GroupServices own;
+  private final ServedGroup own;
   private final GroupRegistry groups;
   private final Participants participants;
   private final IntFunction<@Nullable Survivors> lost;
@@ -43,7 +43,7 @@ public final class LastTransactions {
 
   /// @param lost gives null for a group that has a quorum, or is deleted
   public LastTransactions(
-      GroupServices own,
+      ServedGroup own,
       GroupRegistry groups,
       Participants participants,
       IntFunction<@Nullable Survivors> lost) {

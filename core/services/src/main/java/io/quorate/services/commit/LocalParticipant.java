@@ -6,7 +6,7 @@ import io.quorate.base.FeatureLevel;
 import io.quorate.base.WireWriter;
 import io.quorate.node.Callback;
 import io.quorate.services.contention.Hold;
-import io.quorate.services.groups.GroupServices;
+import io.quorate.services.groups.ServedGroup;
 import io.quorate.services.peers.Step;
 import io.quorate.services.rpc.Caller;
 import io.quorate.services.rpc.Rpc;
@@ -27,11 +27,11 @@ import java.util.function.Consumer;
 /// Takes the steps of transactions in a group that has a replica on this node.
 ///
 /// @param isAbandoned whether the client has gone; any thread may ask
-record LocalParticipant(GroupServices group, BooleanSupplier isAbandoned) implements Participant {
+record LocalParticipant(ServedGroup group, BooleanSupplier isAbandoned) implements Participant {
   /// A group without a leader passes no barrier.
   private static final long BARRIER_PATIENCE_NANOS = 2_000_000_000;
 
-  LocalParticipant(GroupServices group) {
+  LocalParticipant(ServedGroup group) {
     this(group, () -> false);
   }
 
@@ -48,26 +48,25 @@ record LocalParticipant(GroupServices group, BooleanSupplier isAbandoned) implem
   @Override
   public void authorize(
       Caller caller, Command command, Callback<Outcome> call, Consumer<Bytes> then) {
-    group.served().authorize(caller, command, call, then);
+    group.authorize(caller, command, call, then);
   }
 
   @Override
   public void take(Step step, Callback<Outcome> call) {
-    var served = group.served();
     switch (step) {
       case Step.Propose(var command) -> group.group().propose(command, call);
-      case Step.ProposeUnlocked(var command) -> served.locks().propose(command, call);
+      case Step.ProposeUnlocked(var command) -> group.locks().propose(command, call);
       case Step.ProposeReserved(var id, var command) ->
-          served
+          group
               .locks()
               .propose(command, () -> group.store().transactions().holding(id) != null, call);
       case Step.AwaitClaims(var keys) ->
           Hold.afterAll(
               group.notices().claimsOn(() -> keys), () -> call.onResult(done(Bytes.EMPTY)));
-      case Step.Confirm(var reads) -> served.afterBarrier(call, () -> confirm(reads, call));
+      case Step.Confirm(var reads) -> group.afterBarrier(call, () -> confirm(reads, call));
       case Step.Settle settle -> settle(settle, call);
       case Step.FindHeld(var prepares) ->
-          served.afterBarrier(call, () -> call.onResult(findHeld(prepares)));
+          group.afterBarrier(call, () -> call.onResult(findHeld(prepares)));
       case Step.ListOpen _ -> listOpen(call);
       case Step.Recall(var id, int participant) -> call.onResult(decision(id, participant));
     }
@@ -89,11 +88,10 @@ record LocalParticipant(GroupServices group, BooleanSupplier isAbandoned) implem
       reply.fail(Failure.TOO_MANY_TRANSACTIONS);
       return;
     }
-    var served = group.served();
-    served.whenSupported(
+    group.whenSupported(
         FeatureLevel.TRANSACTIONS,
         Failure.NO_TRANSACTIONS_YET,
-        served.replyTo(reply),
+        group.replyTo(reply),
         () -> then.accept(holds(id, part)));
   }
 
@@ -134,7 +132,7 @@ record LocalParticipant(GroupServices group, BooleanSupplier isAbandoned) implem
           }
         };
     group.group().barrier(Callback.of(_ -> answer.run(), _ -> answer.run()));
-    group.served().node().after(BARRIER_PATIENCE_NANOS, answer);
+    group.node().after(BARRIER_PATIENCE_NANOS, answer);
   }
 
   private Outcome decision(TransactionId id, int participant) {

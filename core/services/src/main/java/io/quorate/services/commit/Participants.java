@@ -95,7 +95,6 @@ public final class Participants {
   private static void take(LocalParticipant participant, Step step, Callback<Outcome> call) {
     participant
         .group()
-        .served()
         .whenSupported(
             FeatureLevel.USERS, Failure.NO_USERS_YET, call, () -> participant.take(step, call));
   }

@@ -7,7 +7,7 @@ import io.quorate.node.CallFailure;
 import io.quorate.node.Callback;
 import io.quorate.node.Countdown;
 import io.quorate.services.contention.Hold;
-import io.quorate.services.groups.GroupServices;
+import io.quorate.services.groups.ServedGroup;
 import io.quorate.services.groups.SessionService;
 import io.quorate.services.peers.Step;
 import io.quorate.services.rpc.Caller;
@@ -55,7 +55,7 @@ final class TransactionCommit {
   private final SessionId.Sequence sequence;
   private final TransactionId id;
   private final List<Share> shares;
-  private final GroupServices coordinator;
+  private final ServedGroup coordinator;
   private final List<Share> others;
   private final Result result;
 
@@ -71,7 +71,7 @@ final class TransactionCommit {
   TransactionCommit(
       Caller caller,
       SessionId.Sequence sequence,
-      GroupServices coordinator,
+      ServedGroup coordinator,
       List<Share> shares,
       Result result) {
     this.caller = caller;
@@ -165,7 +165,6 @@ final class TransactionCommit {
     var request =
         Decide.CODEC.encode(new Decide(id.coordinator(), shares.getFirst().part, prepares));
     var command = SessionService.command(Command.Type.TXN_DECIDE, sequence, request);
-    var served = coordinator.served();
     var call =
         Callback.<Outcome>of(
             outcome -> {
@@ -177,7 +176,8 @@ final class TransactionCommit {
               }
             },
             result::onFailure);
-    served.authorize(caller, command, call, encoded -> served.group().propose(encoded, call));
+    coordinator.authorize(
+        caller, command, call, encoded -> coordinator.group().propose(encoded, call));
   }
 
   private void abort() {

@@ -3,7 +3,7 @@ package io.quorate.services.commit;
 import io.quorate.api.errors.Failure;
 import io.quorate.base.Bytes;
 import io.quorate.node.Callback;
-import io.quorate.services.groups.GroupServices;
+import io.quorate.services.groups.ServedGroup;
 import io.quorate.services.peers.Step;
 import io.quorate.services.rpc.Caller;
 import io.quorate.store.command.Command;
@@ -21,15 +21,14 @@ public final class TransactionEnd {
   /// @param acknowledged the client needs no answers up to this number
   static void settle(
       Caller caller,
-      GroupServices coordinator,
+      ServedGroup coordinator,
       TransactionId id,
       long acknowledged,
       Callback<Outcome> call) {
     var command =
         new Command(Command.Type.SETTLE, id.session(), id.number(), acknowledged, Bytes.EMPTY);
-    coordinator
-        .served()
-        .authorize(caller, command, call, encoded -> coordinator.group().propose(encoded, call));
+    coordinator.authorize(
+        caller, command, call, encoded -> coordinator.group().propose(encoded, call));
   }
 
   /// Whether the coordinator has answered without a decision, and may still decide. After any other

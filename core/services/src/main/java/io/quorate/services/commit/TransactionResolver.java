@@ -5,7 +5,7 @@ import io.quorate.node.Countdown;
 import io.quorate.node.GroupTasks;
 import io.quorate.node.Scheduler;
 import io.quorate.services.groups.GroupRegistry;
-import io.quorate.services.groups.GroupServices;
+import io.quorate.services.groups.ServedGroup;
 import io.quorate.services.peers.Step;
 import io.quorate.store.command.Command;
 import io.quorate.store.command.TransactionCommands;
@@ -36,13 +36,13 @@ public final class TransactionResolver {
   private final Scheduler node;
   private final GroupRegistry groups;
   private final Participants participants;
-  private final GroupServices own;
+  private final ServedGroup own;
 
   /// When this node first saw each transaction, or last tried to end it.
   private final Map<TransactionId, Long> since = new TreeMap<>();
 
   public TransactionResolver(
-      Scheduler node, GroupRegistry groups, Participants participants, GroupServices own) {
+      Scheduler node, GroupRegistry groups, Participants participants, ServedGroup own) {
     this.participants = participants;
     this.node = node;
     this.groups = groups;

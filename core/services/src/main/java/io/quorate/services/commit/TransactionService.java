@@ -20,7 +20,6 @@ import io.quorate.services.commit.TransactionCommit.Share;
 import io.quorate.services.contention.Hold;
 import io.quorate.services.etcd.EtcdServices;
 import io.quorate.services.groups.GroupRegistry;
-import io.quorate.services.groups.GroupServices;
 import io.quorate.services.groups.ServedGroup;
 import io.quorate.services.peers.Step;
 import io.quorate.services.rpc.ApiMethod;
@@ -226,7 +225,7 @@ public final class TransactionService {
     if (coordinator == null) {
       return;
     }
-    var answer = new Answer(request, coordinator.served(), shares, reply);
+    var answer = new Answer(request, coordinator, shares, reply);
     boolean isGone = request.getPartsList().stream().anyMatch(this::hasReadAnotherGroup);
     if (metadata.sequence() == null && shares.stream().allMatch(each -> each.part().isReadOnly())) {
       if (isGone) {
@@ -252,7 +251,7 @@ public final class TransactionService {
   }
 
   /// Returns null and fails the call if the replica has moved away since the call was routed.
-  private static @Nullable GroupServices coordinator(Participant first, Rpc.Reply reply) {
+  private static @Nullable ServedGroup coordinator(Participant first, Rpc.Reply reply) {
     if (first instanceof LocalParticipant local) {
       return local.group();
     }
@@ -260,7 +259,7 @@ public final class TransactionService {
     return null;
   }
 
-  private static TransactionId idOf(GroupServices coordinator, SessionId.Sequence sequence) {
+  private static TransactionId idOf(ServedGroup coordinator, SessionId.Sequence sequence) {
     return new TransactionId(coordinator.number(), sequence.session().number(), sequence.number());
   }
 
@@ -313,7 +312,7 @@ public final class TransactionService {
   /// Continues if the session of the call can decide a transaction, and store its outcome.
   private void admit(
       Rpc.Metadata metadata,
-      GroupServices coordinator,
+      ServedGroup coordinator,
       Rpc.Reply reply,
       Consumer<SessionId.Sequence> then) {
     var sequence = metadata.sequence();
@@ -333,8 +332,8 @@ public final class TransactionService {
     } else if (sequence.number() - sequence.acknowledged() > WriteLimits.MAX_UNACKNOWLEDGED) {
       reply.fail(Failure.TOO_MANY_UNACKNOWLEDGED);
     } else {
-      var sessions = coordinator.served().sessions();
-      var call = coordinator.served().replyTo(reply);
+      var sessions = coordinator.sessions();
+      var call = coordinator.replyTo(reply);
       Runnable begin =
           () -> {
             if (sessions.hasRoom(metadata.caller(), sequence)) {
@@ -454,7 +453,7 @@ public final class TransactionService {
 
   /// A repeated call does not wait, because claims may be waiting for its locks.
   private static void awaitEarlier(
-      GroupServices coordinator, TransactionId id, List<Reservation> all, Runnable then) {
+      ServedGroup coordinator, TransactionId id, List<Reservation> all, Runnable then) {
     if (coordinator.store().transactions().holding(id) != null) {
       then.run();
       return;

@@ -14,7 +14,6 @@ import io.quorate.base.MalformedException;
 import io.quorate.node.Callback;
 import io.quorate.node.Countdown;
 import io.quorate.services.groups.GroupRegistry;
-import io.quorate.services.groups.GroupServices;
 import io.quorate.services.groups.ServedGroup;
 import io.quorate.services.peers.Step;
 import io.quorate.services.rpc.ApiMethod;
@@ -218,7 +217,7 @@ public final class UnfinishedTransactions {
 
   /// @param coordinator null if it is deleted
   private void finish(
-      TransactionId id, @Nullable GroupServices coordinator, List<Locks> holding, Rpc.Reply reply) {
+      TransactionId id, @Nullable ServedGroup coordinator, List<Locks> holding, Rpc.Reply reply) {
     var next = holding.getFirst().group;
     long position =
         coordinator == null

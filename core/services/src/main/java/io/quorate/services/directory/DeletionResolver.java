@@ -3,7 +3,7 @@ package io.quorate.services.directory;
 import io.quorate.node.Callback;
 import io.quorate.node.GroupTasks;
 import io.quorate.node.Node;
-import io.quorate.services.groups.GroupServices;
+import io.quorate.services.groups.ServedGroup;
 import io.quorate.store.command.Command;
 import io.quorate.store.command.GroupDeletion;
 import io.quorate.store.request.Outcome;
@@ -15,9 +15,9 @@ public final class DeletionResolver {
   private static final long PATIENCE_NANOS = 2_000_000_000;
 
   private final Node<Outcome> node;
-  private final GroupServices own;
+  private final ServedGroup own;
 
-  public DeletionResolver(Node<Outcome> node, GroupServices own) {
+  public DeletionResolver(Node<Outcome> node, ServedGroup own) {
     this.node = node;
     this.own = own;
   }

@@ -13,7 +13,6 @@ import io.quorate.node.Countdown;
 import io.quorate.node.Node;
 import io.quorate.services.forwarding.Forwarder;
 import io.quorate.services.groups.GroupRegistry;
-import io.quorate.services.groups.GroupServices;
 import io.quorate.services.groups.ServedGroup;
 import io.quorate.services.peers.NodeApi;
 import io.quorate.services.rpc.ApiMethod;
@@ -124,7 +123,7 @@ public final class GroupListService {
     return GroupSettingsMessages.messageOf(owner, own.effective(isTree, ofNode));
   }
 
-  private GroupStatus.Builder status(GroupServices here) {
+  private GroupStatus.Builder status(ServedGroup here) {
     var replica = here.group().replica();
     var store = here.store();
     var leader = here.group().leadership().leader();

@@ -14,7 +14,6 @@ import io.quorate.base.Bytes;
 import io.quorate.base.FeatureLevel;
 import io.quorate.services.auth.MinPolicyVersions;
 import io.quorate.services.groups.GroupRegistry;
-import io.quorate.services.groups.GroupServices;
 import io.quorate.services.groups.ServedGroup;
 import io.quorate.services.rpc.ApiMethod;
 import io.quorate.services.rpc.Caller;
@@ -148,7 +147,7 @@ public final class GroupService {
 
   /// Waits until no transaction across groups needs the group, and closes it for further ones.
   private void endTransactions(
-      Caller caller, GroupServices deleted, long since, Rpc.Reply reply, Runnable then) {
+      Caller caller, ServedGroup deleted, long since, Rpc.Reply reply, Runnable then) {
     var close = Command.of(Command.Type.TXN_CLOSE, Bytes.EMPTY);
     var call =
         ServedGroup.replyTo(
@@ -168,17 +167,13 @@ public final class GroupService {
                 served.answer(outcome, reply);
               }
             });
-    deleted
-        .served()
-        .whenSupported(
-            FeatureLevel.TRANSACTIONS,
-            Failure.NO_TRANSACTIONS_YET,
-            call,
-            () ->
-                deleted
-                    .served()
-                    .authorize(
-                        caller, close, call, encoded -> deleted.group().propose(encoded, call)));
+    deleted.whenSupported(
+        FeatureLevel.TRANSACTIONS,
+        Failure.NO_TRANSACTIONS_YET,
+        call,
+        () ->
+            deleted.authorize(
+                caller, close, call, encoded -> deleted.group().propose(encoded, call)));
   }
 
   private void deleteByForce(Caller caller, String name, Rpc.Reply reply) {

@@ -44,7 +44,7 @@ public final class LeaderMoveService {
           if (services == null) {
             reply.fail(RpcError.unknownGroup(request.getName()));
           } else {
-            move(services.served(), request.getNodeId(), reply);
+            move(services, request.getNodeId(), reply);
           }
         });
   }

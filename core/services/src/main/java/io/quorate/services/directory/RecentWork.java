@@ -7,7 +7,7 @@ import io.quorate.api.quorate.ReplicaMove;
 import io.quorate.base.Bytes;
 import io.quorate.node.Node;
 import io.quorate.node.NodeProgress;
-import io.quorate.services.groups.GroupServices;
+import io.quorate.services.groups.ServedGroup;
 import io.quorate.services.placement.MoveHistory;
 import java.util.Collection;
 import java.util.Comparator;
@@ -20,11 +20,11 @@ import java.util.function.Supplier;
 /// report is an encoded [OverviewResponse] with only these fields.
 public final class RecentWork {
   private final Node<?> node;
-  private final Supplier<Collection<GroupServices>> groups;
+  private final Supplier<Collection<ServedGroup>> groups;
   private final MoveHistory moves;
 
   /// @param groups gives the groups that this node serves
-  public RecentWork(Node<?> node, Supplier<Collection<GroupServices>> groups, MoveHistory moves) {
+  public RecentWork(Node<?> node, Supplier<Collection<ServedGroup>> groups, MoveHistory moves) {
     this.node = node;
     this.groups = groups;
     this.moves = moves;

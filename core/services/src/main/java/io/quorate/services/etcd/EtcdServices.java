@@ -21,9 +21,6 @@ import io.quorate.api.quorate.TransactionsGrpc;
 import io.quorate.node.Group;
 import io.quorate.node.Node;
 import io.quorate.services.contention.LockWaits;
-import io.quorate.services.groups.GroupServices;
-import io.quorate.services.groups.LeaderlessStreams;
-import io.quorate.services.groups.Quota;
 import io.quorate.services.groups.ServedGroup;
 import io.quorate.services.groups.SessionService;
 import io.quorate.services.lease.Lessor;
@@ -110,7 +107,7 @@ public final class EtcdServices {
   /// @param watchMemory that of all watchers of the node
   /// @param times records the latencies of reads
   /// @param warnings gives those of the process, for the status
-  public static GroupServices of(
+  public static ServedGroup of(
       Node<Outcome> node,
       String name,
       Group<Outcome> group,
@@ -122,10 +119,12 @@ public final class EtcdServices {
       ReadLatencies times,
       Supplier<List<String>> warnings,
       Settings settings) {
-    var served = new ServedGroup(node, name, group, store, locks, settings.maxRequestBytes());
+    var served =
+        new ServedGroup(
+            node, name, group, store, locks, settings.quotaBytes(), settings.maxRequestBytes());
     var reads = new ConsistentReads(served);
-    var quota = new Quota(served, settings.quotaBytes(), settings.maxRequestBytes());
-    var leaderless = new LeaderlessStreams(node, group);
+    var quota = served.quota();
+    var leaderless = served.leaderless();
 
     served.offer(
         KeyValueService.METHODS,
@@ -149,7 +148,7 @@ public final class EtcdServices {
             settings.watchProgress(),
             settings.maxRequestBytes() + MESSAGE_OVERHEAD));
     served.offer(LeaseService.METHODS, new LeaseService(served, quota, lessor, leaderless));
-    return new GroupServices(served, quota, leaderless);
+    return served;
   }
 
   /// The same methods on a node that is out of service. Each fails with the reason.

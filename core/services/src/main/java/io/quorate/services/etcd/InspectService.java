@@ -66,7 +66,7 @@ final class InspectService {
     if (served.group().fitness() == Fitness.BEHIND) {
       response.addProblems(
           "its replica of the group %s is catching up, and serves no clients"
-              .formatted(served.groupName()));
+              .formatted(served.name()));
     }
     var rights = metadata.caller().permit().rights();
     if (!rights.isOwner()) { // an owner cannot act on them
@@ -90,7 +90,7 @@ final class InspectService {
     var leader = leadership.leader();
     var response =
         ReplicaStatus.newBuilder()
-            .setGroup(served.groupName())
+            .setGroup(served.name())
             .setProtocol(replica.hasBegun() ? replica.era().agreement() : "")
             .setRole(status.role())
             .setPhase(status.phase())

@@ -136,7 +136,7 @@ public final class AnswerRoom {
             .formatted(
                 sessions.answerBytes() >> 20,
                 WriteLimits.MAX_ANSWER_BYTES >> 20,
-                served.groupName(),
+                served.name(),
                 leases));
   }
 }

@@ -3,7 +3,7 @@ package io.quorate.services.groups;
 /// Where a group is served, as far as this node's directory knows.
 public sealed interface GroupLocation {
   /// This node has the replica, and no other node is known to serve it better.
-  record Here(GroupServices services) implements GroupLocation {}
+  record Here(ServedGroup services) implements GroupLocation {}
 
   /// The group exists. This node has no replica that serves it, or one that is unfit.
   record Elsewhere() implements GroupLocation {}

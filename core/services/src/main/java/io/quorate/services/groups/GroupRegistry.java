@@ -38,24 +38,24 @@ import org.jspecify.annotations.Nullable;
 public final class GroupRegistry {
   /// Starts what serves the clients of a group on this node.
   public interface Starter {
-    GroupServices start(String name, Group<Outcome> group);
+    ServedGroup start(String name, Group<Outcome> group);
   }
 
   private final Node<Outcome> node;
-  private final GroupServices ofDefault;
+  private final ServedGroup ofDefault;
   private final KvStore store;
   private final KvStores stores;
   private final Starter starter;
   private final Consumer<LoadingReplica> onLoading;
 
   /// The groups that are open here, by number, with `default` as the first one.
-  private final Map<Integer, GroupServices> served = new TreeMap<>();
+  private final Map<Integer, ServedGroup> served = new TreeMap<>();
 
   /// The numbers of those whose replica is not fit.
   private final Set<Integer> unfit = new TreeSet<>();
 
   /// The open groups by name.
-  private final Map<String, GroupServices> byName = new TreeMap<>();
+  private final Map<String, ServedGroup> byName = new TreeMap<>();
 
   /// The replicas of restored groups that are not served yet, by number.
   private final Map<Integer, LoadingReplica> loading = new TreeMap<>();
@@ -80,7 +80,7 @@ public final class GroupRegistry {
   /// @param onLoading takes each replica of a restored group when it is opened
   public GroupRegistry(
       Node<Outcome> node,
-      GroupServices ofDefault,
+      ServedGroup ofDefault,
       KvStores stores,
       Starter starter,
       Consumer<LoadingReplica> onLoading) {
@@ -106,13 +106,13 @@ public final class GroupRegistry {
     node.group().onProgress(this::check);
   }
 
-  private void serve(GroupServices services) {
+  private void serve(ServedGroup services) {
     served.put(services.number(), services);
     byName.put(services.name(), services);
     services.group().onFitness(() -> onFitness(services));
   }
 
-  private void onFitness(GroupServices services) {
+  private void onFitness(ServedGroup services) {
     if (services.group().fitness() == Fitness.FIT
         || !services.equals(served.get(services.number()))) {
       unfit.remove(services.number());
@@ -344,7 +344,7 @@ public final class GroupRegistry {
 
   /// A replica without a quorum stays in use, because its state may be all that is left. Calls for
   /// `default` are never forwarded, because this node checks their rights with its own replica.
-  private boolean isBetterElsewhere(GroupServices here) {
+  private boolean isBetterElsewhere(ServedGroup here) {
     var group = here.group();
     return here.number() != Node.DEFAULT_GROUP
         && switch (group.fitness()) {
@@ -364,7 +364,7 @@ public final class GroupRegistry {
   }
 
   /// The groups whose replica here is not fit.
-  public List<GroupServices> unfit() {
+  public List<ServedGroup> unfit() {
     return unfit.stream().map(served::get).toList();
   }
 
@@ -421,22 +421,22 @@ public final class GroupRegistry {
   }
 
   /// The groups that are open here, with `default` as the first one.
-  public Collection<GroupServices> all() {
+  public Collection<ServedGroup> all() {
     return Collections.unmodifiableCollection(served.values());
   }
 
-  public GroupServices ofDefault() {
+  public ServedGroup ofDefault() {
     return ofDefault;
   }
 
   /// This node's replica of a group, fit or not; null if it is not open here. A call that any
   /// replica can serve uses [#locate].
-  public @Nullable GroupServices named(String name) {
+  public @Nullable ServedGroup named(String name) {
     return byName.get(name);
   }
 
   /// The same by the number of the group.
-  public @Nullable GroupServices numbered(int number) {
+  public @Nullable ServedGroup numbered(int number) {
     return served.get(number);
   }
 
@@ -445,15 +445,14 @@ public final class GroupRegistry {
   ///
   /// @param then takes the group; null if there is none with this name
   public void find(
-      String name, Consumer<CallFailure> failed, Consumer<@Nullable GroupServices> then) {
+      String name, Consumer<CallFailure> failed, Consumer<@Nullable ServedGroup> then) {
     find(() -> named(name), () -> directory.numberOf(name), failed, then);
   }
 
   /// The same by the number of a group that exists or existed.
   ///
   /// @param then takes the group; null if it is deleted
-  public void find(
-      int number, Consumer<CallFailure> failed, Consumer<@Nullable GroupServices> then) {
+  public void find(int number, Consumer<CallFailure> failed, Consumer<@Nullable ServedGroup> then) {
     find(
         () -> numbered(number),
         () -> exists(number) ? OptionalInt.of(number) : OptionalInt.empty(),
@@ -462,10 +461,10 @@ public final class GroupRegistry {
   }
 
   private void find(
-      Supplier<@Nullable GroupServices> look,
+      Supplier<@Nullable ServedGroup> look,
       Supplier<OptionalInt> listed,
       Consumer<CallFailure> failed,
-      Consumer<@Nullable GroupServices> then) {
+      Consumer<@Nullable ServedGroup> then) {
     var known = look.get();
     if (known != null) {
       then.accept(known);
@@ -493,7 +492,7 @@ public final class GroupRegistry {
 
   /// Waits until the replica of a restored group has caught up. Fails if there is no such replica.
   private void awaitLoading(
-      int number, Consumer<CallFailure> failed, Consumer<@Nullable GroupServices> then) {
+      int number, Consumer<CallFailure> failed, Consumer<@Nullable ServedGroup> then) {
     var replica = loading.get(number);
     if (replica == null) {
       failed.accept(CallFailure.NO_REPLICA);

@@ -141,7 +141,7 @@ public final class Quota {
   public String describeRefusedDeletes() {
     return ("further deletes are refused, because their history would use up the reserve of a full"
             + " disk: run quorate compact %s%s, and then delete more")
-        .formatted(served.store().revision(), GroupEntry.option(served.groupName()));
+        .formatted(served.store().revision(), GroupEntry.option(served.name()));
   }
 
   private boolean lacksDiskSpace() {
@@ -276,7 +276,7 @@ public final class Quota {
   }
 
   private void raiseAlarm() {
-    var option = GroupEntry.option(served.groupName());
+    var option = GroupEntry.option(served.name());
     var remedy =
         served.store().isTree()
             ? "delete znodes, or raise the quota with quorate group set"

@@ -13,6 +13,7 @@ import io.quorate.node.Group;
 import io.quorate.node.GroupTasks;
 import io.quorate.node.Node;
 import io.quorate.services.contention.LockWaits;
+import io.quorate.services.contention.Notices;
 import io.quorate.services.rpc.Caller;
 import io.quorate.services.rpc.MethodTable;
 import io.quorate.services.rpc.Rpc;
@@ -43,7 +44,7 @@ public final class ServedGroup {
   private static final long LEVEL_PATIENCE_NANOS = 3_000_000_000L;
 
   private final Node<Outcome> node;
-  private final String groupName;
+  private final String name;
   private final Group<Outcome> group;
   private final KvStore store;
   private final int maxRequestBytes;
@@ -53,18 +54,24 @@ public final class ServedGroup {
   private final LeaderMoves leaderMoves;
   private final GroupTasks tasks;
   private final RpcMethods rpcs = new RpcMethods();
+  private final Quota quota;
+  private final LeaderlessStreams leaderless;
+  private final GroupLoad load = new GroupLoad();
+  private final TreeCounts treeCounts = new TreeCounts();
+  private boolean isMachine;
   private long termsBefore;
 
   /// @param maxRequestBytes maximum size of a command
   public ServedGroup(
       Node<Outcome> node,
-      String groupName,
+      String name,
       Group<Outcome> group,
       KvStore store,
       LockWaits locks,
+      long quotaBytes,
       int maxRequestBytes) {
     this.node = node;
-    this.groupName = groupName;
+    this.name = name;
     this.group = group;
     this.store = store;
     this.maxRequestBytes = maxRequestBytes;
@@ -72,14 +79,16 @@ public final class ServedGroup {
     this.leaderMoves = new LeaderMoves(node, group);
     this.disks = new SeniorDisks(node);
     this.tasks = new GroupTasks(node, group);
+    this.quota = new Quota(this, quotaBytes, maxRequestBytes);
+    this.leaderless = new LeaderlessStreams(node, group);
   }
 
   public Node<Outcome> node() {
     return node;
   }
 
-  public String groupName() {
-    return groupName;
+  public String name() {
+    return name;
   }
 
   public Group<Outcome> group() {
@@ -88,7 +97,7 @@ public final class ServedGroup {
 
   /// Logs something about the group.
   public void log(String text) {
-    node.log(GroupEntry.logLine(groupName, text));
+    node.log(GroupEntry.logLine(name, text));
   }
 
   public SessionService sessions() {
@@ -109,6 +118,49 @@ public final class ServedGroup {
 
   public KvStore store() {
     return store;
+  }
+
+  /// The streams that end when no leader is known.
+  public LeaderlessStreams leaderless() {
+    return leaderless;
+  }
+
+  public int number() {
+    return group.number();
+  }
+
+  public Notices notices() {
+    return locks.notices();
+  }
+
+  public GroupLoad load() {
+    return load;
+  }
+
+  /// Whether the group is a tree, or may become one with the first session. A restored tree shows
+  /// only once its feature level has risen.
+  public boolean mayBeTree() {
+    return number() != Node.DEFAULT_GROUP
+        && (store().isTree()
+            || store().revision() == 1
+            || !FeatureLevel.TREES.isReachedAt(store().featureLevel()));
+  }
+
+  /// Whether the group is the log of a user's state machine. Only its leader knows.
+  public boolean isMachine() {
+    return isMachine && group().isLeader();
+  }
+
+  public void markMachine(boolean hasHead) {
+    isMachine = hasHead;
+  }
+
+  public TreeCounts treeCounts() {
+    return treeCounts;
+  }
+
+  public Quota quota() {
+    return quota;
   }
 
   /// The group has replaced others, which have had this many eras.

@@ -9,7 +9,6 @@ import io.quorate.node.Node;
 import io.quorate.node.peers.Members;
 import io.quorate.node.peers.Roster;
 import io.quorate.services.etcd.EtcdServices;
-import io.quorate.services.groups.GroupServices;
 import io.quorate.services.groups.ServedGroup;
 import io.quorate.services.placement.PlacerTask;
 import io.quorate.services.rpc.MethodTable;
@@ -57,7 +56,7 @@ public final class MemberServices {
   /// @param info takes log lines about normal operation
   public MemberServices(
       ServedGroup ofDefault,
-      Supplier<Collection<GroupServices>> groups,
+      Supplier<Collection<ServedGroup>> groups,
       EtcdServices.Settings settings,
       PlacerTask.Settings placement,
       Consumer<String> info) {
@@ -86,13 +85,10 @@ public final class MemberServices {
   }
 
   /// Steers a group whenever this node leads it, and adds etcd's `Cluster` to its methods.
-  public void serve(GroupServices services) {
-    services
-        .served()
-        .offer(
-            ClusterService.METHODS,
-            new ClusterService(
-                services.served(), ofDefault, planner, settings.maxLearners(), () -> isRemoved));
+  public void serve(ServedGroup services) {
+    services.offer(
+        ClusterService.METHODS,
+        new ClusterService(services, ofDefault, planner, settings.maxLearners(), () -> isRemoved));
     services
         .group()
         .onEra(era ->

@@ -3,7 +3,7 @@ package io.quorate.services.members;
 import io.quorate.base.FeatureLevel;
 import io.quorate.node.Node;
 import io.quorate.node.NodeReport;
-import io.quorate.services.groups.GroupServices;
+import io.quorate.services.groups.ServedGroup;
 import io.quorate.services.peers.Survey;
 import io.quorate.store.request.Outcome;
 import java.util.Collection;
@@ -17,9 +17,9 @@ final class Reports {
 
   private final Node<Outcome> node;
   private final Survey<NodeReport> survey;
-  private final Supplier<Collection<GroupServices>> groups;
+  private final Supplier<Collection<ServedGroup>> groups;
 
-  Reports(Node<Outcome> node, Supplier<Collection<GroupServices>> groups) {
+  Reports(Node<Outcome> node, Supplier<Collection<ServedGroup>> groups) {
     this.node = node;
     this.groups = groups;
     this.survey = new Survey<>(node, node.group().reports(), node.timing().electionNanos() / 2);

@@ -1,6 +1,6 @@
 package io.quorate.services.queue;
 
-import io.quorate.services.groups.GroupServices;
+import io.quorate.services.groups.ServedGroup;
 import io.quorate.services.rpc.MethodTable;
 import io.quorate.services.watch.WatchHub;
 import java.util.List;
@@ -15,14 +15,13 @@ public final class QueueServices {
   /// Adds these services to the others of a group, on which they are built.
   ///
   /// @param hub sends the changes of the group's store to watchers
-  public static void addTo(GroupServices services, WatchHub hub, OtherReplicas others) {
-    var served = services.served();
-    var calls = new LocalCalls(served.rpcs().unary());
-    served.offer(QueueService.METHODS, new QueueService(served, calls, hub));
-    var queue = new OwnerQueue(served, calls, hub, services.leaderless(), others);
-    served.offer(LockService.METHODS, new LockService(calls, queue));
-    served.offer(
+  public static void addTo(ServedGroup services, WatchHub hub, OtherReplicas others) {
+    var calls = new LocalCalls(services.rpcs().unary());
+    services.offer(QueueService.METHODS, new QueueService(services, calls, hub));
+    var queue = new OwnerQueue(services, calls, hub, services.leaderless(), others);
+    services.offer(LockService.METHODS, new LockService(calls, queue));
+    services.offer(
         ElectionService.METHODS,
-        new ElectionService(served, calls, queue, hub, services.leaderless()));
+        new ElectionService(services, calls, queue, hub, services.leaderless()));
   }
 }

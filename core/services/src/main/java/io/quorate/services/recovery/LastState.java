@@ -5,7 +5,7 @@ import io.quorate.base.MalformedException;
 import io.quorate.consensus.Entry;
 import io.quorate.consensus.Era;
 import io.quorate.replica.TailReplay;
-import io.quorate.services.groups.GroupServices;
+import io.quorate.services.groups.ServedGroup;
 import io.quorate.store.KvStore;
 import io.quorate.store.command.Command;
 import io.quorate.store.command.TransactionCommands.Decide;
@@ -20,12 +20,12 @@ import org.jspecify.annotations.Nullable;
 /// restart. These are applied to a temporary copy of its store, so the replica itself can still
 /// take part if the quorum returns.
 final class LastState {
-  private final GroupServices survivor;
+  private final ServedGroup survivor;
   private final List<Entry> tail = new ArrayList<>();
   private @Nullable KvStore copy;
   private boolean isClosed;
 
-  LastState(GroupServices survivor) {
+  LastState(ServedGroup survivor) {
     this.survivor = survivor;
   }
 

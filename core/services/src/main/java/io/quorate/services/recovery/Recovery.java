@@ -11,7 +11,6 @@ import io.quorate.node.CallFailure;
 import io.quorate.services.commit.LastTransactions;
 import io.quorate.services.commit.Participants;
 import io.quorate.services.groups.GroupRegistry;
-import io.quorate.services.groups.GroupServices;
 import io.quorate.services.groups.ServedGroup;
 import io.quorate.services.rpc.Credentials;
 import io.quorate.services.rpc.Rpc;
@@ -50,7 +49,7 @@ final class Recovery {
       Supplier<RpcMethods> clientApi) {}
 
   private final Ports ports;
-  private final GroupServices survivor;
+  private final ServedGroup survivor;
   private final RecoverGroupRequest request;
   private final Rpc.Reply reply;
   private final LastState state;
@@ -68,7 +67,7 @@ final class Recovery {
 
   Recovery(
       Ports ports,
-      GroupServices survivor,
+      ServedGroup survivor,
       Credentials credentials,
       RecoverGroupRequest request,
       Rpc.Reply reply) {

@@ -5,7 +5,7 @@ import io.quorate.api.errors.Failure;
 import io.quorate.node.CallFailure;
 import io.quorate.node.Node;
 import io.quorate.services.groups.GroupRegistry;
-import io.quorate.services.groups.GroupServices;
+import io.quorate.services.groups.ServedGroup;
 import io.quorate.services.rpc.ApiMethod;
 import io.quorate.services.rpc.IgnoredRequests;
 import io.quorate.services.rpc.Rpc;
@@ -74,7 +74,7 @@ public final class GroupRouting {
             reply::fail,
             services -> {
               count(method, services);
-              var rpc = services.served().rpcs().unary().get(method.name());
+              var rpc = services.rpcs().unary().get(method.name());
               Objects.requireNonNull(rpc).call(metadata, request, reply);
             });
       }
@@ -82,19 +82,18 @@ public final class GroupRouting {
   }
 
   /// A question for the status is no load. Otherwise `status` would show an idle group as busy.
-  private void count(ApiMethod<?> method, GroupServices services) {
+  private void count(ApiMethod<?> method, ServedGroup services) {
     if (method.scope() != Scope.DIAGNOSTIC) {
       services.load().onCall(node.now());
     }
   }
 
   /// Finds a group beside `default`. The name may have passed to a new group since the check.
-  private void find(
-      Rpc.Metadata metadata, Consumer<RpcError> failed, Consumer<GroupServices> then) {
+  private void find(Rpc.Metadata metadata, Consumer<RpcError> failed, Consumer<ServedGroup> then) {
     var caller = metadata.caller();
     boolean isHome = namesDefault(metadata);
     Consumer<CallFailure> missed = why -> failed.accept(RpcError.of(why));
-    Consumer<@Nullable GroupServices> found =
+    Consumer<@Nullable ServedGroup> found =
         services -> {
           if (services == null) {
             failed.accept(
@@ -129,7 +128,7 @@ public final class GroupRouting {
               : groups.named(metadata.groupName());
       if (services != null) {
         services.load().onCall(node.now());
-        var rpc = services.served().rpcs().streams().get(method.name());
+        var rpc = services.rpcs().streams().get(method.name());
         return Objects.requireNonNull(rpc).open(metadata, responses);
       }
       // If the group exists, it is open here when the client tries again.

@@ -54,7 +54,7 @@ public final class ReplicaRouting {
       int number = neededGroup(method, metadata, request);
       if (groups.locate(number) instanceof GroupLocation.NotYetKnown) {
         Runnable again = () -> route.accept(neededGroup(method, metadata, request));
-        groups.ofDefault().served().afterBarrier(reply, () -> groups.whenCurrent(again));
+        groups.ofDefault().afterBarrier(reply, () -> groups.whenCurrent(again));
       } else {
         route.accept(number);
       }

@@ -2,7 +2,7 @@ package io.quorate.services.upkeep;
 
 import io.quorate.base.FeatureLevel;
 import io.quorate.node.Callback;
-import io.quorate.services.groups.GroupServices;
+import io.quorate.services.groups.ServedGroup;
 import io.quorate.store.command.Command;
 import io.quorate.store.request.Outcome;
 import java.util.Set;
@@ -22,7 +22,7 @@ final class DeleteCompactor {
   /// The numbers of the groups with a proposal under way.
   private final Set<Integer> proposing = new TreeSet<>();
 
-  void check(GroupServices services) {
+  void check(ServedGroup services) {
     var store = services.store();
     if (FeatureLevel.FULL_DISKS.isReachedAt(store.featureLevel())
         && services.group().fitness().refusal() == null
@@ -32,13 +32,13 @@ final class DeleteCompactor {
     }
   }
 
-  private static boolean isWaitingHere(GroupServices services) {
+  private static boolean isWaitingHere(ServedGroup services) {
     var store = services.store();
     return store.waitingDelete().filter(wait -> wait.revision() == store.compacted()).isPresent();
   }
 
-  private static boolean isNeededByMember(GroupServices services) {
-    var disks = services.served().node().diskStates();
+  private static boolean isNeededByMember(ServedGroup services) {
+    var disks = services.node().diskStates();
     var store = services.store();
     var group = services.group();
     boolean isShort =
@@ -50,7 +50,7 @@ final class DeleteCompactor {
         && store.keptDeletionBytes() > Math.max(MIN_KEPT_BYTES, store.bytesInUse() / KEPT_PART);
   }
 
-  private void propose(GroupServices services, long revision) {
+  private void propose(ServedGroup services, long revision) {
     services
         .group()
         .propose(
@@ -59,11 +59,9 @@ final class DeleteCompactor {
                 outcome -> {
                   proposing.remove(services.number());
                   if (outcome instanceof Outcome.Done) {
-                    services
-                        .served()
-                        .log(
-                            "compacted revision %s too, because a disk has no room for the history of the delete at revision %s"
-                                .formatted(revision + 1, revision));
+                    services.log(
+                        "compacted revision %s too, because a disk has no room for the history of the delete at revision %s"
+                            .formatted(revision + 1, revision));
                   }
                 },
                 _ -> proposing.remove(services.number())));

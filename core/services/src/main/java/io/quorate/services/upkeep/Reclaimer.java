@@ -2,7 +2,7 @@ package io.quorate.services.upkeep;
 
 import io.quorate.node.GroupTasks;
 import io.quorate.node.Node;
-import io.quorate.services.groups.GroupServices;
+import io.quorate.services.groups.ServedGroup;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
@@ -23,14 +23,14 @@ public final class Reclaimer {
   private static final int CROWDED_PART = 16;
 
   private final Node<?> node;
-  private final Supplier<Collection<GroupServices>> groups;
+  private final Supplier<Collection<ServedGroup>> groups;
   private final DeleteCompactor deletes = new DeleteCompactor();
 
   private int nextToMeasure;
   private int measuring;
   private long restsUntil = Long.MIN_VALUE;
 
-  public Reclaimer(Node<?> node, Supplier<Collection<GroupServices>> groups) {
+  public Reclaimer(Node<?> node, Supplier<Collection<ServedGroup>> groups) {
     this.node = node;
     this.groups = groups;
   }
@@ -57,7 +57,7 @@ public final class Reclaimer {
     }
   }
 
-  private void measureSome(List<GroupServices> open) {
+  private void measureSome(List<ServedGroup> open) {
     for (int i = 0; i < Math.min(MEASURED_AT_ONCE, open.size()); i++) {
       nextToMeasure = (nextToMeasure + 1) % open.size();
       measuring++;
@@ -67,7 +67,7 @@ public final class Reclaimer {
 
   /// An image that arrives takes space beside the store, and is not dead. A rewrite waits for the
   /// purge, and so would block this task if the purge waits for a delete.
-  private long deadBytes(GroupServices group) {
+  private long deadBytes(ServedGroup group) {
     var store = group.store();
     if (group.group().replica().isInstalling()
         || (store.isPurging() && store.waitingDelete().isPresent())) {
@@ -79,7 +79,7 @@ public final class Reclaimer {
     return Math.max(store.space().deadBytes(slack), store.space().purgedBytes(slack));
   }
 
-  private void reclaim(GroupServices group) {
+  private void reclaim(ServedGroup group) {
     long start = node.now();
     restsUntil = Long.MAX_VALUE;
     group.store().defragment(0, _ -> restsUntil = node.now() + REST * (node.now() - start));

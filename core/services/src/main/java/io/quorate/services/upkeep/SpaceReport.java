@@ -6,7 +6,7 @@ import io.quorate.node.GroupTasks;
 import io.quorate.node.Node;
 import io.quorate.replica.ImageEvent;
 import io.quorate.services.groups.GroupRegistry;
-import io.quorate.services.groups.GroupServices;
+import io.quorate.services.groups.ServedGroup;
 import io.quorate.store.apply.DeleteWait;
 import io.quorate.store.directory.GroupEntry;
 import java.util.ArrayList;
@@ -126,8 +126,8 @@ public final class SpaceReport {
     return namesOf(group -> !node.fullDisks().allowGrowth(group.group()));
   }
 
-  private List<String> namesOf(Predicate<GroupServices> test) {
-    return groups.all().stream().filter(test).map(GroupServices::name).toList();
+  private List<String> namesOf(Predicate<ServedGroup> test) {
+    return groups.all().stream().filter(test).map(ServedGroup::name).toList();
   }
 
   private static String describeStopped(List<String> names) {
@@ -154,7 +154,7 @@ public final class SpaceReport {
   // Deletes
 
   /// [DeleteCompactor] ends the wait of a delete whose revision is compacted already.
-  private static Optional<DeleteWait> waitOf(GroupServices group) {
+  private static Optional<DeleteWait> waitOf(ServedGroup group) {
     var store = group.store();
     boolean endsByItself = FeatureLevel.FULL_DISKS.isReachedAt(store.featureLevel());
     return store
@@ -162,7 +162,7 @@ public final class SpaceReport {
         .filter(wait -> !endsByItself || wait.revision() > store.compacted());
   }
 
-  private void logDelete(GroupServices group) {
+  private void logDelete(ServedGroup group) {
     var wait = waitOf(group).orElse(null);
     var logged = loggedDeletes.get(group.number());
     if (wait != null && (logged == null || logged != wait.revision())) {
@@ -175,7 +175,7 @@ public final class SpaceReport {
     }
   }
 
-  private static String describe(GroupServices group, DeleteWait wait) {
+  private static String describe(ServedGroup group, DeleteWait wait) {
     return GroupEntry.logLine(
         group.name(),
         ("the delete at revision %s has taken effect, but frees no space yet. The disk of this node"

@@ -78,7 +78,7 @@ final class Connection implements StreamRpc.Requests, Watches.Client {
 
   Connection(TreeService tree, Rpc.Metadata metadata, StreamRpc.Responses responses) {
     this.tree = tree;
-    this.served = tree.services().served();
+    this.served = tree.services();
     this.caller = metadata.caller();
     this.responses = responses;
     this.commands = new Commands(served, caller, this::close);

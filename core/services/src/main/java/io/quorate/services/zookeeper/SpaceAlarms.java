@@ -2,7 +2,6 @@ package io.quorate.services.zookeeper;
 
 import io.quorate.node.Callback;
 import io.quorate.node.GroupTasks;
-import io.quorate.services.groups.GroupServices;
 import io.quorate.services.groups.Quota;
 import io.quorate.services.groups.ServedGroup;
 import io.quorate.store.command.Command;
@@ -20,8 +19,8 @@ final class SpaceAlarms {
   private final ServedGroup served;
   private final Quota quota;
 
-  SpaceAlarms(GroupServices services) {
-    this.served = services.served();
+  SpaceAlarms(ServedGroup services) {
+    this.served = services;
     this.quota = services.quota();
   }
 

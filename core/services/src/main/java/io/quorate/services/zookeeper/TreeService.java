@@ -5,7 +5,7 @@ import static java.util.Objects.requireNonNull;
 import io.grpc.MethodDescriptor;
 import io.quorate.api.errors.Failure;
 import io.quorate.base.Bytes;
-import io.quorate.services.groups.GroupServices;
+import io.quorate.services.groups.ServedGroup;
 import io.quorate.services.rpc.ApiMethod;
 import io.quorate.services.rpc.Demand;
 import io.quorate.services.rpc.IgnoredRequests;
@@ -56,7 +56,7 @@ public final class TreeService {
     public static final int MIN_TIMEOUT_MILLIS = 4_000;
   }
 
-  private final GroupServices services;
+  private final ServedGroup services;
   private final Unread unread;
   private final Settings settings;
   private final WatchTable watches;
@@ -69,8 +69,7 @@ public final class TreeService {
   /// Those that have got events in this turn.
   private final Set<Connection> notified = new LinkedHashSet<>();
 
-  private TreeService(
-      GroupServices services, Unread unread, Shares watchMemory, Settings settings) {
+  private TreeService(ServedGroup services, Unread unread, Shares watchMemory, Settings settings) {
     this.services = services;
     this.unread = unread;
     this.settings = settings;
@@ -82,15 +81,14 @@ public final class TreeService {
   ///
   /// @param watchMemory that of all watchers of the node
   public static void addTo(
-      GroupServices services, Unread unread, Shares watchMemory, Settings settings) {
+      ServedGroup services, Unread unread, Shares watchMemory, Settings settings) {
     var service = new TreeService(services, unread, watchMemory, settings);
-    var served = services.served();
-    served.offer(METHODS, service);
+    services.offer(METHODS, service);
     services.store().observeTree(service::onChange);
     services.group().onProgress(service::onProgress);
-    service.znodes.addTo(served.tasks());
-    new Sweeper(served).addTo(served.tasks(), settings.sweepNanos);
-    new SpaceAlarms(services).addTo(served.tasks());
+    service.znodes.addTo(services.tasks());
+    new Sweeper(services).addTo(services.tasks(), settings.sweepNanos);
+    new SpaceAlarms(services).addTo(services.tasks());
   }
 
   /// ACLs restrict a connection further, but etcd's permissions do not know them.
@@ -109,7 +107,7 @@ public final class TreeService {
             metadata.requiringLeader(), responses, () -> new Connection(this, metadata, responses));
   }
 
-  GroupServices services() {
+  ServedGroup services() {
     return services;
   }
 
