@@ -8,7 +8,7 @@ import io.quorate.services.ServiceWiring;
 import io.quorate.services.etcd.EtcdServices;
 import io.quorate.services.placement.PlacerTask;
 import io.quorate.services.zookeeper.TreeService;
-import io.quorate.store.directory.Retention;
+import io.quorate.store.cluster.directory.Retention;
 
 /// Translates the flags of a server into the settings of its groups.
 final class GroupSettings {

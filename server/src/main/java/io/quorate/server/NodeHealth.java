@@ -6,8 +6,8 @@ import io.quorate.node.Callback;
 import io.quorate.node.Node;
 import io.quorate.server.http.Health;
 import io.quorate.services.rpc.RpcError;
-import io.quorate.store.mvcc.Alarm;
-import io.quorate.store.request.Outcome;
+import io.quorate.store.etcd.request.Outcome;
+import io.quorate.store.storage.mvcc.Alarm;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 

@@ -16,7 +16,7 @@ import io.quorate.server.metrics.ServerMetrics;
 import io.quorate.server.zookeeper.FourLetterWords;
 import io.quorate.services.ServiceWiring;
 import io.quorate.services.dev.NodeControl;
-import io.quorate.store.engine.EngineException;
+import io.quorate.store.storage.engine.EngineException;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;

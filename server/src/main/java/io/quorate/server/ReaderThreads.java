@@ -2,7 +2,7 @@ package io.quorate.server;
 
 import io.quorate.replica.Worker;
 import io.quorate.server.disk.DiskThread;
-import io.quorate.store.engine.Readers;
+import io.quorate.store.storage.engine.Readers;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Executor;

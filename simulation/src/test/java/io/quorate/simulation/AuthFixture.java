@@ -36,7 +36,7 @@ import io.quorate.services.rpc.Rpc;
 import io.quorate.services.rpc.SessionId;
 import io.quorate.simulation.workloads.AuthCalls;
 import io.quorate.simulation.workloads.ServedCall;
-import io.quorate.store.directory.GroupEntry;
+import io.quorate.store.cluster.directory.GroupEntry;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;

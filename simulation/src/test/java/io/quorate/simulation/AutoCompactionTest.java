@@ -13,7 +13,7 @@ import io.quorate.services.rpc.RpcError;
 import io.quorate.services.upkeep.AutoCompactor;
 import io.quorate.simulation.world.SimulatedDisk;
 import io.quorate.simulation.world.World;
-import io.quorate.store.directory.Retention;
+import io.quorate.store.cluster.directory.Retention;
 import org.junit.jupiter.api.Test;
 
 /// etcd-F13.

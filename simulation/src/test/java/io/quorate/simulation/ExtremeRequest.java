@@ -12,7 +12,7 @@ import io.quorate.api.connection.Headers;
 import io.quorate.base.Bytes;
 import io.quorate.base.WireWriter;
 import io.quorate.services.rpc.Rpc;
-import io.quorate.store.directory.GroupEntry;
+import io.quorate.store.cluster.directory.GroupEntry;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

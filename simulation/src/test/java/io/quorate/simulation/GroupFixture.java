@@ -20,7 +20,7 @@ import io.quorate.base.Bytes;
 import io.quorate.services.rpc.Rpc;
 import io.quorate.simulation.world.SimulatedDisk;
 import io.quorate.simulation.world.World;
-import io.quorate.store.command.Command;
+import io.quorate.store.etcd.command.Command;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 

@@ -14,7 +14,7 @@ import io.quorate.simulation.world.Draw;
 import io.quorate.simulation.world.SimulatedDisk;
 import io.quorate.simulation.world.SimulatedHost;
 import io.quorate.simulation.world.World;
-import io.quorate.store.request.Outcome;
+import io.quorate.store.etcd.request.Outcome;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.params.ParameterizedTest;

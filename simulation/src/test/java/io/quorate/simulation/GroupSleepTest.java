@@ -10,7 +10,7 @@ import io.quorate.simulation.checks.Checker;
 import io.quorate.simulation.world.SimulatedDisk;
 import io.quorate.simulation.world.SimulatedNetwork;
 import io.quorate.simulation.world.World;
-import io.quorate.store.request.Outcome;
+import io.quorate.store.etcd.request.Outcome;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;

@@ -22,7 +22,7 @@ import io.quorate.node.Node;
 import io.quorate.services.rpc.Rpc;
 import io.quorate.simulation.world.SimulatedDisk;
 import io.quorate.simulation.world.World;
-import io.quorate.store.request.Outcome;
+import io.quorate.store.etcd.request.Outcome;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;

@@ -19,7 +19,7 @@ import io.quorate.node.Node;
 import io.quorate.simulation.world.SimulatedDisk;
 import io.quorate.simulation.world.SimulatedHost;
 import io.quorate.simulation.world.World;
-import io.quorate.store.request.Outcome;
+import io.quorate.store.etcd.request.Outcome;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;

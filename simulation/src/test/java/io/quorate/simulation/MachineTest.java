@@ -30,7 +30,7 @@ import io.quorate.simulation.workloads.SimulatedClient;
 import io.quorate.simulation.workloads.SimulatedThread;
 import io.quorate.simulation.world.Draw;
 import io.quorate.store.KvStore;
-import io.quorate.store.directory.Retention;
+import io.quorate.store.cluster.directory.Retention;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;

@@ -13,7 +13,7 @@ import io.quorate.node.Group;
 import io.quorate.node.LeaseState;
 import io.quorate.services.lease.Lessor;
 import io.quorate.store.auth.Authority;
-import io.quorate.store.request.Outcome;
+import io.quorate.store.etcd.request.Outcome;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;

@@ -23,7 +23,7 @@ import io.quorate.consensus.raft.Raft;
 import io.quorate.services.rpc.Rpc;
 import io.quorate.services.rpc.SessionId;
 import io.quorate.simulation.world.Site;
-import io.quorate.store.commit.Transactions;
+import io.quorate.store.etcd.commit.Transactions;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

@@ -23,8 +23,8 @@ import io.quorate.simulation.world.SimulatedStores;
 import io.quorate.simulation.world.Trace;
 import io.quorate.simulation.world.World;
 import io.quorate.store.KvStore;
-import io.quorate.store.engine.Engines;
-import io.quorate.store.request.Outcome;
+import io.quorate.store.etcd.request.Outcome;
+import io.quorate.store.storage.engine.Engines;
 import java.util.List;
 import java.util.function.BooleanSupplier;
 

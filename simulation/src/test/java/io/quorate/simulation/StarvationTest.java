@@ -16,10 +16,10 @@ import io.quorate.api.quorate.ReservedRange;
 import io.quorate.base.Bytes;
 import io.quorate.services.rpc.Rpc;
 import io.quorate.services.rpc.SessionId;
-import io.quorate.store.command.Command;
-import io.quorate.store.command.Notice;
-import io.quorate.store.request.Footprint;
-import io.quorate.store.request.KeyRange;
+import io.quorate.store.etcd.command.Command;
+import io.quorate.store.etcd.command.Notice;
+import io.quorate.store.etcd.request.Footprint;
+import io.quorate.store.etcd.request.KeyRange;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 

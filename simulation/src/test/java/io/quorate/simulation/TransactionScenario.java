@@ -36,13 +36,13 @@ import io.quorate.node.Callback;
 import io.quorate.services.rpc.Rpc;
 import io.quorate.services.rpc.SessionId;
 import io.quorate.simulation.world.World;
-import io.quorate.store.command.Command;
-import io.quorate.store.command.TransactionCommands.Decide;
-import io.quorate.store.command.TransactionCommands.Prepare;
-import io.quorate.store.mvcc.TransactionRecord.PreparedGroup;
-import io.quorate.store.request.Outcome;
-import io.quorate.store.request.TransactionId;
-import io.quorate.store.request.TransactionPart;
+import io.quorate.store.etcd.command.Command;
+import io.quorate.store.etcd.command.TransactionCommands.Decide;
+import io.quorate.store.etcd.command.TransactionCommands.Prepare;
+import io.quorate.store.etcd.request.Outcome;
+import io.quorate.store.etcd.request.TransactionId;
+import io.quorate.store.etcd.request.TransactionPart;
+import io.quorate.store.storage.mvcc.TransactionRecord.PreparedGroup;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.BiFunction;
@@ -231,7 +231,7 @@ abstract class TransactionScenario {
     var reads =
         part.getReadsList().stream()
             .map(each ->
-                new io.quorate.store.request.SeenRange(
+                new io.quorate.store.etcd.request.SeenRange(
                     Bytes.of(each.getKey().toByteArray()),
                     Bytes.of(each.getRangeEnd().toByteArray()),
                     each.getCount(),

@@ -20,7 +20,7 @@ import io.quorate.services.rpc.Consistency;
 import io.quorate.services.rpc.Rpc;
 import io.quorate.simulation.world.SimulatedDisk;
 import io.quorate.simulation.world.SimulatedHost;
-import io.quorate.store.request.TransactionId;
+import io.quorate.store.etcd.request.TransactionId;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.FutureTask;

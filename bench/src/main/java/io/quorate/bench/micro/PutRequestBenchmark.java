@@ -2,9 +2,9 @@ package io.quorate.bench.micro;
 
 import io.quorate.base.Bytes;
 import io.quorate.base.MalformedException;
-import io.quorate.store.command.Command;
-import io.quorate.store.request.Request;
-import io.quorate.store.request.Validation;
+import io.quorate.store.etcd.command.Command;
+import io.quorate.store.etcd.request.Request;
+import io.quorate.store.etcd.request.Validation;
 import org.openjdk.jmh.annotations.Benchmark;
 import org.openjdk.jmh.infra.Blackhole;
 

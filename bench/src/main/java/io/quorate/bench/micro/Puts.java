@@ -8,7 +8,7 @@ import io.quorate.consensus.Entry;
 import io.quorate.consensus.Payload;
 import io.quorate.consensus.ReplicaId;
 import io.quorate.replica.Commands;
-import io.quorate.store.command.Command;
+import io.quorate.store.etcd.command.Command;
 import java.util.List;
 import java.util.Locale;
 import java.util.function.IntUnaryOperator;

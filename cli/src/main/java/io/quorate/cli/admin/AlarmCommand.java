@@ -8,7 +8,7 @@ import io.quorate.cli.output.Table;
 import io.quorate.cli.output.Text;
 import io.quorate.client.GroupStatus;
 import io.quorate.client.QuorateClient;
-import io.quorate.store.directory.GroupEntry;
+import io.quorate.store.cluster.directory.GroupEntry;
 import java.util.List;
 import java.util.TreeSet;
 import picocli.CommandLine.Command;

@@ -11,7 +11,7 @@ import io.quorate.server.config.UsageException;
 import io.quorate.server.disk.ExclusiveFile;
 import io.quorate.server.restore.ClusterSnapshot;
 import io.quorate.server.restore.SnapshotFile;
-import io.quorate.store.directory.GroupEntry;
+import io.quorate.store.cluster.directory.GroupEntry;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.file.Path;

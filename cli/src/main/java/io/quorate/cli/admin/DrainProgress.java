@@ -2,7 +2,7 @@ package io.quorate.cli.admin;
 
 import io.quorate.client.Changes;
 import io.quorate.client.Placement;
-import io.quorate.store.directory.GroupEntry;
+import io.quorate.store.cluster.directory.GroupEntry;
 import java.util.ArrayList;
 import java.util.List;
 

@@ -8,7 +8,7 @@ import io.quorate.client.Alarm;
 import io.quorate.client.GroupStatus;
 import io.quorate.client.QuorateClient;
 import io.quorate.client.QuorateException;
-import io.quorate.store.directory.GroupEntry;
+import io.quorate.store.cluster.directory.GroupEntry;
 import java.util.List;
 import java.util.stream.Stream;
 

@@ -1,7 +1,7 @@
 package io.quorate.cli.admin;
 
 import io.quorate.client.GroupStatus;
-import io.quorate.store.directory.GroupEntry;
+import io.quorate.store.cluster.directory.GroupEntry;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;

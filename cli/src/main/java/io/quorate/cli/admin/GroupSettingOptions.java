@@ -13,7 +13,7 @@ import io.quorate.client.QuorateException;
 import io.quorate.server.config.AutoCompaction;
 import io.quorate.server.config.Quantities;
 import io.quorate.server.config.UsageException;
-import io.quorate.store.directory.GroupEntry;
+import io.quorate.store.cluster.directory.GroupEntry;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;

@@ -14,7 +14,7 @@ import io.quorate.client.QuorateClient;
 import io.quorate.client.QuorateException;
 import io.quorate.client.core.machine.MachineStatus;
 import io.quorate.server.config.UsageException;
-import io.quorate.store.directory.GroupEntry;
+import io.quorate.store.cluster.directory.GroupEntry;
 import java.io.IOException;
 import java.util.Map;
 import java.util.Optional;

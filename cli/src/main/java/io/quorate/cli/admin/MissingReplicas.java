@@ -4,7 +4,7 @@ import io.quorate.api.errors.Failure;
 import io.quorate.cli.output.Failures;
 import io.quorate.client.QuorateClient;
 import io.quorate.client.QuorateException;
-import io.quorate.store.directory.GroupEntry;
+import io.quorate.store.cluster.directory.GroupEntry;
 import java.util.List;
 
 /// Serves a command that asks each node about one group. With placement, it is no problem that a

@@ -8,7 +8,7 @@ import io.quorate.client.Member;
 import io.quorate.client.Placement;
 import io.quorate.client.QuorateClient;
 import io.quorate.client.QuorateException;
-import io.quorate.store.directory.GroupEntry;
+import io.quorate.store.cluster.directory.GroupEntry;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 

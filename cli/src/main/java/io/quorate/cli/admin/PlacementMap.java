@@ -9,7 +9,7 @@ import io.quorate.cli.output.Text;
 import io.quorate.client.ByteSequence;
 import io.quorate.client.Changes;
 import io.quorate.client.Placement;
-import io.quorate.store.directory.GroupEntry;
+import io.quorate.store.cluster.directory.GroupEntry;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;

@@ -11,7 +11,7 @@ import io.quorate.client.QuorateException;
 import io.quorate.client.Snapshot;
 import io.quorate.server.config.UsageException;
 import io.quorate.server.restore.ClusterSnapshot;
-import io.quorate.store.directory.GroupEntry;
+import io.quorate.store.cluster.directory.GroupEntry;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

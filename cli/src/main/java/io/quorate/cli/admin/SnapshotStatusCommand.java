@@ -7,7 +7,7 @@ import io.quorate.cli.output.Json;
 import io.quorate.cli.output.Output;
 import io.quorate.cli.output.Table;
 import io.quorate.server.restore.SnapshotFile;
-import io.quorate.store.directory.GroupEntry;
+import io.quorate.store.cluster.directory.GroupEntry;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

@@ -8,7 +8,7 @@ import io.quorate.cli.output.Table;
 import io.quorate.cli.output.Text;
 import io.quorate.client.ByteSequence;
 import io.quorate.client.TransactionStatus;
-import io.quorate.store.request.TransactionId;
+import io.quorate.store.etcd.request.TransactionId;
 import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;

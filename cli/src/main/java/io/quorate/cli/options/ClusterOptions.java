@@ -6,7 +6,7 @@ import io.quorate.cli.process.Logging;
 import io.quorate.client.QuorateClient;
 import io.quorate.client.QuorateException;
 import io.quorate.server.config.UsageException;
-import io.quorate.store.directory.GroupEntry;
+import io.quorate.store.cluster.directory.GroupEntry;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;

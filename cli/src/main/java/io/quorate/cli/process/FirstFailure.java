@@ -2,7 +2,7 @@ package io.quorate.cli.process;
 
 import io.quorate.server.LostFileException;
 import io.quorate.server.Server;
-import io.quorate.store.engine.EngineException;
+import io.quorate.store.storage.engine.EngineException;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;

@@ -2,7 +2,7 @@ package io.quorate.cli.process;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.store.engine.EngineException;
+import io.quorate.store.storage.engine.EngineException;
 import org.junit.jupiter.api.Test;
 
 class FirstFailureTest {

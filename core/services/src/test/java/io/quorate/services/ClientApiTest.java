@@ -19,9 +19,9 @@ import io.quorate.services.etcd.EtcdServices;
 import io.quorate.services.rpc.Rpc;
 import io.quorate.services.rpc.RpcMethods;
 import io.quorate.store.KvStore;
-import io.quorate.store.directory.GroupDirectory;
-import io.quorate.store.directory.GroupEntry;
-import io.quorate.store.engine.HeapEngines;
+import io.quorate.store.cluster.directory.GroupDirectory;
+import io.quorate.store.cluster.directory.GroupEntry;
+import io.quorate.store.storage.engine.HeapEngines;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 

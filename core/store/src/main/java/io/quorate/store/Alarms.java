@@ -2,12 +2,12 @@ package io.quorate.store;
 
 import io.quorate.api.errors.Failure;
 import io.quorate.api.errors.WriteLimits;
-import io.quorate.store.memtable.Memtable;
-import io.quorate.store.mvcc.Alarm;
-import io.quorate.store.request.Outcome;
-import io.quorate.store.request.QuotaCost;
-import io.quorate.store.request.Request;
-import io.quorate.store.request.Request.ChangeAlarm;
+import io.quorate.store.etcd.request.Outcome;
+import io.quorate.store.etcd.request.QuotaCost;
+import io.quorate.store.etcd.request.Request;
+import io.quorate.store.etcd.request.Request.ChangeAlarm;
+import io.quorate.store.storage.memtable.Memtable;
+import io.quorate.store.storage.mvcc.Alarm;
 import java.util.List;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;

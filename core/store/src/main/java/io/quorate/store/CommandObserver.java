@@ -1,7 +1,7 @@
 package io.quorate.store;
 
 import io.quorate.base.Bytes;
-import io.quorate.store.request.Outcome;
+import io.quorate.store.etcd.request.Outcome;
 
 /// Observes the commands that a store applies. All calls come from the store's loop.
 public interface CommandObserver {

@@ -2,13 +2,13 @@ package io.quorate.store;
 
 import io.quorate.api.errors.Failure;
 import io.quorate.base.FeatureLevel;
-import io.quorate.store.apply.Directory;
-import io.quorate.store.command.GroupDeletion;
-import io.quorate.store.directory.GroupEntry;
-import io.quorate.store.directory.GroupSetup;
-import io.quorate.store.directory.RestoreStep;
-import io.quorate.store.directory.Zoning;
-import io.quorate.store.policy.Policy;
+import io.quorate.store.cluster.directory.GroupEntry;
+import io.quorate.store.cluster.directory.GroupSetup;
+import io.quorate.store.cluster.directory.RestoreStep;
+import io.quorate.store.cluster.directory.Zoning;
+import io.quorate.store.cluster.users.Policy;
+import io.quorate.store.etcd.command.GroupDeletion;
+import io.quorate.store.state.apply.Directory;
 import org.jspecify.annotations.Nullable;
 
 /// Applies the commands that change the directory of groups and the users together. A method

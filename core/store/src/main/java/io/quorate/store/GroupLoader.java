@@ -1,13 +1,13 @@
 package io.quorate.store;
 
-import io.quorate.store.command.LoadPart;
-import io.quorate.store.engine.EngineView;
-import io.quorate.store.lease.Leases;
-import io.quorate.store.memtable.Memtables;
-import io.quorate.store.mvcc.KeyValues;
-import io.quorate.store.mvcc.Keys;
-import io.quorate.store.mvcc.MachineHead;
-import io.quorate.store.mvcc.Meta;
+import io.quorate.store.etcd.command.LoadPart;
+import io.quorate.store.etcd.lease.Leases;
+import io.quorate.store.storage.engine.EngineView;
+import io.quorate.store.storage.memtable.Memtables;
+import io.quorate.store.storage.mvcc.KeyValues;
+import io.quorate.store.storage.mvcc.Keys;
+import io.quorate.store.storage.mvcc.MachineHead;
+import io.quorate.store.storage.mvcc.Meta;
 
 /// Fills the store of a restored group with [LoadPart]s. Each part takes effect once, and none
 /// after the last.

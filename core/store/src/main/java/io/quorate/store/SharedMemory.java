@@ -1,7 +1,7 @@
 package io.quorate.store;
 
 import io.quorate.replica.SharedBudget;
-import io.quorate.store.cache.CacheBudget;
+import io.quorate.store.storage.cache.CacheBudget;
 
 /// The memory that the stores of many groups share, in addition to the limits of each.
 public record SharedMemory(CacheBudget caches, SharedBudget memtables) {

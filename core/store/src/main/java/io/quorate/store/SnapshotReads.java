@@ -4,12 +4,12 @@ import static java.util.Objects.requireNonNull;
 
 import io.quorate.base.Bytes;
 import io.quorate.replica.Worker;
-import io.quorate.store.apply.Layers;
-import io.quorate.store.engine.Engine;
-import io.quorate.store.engine.LimitedView;
-import io.quorate.store.mvcc.StoreView;
-import io.quorate.store.query.Query;
-import io.quorate.store.request.Outcome;
+import io.quorate.store.etcd.query.Query;
+import io.quorate.store.etcd.request.Outcome;
+import io.quorate.store.state.apply.Layers;
+import io.quorate.store.storage.engine.Engine;
+import io.quorate.store.storage.engine.LimitedView;
+import io.quorate.store.storage.mvcc.StoreView;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;

@@ -3,8 +3,8 @@ package io.quorate.store;
 import io.quorate.base.MalformedException;
 import io.quorate.replica.StateMachine.Image;
 import io.quorate.replica.Worker;
-import io.quorate.store.engine.EngineException;
-import io.quorate.store.snapshot.StoreInstallation;
+import io.quorate.store.state.snapshot.StoreInstallation;
+import io.quorate.store.storage.engine.EngineException;
 import java.util.function.BooleanSupplier;
 
 /// Fills an installation with an image of the same node, one piece in each task of a worker.

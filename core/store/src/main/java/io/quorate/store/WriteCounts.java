@@ -1,7 +1,7 @@
 package io.quorate.store;
 
-import io.quorate.store.mvcc.Change;
-import io.quorate.store.mvcc.PendingDelete;
+import io.quorate.store.storage.mvcc.Change;
+import io.quorate.store.storage.mvcc.PendingDelete;
 import java.util.List;
 
 /// Counts the keys and bytes that a store has written since it was opened.

@@ -2,8 +2,8 @@ package io.quorate.store;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.store.request.Outcome;
-import io.quorate.store.request.Request;
+import io.quorate.store.etcd.request.Outcome;
+import io.quorate.store.etcd.request.Request;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;

@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.api.errors.Failure;
 import io.quorate.base.Bytes;
-import io.quorate.store.command.Command;
-import io.quorate.store.command.Publication;
-import io.quorate.store.directory.NodeEntry;
+import io.quorate.store.cluster.directory.NodeEntry;
+import io.quorate.store.etcd.command.Command;
+import io.quorate.store.etcd.command.Publication;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 

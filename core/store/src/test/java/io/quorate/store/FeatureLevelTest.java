@@ -7,9 +7,9 @@ import io.quorate.base.Bytes;
 import io.quorate.base.FeatureLevel;
 import io.quorate.base.InvariantException;
 import io.quorate.base.WireWriter;
-import io.quorate.store.command.Command;
-import io.quorate.store.command.Publication;
-import io.quorate.store.directory.NodeEntry;
+import io.quorate.store.cluster.directory.NodeEntry;
+import io.quorate.store.etcd.command.Command;
+import io.quorate.store.etcd.command.Publication;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 

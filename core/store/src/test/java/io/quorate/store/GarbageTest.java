@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.base.Bytes;
 import io.quorate.consensus.Point;
-import io.quorate.store.engine.HeapEngines;
-import io.quorate.store.request.DrawnRequests;
+import io.quorate.store.etcd.request.DrawnRequests;
+import io.quorate.store.storage.engine.HeapEngines;
 import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.Tag;

@@ -1,7 +1,7 @@
 package io.quorate.store;
 
-import io.quorate.store.engine.Engines;
-import io.quorate.store.engine.HeapEngines;
+import io.quorate.store.storage.engine.Engines;
+import io.quorate.store.storage.engine.HeapEngines;
 
 class HeapStoreModelTest extends StoreModelSuite {
   @Override

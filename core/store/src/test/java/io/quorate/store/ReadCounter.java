@@ -1,6 +1,6 @@
 package io.quorate.store;
 
-import io.quorate.store.engine.HeapEngines;
+import io.quorate.store.storage.engine.HeapEngines;
 
 /// Counts an engine's lookups, seeks and steps of cursors.
 public class ReadCounter implements HeapEngines.Medium {

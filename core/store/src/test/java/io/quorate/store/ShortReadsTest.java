@@ -4,10 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.api.RequestOp;
 import io.quorate.api.TxnRequest;
-import io.quorate.store.command.Command;
-import io.quorate.store.engine.Readers;
-import io.quorate.store.request.Outcome;
-import io.quorate.store.values.PointerCache;
+import io.quorate.store.etcd.command.Command;
+import io.quorate.store.etcd.request.Outcome;
+import io.quorate.store.storage.engine.Readers;
+import io.quorate.store.storage.values.PointerCache;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;

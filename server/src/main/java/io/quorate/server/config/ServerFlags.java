@@ -18,7 +18,7 @@ import static io.quorate.server.config.FlagType.text;
 import io.quorate.node.Protocols;
 import io.quorate.node.peers.Network;
 import io.quorate.server.config.FlagType.Notation;
-import io.quorate.store.directory.Topology;
+import io.quorate.store.cluster.directory.Topology;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;

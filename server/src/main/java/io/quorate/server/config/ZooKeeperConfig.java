@@ -3,7 +3,7 @@ package io.quorate.server.config;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.quorate.services.zookeeper.TreeService;
-import io.quorate.store.directory.GroupEntry;
+import io.quorate.store.cluster.directory.GroupEntry;
 import java.net.URLDecoder;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -10,7 +10,7 @@ import io.netty.buffer.ByteBufUtil;
 import io.quorate.api.ResponseHeader;
 import io.quorate.base.Bytes;
 import io.quorate.base.MalformedException;
-import io.quorate.store.proto.ProtoReader;
+import io.quorate.base.proto.ProtoReader;
 import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.Base64;

@@ -2,11 +2,11 @@ package io.quorate.server.metrics;
 
 import io.quorate.base.Bytes;
 import io.quorate.store.KvStore;
-import io.quorate.store.mvcc.Keys;
-import io.quorate.store.request.KeyRange;
-import io.quorate.store.watch.History;
-import io.quorate.store.watch.WriteEvent;
-import io.quorate.store.watch.WriteObserver;
+import io.quorate.store.etcd.request.KeyRange;
+import io.quorate.store.etcd.watch.History;
+import io.quorate.store.etcd.watch.WriteEvent;
+import io.quorate.store.etcd.watch.WriteObserver;
+import io.quorate.store.storage.mvcc.Keys;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;

@@ -13,7 +13,7 @@ import io.quorate.server.rocksdb.StorageTimes;
 import io.quorate.server.rpc.RpcCounters;
 import io.quorate.server.tls.Tls;
 import io.quorate.services.ServiceWiring;
-import io.quorate.store.request.Outcome;
+import io.quorate.store.etcd.request.Outcome;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.IntSupplier;

@@ -7,7 +7,7 @@ import io.quorate.services.placement.PlacerTask;
 import io.quorate.services.placement.Reason;
 import io.quorate.services.watch.WatchHub;
 import io.quorate.store.KvStore;
-import io.quorate.store.mvcc.Alarm;
+import io.quorate.store.storage.mvcc.Alarm;
 import java.util.List;
 import java.util.function.ToDoubleFunction;
 import java.util.function.ToLongBiFunction;

@@ -9,7 +9,7 @@ import io.quorate.base.WireReader;
 import io.quorate.store.auth.Permission;
 import io.quorate.store.auth.Role;
 import io.quorate.store.auth.User;
-import io.quorate.store.snapshot.StoreImport;
+import io.quorate.store.state.snapshot.StoreImport;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;

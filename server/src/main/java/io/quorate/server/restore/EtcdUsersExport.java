@@ -7,7 +7,7 @@ import io.quorate.base.Bytes;
 import io.quorate.store.auth.Permission;
 import io.quorate.store.auth.Role;
 import io.quorate.store.auth.User;
-import io.quorate.store.snapshot.StoreImport;
+import io.quorate.store.state.snapshot.StoreImport;
 import java.io.IOException;
 import java.util.List;
 import java.util.TreeMap;

@@ -1,8 +1,8 @@
 package io.quorate.server.rocksdb;
 
 import io.quorate.base.WireWriter;
-import io.quorate.store.engine.Batch;
-import io.quorate.store.engine.Engine.Family;
+import io.quorate.store.storage.engine.Batch;
+import io.quorate.store.storage.engine.Engine.Family;
 
 /// Encodes batches in RocksDB's log format, so that each batch needs one native call instead of one
 /// per change.

@@ -1,11 +1,11 @@
 package io.quorate.server.rocksdb;
 
 import io.quorate.base.Bytes;
-import io.quorate.store.engine.Batch;
-import io.quorate.store.engine.Engine;
-import io.quorate.store.engine.EngineException;
-import io.quorate.store.engine.EngineView;
-import io.quorate.store.engine.Folder;
+import io.quorate.store.storage.engine.Batch;
+import io.quorate.store.storage.engine.Engine;
+import io.quorate.store.storage.engine.EngineException;
+import io.quorate.store.storage.engine.EngineView;
+import io.quorate.store.storage.engine.Folder;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;

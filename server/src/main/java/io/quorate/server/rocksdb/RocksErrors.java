@@ -1,6 +1,6 @@
 package io.quorate.server.rocksdb;
 
-import io.quorate.store.engine.EngineException;
+import io.quorate.store.storage.engine.EngineException;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.Status;
 

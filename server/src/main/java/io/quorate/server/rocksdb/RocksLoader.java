@@ -1,8 +1,8 @@
 package io.quorate.server.rocksdb;
 
 import io.quorate.base.Bytes;
-import io.quorate.store.engine.Engine;
-import io.quorate.store.engine.EngineException;
+import io.quorate.store.storage.engine.Engine;
+import io.quorate.store.storage.engine.EngineException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -4,7 +4,7 @@ import static java.util.Objects.requireNonNull;
 
 import io.quorate.journal.Disk;
 import io.quorate.replica.DiskSpace;
-import io.quorate.store.engine.Engine.Family;
+import io.quorate.store.storage.engine.Engine.Family;
 import java.time.Duration;
 import java.util.Properties;
 import org.rocksdb.BlockBasedTableConfig;

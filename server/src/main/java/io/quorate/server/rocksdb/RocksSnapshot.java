@@ -1,6 +1,6 @@
 package io.quorate.server.rocksdb;
 
-import io.quorate.store.engine.Engine;
+import io.quorate.store.storage.engine.Engine;
 
 /// A snapshot of a database. It keeps the database open.
 final class RocksSnapshot extends RocksView implements Engine.Snapshot {

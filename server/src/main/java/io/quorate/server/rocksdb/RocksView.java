@@ -1,8 +1,8 @@
 package io.quorate.server.rocksdb;
 
 import io.quorate.base.Bytes;
-import io.quorate.store.engine.Engine.Family;
-import io.quorate.store.engine.EngineView;
+import io.quorate.store.storage.engine.Engine.Family;
+import io.quorate.store.storage.engine.EngineView;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;

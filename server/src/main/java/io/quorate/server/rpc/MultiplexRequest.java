@@ -3,7 +3,7 @@ package io.quorate.server.rpc;
 import io.quorate.api.quorate.CallRequest;
 import io.quorate.base.Bytes;
 import io.quorate.base.MalformedException;
-import io.quorate.store.proto.ProtoReader;
+import io.quorate.base.proto.ProtoReader;
 import java.util.HashMap;
 import java.util.Map;
 

@@ -12,7 +12,7 @@ import io.quorate.api.errors.Failure;
 import io.quorate.api.quorate.CallResponse;
 import io.quorate.base.Bytes;
 import io.quorate.base.MalformedException;
-import io.quorate.store.proto.ProtoWriter;
+import io.quorate.base.proto.ProtoWriter;
 import java.io.InputStream;
 import java.util.ArrayList;
 import java.util.HashMap;

@@ -27,7 +27,7 @@ import io.quorate.services.rpc.Rpc;
 import io.quorate.services.rpc.RpcMethods;
 import io.quorate.services.rpc.StreamRpc;
 import io.quorate.services.rpc.Unread;
-import io.quorate.store.request.DrawnRequests;
+import io.quorate.store.etcd.request.DrawnRequests;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;

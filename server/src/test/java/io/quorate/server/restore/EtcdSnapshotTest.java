@@ -6,11 +6,11 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.base.Bytes;
 import io.quorate.server.config.UsageException;
-import io.quorate.store.engine.Engine;
-import io.quorate.store.engine.HeapEngines;
-import io.quorate.store.mvcc.Meta;
-import io.quorate.store.snapshot.StoreImage;
-import io.quorate.store.snapshot.StoreImport;
+import io.quorate.store.state.snapshot.StoreImage;
+import io.quorate.store.state.snapshot.StoreImport;
+import io.quorate.store.storage.engine.Engine;
+import io.quorate.store.storage.engine.HeapEngines;
+import io.quorate.store.storage.mvcc.Meta;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;

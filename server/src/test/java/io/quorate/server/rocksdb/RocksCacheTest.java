@@ -3,9 +3,9 @@ package io.quorate.server.rocksdb;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.base.Bytes;
-import io.quorate.store.engine.Batch;
-import io.quorate.store.engine.Engine;
-import io.quorate.store.engine.Engine.Family;
+import io.quorate.store.storage.engine.Batch;
+import io.quorate.store.storage.engine.Engine;
+import io.quorate.store.storage.engine.Engine.Family;
 import java.nio.file.Path;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;

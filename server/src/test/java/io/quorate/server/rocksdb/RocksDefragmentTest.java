@@ -4,9 +4,9 @@ import static io.quorate.test.Patience.PATIENCE_SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.base.Bytes;
-import io.quorate.store.engine.Batch;
-import io.quorate.store.engine.Engine.Family;
-import io.quorate.store.engine.GroupEngines;
+import io.quorate.store.storage.engine.Batch;
+import io.quorate.store.storage.engine.Engine.Family;
+import io.quorate.store.storage.engine.GroupEngines;
 import java.nio.file.Path;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;

@@ -1,8 +1,8 @@
 package io.quorate.server.rocksdb;
 
-import io.quorate.store.engine.Engine;
-import io.quorate.store.engine.EngineSuite;
-import io.quorate.store.engine.Engines;
+import io.quorate.store.storage.engine.Engine;
+import io.quorate.store.storage.engine.EngineSuite;
+import io.quorate.store.storage.engine.Engines;
 import java.nio.file.Path;
 import org.junit.jupiter.api.io.TempDir;
 

@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.base.Bytes;
-import io.quorate.store.engine.Batch;
-import io.quorate.store.engine.Engine.Family;
+import io.quorate.store.storage.engine.Batch;
+import io.quorate.store.storage.engine.Engine.Family;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

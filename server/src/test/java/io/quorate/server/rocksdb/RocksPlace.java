@@ -1,7 +1,7 @@
 package io.quorate.server.rocksdb;
 
-import io.quorate.store.engine.Engine;
-import io.quorate.store.engine.Engines;
+import io.quorate.store.storage.engine.Engine;
+import io.quorate.store.storage.engine.Engines;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

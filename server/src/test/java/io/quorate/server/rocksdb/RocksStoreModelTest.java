@@ -1,7 +1,7 @@
 package io.quorate.server.rocksdb;
 
 import io.quorate.store.StoreModelSuite;
-import io.quorate.store.engine.Engines;
+import io.quorate.store.storage.engine.Engines;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;

@@ -2,8 +2,8 @@ package io.quorate.server.rocksdb;
 
 import io.quorate.base.Bytes;
 import io.quorate.base.WireWriter;
-import io.quorate.store.engine.Batch;
-import io.quorate.store.engine.Engine.Family;
+import io.quorate.store.storage.engine.Batch;
+import io.quorate.store.storage.engine.Engine.Family;
 import java.nio.file.Path;
 import java.util.Random;
 

@@ -7,7 +7,7 @@ import io.quorate.consensus.JournalRecord;
 import io.quorate.consensus.Point;
 import io.quorate.consensus.Status;
 import io.quorate.node.Group;
-import io.quorate.store.directory.ClusterPlan;
+import io.quorate.store.cluster.directory.ClusterPlan;
 import java.util.List;
 import java.util.OptionalLong;
 import java.util.function.Supplier;

@@ -16,7 +16,7 @@ import io.quorate.simulation.consensus.ConsensusChecker;
 import io.quorate.simulation.paxos.PaxosChecker;
 import io.quorate.simulation.raft.RaftChecker;
 import io.quorate.simulation.zab.ZabChecker;
-import io.quorate.store.directory.ClusterPlan;
+import io.quorate.store.cluster.directory.ClusterPlan;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

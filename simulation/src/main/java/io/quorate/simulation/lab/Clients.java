@@ -17,7 +17,7 @@ import io.quorate.services.rpc.Rpc;
 import io.quorate.services.rpc.RpcError;
 import io.quorate.simulation.lab.Recording.Call;
 import io.quorate.simulation.lab.Recording.Kind;
-import io.quorate.store.directory.GroupEntry;
+import io.quorate.store.cluster.directory.GroupEntry;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;

@@ -2,7 +2,7 @@ package io.quorate.simulation.lab;
 
 import io.quorate.consensus.ReplicaId;
 import io.quorate.node.Node;
-import io.quorate.store.directory.GroupEntry;
+import io.quorate.store.cluster.directory.GroupEntry;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

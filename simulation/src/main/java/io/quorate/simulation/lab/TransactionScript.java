@@ -20,7 +20,7 @@ import io.quorate.services.rpc.SessionId;
 import io.quorate.simulation.lab.Clients.Request;
 import io.quorate.simulation.lab.Recording.Field;
 import io.quorate.simulation.lab.Recording.Tone;
-import io.quorate.store.directory.GroupEntry;
+import io.quorate.store.cluster.directory.GroupEntry;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 

@@ -15,7 +15,7 @@ import io.quorate.simulation.world.Regions;
 import io.quorate.simulation.world.SimulatedCluster;
 import io.quorate.simulation.world.World;
 import io.quorate.simulation.zookeeper.TreeWorkload;
-import io.quorate.store.directory.GroupEntry;
+import io.quorate.store.cluster.directory.GroupEntry;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;

@@ -18,7 +18,7 @@ import io.quorate.simulation.world.SimulatedCluster;
 import io.quorate.simulation.world.Site;
 import io.quorate.simulation.world.Site.Use;
 import io.quorate.simulation.world.World;
-import io.quorate.store.directory.GroupEntry;
+import io.quorate.store.cluster.directory.GroupEntry;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;

@@ -1,7 +1,7 @@
 package io.quorate.simulation.runs;
 
 import io.quorate.simulation.world.Draw;
-import io.quorate.store.directory.GroupEntry;
+import io.quorate.store.cluster.directory.GroupEntry;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;

@@ -7,8 +7,8 @@ import io.quorate.simulation.world.SimulatedCluster;
 import io.quorate.simulation.world.World;
 import io.quorate.store.CommandObserver;
 import io.quorate.store.KvStore;
-import io.quorate.store.command.Command;
-import io.quorate.store.request.Outcome;
+import io.quorate.store.etcd.command.Command;
+import io.quorate.store.etcd.request.Outcome;
 import java.util.Set;
 import java.util.TreeSet;
 

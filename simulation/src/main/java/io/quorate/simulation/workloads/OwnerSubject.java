@@ -22,7 +22,7 @@ import io.quorate.services.rpc.Rpc;
 import io.quorate.simulation.world.Draw;
 import io.quorate.simulation.world.SimulatedCluster;
 import io.quorate.simulation.world.SimulatedHost;
-import io.quorate.store.directory.GroupEntry;
+import io.quorate.store.cluster.directory.GroupEntry;
 import java.util.function.Consumer;
 
 /// A user with a home, who calls as an unchanged etcd client does. Sometimes it names a group of

@@ -14,7 +14,7 @@ import io.quorate.node.Protocols;
 import io.quorate.services.rpc.Credentials;
 import io.quorate.simulation.world.Draw;
 import io.quorate.simulation.world.SimulatedCluster;
-import io.quorate.store.directory.GroupEntry;
+import io.quorate.store.cluster.directory.GroupEntry;
 import java.util.Map;
 
 /// Root gives users a home, takes it away, and gives them another. Each user is an [OwnerSubject].

@@ -18,7 +18,7 @@ import io.quorate.api.PutRequest;
 import io.quorate.simulation.world.Draw;
 import io.quorate.simulation.world.SimulatedCluster;
 import io.quorate.store.auth.Permission;
-import io.quorate.store.directory.GroupEntry;
+import io.quorate.store.cluster.directory.GroupEntry;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;

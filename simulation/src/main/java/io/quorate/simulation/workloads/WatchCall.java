@@ -12,7 +12,7 @@ import io.quorate.simulation.checks.ViolationException;
 import io.quorate.simulation.world.Caller;
 import io.quorate.simulation.world.SimulatedHost;
 import io.quorate.simulation.world.Trace;
-import io.quorate.store.request.Outcome;
+import io.quorate.store.etcd.request.Outcome;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 

@@ -40,7 +40,7 @@ import io.quorate.api.quorate.ReplaceMemberResponse;
 import io.quorate.api.quorate.SwitchGroupRequest;
 import io.quorate.api.quorate.SwitchGroupResponse;
 import io.quorate.services.rpc.Rpc;
-import io.quorate.store.directory.GroupEntry;
+import io.quorate.store.cluster.directory.GroupEntry;
 import java.util.function.Supplier;
 
 /// The calls with which an operator changes a cluster. Each goes to the node at one site.

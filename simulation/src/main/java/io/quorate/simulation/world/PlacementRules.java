@@ -7,7 +7,7 @@ import io.quorate.api.quorate.ChangesResponse;
 import io.quorate.api.quorate.GroupNodes;
 import io.quorate.api.quorate.NodeState;
 import io.quorate.node.Node;
-import io.quorate.store.directory.GroupEntry;
+import io.quorate.store.cluster.directory.GroupEntry;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;

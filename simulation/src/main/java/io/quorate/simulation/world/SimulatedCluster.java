@@ -16,7 +16,7 @@ import io.quorate.services.placement.PlacerTask;
 import io.quorate.simulation.checks.ViolationException;
 import io.quorate.simulation.era.ClusterChecker;
 import io.quorate.store.KvStore;
-import io.quorate.store.directory.GroupEntry;
+import io.quorate.store.cluster.directory.GroupEntry;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

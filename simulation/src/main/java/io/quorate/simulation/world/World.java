@@ -19,7 +19,7 @@ import io.quorate.node.peers.Members;
 import io.quorate.simulation.checks.Checker;
 import io.quorate.simulation.checks.Coverage;
 import io.quorate.simulation.checks.Emission;
-import io.quorate.store.request.Outcome;
+import io.quorate.store.etcd.request.Outcome;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;

@@ -2,7 +2,7 @@ package io.quorate.simulation.zookeeper;
 
 import static io.quorate.simulation.checks.ViolationException.check;
 
-import io.quorate.store.tree.wire.EventType;
+import io.quorate.store.zookeeper.wire.EventType;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;

@@ -4,12 +4,12 @@ import static java.util.Objects.requireNonNull;
 
 import io.quorate.base.Bytes;
 import io.quorate.base.WireWriter;
-import io.quorate.store.tree.wire.ErrorCode;
-import io.quorate.store.tree.wire.EventType;
-import io.quorate.store.tree.wire.Jute;
-import io.quorate.store.tree.wire.OpCode;
-import io.quorate.store.tree.wire.Operation;
-import io.quorate.store.tree.wire.Replies;
+import io.quorate.store.zookeeper.wire.ErrorCode;
+import io.quorate.store.zookeeper.wire.EventType;
+import io.quorate.store.zookeeper.wire.Jute;
+import io.quorate.store.zookeeper.wire.OpCode;
+import io.quorate.store.zookeeper.wire.Operation;
+import io.quorate.store.zookeeper.wire.Replies;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;

@@ -2,12 +2,12 @@ package io.quorate.simulation.zookeeper;
 
 import io.quorate.base.Bytes;
 import io.quorate.base.WireWriter;
-import io.quorate.store.tree.wire.Acl;
-import io.quorate.store.tree.wire.Frames;
-import io.quorate.store.tree.wire.Jute;
-import io.quorate.store.tree.wire.OpCode;
-import io.quorate.store.tree.wire.Operation;
-import io.quorate.store.tree.wire.Replies;
+import io.quorate.store.zookeeper.wire.Acl;
+import io.quorate.store.zookeeper.wire.Frames;
+import io.quorate.store.zookeeper.wire.Jute;
+import io.quorate.store.zookeeper.wire.OpCode;
+import io.quorate.store.zookeeper.wire.Operation;
+import io.quorate.store.zookeeper.wire.Replies;
 import java.util.List;
 
 /// A request of a simulated client.

@@ -12,7 +12,7 @@ import io.quorate.simulation.world.Caller;
 import io.quorate.simulation.world.Draw;
 import io.quorate.simulation.world.SimulatedHost;
 import io.quorate.simulation.world.World;
-import io.quorate.store.request.Outcome;
+import io.quorate.store.etcd.request.Outcome;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.function.Consumer;

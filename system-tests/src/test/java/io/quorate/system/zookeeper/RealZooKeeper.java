@@ -2,7 +2,7 @@ package io.quorate.system.zookeeper;
 
 import io.quorate.base.Bytes;
 import io.quorate.server.net.FreePorts;
-import io.quorate.store.tree.wire.Identity;
+import io.quorate.store.zookeeper.wire.Identity;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;

@@ -8,7 +8,7 @@ import io.quorate.base.Bytes;
 import io.quorate.server.config.UsageException;
 import io.quorate.server.restore.Progress;
 import io.quorate.server.restore.zookeeper.ZooKeeperData;
-import io.quorate.store.snapshot.PartWriter;
+import io.quorate.store.state.snapshot.PartWriter;
 import io.quorate.system.Cluster;
 import io.quorate.system.Suite;
 import java.io.IOException;

@@ -8,7 +8,7 @@ import io.quorate.services.rpc.Demand;
 import io.quorate.services.rpc.MethodTable;
 import io.quorate.services.rpc.Rpc;
 import io.quorate.services.rpc.RpcMethods;
-import io.quorate.store.request.Outcome;
+import io.quorate.store.etcd.request.Outcome;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;

@@ -11,7 +11,7 @@ import io.quorate.services.rpc.Right;
 import io.quorate.services.rpc.Rpc;
 import io.quorate.services.rpc.Scope;
 import io.quorate.store.auth.User;
-import io.quorate.store.policy.Policy;
+import io.quorate.store.cluster.users.Policy;
 
 /// etcd's `Authenticate`: checks a password, and answers with a token (etcd-A16).
 final class LoginService {

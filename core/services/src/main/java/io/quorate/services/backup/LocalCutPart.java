@@ -11,8 +11,8 @@ import io.quorate.services.peers.Cut.Report;
 import io.quorate.services.peers.Cut.State;
 import io.quorate.services.peers.Cut.Step;
 import io.quorate.services.rpc.StreamRpc;
-import io.quorate.store.directory.GroupDirectory;
-import io.quorate.store.snapshot.StoreSnapshot;
+import io.quorate.store.cluster.directory.GroupDirectory;
+import io.quorate.store.state.snapshot.StoreSnapshot;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 

@@ -6,10 +6,10 @@ import io.quorate.node.Node;
 import io.quorate.services.groups.LoadingReplica;
 import io.quorate.store.KvStore;
 import io.quorate.store.auth.Authority;
-import io.quorate.store.command.Action;
-import io.quorate.store.directory.GroupEntry;
-import io.quorate.store.directory.RestoreStep;
-import io.quorate.store.request.Outcome;
+import io.quorate.store.cluster.directory.GroupEntry;
+import io.quorate.store.cluster.directory.RestoreStep;
+import io.quorate.store.etcd.command.Action;
+import io.quorate.store.etcd.request.Outcome;
 
 /// Cancels a restore whose command has stopped sending, so that its group does not stay forever.
 ///

@@ -5,11 +5,11 @@ import io.quorate.node.Callback;
 import io.quorate.services.peers.Step;
 import io.quorate.services.rpc.Caller;
 import io.quorate.services.rpc.Rpc;
-import io.quorate.store.command.Command;
-import io.quorate.store.request.Footprint;
-import io.quorate.store.request.Outcome;
-import io.quorate.store.request.TransactionId;
-import io.quorate.store.request.TransactionPart;
+import io.quorate.store.etcd.command.Command;
+import io.quorate.store.etcd.request.Footprint;
+import io.quorate.store.etcd.request.Outcome;
+import io.quorate.store.etcd.request.TransactionId;
+import io.quorate.store.etcd.request.TransactionPart;
 import java.util.function.Consumer;
 
 /// A group in a transaction, with or without a replica on this node.

@@ -12,7 +12,7 @@ import io.quorate.services.peers.NodeApi;
 import io.quorate.services.peers.Step;
 import io.quorate.services.rpc.Rpc;
 import io.quorate.services.rpc.RpcMethods;
-import io.quorate.store.request.Outcome;
+import io.quorate.store.etcd.request.Outcome;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;

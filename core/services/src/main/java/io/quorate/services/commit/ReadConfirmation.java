@@ -6,7 +6,7 @@ import io.quorate.node.Countdown;
 import io.quorate.services.commit.TransactionCommit.Result;
 import io.quorate.services.commit.TransactionCommit.Share;
 import io.quorate.services.peers.Step;
-import io.quorate.store.request.Outcome;
+import io.quorate.store.etcd.request.Outcome;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;

@@ -9,10 +9,10 @@ import io.quorate.services.peers.NodeApi;
 import io.quorate.services.peers.Step;
 import io.quorate.services.rpc.Caller;
 import io.quorate.services.rpc.Rpc;
-import io.quorate.store.command.Command;
-import io.quorate.store.request.Outcome;
-import io.quorate.store.request.TransactionId;
-import io.quorate.store.request.TransactionPart;
+import io.quorate.store.etcd.command.Command;
+import io.quorate.store.etcd.request.Outcome;
+import io.quorate.store.etcd.request.TransactionId;
+import io.quorate.store.etcd.request.TransactionPart;
 import java.util.function.Consumer;
 
 /// Sends the steps of transactions to a node with a replica of their group. Silence never counts as

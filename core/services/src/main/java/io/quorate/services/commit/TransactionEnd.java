@@ -6,17 +6,17 @@ import io.quorate.node.Callback;
 import io.quorate.services.groups.ServedGroup;
 import io.quorate.services.peers.Step;
 import io.quorate.services.rpc.Caller;
-import io.quorate.store.command.Command;
-import io.quorate.store.command.TransactionCommands.Finish;
-import io.quorate.store.request.Outcome;
-import io.quorate.store.request.TransactionId;
+import io.quorate.store.etcd.command.Command;
+import io.quorate.store.etcd.command.TransactionCommands.Finish;
+import io.quorate.store.etcd.request.Outcome;
+import io.quorate.store.etcd.request.TransactionId;
 
 /// The last steps of a transaction across groups. Any node can take them, any number of times.
 public final class TransactionEnd {
   private TransactionEnd() {}
 
   /// Has the coordinator record "aborted" unless it has decided. Once this succeeds,
-  /// [io.quorate.store.commit.Transactions#decidedPosition] is valid on this node.
+  /// [io.quorate.store.etcd.commit.Transactions#decidedPosition] is valid on this node.
   ///
   /// @param acknowledged the client needs no answers up to this number
   static void settle(

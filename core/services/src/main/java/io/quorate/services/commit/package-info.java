@@ -1,5 +1,5 @@
-/// Transactions across groups, as a node drives them. `io.quorate.store.commit` has their effect on
-/// a group.
+/// Transactions across groups, as a node drives them. `io.quorate.store.etcd.commit` has their
+/// effect on a group.
 ///
 /// [TransactionCommit] drives a commit, on a node with the replica of the coordinator. A
 /// [Participant] takes its steps in one group, on this node or another. [TransactionResolver] ends

@@ -4,9 +4,9 @@ import io.quorate.node.Callback;
 import io.quorate.node.GroupTasks;
 import io.quorate.node.Node;
 import io.quorate.services.groups.ServedGroup;
-import io.quorate.store.command.Command;
-import io.quorate.store.command.GroupDeletion;
-import io.quorate.store.request.Outcome;
+import io.quorate.store.etcd.command.Command;
+import io.quorate.store.etcd.command.GroupDeletion;
+import io.quorate.store.etcd.request.Outcome;
 
 /// Finishes the deletion of a group. A deletion first closes the group in its own log, and then
 /// removes it from the directory in `default`. Its node may fail between the two steps.

@@ -22,8 +22,8 @@ import io.quorate.services.rpc.Right;
 import io.quorate.services.rpc.Rpc;
 import io.quorate.services.rpc.RpcMethods;
 import io.quorate.services.rpc.Scope;
-import io.quorate.store.directory.GroupLimits;
-import io.quorate.store.directory.Placement;
+import io.quorate.store.cluster.directory.GroupLimits;
+import io.quorate.store.cluster.directory.Placement;
 import java.util.ArrayList;
 
 /// Lists the groups that a caller may use, with the state of their replicas on this node. For a

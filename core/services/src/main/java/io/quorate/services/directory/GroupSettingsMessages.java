@@ -4,12 +4,12 @@ import io.quorate.api.errors.WriteLimits;
 import io.quorate.api.quorate.CreateGroupRequest;
 import io.quorate.api.quorate.GroupSettings;
 import io.quorate.api.quorate.ZoneNames;
-import io.quorate.store.directory.GroupEntry;
-import io.quorate.store.directory.GroupLimits;
-import io.quorate.store.directory.GroupSetup;
-import io.quorate.store.directory.Retention;
-import io.quorate.store.directory.Topology;
-import io.quorate.store.directory.Zoning;
+import io.quorate.store.cluster.directory.GroupEntry;
+import io.quorate.store.cluster.directory.GroupLimits;
+import io.quorate.store.cluster.directory.GroupSetup;
+import io.quorate.store.cluster.directory.Retention;
+import io.quorate.store.cluster.directory.Topology;
+import io.quorate.store.cluster.directory.Zoning;
 import java.util.List;
 import java.util.function.LongFunction;
 

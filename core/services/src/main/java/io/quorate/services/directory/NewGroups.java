@@ -9,12 +9,12 @@ import io.quorate.node.Protocols;
 import io.quorate.services.groups.ServedGroup;
 import io.quorate.services.placement.NodeLoads;
 import io.quorate.services.rpc.Rpc;
-import io.quorate.store.command.Action;
-import io.quorate.store.directory.ClusterPlan;
-import io.quorate.store.directory.GroupEntry;
-import io.quorate.store.directory.GroupLimits;
-import io.quorate.store.directory.Target;
-import io.quorate.store.directory.Zoning;
+import io.quorate.store.cluster.directory.ClusterPlan;
+import io.quorate.store.cluster.directory.GroupEntry;
+import io.quorate.store.cluster.directory.GroupLimits;
+import io.quorate.store.cluster.directory.Target;
+import io.quorate.store.cluster.directory.Zoning;
+import io.quorate.store.etcd.command.Action;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 

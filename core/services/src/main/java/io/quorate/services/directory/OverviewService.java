@@ -20,7 +20,7 @@ import io.quorate.services.rpc.MethodTable;
 import io.quorate.services.rpc.Right;
 import io.quorate.services.rpc.Rpc;
 import io.quorate.services.rpc.Scope;
-import io.quorate.store.directory.GroupEntry;
+import io.quorate.store.cluster.directory.GroupEntry;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.TreeSet;

@@ -9,9 +9,9 @@ import io.quorate.services.rpc.MethodTable;
 import io.quorate.services.rpc.Right;
 import io.quorate.services.rpc.Rpc;
 import io.quorate.services.rpc.Scope;
-import io.quorate.store.command.Command;
-import io.quorate.store.mvcc.Alarm;
-import io.quorate.store.request.Request.ChangeAlarm;
+import io.quorate.store.etcd.command.Command;
+import io.quorate.store.etcd.request.Request.ChangeAlarm;
+import io.quorate.store.storage.mvcc.Alarm;
 import java.util.List;
 
 /// etcd's `Alarm`: lists, raises and disarms alarms (etcd-M4, M5).

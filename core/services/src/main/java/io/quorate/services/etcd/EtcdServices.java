@@ -32,7 +32,7 @@ import io.quorate.services.rpc.Shares;
 import io.quorate.services.rpc.StreamRpc;
 import io.quorate.services.watch.WatchHub;
 import io.quorate.store.KvStore;
-import io.quorate.store.request.Outcome;
+import io.quorate.store.etcd.request.Outcome;
 import java.util.List;
 import java.util.function.Supplier;
 

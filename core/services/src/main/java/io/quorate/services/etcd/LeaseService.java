@@ -26,10 +26,10 @@ import io.quorate.services.rpc.RpcError;
 import io.quorate.services.rpc.Scope;
 import io.quorate.services.rpc.StreamRpc;
 import io.quorate.store.auth.User;
-import io.quorate.store.command.Command;
-import io.quorate.store.request.KeySet;
-import io.quorate.store.request.Outcome;
-import io.quorate.store.request.Request;
+import io.quorate.store.etcd.command.Command;
+import io.quorate.store.etcd.request.KeySet;
+import io.quorate.store.etcd.request.Outcome;
+import io.quorate.store.etcd.request.Request;
 
 /// etcd's `Lease` (etcd-153 to 168). Grants and revocations are proposed. Renewals and remaining
 /// times come from the lessor.

@@ -17,8 +17,8 @@ import io.quorate.services.rpc.Reader;
 import io.quorate.services.rpc.Right;
 import io.quorate.services.rpc.Rpc;
 import io.quorate.services.rpc.Scope;
-import io.quorate.store.hash.HashOutcome;
-import io.quorate.store.hash.StoreHash;
+import io.quorate.store.etcd.hash.HashOutcome;
+import io.quorate.store.etcd.hash.StoreHash;
 
 /// Part of etcd's `Maintenance`: status, hashes, defragmentation and leadership transfer (etcd-M1,
 /// M10 to M12, M17).

@@ -1,8 +1,8 @@
 package io.quorate.services.etcd;
 
 import io.quorate.node.DurationHistogram;
-import io.quorate.store.hash.HashOutcome;
-import io.quorate.store.request.Outcome;
+import io.quorate.store.etcd.hash.HashOutcome;
+import io.quorate.store.etcd.request.Outcome;
 
 /// The latencies of the store's reads, without the time that they waited for a barrier. Belongs to
 /// the node's loop.

@@ -6,7 +6,7 @@ import io.quorate.api.errors.Code;
 import io.quorate.node.Scheduler;
 import io.quorate.services.rpc.RpcError;
 import io.quorate.services.rpc.StreamRpc;
-import io.quorate.store.snapshot.StoreSnapshot;
+import io.quorate.store.state.snapshot.StoreSnapshot;
 
 /// Reads a snapshot in pieces, as fast as the client of a stream takes them. A snapshot keeps old
 /// data on the disk, so the stream fails if its client stops reading.

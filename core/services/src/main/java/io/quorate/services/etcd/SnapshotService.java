@@ -13,7 +13,7 @@ import io.quorate.services.rpc.Right;
 import io.quorate.services.rpc.Rpc;
 import io.quorate.services.rpc.Scope;
 import io.quorate.services.rpc.StreamRpc;
-import io.quorate.store.snapshot.StoreSnapshot;
+import io.quorate.store.state.snapshot.StoreSnapshot;
 import java.util.LinkedHashSet;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;

@@ -15,7 +15,7 @@ import io.quorate.services.rpc.Scope;
 import io.quorate.services.rpc.Shares;
 import io.quorate.services.rpc.StreamRpc;
 import io.quorate.services.watch.WatchHub;
-import io.quorate.store.directory.GroupEntry;
+import io.quorate.store.cluster.directory.GroupEntry;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;

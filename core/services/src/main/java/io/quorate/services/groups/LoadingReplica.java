@@ -2,8 +2,8 @@ package io.quorate.services.groups;
 
 import io.quorate.node.Group;
 import io.quorate.store.KvStore;
-import io.quorate.store.directory.GroupEntry;
-import io.quorate.store.request.Outcome;
+import io.quorate.store.cluster.directory.GroupEntry;
+import io.quorate.store.etcd.request.Outcome;
 
 /// The replica of a restored group, until the group has its name and this replica has all data. It
 /// has no services. So no call reads it, no lease expires, and nothing compacts it.

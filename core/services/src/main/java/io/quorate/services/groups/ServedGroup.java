@@ -20,11 +20,11 @@ import io.quorate.services.rpc.Rpc;
 import io.quorate.services.rpc.RpcMethods;
 import io.quorate.store.KvStore;
 import io.quorate.store.auth.Authority;
-import io.quorate.store.command.Command;
-import io.quorate.store.directory.GroupEntry;
-import io.quorate.store.request.Outcome;
-import io.quorate.store.request.Request;
-import io.quorate.store.request.Validation;
+import io.quorate.store.cluster.directory.GroupEntry;
+import io.quorate.store.etcd.command.Command;
+import io.quorate.store.etcd.request.Outcome;
+import io.quorate.store.etcd.request.Request;
+import io.quorate.store.etcd.request.Validation;
 import java.util.function.Consumer;
 
 /// One group on this node, as its services use it: proposes the commands of callers, waits for

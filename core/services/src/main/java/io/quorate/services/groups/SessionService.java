@@ -22,8 +22,8 @@ import io.quorate.services.rpc.Right;
 import io.quorate.services.rpc.Rpc;
 import io.quorate.services.rpc.Scope;
 import io.quorate.services.rpc.SessionId;
-import io.quorate.store.command.Command;
-import io.quorate.store.request.Outcome;
+import io.quorate.store.etcd.command.Command;
+import io.quorate.store.etcd.request.Outcome;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 

@@ -2,8 +2,8 @@ package io.quorate.services.members;
 
 import io.quorate.consensus.Era;
 import io.quorate.node.peers.Members;
-import io.quorate.store.directory.GroupPlan;
-import io.quorate.store.directory.Placement;
+import io.quorate.store.cluster.directory.GroupPlan;
+import io.quorate.store.cluster.directory.Placement;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;

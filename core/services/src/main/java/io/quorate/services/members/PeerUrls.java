@@ -2,7 +2,7 @@ package io.quorate.services.members;
 
 import io.quorate.api.errors.Failure;
 import io.quorate.node.peers.Members;
-import io.quorate.store.directory.NodeEntry;
+import io.quorate.store.cluster.directory.NodeEntry;
 import java.util.List;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;

@@ -5,8 +5,8 @@ import io.quorate.node.Node;
 import io.quorate.services.rpc.Caller;
 import io.quorate.services.rpc.RpcError;
 import io.quorate.store.KvStore;
-import io.quorate.store.command.PlanChange;
-import io.quorate.store.request.Outcome;
+import io.quorate.store.etcd.command.PlanChange;
+import io.quorate.store.etcd.request.Outcome;
 import java.util.function.Consumer;
 
 /// Writes into the plan what this node's flags and the directory of groups ask for: the node's

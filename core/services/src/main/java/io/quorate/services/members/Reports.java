@@ -5,7 +5,7 @@ import io.quorate.node.Node;
 import io.quorate.node.NodeReport;
 import io.quorate.services.groups.ServedGroup;
 import io.quorate.services.peers.Survey;
-import io.quorate.store.request.Outcome;
+import io.quorate.store.etcd.request.Outcome;
 import java.util.Collection;
 import java.util.SortedMap;
 import java.util.TreeMap;

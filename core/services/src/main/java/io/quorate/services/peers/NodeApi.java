@@ -6,9 +6,9 @@ import io.quorate.base.Bytes;
 import io.quorate.base.Codec;
 import io.quorate.base.MalformedException;
 import io.quorate.base.WireReader;
-import io.quorate.store.request.Outcome;
-import io.quorate.store.request.TransactionId;
-import io.quorate.store.request.TransactionPart;
+import io.quorate.store.etcd.request.Outcome;
+import io.quorate.store.etcd.request.TransactionId;
+import io.quorate.store.etcd.request.TransactionPart;
 import java.util.List;
 
 /// All methods that only nodes can call.

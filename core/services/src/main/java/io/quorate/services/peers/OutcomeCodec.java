@@ -5,8 +5,8 @@ import io.quorate.base.Codec;
 import io.quorate.base.MalformedException;
 import io.quorate.base.WireReader;
 import io.quorate.base.WireWriter;
-import io.quorate.store.request.Outcome;
-import io.quorate.store.request.TransactionId;
+import io.quorate.store.etcd.request.Outcome;
+import io.quorate.store.etcd.request.TransactionId;
 
 /// Encodes the outcome of a step for the node that has sent it.
 public final class OutcomeCodec {

@@ -5,10 +5,10 @@ import io.quorate.base.Codec;
 import io.quorate.base.MalformedException;
 import io.quorate.base.WireReader;
 import io.quorate.base.WireWriter;
-import io.quorate.store.command.Notice;
-import io.quorate.store.request.Footprint;
-import io.quorate.store.request.SeenRange;
-import io.quorate.store.request.TransactionId;
+import io.quorate.store.etcd.command.Notice;
+import io.quorate.store.etcd.request.Footprint;
+import io.quorate.store.etcd.request.SeenRange;
+import io.quorate.store.etcd.request.TransactionId;
 import java.util.List;
 
 /// What a transaction does in one group. A node with a replica takes it. Each step may be taken any

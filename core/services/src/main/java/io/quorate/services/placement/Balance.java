@@ -1,8 +1,8 @@
 package io.quorate.services.placement;
 
 import io.quorate.services.placement.Reason.Kind;
-import io.quorate.store.directory.ClusterPlan;
-import io.quorate.store.directory.GroupDirectory;
+import io.quorate.store.cluster.directory.ClusterPlan;
+import io.quorate.store.cluster.directory.GroupDirectory;
 import java.util.Comparator;
 import java.util.Optional;
 import java.util.Set;

@@ -1,7 +1,7 @@
 package io.quorate.services.placement;
 
 import io.quorate.node.NodeReport;
-import io.quorate.store.directory.ClusterPlan;
+import io.quorate.store.cluster.directory.ClusterPlan;
 import java.util.Collection;
 import java.util.Map;
 import java.util.TreeMap;

@@ -1,7 +1,7 @@
 package io.quorate.services.placement;
 
-import io.quorate.store.directory.ClusterPlan;
-import io.quorate.store.directory.Zoning;
+import io.quorate.store.cluster.directory.ClusterPlan;
+import io.quorate.store.cluster.directory.Zoning;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.Map;

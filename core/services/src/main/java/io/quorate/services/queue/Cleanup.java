@@ -8,8 +8,8 @@ import io.quorate.node.Fitness;
 import io.quorate.services.groups.ServedGroup;
 import io.quorate.services.rpc.Caller;
 import io.quorate.services.rpc.RpcError;
-import io.quorate.store.command.Command;
-import io.quorate.store.request.Outcome;
+import io.quorate.store.etcd.command.Command;
+import io.quorate.store.etcd.request.Outcome;
 import java.util.function.Consumer;
 
 /// Removes what a failed call has left in a queue, and repeats that until it is certain. The node

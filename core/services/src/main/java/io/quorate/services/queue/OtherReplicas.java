@@ -2,7 +2,7 @@ package io.quorate.services.queue;
 
 import io.quorate.base.Bytes;
 import io.quorate.node.Callback;
-import io.quorate.store.request.Outcome;
+import io.quorate.store.etcd.request.Outcome;
 
 /// Reaches a group whose replica on this node no longer serves it.
 public interface OtherReplicas {

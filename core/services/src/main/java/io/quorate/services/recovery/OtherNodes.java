@@ -8,7 +8,7 @@ import io.quorate.services.forwarding.Forwarder;
 import io.quorate.services.peers.NodeApi;
 import io.quorate.services.peers.Survey;
 import io.quorate.services.rpc.RpcMethods;
-import io.quorate.store.request.Outcome;
+import io.quorate.store.etcd.request.Outcome;
 import java.util.List;
 import java.util.Set;
 import java.util.SortedMap;

@@ -3,8 +3,8 @@ package io.quorate.services.rpc;
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.quorate.base.Bytes;
 import io.quorate.base.MalformedException;
-import io.quorate.store.request.Request;
-import io.quorate.store.request.Validation;
+import io.quorate.store.etcd.request.Request;
+import io.quorate.store.etcd.request.Validation;
 
 /// Computes what a request needs while authentication is on (etcd-A8 to A14; etcd-L10).
 ///

@@ -3,7 +3,7 @@ package io.quorate.services.rpc;
 import com.google.protobuf.MessageLite;
 import io.quorate.api.connection.Headers;
 import io.quorate.base.Bytes;
-import io.quorate.store.directory.GroupEntry;
+import io.quorate.store.cluster.directory.GroupEntry;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;

@@ -5,10 +5,10 @@ import io.quorate.node.Callback;
 import io.quorate.node.Group;
 import io.quorate.node.GroupTasks;
 import io.quorate.store.KvStore;
-import io.quorate.store.command.Command;
-import io.quorate.store.directory.Retention;
-import io.quorate.store.request.Outcome;
-import io.quorate.store.request.Request;
+import io.quorate.store.cluster.directory.Retention;
+import io.quorate.store.etcd.command.Command;
+import io.quorate.store.etcd.request.Outcome;
+import io.quorate.store.etcd.request.Request;
 import java.util.ArrayDeque;
 
 /// Compacts old revisions automatically (etcd-F13). Every node tracks the revisions over time, but

@@ -3,8 +3,8 @@ package io.quorate.services.upkeep;
 import io.quorate.base.FeatureLevel;
 import io.quorate.node.Callback;
 import io.quorate.services.groups.ServedGroup;
-import io.quorate.store.command.Command;
-import io.quorate.store.request.Outcome;
+import io.quorate.store.etcd.command.Command;
+import io.quorate.store.etcd.request.Outcome;
 import java.util.Set;
 import java.util.TreeSet;
 

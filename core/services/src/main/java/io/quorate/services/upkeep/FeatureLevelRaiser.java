@@ -6,10 +6,10 @@ import io.quorate.node.Group;
 import io.quorate.node.GroupTasks;
 import io.quorate.node.Node;
 import io.quorate.store.KvStore;
-import io.quorate.store.command.Command;
-import io.quorate.store.command.Publication;
-import io.quorate.store.directory.NodeEntry;
-import io.quorate.store.request.Outcome;
+import io.quorate.store.cluster.directory.NodeEntry;
+import io.quorate.store.etcd.command.Command;
+import io.quorate.store.etcd.command.Publication;
+import io.quorate.store.etcd.request.Outcome;
 import java.util.function.Consumer;
 
 /// Raises the cluster's feature level when all nodes run a version that supports it. New kinds of

@@ -8,10 +8,10 @@ import io.quorate.node.Callback;
 import io.quorate.node.Group;
 import io.quorate.node.GroupTasks;
 import io.quorate.store.KvStore;
-import io.quorate.store.command.Command;
-import io.quorate.store.mvcc.MachineHead;
-import io.quorate.store.request.Outcome;
-import io.quorate.store.request.Request;
+import io.quorate.store.etcd.command.Command;
+import io.quorate.store.etcd.request.Outcome;
+import io.quorate.store.etcd.request.Request;
+import io.quorate.store.storage.mvcc.MachineHead;
 import java.util.Optional;
 import java.util.function.Consumer;
 

@@ -36,7 +36,7 @@ final class EventChunk {
     return fields.length() + EventList.FIELD_BYTES + encoded.length() <= capacity;
   }
 
-  /// @param encoded see [io.quorate.store.watch.Event#encoded]
+  /// @param encoded see [io.quorate.store.etcd.watch.Event#encoded]
   void add(Bytes encoded) {
     fields.u8(EventList.EVENTS_TAG);
     fields.bytes(encoded);

@@ -2,8 +2,8 @@ package io.quorate.services.watch;
 
 import io.quorate.base.Bytes;
 import io.quorate.base.MalformedException;
-import io.quorate.store.proto.ProtoReader;
-import io.quorate.store.watch.Event;
+import io.quorate.base.proto.ProtoReader;
+import io.quorate.store.etcd.watch.Event;
 import java.util.AbstractList;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,7 +1,7 @@
 package io.quorate.services.watch;
 
 import io.quorate.base.Bytes;
-import io.quorate.store.watch.Event;
+import io.quorate.store.etcd.watch.Event;
 import org.jspecify.annotations.Nullable;
 
 /// Packs the events of one revision: each once, however many lists get it.

@@ -1,6 +1,6 @@
 package io.quorate.services.watch;
 
-import io.quorate.store.watch.Event;
+import io.quorate.store.etcd.watch.Event;
 import java.util.List;
 
 /// Takes the events of one or more watchers, usually a client's stream.

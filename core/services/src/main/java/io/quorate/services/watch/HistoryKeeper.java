@@ -1,7 +1,7 @@
 package io.quorate.services.watch;
 
 import io.quorate.store.KvStore;
-import io.quorate.store.watch.HeldHistory;
+import io.quorate.store.etcd.watch.HeldHistory;
 import java.util.ArrayDeque;
 import java.util.LinkedHashMap;
 import java.util.Map;

@@ -1,8 +1,8 @@
 package io.quorate.services.watch;
 
-import io.quorate.store.watch.Event;
-import io.quorate.store.watch.HeldHistory;
-import io.quorate.store.watch.History;
+import io.quorate.store.etcd.watch.Event;
+import io.quorate.store.etcd.watch.HeldHistory;
+import io.quorate.store.etcd.watch.History;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;

@@ -5,10 +5,10 @@ import static java.util.Objects.requireNonNull;
 
 import io.quorate.base.Bytes;
 import io.quorate.store.KvStore;
-import io.quorate.store.request.KeyRange;
-import io.quorate.store.watch.Event;
-import io.quorate.store.watch.WriteEvent;
-import io.quorate.store.watch.WriteObserver;
+import io.quorate.store.etcd.request.KeyRange;
+import io.quorate.store.etcd.watch.Event;
+import io.quorate.store.etcd.watch.WriteEvent;
+import io.quorate.store.etcd.watch.WriteObserver;
 import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.LinkedHashSet;

@@ -1,10 +1,10 @@
 package io.quorate.services.zookeeper;
 
 import io.quorate.base.Bytes;
-import io.quorate.store.tree.ChildList;
-import io.quorate.store.tree.TreeRead;
-import io.quorate.store.tree.wire.Operation;
-import io.quorate.store.tree.wire.Packet;
+import io.quorate.store.zookeeper.ChildList;
+import io.quorate.store.zookeeper.TreeRead;
+import io.quorate.store.zookeeper.wire.Operation;
+import io.quorate.store.zookeeper.wire.Packet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;

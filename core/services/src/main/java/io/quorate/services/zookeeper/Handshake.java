@@ -4,11 +4,11 @@ import io.quorate.base.Bytes;
 import io.quorate.base.MalformedException;
 import io.quorate.base.WireWriter;
 import io.quorate.services.groups.ServedGroup;
-import io.quorate.store.command.TreeCommand;
-import io.quorate.store.request.Outcome;
-import io.quorate.store.snapshot.SnapshotFormat;
-import io.quorate.store.tree.TreeSession;
-import io.quorate.store.tree.wire.ConnectRequest;
+import io.quorate.store.etcd.command.TreeCommand;
+import io.quorate.store.etcd.request.Outcome;
+import io.quorate.store.state.snapshot.SnapshotFormat;
+import io.quorate.store.zookeeper.TreeSession;
+import io.quorate.store.zookeeper.wire.ConnectRequest;
 
 /// Opens the session of a connection, or reconnects to it. Both are commands. So when the node
 /// answers, it has applied all that the client has seen at other nodes.

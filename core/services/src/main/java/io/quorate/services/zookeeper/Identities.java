@@ -2,10 +2,10 @@ package io.quorate.services.zookeeper;
 
 import io.quorate.base.Bytes;
 import io.quorate.base.WireWriter;
-import io.quorate.store.tree.Access;
-import io.quorate.store.tree.wire.Identity;
-import io.quorate.store.tree.wire.Jute;
-import io.quorate.store.tree.wire.Operation;
+import io.quorate.store.zookeeper.Access;
+import io.quorate.store.zookeeper.wire.Identity;
+import io.quorate.store.zookeeper.wire.Jute;
+import io.quorate.store.zookeeper.wire.Operation;
 import java.security.MessageDigest;
 import java.util.LinkedHashSet;
 import java.util.List;

@@ -2,8 +2,8 @@ package io.quorate.services.zookeeper;
 
 import io.quorate.base.Bytes;
 import io.quorate.base.MalformedException;
-import io.quorate.store.tree.wire.Operation;
-import io.quorate.store.tree.wire.Packet;
+import io.quorate.store.zookeeper.wire.Operation;
+import io.quorate.store.zookeeper.wire.Packet;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;

@@ -4,9 +4,9 @@ import io.quorate.node.Callback;
 import io.quorate.node.GroupTasks;
 import io.quorate.services.groups.Quota;
 import io.quorate.services.groups.ServedGroup;
-import io.quorate.store.command.Command;
-import io.quorate.store.mvcc.Alarm;
-import io.quorate.store.request.Request;
+import io.quorate.store.etcd.command.Command;
+import io.quorate.store.etcd.request.Request;
+import io.quorate.store.storage.mvcc.Alarm;
 
 /// Disarms the alarm `NOSPACE` of a tree that has shrunk below three quarters of its quota, because
 /// ZooKeeper's clients cannot.

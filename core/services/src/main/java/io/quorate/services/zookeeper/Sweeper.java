@@ -4,8 +4,8 @@ import io.quorate.base.Bytes;
 import io.quorate.node.Callback;
 import io.quorate.node.GroupTasks;
 import io.quorate.services.groups.ServedGroup;
-import io.quorate.store.tree.DueZnodes;
-import io.quorate.store.tree.ZnodePaths;
+import io.quorate.store.zookeeper.DueZnodes;
+import io.quorate.store.zookeeper.ZnodePaths;
 import org.jspecify.annotations.Nullable;
 
 /// The leader of a tree deletes the containers and the znodes with a TTL that are due. A sweep that

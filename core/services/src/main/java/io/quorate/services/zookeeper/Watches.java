@@ -2,9 +2,9 @@ package io.quorate.services.zookeeper;
 
 import io.quorate.base.Bytes;
 import io.quorate.services.rpc.RpcError;
-import io.quorate.store.tree.TreeChange;
-import io.quorate.store.tree.ZnodePaths;
-import io.quorate.store.tree.wire.WatchKind;
+import io.quorate.store.zookeeper.TreeChange;
+import io.quorate.store.zookeeper.ZnodePaths;
+import io.quorate.store.zookeeper.wire.WatchKind;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.LinkedHashMap;

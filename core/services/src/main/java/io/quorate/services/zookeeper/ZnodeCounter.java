@@ -3,8 +3,8 @@ package io.quorate.services.zookeeper;
 import io.quorate.node.GroupTasks;
 import io.quorate.services.groups.TreeCounts;
 import io.quorate.store.KvStore;
-import io.quorate.store.tree.TreeChange;
-import io.quorate.store.tree.ZnodeCount;
+import io.quorate.store.zookeeper.TreeChange;
+import io.quorate.store.zookeeper.ZnodeCount;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 

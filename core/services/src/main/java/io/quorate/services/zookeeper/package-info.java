@@ -1,4 +1,4 @@
-/// Serves the clients of ZooKeeper. [io.quorate.store.tree] describes the state of a tree.
+/// Serves the clients of ZooKeeper. [io.quorate.store.zookeeper] describes the state of a tree.
 ///
 /// A connection is one stream of [TreeService#CONNECT], and each message holds whole frames. So the
 /// authorizer, the routing, the forwarding and the simulator treat it like any other call.

@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.consensus.Era;
 import io.quorate.consensus.ReplicaId;
-import io.quorate.store.directory.Placement;
-import io.quorate.store.directory.Target;
+import io.quorate.store.cluster.directory.Placement;
+import io.quorate.store.cluster.directory.Target;
 import java.util.List;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;

@@ -3,10 +3,10 @@ package io.quorate.services.zookeeper;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.base.Bytes;
-import io.quorate.store.tree.ChildList;
-import io.quorate.store.tree.TreeRead;
-import io.quorate.store.tree.wire.Operation;
-import io.quorate.store.tree.wire.Packet;
+import io.quorate.store.zookeeper.ChildList;
+import io.quorate.store.zookeeper.TreeRead;
+import io.quorate.store.zookeeper.wire.Operation;
+import io.quorate.store.zookeeper.wire.Packet;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 

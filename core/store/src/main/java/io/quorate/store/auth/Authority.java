@@ -1,7 +1,7 @@
 package io.quorate.store.auth;
 
 import io.quorate.base.Codec;
-import io.quorate.store.request.KeyRange;
+import io.quorate.store.etcd.request.KeyRange;
 import java.util.List;
 
 /// What a command says about who has sent it.

@@ -3,7 +3,7 @@ package io.quorate.store.auth;
 import io.quorate.base.Bytes;
 import io.quorate.base.Codec;
 import io.quorate.base.MalformedException;
-import io.quorate.store.request.KeyRange;
+import io.quorate.store.etcd.request.KeyRange;
 
 /// The right to read or write a range of keys in one group.
 ///

@@ -1,7 +1,7 @@
 package io.quorate.store.auth;
 
-import io.quorate.store.request.KeyRange;
-import io.quorate.store.request.KeySet;
+import io.quorate.store.etcd.request.KeyRange;
+import io.quorate.store.etcd.request.KeySet;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

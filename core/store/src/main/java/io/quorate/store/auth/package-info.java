@@ -1,5 +1,5 @@
-/// The records of users, roles, rights and tokens. `io.quorate.store.policy` stores and checks
-/// them.
+/// The records of users, roles, rights and tokens. `io.quorate.store.cluster.users` stores and
+/// checks them.
 @NullMarked
 package io.quorate.store.auth;
 

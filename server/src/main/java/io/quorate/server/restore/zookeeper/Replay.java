@@ -3,11 +3,11 @@ package io.quorate.server.restore.zookeeper;
 import io.quorate.base.Bytes;
 import io.quorate.base.MalformedException;
 import io.quorate.base.WireReader;
-import io.quorate.store.tree.Znode;
-import io.quorate.store.tree.ZnodePaths;
-import io.quorate.store.tree.wire.Acl;
-import io.quorate.store.tree.wire.Jute;
-import io.quorate.store.tree.wire.OpCode;
+import io.quorate.store.zookeeper.Znode;
+import io.quorate.store.zookeeper.ZnodePaths;
+import io.quorate.store.zookeeper.wire.Acl;
+import io.quorate.store.zookeeper.wire.Jute;
+import io.quorate.store.zookeeper.wire.OpCode;
 import java.util.function.UnaryOperator;
 
 /// Applies ZooKeeper's transactions to the tree of a snapshot.

@@ -1,0 +1,318 @@
+package io.quorate.store.cluster.directory;
+
+import static java.util.Objects.requireNonNull;
+
+import io.quorate.base.Codec;
+import io.quorate.consensus.Era;
+import java.util.Collections;
+import java.util.NavigableSet;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.Consumer;
+import java.util.function.IntFunction;
+import java.util.function.Predicate;
+
+/// The members, protocols and options that a cluster should have, and how far each group has come.
+/// Immutable.
+///
+/// @param seats by the id of the node
+/// @param removed the ids of removed nodes, which never return
+/// @param groups by number, with `default`
+public record ClusterPlan(
+    SortedMap<Long, Seat> seats,
+    NavigableSet<Long> removed,
+    SortedMap<Integer, GroupPlan> groups,
+    Topology topology) {
+  /// The number of the group that holds the directory.
+  public static final int DEFAULT_GROUP = 1;
+
+  /// A drained node keeps its vote in `default` if fewer voters would remain.
+  public static final int MIN_DEFAULT_VOTERS = 3;
+
+  /// In the encoding, a topology follows the groups under this number, which no group has.
+  private static final int TOPOLOGY = 0;
+
+  /// Its learners follow it under this number, if there are any.
+  private static final int LEARNERS = -1;
+
+  /// The plan of a cluster that was never changed. All its groups are in their first eras.
+  public static final ClusterPlan NONE =
+      new ClusterPlan(new TreeMap<>(), new TreeSet<>(), new TreeMap<>(), Topology.NONE);
+
+  public ClusterPlan {
+    seats = Collections.unmodifiableSortedMap(new TreeMap<>(seats));
+    removed = Collections.unmodifiableNavigableSet(new TreeSet<>(removed));
+    groups = Collections.unmodifiableSortedMap(new TreeMap<>(groups));
+  }
+
+  /// The plan that a cluster has met before its first change.
+  public static ClusterPlan first(Era ofDefault, GroupDirectory others) {
+    var seats = new TreeMap<Long, Seat>();
+    for (var member : ofDefault.members()) {
+      seats.put(member.node(), new Seat(ofDefault.learners().contains(member), true, false, ""));
+    }
+    var groups = new TreeMap<Integer, GroupPlan>();
+    groups.put(DEFAULT_GROUP, GroupPlan.of(ofDefault));
+    others
+        .withReplicas()
+        .forEach(entry -> groups.put(entry.number(), GroupPlan.of(entry.firstEra())));
+    return new ClusterPlan(seats, new TreeSet<>(), groups, Topology.NONE).placing(others);
+  }
+
+  public boolean hasBegun() {
+    return !groups.isEmpty();
+  }
+
+  /// The plan of a group that exists, after [#hasBegun].
+  public GroupPlan of(int group) {
+    return requireNonNull(groups.get(group));
+  }
+
+  /// The confirmed era of a group, also before the plan has begun.
+  public Era confirmed(GroupEntry entry) {
+    var its = groups.get(entry.number());
+    return its == null ? entry.firstEra() : its.confirmed();
+  }
+
+  /// Returns a directory in which each group has its confirmed era in place of the first. A
+  /// restored group begins with the protocol and the options of that era.
+  public GroupDirectory withConfirmedEras(GroupDirectory directory) {
+    return directory.withEntries(
+        directory.groups().stream()
+            .map(entry -> new GroupEntry(entry.number(), entry.name(), confirmed(entry)))
+            .toList());
+  }
+
+  /// The nodes whose seats pass a test.
+  public NavigableSet<Long> nodes(Predicate<Seat> test) {
+    var nodes = new TreeSet<Long>();
+    seats.forEach((node, seat) -> {
+      if (test.test(seat)) {
+        nodes.add(node);
+      }
+    });
+    return nodes;
+  }
+
+  /// Whether a node has joined, and is neither leaving nor removed.
+  public boolean isMember(long node) {
+    var seat = seats.get(node);
+    return seat != null && seat.isMember();
+  }
+
+  /// Whether a group has nodes of its own. The others follow the voters of `default`.
+  public boolean isPlaced(int group) {
+    return topology.voters().containsKey(group);
+  }
+
+  /// Where a group should have its replicas. Each member has one of `default`. A leaving node stays
+  /// a learner there while another group names it, because it needs the directory.
+  public Placement placement(int group) {
+    var voters = voters(isPlaced(group) ? group : DEFAULT_GROUP);
+    if (group != DEFAULT_GROUP && isPlaced(group)) {
+      return new Placement(voters, topology.learners().getOrDefault(group, new TreeSet<>()));
+    }
+    var learners = nodes(seat -> seat.isMember() && (seat.isLearner() || group == DEFAULT_GROUP));
+    if (group == DEFAULT_GROUP) {
+      for (long node : nodes(Seat::isLeaving)) {
+        if (isInDefault(node) && isInOtherGroup(node)) {
+          learners.add(node);
+        }
+      }
+    } else {
+      learners.removeAll(topology.drained());
+    }
+    learners.removeAll(voters);
+    return new Placement(voters, learners);
+  }
+
+  /// Like [#placement], for a pass over many groups. It computes only once the placement that all
+  /// unplaced groups share.
+  public IntFunction<Placement> placements() {
+    var shared = placement(Integer.MAX_VALUE);
+    return group -> group == DEFAULT_GROUP || isPlaced(group) ? placement(group) : shared;
+  }
+
+  /// A leaving node keeps a vote that it has until the placer has chosen a substitute. So its
+  /// removal does not lower the redundancy.
+  private NavigableSet<Long> voters(int group) {
+    var planned = topology.voters().get(group);
+    if (planned == null) {
+      return nodes(Seat::isVoter);
+    }
+    var confirmed = of(group).confirmed();
+    var voters = new TreeSet<>(planned);
+    voters.removeIf(node -> !isMember(node) && !confirmed.hasVoterOn(node));
+    return voters.isEmpty() ? Placement.of(confirmed).voters() : voters;
+  }
+
+  /// Returns a plan in which exactly those groups are placed that have a number of replicas. They
+  /// begin with their present voters, so nothing moves before the placer has decided.
+  public ClusterPlan placing(GroupDirectory directory) {
+    if (!hasBegun()
+        || !(topology.isInUse() || directory.asksForPlacement() || !topology.drained().isEmpty())) {
+      return this;
+    }
+    var placed =
+        with(
+            topology.withVoters(all -> {
+              all.putIfAbsent(DEFAULT_GROUP, voters(DEFAULT_GROUP));
+              all.keySet()
+                  .removeIf(group -> group != DEFAULT_GROUP && directory.replicasOf(group) == 0);
+              groups.forEach((group, its) -> {
+                if (directory.replicasOf(group) > 0) {
+                  all.computeIfAbsent(group, _ -> Placement.of(its.confirmed()).voters());
+                }
+              });
+            }));
+    var learners = new TreeMap<Integer, NavigableSet<Long>>();
+    for (int group : placed.topology.voters().tailMap(DEFAULT_GROUP + 1).keySet()) {
+      for (var zone : directory.zoningOf(group).learners()) {
+        placed
+            .learnerIn(zone, group)
+            .ifPresent(node -> learners.computeIfAbsent(group, _ -> new TreeSet<>()).add(node));
+      }
+    }
+    return placed.with(placed.topology.withLearners(learners));
+  }
+
+  /// The learner of a group in a zone that has none of its voters. A node that has the replica
+  /// keeps it. Otherwise the groups take the zone's nodes in turn.
+  private Optional<Long> learnerIn(String zone, int group) {
+    Predicate<Long> isInZone = node -> topology.zoneOf(node).equals(zone);
+    var candidates =
+        nodes(Seat::isMember).stream()
+            .filter(isInZone.and(node -> !topology.drained().contains(node)))
+            .toList();
+    if (candidates.isEmpty() || voters(group).stream().anyMatch(isInZone)) {
+      return Optional.empty();
+    }
+    return candidates.stream()
+        .filter(node -> of(group).confirmed().memberOn(node) != null)
+        .findFirst()
+        .or(() -> Optional.of(candidates.get(group % candidates.size())));
+  }
+
+  private boolean isInDefault(long node) {
+    return of(DEFAULT_GROUP).confirmed().memberOn(node) != null;
+  }
+
+  private boolean isInOtherGroup(long node) {
+    return groups.tailMap(DEFAULT_GROUP + 1).values().stream()
+        .anyMatch(each -> each.confirmed().memberOn(node) != null);
+  }
+
+  /// Whether the confirmed era of a group has its target and its placement.
+  public boolean isReached(int group) {
+    var its = of(group);
+    return its.target().isMetBy(its.confirmed())
+        && Placement.of(its.confirmed()).equals(placement(group));
+  }
+
+  /// The nodes that may have votes: those of the role voter that are not drained.
+  public NavigableSet<Long> undrainedVoters() {
+    var nodes = nodes(Seat::isVoter);
+    nodes.removeAll(topology.drained());
+    return nodes;
+  }
+
+  /// The groups for which a drain of a node would leave too few nodes, with the number that each
+  /// needs. Empty if the node is drained already.
+  public SortedMap<Integer, Integer> shortWithout(long node, GroupDirectory directory) {
+    var others = undrainedVoters();
+    others.remove(node);
+    var needs = new TreeMap<Integer, Integer>();
+    groups.keySet().forEach(group -> needs.put(group, directory.replicasOf(group)));
+    int ofDefault = directory.replicasOf(DEFAULT_GROUP);
+    needs.put(
+        DEFAULT_GROUP,
+        ofDefault == 0 ? MIN_DEFAULT_VOTERS : Math.min(ofDefault, MIN_DEFAULT_VOTERS));
+    needs.values().removeIf(needed -> needed <= others.size() || topology.drained().contains(node));
+    return needs;
+  }
+
+  /// The leaving nodes that no confirmed era names. It must not name them even as learners, whom an
+  /// open stop-sign may promote.
+  public NavigableSet<Long> finishedLeaving() {
+    var finished = nodes(Seat::isLeaving);
+    finished.removeIf(node -> isInDefault(node) || isInOtherGroup(node));
+    return finished;
+  }
+
+  public ClusterPlan with(long node, Seat seat) {
+    var changed = new TreeMap<>(seats);
+    changed.put(node, seat);
+    return new ClusterPlan(changed, removed, groups, topology);
+  }
+
+  public ClusterPlan with(Topology changed) {
+    return new ClusterPlan(seats, removed, groups, changed);
+  }
+
+  public ClusterPlan withRemoved(long node) {
+    var left = new TreeMap<>(seats);
+    left.remove(node);
+    var gone = new TreeSet<>(removed);
+    gone.add(node);
+    return new ClusterPlan(left, gone, groups, topology.without(node));
+  }
+
+  public ClusterPlan withGroups(Consumer<SortedMap<Integer, GroupPlan>> change) {
+    var changed = new TreeMap<>(groups);
+    change.accept(changed);
+    return new ClusterPlan(seats, removed, changed, topology);
+  }
+
+  public static final Codec<ClusterPlan> CODEC =
+      Codec.of(
+          (plan, out) -> {
+            out.varint(plan.seats.size());
+            plan.seats.forEach((node, seat) -> {
+              out.u64(node);
+              Seat.CODEC.write(seat, out);
+            });
+            out.varint(plan.removed.size());
+            plan.removed.forEach(out::u64);
+            boolean hasTopology = !plan.topology.equals(Topology.NONE);
+            boolean hasLearners = !plan.topology.learners().isEmpty();
+            out.varint(plan.groups.size() + (hasTopology ? 1 : 0) + (hasLearners ? 1 : 0));
+            plan.groups.forEach((number, group) -> {
+              out.u32(number);
+              Target.CODEC.write(group.target(), out);
+              Era.CODEC.write(group.confirmed(), out);
+            });
+            if (hasTopology) {
+              out.u32(TOPOLOGY);
+              Topology.CODEC.write(plan.topology, out);
+            }
+            if (hasLearners) {
+              out.u32(LEARNERS);
+              Topology.NODES_BY_GROUP.write(plan.topology.learners(), out);
+            }
+          },
+          in -> {
+            var seats = new TreeMap<Long, Seat>();
+            for (int left = in.size(Long.BYTES); left > 0; left--) {
+              seats.put(in.u64(), Seat.CODEC.read(in));
+            }
+            var removed = new TreeSet<Long>();
+            for (int left = in.size(Long.BYTES); left > 0; left--) {
+              removed.add(in.u64());
+            }
+            var groups = new TreeMap<Integer, GroupPlan>();
+            var topology = Topology.NONE;
+            for (int left = in.size(Integer.BYTES); left > 0; left--) {
+              int number = in.u32();
+              if (number == TOPOLOGY) {
+                topology = Topology.CODEC.read(in);
+              } else if (number == LEARNERS) {
+                topology = topology.withLearners(Topology.NODES_BY_GROUP.read(in));
+              } else {
+                groups.put(number, new GroupPlan(Target.CODEC.read(in), Era.CODEC.read(in)));
+              }
+            }
+            return new ClusterPlan(seats, removed, groups, topology);
+          });
+}

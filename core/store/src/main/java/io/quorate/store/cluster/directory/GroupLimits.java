@@ -1,0 +1,62 @@
+package io.quorate.store.cluster.directory;
+
+import io.quorate.base.Codec;
+
+/// How much a group may store, how much history it keeps, and which replicas it has.
+///
+/// @param quotaBytes 0 for the quota of the node's flags; negative for none
+/// @param replicas the number of voters that was asked for, or 0: see [#voters]
+public record GroupLimits(long quotaBytes, Retention retention, int replicas, Zoning zoning) {
+  /// The voters of a group that names zones, but no number.
+  private static final int USUAL_VOTERS = 3;
+
+  /// This bit of the encoded number of replicas says that a zoning follows.
+  private static final int HAS_ZONING = 1 << 30;
+
+  public GroupLimits(long quotaBytes, Retention retention) {
+    this(quotaBytes, retention, 0, Zoning.NONE);
+  }
+
+  public static final GroupLimits OF_NODE = new GroupLimits(0, Retention.OF_NODE);
+
+  private static final GroupLimits OF_TREE =
+      new GroupLimits(0, new Retention.Time(10_000_000_000L));
+
+  static final Codec<GroupLimits> CODEC =
+      Codec.of(
+          (limits, out) -> {
+            out.u64(limits.quotaBytes);
+            Retention.CODEC.write(limits.retention, out);
+            if (limits.zoning.equals(Zoning.NONE)) {
+              out.u32(limits.replicas);
+            } else {
+              out.u32(limits.replicas | HAS_ZONING);
+              Zoning.CODEC.write(limits.zoning, out);
+            }
+          },
+          in -> {
+            long quotaBytes = in.u64();
+            var retention = Retention.CODEC.read(in);
+            int replicas = in.u32();
+            var zoning = (replicas & HAS_ZONING) == 0 ? Zoning.NONE : Zoning.CODEC.read(in);
+            return new GroupLimits(quotaBytes, retention, replicas & ~HAS_ZONING, zoning);
+          });
+
+  /// The number of voters on nodes of the group's own; 0 for the voters of `default`.
+  public int voters() {
+    return replicas == 0 && zoning.placesReplicas() ? USUAL_VOTERS : replicas;
+  }
+
+  /// The limits that hold on a node. The clients of a tree never compact, and read no history.
+  public GroupLimits effective(boolean isTree, GroupLimits ofNode) {
+    return (isTree ? or(OF_TREE) : this).or(ofNode);
+  }
+
+  private GroupLimits or(GroupLimits ofNode) {
+    return new GroupLimits(
+        quotaBytes == 0 ? ofNode.quotaBytes : quotaBytes,
+        retention instanceof Retention.OfNode ? ofNode.retention : retention,
+        replicas,
+        zoning);
+  }
+}

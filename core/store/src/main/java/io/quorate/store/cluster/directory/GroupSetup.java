@@ -1,0 +1,68 @@
+package io.quorate.store.cluster.directory;
+
+import io.quorate.base.Codec;
+import io.quorate.base.FeatureLevel;
+import io.quorate.base.WireReader;
+import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/// Changes the owner and the [GroupLimits] of a group. What is null stays as it is. Any change
+/// needs [FeatureLevel#HOMES].
+///
+/// @param owner the user whose home the group becomes; empty for none
+/// @param replicas needs [FeatureLevel#PLACEMENT]
+/// @param zoning any change needs [FeatureLevel#DISTANCES]
+public record GroupSetup(
+    @Nullable String owner,
+    @Nullable Long quotaBytes,
+    @Nullable Retention retention,
+    @Nullable Integer replicas,
+    Zoning.Change zoning) {
+  public static final GroupSetup NOTHING =
+      new GroupSetup(null, null, null, null, Zoning.Change.NOTHING);
+
+  /// It ends a request. [#NOTHING] has no bytes, so that earlier versions can read that request.
+  public static final Codec<GroupSetup> CODEC =
+      Codec.of(
+          (setup, out) -> {
+            if (!setup.equals(NOTHING)) {
+              out.list(listOf(setup.owner), (owner, to) -> to.string(owner));
+              out.list(listOf(setup.quotaBytes), (bytes, to) -> to.u64(bytes));
+              out.list(listOf(setup.retention), Retention.CODEC::write);
+              out.list(listOf(setup.replicas), (count, to) -> to.u32(count));
+            }
+            if (setup.changesZoning()) {
+              Zoning.Change.CODEC.write(setup.zoning, out);
+            }
+          },
+          in ->
+              in.remaining() == 0
+                  ? NOTHING
+                  : new GroupSetup(
+                      firstOf(in.list(1, WireReader::string)),
+                      firstOf(in.list(1, WireReader::u64)),
+                      firstOf(in.list(1, Retention.CODEC::read)),
+                      firstOf(in.list(1, WireReader::u32)),
+                      in.remaining() == 0 ? Zoning.Change.NOTHING : Zoning.Change.CODEC.read(in)));
+
+  public boolean changesZoning() {
+    return !zoning.equals(Zoning.Change.NOTHING);
+  }
+
+  private static <T> List<T> listOf(@Nullable T value) {
+    return value == null ? List.of() : List.of(value);
+  }
+
+  private static <T> @Nullable T firstOf(List<T> values) {
+    return values.isEmpty() ? null : values.getFirst();
+  }
+
+  public GroupLimits appliedTo(GroupLimits before) {
+    return new GroupLimits(
+        Objects.requireNonNullElse(quotaBytes, before.quotaBytes()),
+        Objects.requireNonNullElse(retention, before.retention()),
+        Objects.requireNonNullElse(replicas, before.replicas()),
+        zoning.appliedTo(before.zoning()));
+  }
+}

@@ -1,0 +1,65 @@
+package io.quorate.store.cluster.directory;
+
+import io.quorate.base.Codec;
+import io.quorate.base.MalformedException;
+
+/// Changes the [Restores] in the directory of groups. Each step needs
+/// [io.quorate.base.FeatureLevel#HOMES].
+public sealed interface RestoreStep {
+  /// Creates a group that calls cannot reach yet. The outcome has its number.
+  ///
+  /// @param group has the name that the group will get
+  /// @param setup takes effect together with the name
+  /// @param replaces whether a group that has this name by then is deleted
+  /// @param recovered in a recovery, the number of the only group that may be replaced; otherwise
+  ///   0. A recovery needs [io.quorate.base.FeatureLevel#PLACEMENT]
+  record Begin(GroupEntry group, GroupSetup setup, boolean replaces, int recovered)
+      implements RestoreStep {
+    static final Codec<Begin> CODEC =
+        Codec.of(
+            (begin, out) -> {
+              GroupEntry.CODEC.write(begin.group, out);
+              out.bytes(GroupSetup.CODEC.encode(begin.setup));
+              out.bool(begin.replaces);
+              out.u32(begin.recovered);
+            },
+            in ->
+                new Begin(
+                    GroupEntry.CODEC.read(in),
+                    GroupSetup.CODEC.decode(in.bytes()),
+                    in.bool(),
+                    in.u32()));
+  }
+
+  /// Gives a group its name. The group's last [LoadPart] must be decided.
+  record Finish(int group) implements RestoreStep {}
+
+  /// Deletes a group, unless it has got its name.
+  record Cancel(int group) implements RestoreStep {}
+
+  Codec<RestoreStep> CODEC =
+      Codec.of(
+          (step, out) -> {
+            switch (step) {
+              case Begin begin -> {
+                out.u8(1);
+                Begin.CODEC.write(begin, out);
+              }
+              case Finish(int group) -> {
+                out.u8(2);
+                out.u32(group);
+              }
+              case Cancel(int group) -> {
+                out.u8(3);
+                out.u32(group);
+              }
+            }
+          },
+          in ->
+              switch (in.u8()) {
+                case 1 -> Begin.CODEC.read(in);
+                case 2 -> new Finish(in.u32());
+                case 3 -> new Cancel(in.u32());
+                default -> throw new MalformedException("unknown step of a restore");
+              });
+}

@@ -1,0 +1,75 @@
+package io.quorate.store.cluster.directory;
+
+import io.quorate.consensus.Era;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.Predicate;
+
+/// What a plan wants of each node, and what the confirmed eras give it. One pass over the groups
+/// answers for all nodes.
+public final class Roles {
+  private final Map<Long, Integer> replicas = new TreeMap<>();
+  private final Map<Long, Integer> votes = new TreeMap<>();
+  private final Set<Long> complete = new TreeSet<>();
+
+  public Roles(ClusterPlan plan) {
+    this(plan, _ -> true);
+  }
+
+  /// @param counts chooses the groups by their confirmed eras
+  public Roles(ClusterPlan plan, Predicate<Era> counts) {
+    if (!plan.hasBegun()) {
+      return;
+    }
+    complete.addAll(Placement.of(plan.of(ClusterPlan.DEFAULT_GROUP).confirmed()).members());
+    var placements = plan.placements();
+    plan.groups()
+        .forEach((group, its) -> {
+          if (group == ClusterPlan.DEFAULT_GROUP || counts.test(its.confirmed())) {
+            add(placements.apply(group), Placement.of(its.confirmed()));
+          }
+        });
+    if (!plan.topology().isInUse()) {
+      plan.nodes(Seat::isLeaving).stream()
+          .filter(node -> hasLeftAGroup(node, plan))
+          .forEach(complete::remove);
+    }
+  }
+
+  private static boolean hasLeftAGroup(long node, ClusterPlan plan) {
+    boolean isLearner = plan.nodes(Seat::isLearner).contains(node);
+    return plan.groups().values().stream()
+        .map(GroupPlan::confirmed)
+        .anyMatch(era -> isLearner ? era.memberOn(node) == null : !era.hasVoterOn(node));
+  }
+
+  private void add(Placement wanted, Placement present) {
+    present.voters().forEach(node -> votes.merge(node, 1, Integer::sum));
+    for (long node : wanted.members()) {
+      replicas.merge(node, 1, Integer::sum);
+      if (!(wanted.voters().contains(node)
+          ? present.voters().contains(node)
+          : present.contains(node))) {
+        complete.remove(node);
+      }
+    }
+  }
+
+  /// The number of groups that should have a replica on a node.
+  public int plannedReplicasOn(long node) {
+    return replicas.getOrDefault(node, 0);
+  }
+
+  /// The number of groups in which a node votes.
+  public int votesOn(long node) {
+    return votes.getOrDefault(node, 0);
+  }
+
+  /// Whether a node has a replica of `default`, and all other replicas and votes that it should
+  /// have. Without placement, a leaving node loses its role as soon as it leaves one group.
+  public boolean hasItsRole(long node) {
+    return complete.contains(node);
+  }
+}

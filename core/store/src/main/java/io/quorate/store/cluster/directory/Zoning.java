@@ -1,0 +1,86 @@
+package io.quorate.store.cluster.directory;
+
+import io.quorate.base.Codec;
+import io.quorate.base.WireReader;
+import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/// In which zones a group should have its voters, its learners and its leader. Any content needs
+/// [io.quorate.base.FeatureLevel#DISTANCES].
+///
+/// @param voters empty for all zones
+/// @param learners each of these zones gets a learner, unless it has a voter
+/// @param leader empty for any zone
+public record Zoning(List<String> voters, List<String> learners, String leader) {
+  public static final Zoning NONE = new Zoning(List.of(), List.of(), "");
+
+  private static final Codec<List<String>> NAMES =
+      Codec.of(
+          (names, out) -> out.list(names, (name, to) -> to.string(name)),
+          in -> in.list(1, WireReader::string));
+
+  static final Codec<Zoning> CODEC =
+      Codec.of(
+          (zoning, out) -> {
+            NAMES.write(zoning.voters, out);
+            NAMES.write(zoning.learners, out);
+            out.string(zoning.leader);
+          },
+          in -> new Zoning(NAMES.read(in), NAMES.read(in), in.string()));
+
+  /// Changes a zoning. What is null stays as it is.
+  public record Change(
+      @Nullable List<String> voters, @Nullable List<String> learners, @Nullable String leader) {
+    public static final Change NOTHING = new Change(null, null, null);
+
+    static final Codec<Change> CODEC =
+        Codec.of(
+            (change, out) -> {
+              out.bool(change.voters != null);
+              out.bool(change.learners != null);
+              out.bool(change.leader != null);
+              Zoning.CODEC.write(change.appliedTo(NONE), out);
+            },
+            in -> {
+              boolean hasVoters = in.bool();
+              boolean hasLearners = in.bool();
+              boolean hasLeader = in.bool();
+              var values = Zoning.CODEC.read(in);
+              return new Change(
+                  hasVoters ? values.voters : null,
+                  hasLearners ? values.learners : null,
+                  hasLeader ? values.leader : null);
+            });
+
+    /// The change that results in this zoning.
+    public static Change to(Zoning zoning) {
+      return new Change(zoning.voters, zoning.learners, zoning.leader);
+    }
+
+    public Zoning appliedTo(Zoning before) {
+      return new Zoning(
+          Objects.requireNonNullElse(voters, before.voters),
+          Objects.requireNonNullElse(learners, before.learners),
+          Objects.requireNonNullElse(leader, before.leader));
+    }
+  }
+
+  public Zoning {
+    voters = List.copyOf(voters);
+    learners = List.copyOf(learners);
+  }
+
+  /// Whether the group needs nodes of its own.
+  boolean placesReplicas() {
+    return !voters.isEmpty() || !learners.isEmpty();
+  }
+
+  public boolean allowsVoterIn(String zone) {
+    return voters.isEmpty() || voters.contains(zone);
+  }
+
+  public boolean wantsLeaderIn(String zone) {
+    return !leader.isEmpty() && leader.equals(zone);
+  }
+}

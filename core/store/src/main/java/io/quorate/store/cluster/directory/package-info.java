@@ -1,0 +1,10 @@
+/// The directory of a cluster, which the group `default` holds: its nodes, its groups, and the plan
+/// for both.
+///
+/// The [ClusterPlan] holds the intent. Each node has a [Seat], and each group has a [Target] and
+/// its last confirmed era. Commands change only the plan. Each group's leader then steers towards
+/// it, so no change has a driver that could crash. See `docs/decisions/0006-changes-are-eras.md`.
+@NullMarked
+package io.quorate.store.cluster.directory;
+
+import org.jspecify.annotations.NullMarked;

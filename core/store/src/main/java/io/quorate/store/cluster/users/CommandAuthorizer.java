@@ -1,0 +1,167 @@
+package io.quorate.store.cluster.users;
+
+import io.quorate.api.errors.Failure;
+import io.quorate.base.Bytes;
+import io.quorate.base.WireReader;
+import io.quorate.base.WireWriter;
+import io.quorate.store.auth.Authority;
+import io.quorate.store.auth.MinPolicyVersion;
+import io.quorate.store.etcd.command.Action;
+import io.quorate.store.etcd.command.Command;
+import io.quorate.store.etcd.request.KeyRange;
+import io.quorate.store.etcd.request.KeySet;
+import io.quorate.store.etcd.session.Sessions;
+import io.quorate.store.storage.engine.EngineView;
+import io.quorate.store.storage.memtable.LayeredKeys;
+import io.quorate.store.storage.memtable.Memtable;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/// Checks the [Authority] of commands and lease renewals against the state of one group.
+public final class CommandAuthorizer {
+  private final Policy policy;
+  private final Sessions sessions;
+  private final LayeredKeys keys;
+  private final Supplier<Memtable> memtable;
+
+  /// The id of each session's owner. A session that was opened without authentication has none.
+  private final Map<Long, Long> owners = new TreeMap<>();
+
+  private long minVersion;
+
+  /// Loads the minimum version and the owners from an engine.
+  ///
+  /// @param keys the newest state
+  /// @param memtable gives the memtable that receives the changes
+  public CommandAuthorizer(
+      EngineView stored,
+      Policy policy,
+      Sessions sessions,
+      LayeredKeys keys,
+      Supplier<Memtable> memtable) {
+    this.policy = policy;
+    this.sessions = sessions;
+    this.keys = keys;
+    this.memtable = memtable;
+    AuthRecords.read(stored, AuthRecords.MIN_VERSION, (_, value) -> minVersion = value.u64());
+    AuthRecords.read(
+        stored,
+        AuthRecords.OWNER,
+        (session, owner) -> owners.put(new WireReader(session).u64(), owner.u64()));
+    owners.forEach(sessions::setOwner);
+  }
+
+  /// Commands that an earlier version of the policy has allowed have no effect. In `default`, this
+  /// is the version of the policy itself.
+  public long minVersion() {
+    return Math.max(minVersion, policy.version());
+  }
+
+  /// Why a command must have no effect; null if it may be applied.
+  ///
+  /// @param action the decoded request of the command
+  public @Nullable Failure refusal(Command command, Action action) {
+    var authority = command.authority();
+    if (!command.type().mayComeFromClients() || authority.isOfNode()) {
+      return null;
+    } else if (authority.version() < minVersion()) {
+      boolean isAllowed =
+          command.type() == Command.Type.CHANGE_POLICY && policy.stillAllowsChanges(authority);
+      return isAllowed ? null : Failure.POLICY_CHANGED;
+    } else if (!authority.isRestricted()) {
+      return null;
+    }
+    boolean isAllowed =
+        !belongsToAnother(command.session(), authority.user())
+            && mayUse(action.namedLeases(), authority);
+    return isAllowed ? null : Failure.PERMISSION_DENIED;
+  }
+
+  /// Why a lease must not be renewed; null if it may.
+  public @Nullable Failure refusalToRenew(long lease, Authority authority) {
+    if (authority.version() < minVersion()) {
+      return Failure.POLICY_CHANGED;
+    }
+    return !authority.isRestricted() || mayUse(List.of(lease), authority)
+        ? null
+        : Failure.PERMISSION_DENIED;
+  }
+
+  /// Whether a session exists, with or without an owner.
+  public boolean isOpen(long session) {
+    return sessions.contains(session);
+  }
+
+  /// Whether a session has an owner other than this user.
+  public boolean belongsToAnother(long session, long user) {
+    return owners.getOrDefault(session, user) != user;
+  }
+
+  private boolean mayUse(Collection<Long> leases, Authority authority) {
+    if (leases.isEmpty()) {
+      return true;
+    }
+    var forbidden = new KeySet(authority.writable()).gaps();
+    return leases.stream().allMatch(lease -> mayUse(lease, authority.user(), forbidden));
+  }
+
+  /// The user must own the lease's sessions, and be allowed to write its keys (etcd-A13).
+  private boolean mayUse(long lease, long user, List<KeyRange> forbidden) {
+    var its = sessions.ofLease(lease);
+    if (!its.isEmpty() && its.stream().allMatch(session -> belongsToAnother(session, user))) {
+      return false;
+    }
+    return forbidden.stream().noneMatch(gap -> keys.hasAttached(lease, gap));
+  }
+
+  public void onSessionOpen(long session, Authority authority) {
+    if (authority.user() != 0) {
+      owners.put(session, authority.user());
+      sessions.setOwner(session, authority.user());
+      memtable.get().putAuth(ownerKey(session), AuthRecords.number(authority.user()));
+    }
+  }
+
+  public void onSessionEnd(long session) {
+    if (owners.remove(session) != null) {
+      memtable.get().putAuth(ownerKey(session), null);
+    }
+  }
+
+  private static Bytes ownerKey(long session) {
+    return AuthRecords.key(AuthRecords.OWNER, AuthRecords.number(session));
+  }
+
+  public void raise(MinPolicyVersion next) {
+    if (next.version() > minVersion) {
+      minVersion = next.version();
+      memtable
+          .get()
+          .putAuth(
+              AuthRecords.key(AuthRecords.MIN_VERSION, Bytes.EMPTY),
+              AuthRecords.number(minVersion));
+      if (next.isEnabled()) {
+        endSessionsWithoutOwner();
+      }
+    }
+  }
+
+  /// Anybody could read the stored answers of these sessions, because their ids are easy to guess.
+  public void endSessionsWithoutOwner() {
+    sessions.endAll(session -> !owners.containsKey(session));
+  }
+
+  /// Writes everything, also the policy, to compare replicas.
+  public void write(WireWriter out) {
+    out.varint(minVersion);
+    owners.forEach((session, owner) -> {
+      out.u64(session);
+      out.u64(owner);
+    });
+    policy.write(out);
+  }
+}

@@ -1,0 +1,32 @@
+package io.quorate.store.cluster.users;
+
+import io.quorate.store.auth.Authority;
+import io.quorate.store.auth.Rights;
+import io.quorate.store.auth.User;
+import io.quorate.store.etcd.command.Command;
+import io.quorate.store.etcd.request.KeyRange;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// What one version of the policy allows a caller.
+///
+/// @param user null if authentication is off, or if the call needs no user
+public record Permit(long version, @Nullable User user, Rights rights) {
+  /// A client of a cluster that never had users.
+  public static final Permit ANONYMOUS = new Permit(0, null, Rights.ROOT);
+
+  /// @param namesLease whether the command needs the ranges that the user may write in the group
+  public Authority authority(int group, boolean namesLease) {
+    if (user == null) {
+      return version == 0 ? Authority.ANONYMOUS : new Authority(version, 0, false, List.of());
+    }
+    var writable =
+        namesLease && !rights.isRoot() ? rights.writable(group).ranges() : List.<KeyRange>of();
+    return new Authority(version, user.id(), rights.isRoot(), writable);
+  }
+
+  /// The authority for a command in a group.
+  public Authority authority(int group, Command command) {
+    return authority(group, !rights.isRoot() && !command.action().namedLeases().isEmpty());
+  }
+}

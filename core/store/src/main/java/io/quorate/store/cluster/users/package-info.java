@@ -1,0 +1,16 @@
+/// The stored users and roles, and what a group checks when it applies a client's command.
+///
+/// The group `default` stores the [Policy]: users, roles, and whether authentication is on. Each
+/// change raises its *version*. A node checks a call against its own copy of the policy, and notes
+/// the version in the command's [io.quorate.store.auth.Authority].
+///
+/// Another group cannot read `default` while it applies a command, because its replicas would
+/// diverge. It stores one number instead, its *minimum version*. A command with a version below the
+/// minimum version has no effect, and its node checks the call again.
+///
+/// Two rights depend on the state at the time of the command, so [CommandAuthorizer] checks them: a
+/// session serves only its owner, and a lease only users who may write all of its keys.
+@NullMarked
+package io.quorate.store.cluster.users;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/// The storage engine: a port, and an implementation on the heap for tests.
-@NullMarked
-package io.quorate.store.engine;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,32 @@
+package io.quorate.store.etcd.commit;
+
+import static java.util.Objects.requireNonNull;
+
+import io.quorate.store.etcd.command.TransactionCommands.Finish;
+import io.quorate.store.storage.mvcc.TransactionRecord.Prepared;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+
+/// Ends prepared transactions when only the replicas of one node are left.
+///
+/// No prepare may outlive such a recovery. Its session does not, and a session of the new cluster
+/// could get the same id and commit the old writes.
+public final class SurvivingDecisions {
+  private SurvivingDecisions() {}
+
+  /// The commands that commit each prepare of a group that a decision names, and drop the others.
+  ///
+  /// @param all the transactions of all surviving groups, by number
+  public static List<Finish> finishes(int group, Map<Integer, Transactions> all) {
+    var finishes = new ArrayList<Finish>();
+    for (var held : requireNonNull(all.get(group)).holding()) {
+      if (held instanceof Prepared prepared) {
+        var coordinator = all.get(held.id().coordinator());
+        long decided = coordinator == null ? 0 : coordinator.decidedPosition(held.id(), group);
+        finishes.add(new Finish(held.id(), decided == prepared.position() ? decided : 0));
+      }
+    }
+    return finishes;
+  }
+}

@@ -1,0 +1,26 @@
+/// A group's part in transactions across groups: two-phase commit, in which each participant is a
+/// replicated group.
+///
+/// | command | in | effect |
+/// | --- | --- | --- |
+/// | `TXN_PREPARE` | the participants | checks that nothing read has changed, locks keys, stores the writes |
+/// | `TXN_DECIDE` | the coordinator | checks its own reads, applies its own writes, records the decision |
+/// | `TXN_FINISH` | the participants | applies or drops the writes, and releases the locks |
+/// | `TXN_FORGET` | the coordinator | drops decisions that all participants have followed |
+/// | `TXN_RESERVE` | any | locks keys before they are read, for a transaction that has met conflicts |
+/// | `TXN_CLOSE` | a group that is deleted next | refuses all further transactions |
+///
+/// - A prepared transaction cannot fail to commit. So its keys and their leases are locked, and
+///   neither quota nor alarms are checked again.
+/// - `TXN_DECIDE` is a command of the client's session. The session keeps the first decision until
+///   the client needs it no more, and accepts none afterwards. `SETTLE` records "aborted" unless
+///   the transaction is decided.
+/// - A decision names the prepares that it rests on. Messages may be late and repeated, so there
+///   can be others, and these are dropped.
+/// - A participant forgets a transaction when it ends.
+///
+/// `docs/transactions.md` describes the protocol between groups.
+@NullMarked
+package io.quorate.store.etcd.commit;
+
+import org.jspecify.annotations.NullMarked;

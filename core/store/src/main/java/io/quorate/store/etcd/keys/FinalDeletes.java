@@ -1,0 +1,59 @@
+package io.quorate.store.etcd.keys;
+
+import io.quorate.base.Bytes;
+import io.quorate.store.etcd.request.KeyRange;
+import io.quorate.store.etcd.request.Request;
+import java.util.BitSet;
+import java.util.List;
+import java.util.TreeMap;
+
+/// Finds the deletes of a transaction whose ranges no later operation uses. Only these can become
+/// pending, because a later operation would still find the keys.
+final class FinalDeletes {
+  /// The keys of the later operations as disjoint ranges, by their first key.
+  private final TreeMap<Bytes, KeyRange> used = new TreeMap<>();
+
+  private FinalDeletes() {}
+
+  /// @param ops the operations in the order in which they run, without transactions
+  /// @return a bit for each delete among them, which is set if the delete is final
+  static BitSet of(List<Request.Op> ops) {
+    var areFinal = new BitSet();
+    int deletes = (int) ops.stream().filter(Request.DeleteRange.class::isInstance).count();
+    var later = new FinalDeletes();
+    for (var op : ops.reversed()) {
+      switch (op) {
+        case Request.DeleteRange delete -> areFinal.set(--deletes, later.use(delete.keys()));
+        case Request.Range range -> later.use(range.keys());
+        case Request.Put put -> later.use(KeyRange.of(put.key(), Bytes.EMPTY));
+        case Request.Txn _, Request.Nothing _ -> {}
+      }
+    }
+    return areFinal;
+  }
+
+  /// @return whether no key of the range was used so far
+  private boolean use(KeyRange range) {
+    if (range.isEmpty()) {
+      return true;
+    }
+    int before = used.size();
+    var union = range;
+    while (true) {
+      var last = union.to() == null ? used.lastEntry() : used.lowerEntry(union.to());
+      if (last == null || !last.getValue().overlaps(union)) {
+        used.put(union.from(), union);
+        return used.size() > before;
+      }
+      used.remove(last.getKey());
+      union = union(union, last.getValue());
+    }
+  }
+
+  /// The ranges must overlap.
+  private static KeyRange union(KeyRange one, KeyRange other) {
+    var from = one.from().compareTo(other.from()) <= 0 ? one.from() : other.from();
+    return new KeyRange(
+        from, one.to() != null && other.contains(one.to()) ? other.to() : one.to(), false);
+  }
+}

@@ -1,0 +1,8 @@
+/// The leases of a store.
+///
+/// The keys attached to a lease are an index in the engine. It follows from the live versions of
+/// the keys, so images need not contain it.
+@NullMarked
+package io.quorate.store.etcd.lease;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,9 @@
+package io.quorate.store.etcd.query;
+
+import io.quorate.api.errors.Failure;
+
+/// The result of reading a part of a range.
+public sealed interface PartOutcome permits RangePart, PartOutcome.Failed {
+  /// Reading failed. There are no further parts.
+  record Failed(Failure failure) implements PartOutcome {}
+}

@@ -1,0 +1,25 @@
+package io.quorate.store.etcd.query;
+
+import io.quorate.base.Bytes;
+import io.quorate.store.storage.mvcc.Keys;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// A read of the newest state that is not a request of etcd's API.
+///
+/// @param <T> its result
+public interface Query<T> {
+  /// All keys that it reads, with their values. Null if it scans ranges, or reads too much for the
+  /// loop.
+  @Nullable List<Bytes> keys();
+
+  /// Has no side effects, because it may be aborted and run again.
+  ///
+  /// @param revision that of the state
+  T answer(Keys state, long revision);
+
+  /// The size of a result, if it may be large. A worker holds only few large ones at a time.
+  default long bytesOf(T result) {
+    return 0;
+  }
+}

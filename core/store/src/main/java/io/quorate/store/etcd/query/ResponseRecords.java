@@ -1,0 +1,122 @@
+package io.quorate.store.etcd.query;
+
+import io.quorate.base.Bytes;
+import io.quorate.base.proto.ProtoWriter;
+import io.quorate.store.etcd.request.Request;
+import io.quorate.store.etcd.request.Request.SortTarget;
+import io.quorate.store.storage.mvcc.KeyValues;
+import io.quorate.store.storage.mvcc.Keys;
+import io.quorate.store.storage.mvcc.Keys.Found;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Consumer;
+
+/// The `mvccpb.KeyValue` records of a response. They are read in batches. A batch of small records
+/// is encoded at once, and large records are kept as they were read.
+public final class ResponseRecords {
+  private static final int PART = 256;
+  private static final long PART_BYTES = 1 << 20;
+
+  /// Records of this size are kept as they were read. Joining them would cost a copy, and hardly
+  /// save memory.
+  private static final long LARGE = 512;
+
+  private final Keys keys;
+  private final int field;
+  private final boolean withValues;
+  private final boolean withLeases;
+  private final ResponseBudget budget;
+
+  /// Each writes a batch that has been read.
+  private final List<Consumer<ProtoWriter>> done = new ArrayList<>();
+
+  private final List<Found> part = new ArrayList<>();
+
+  private int count;
+  private long size;
+  private long partSize;
+
+  private ResponseRecords(
+      Keys keys, int field, boolean withValues, boolean withLeases, ResponseBudget budget) {
+    this.keys = keys;
+    this.field = field;
+    this.withValues = withValues;
+    this.withLeases = withLeases;
+    this.budget = budget;
+  }
+
+  /// Complete records.
+  ///
+  /// @param keys where they were found
+  /// @param field the response's field for them
+  public static ResponseRecords whole(Keys keys, int field, ResponseBudget budget) {
+    return new ResponseRecords(keys, field, true, true, budget);
+  }
+
+  /// The records in a range response. Keys-only responses lack the lease as well, unless they are
+  /// sorted by value, because etcd takes them from its index (etcd-37).
+  static ResponseRecords of(Request.Range range, Keys keys, ResponseBudget budget) {
+    boolean withLeases = !range.keysOnly() || range.target() == SortTarget.VALUE;
+    return new ResponseRecords(
+        keys, Responses.RANGE_RECORDS, !range.keysOnly(), withLeases, budget);
+  }
+
+  /// @return false if the budget is exceeded
+  public boolean add(Found each) {
+    var found = withLeases ? each : new Found(each.key(), each.version().withoutLease());
+    int length =
+        withValues
+            ? found.version().size()
+            : KeyValues.size(found.key(), found.version(), Bytes.EMPTY);
+    long taken = ProtoWriter.sizeOfMessage(length);
+    if (!budget.take(taken)) {
+      return false;
+    }
+    if (part.size() == PART || partSize >= PART_BYTES) {
+      endPart();
+    }
+    part.add(found);
+    count++;
+    partSize += taken;
+    size += taken;
+    return true;
+  }
+
+  int count() {
+    return count;
+  }
+
+  /// The encoded size of all records.
+  long size() {
+    return size;
+  }
+
+  void writeTo(ProtoWriter out) {
+    done.forEach(batch -> batch.accept(out));
+    writePart(out);
+  }
+
+  private void endPart() {
+    if (withValues && partSize >= LARGE * part.size()) {
+      var keyValues = keys.keyValues(part);
+      done.add(out -> keyValues.forEach(keyValue -> out.message(field, keyValue)));
+    } else {
+      var encoder = new ProtoWriter((int) partSize);
+      writePart(encoder);
+      var encoded = encoder.done();
+      done.add(out -> out.raw(encoded));
+    }
+    part.clear();
+    partSize = 0;
+  }
+
+  private void writePart(ProtoWriter out) {
+    if (withValues) {
+      keys.keyValues(part).forEach(keyValue -> out.message(field, keyValue));
+    } else {
+      for (var found : part) {
+        out.message(field, KeyValues.encode(found.key(), found.version(), Bytes.EMPTY));
+      }
+    }
+  }
+}

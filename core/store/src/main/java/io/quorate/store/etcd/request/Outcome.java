@@ -1,0 +1,43 @@
+package io.quorate.store.etcd.request;
+
+import io.quorate.api.errors.Failure;
+import io.quorate.base.Bytes;
+import io.quorate.base.MalformedException;
+import io.quorate.base.WireReader;
+import io.quorate.base.WireWriter;
+
+/// The result of a request.
+public sealed interface Outcome {
+  /// @param revision for the response header: that of the write, or the store's when it was read
+  /// @param body the encoded response without its header, which the answering node adds
+  record Done(long revision, Bytes body) implements Outcome {
+    /// The outcome of a command that answers with a position in the log.
+    public static Done ofPosition(long revision, long position) {
+      var body = new WireWriter(Long.BYTES);
+      body.u64(position);
+      return new Done(revision, body.toBytes());
+    }
+
+    /// See [#ofPosition].
+    public long position() {
+      try {
+        return new WireReader(body).u64();
+      } catch (MalformedException e) {
+        throw new IllegalStateException("the store returned an invalid position: " + body, e);
+      }
+    }
+  }
+
+  record Failed(Failure failure) implements Outcome {}
+
+  /// The final answer to a command of a session: a repeated command gets the same one.
+  ///
+  /// @param answer [Done] or [Failed]
+  /// @param isCut whether the response was too long to be stored, and only the revision is left,
+  ///   and `succeeded` of a transaction
+  record Settled(Outcome answer, boolean isCut) implements Outcome {}
+
+  /// A transaction across groups has locked a key of the request. Nothing has changed, and the
+  /// request can be tried again when the transaction has ended.
+  record Locked(TransactionId by) implements Outcome {}
+}

@@ -1,0 +1,85 @@
+package io.quorate.store.etcd.request;
+
+import io.quorate.api.errors.Failure;
+import io.quorate.api.errors.WriteLimits;
+import io.quorate.base.Bytes;
+import io.quorate.base.Codec;
+import io.quorate.base.MalformedException;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// What a transaction across groups has read in one group, and what it will write there.
+///
+/// @param writes puts and deletes of single keys, as the operations of a transaction without
+///   conditions
+/// @param encodedWrites the same as the client encoded it
+public record TransactionPart(List<SeenRange> reads, Request.Txn writes, Bytes encodedWrites) {
+  public static final Codec<TransactionPart> CODEC =
+      Codec.of(
+          (part, out) -> {
+            out.list(part.reads, SeenRange.CODEC::write);
+            out.bytes(part.encodedWrites);
+          },
+          in -> {
+            var reads = in.list(4, SeenRange.CODEC::read);
+            return of(reads, in.bytes());
+          });
+
+  /// Reads and writes nothing.
+  public static final TransactionPart EMPTY =
+      new TransactionPart(List.of(), new Request.Txn(List.of(), List.of(), List.of()), Bytes.EMPTY);
+
+  public TransactionPart {
+    reads = List.copyOf(reads);
+  }
+
+  /// @param encodedWrites an encoded `TxnRequest`
+  public static TransactionPart of(List<SeenRange> reads, Bytes encodedWrites)
+      throws MalformedException {
+    return new TransactionPart(reads, Request.Txn.read(encodedWrites), encodedWrites);
+  }
+
+  /// The key of one of the writes.
+  public static Bytes keyOf(Request.Op write) {
+    return switch (write) {
+      case Request.Put put -> put.key();
+      case Request.DeleteRange delete -> delete.key();
+      default -> Bytes.EMPTY;
+    };
+  }
+
+  /// Whether it writes nothing.
+  public boolean isReadOnly() {
+    return writes.success().isEmpty();
+  }
+
+  /// The failure of an invalid part; null if it is valid.
+  ///
+  /// @param maxOps maximum number of writes
+  public @Nullable Failure check(int maxOps) {
+    if (!writes.compares().isEmpty()
+        || !writes.failure().isEmpty()
+        || !writes.success().stream().allMatch(TransactionPart::isSupported)) {
+      return Failure.UNSUPPORTED_IN_TRANSACTION;
+    }
+    long keys = 0;
+    for (var read : reads) {
+      if (read.key().isEmpty()) {
+        return Failure.EMPTY_KEY;
+      }
+      keys += Math.min(read.count(), WriteLimits.MAX_READ_KEYS + 1L);
+    }
+    return keys > WriteLimits.MAX_READ_KEYS
+        ? Failure.TOO_MANY_READ_KEYS
+        : Validation.check(writes, maxOps);
+  }
+
+  /// Only these operations succeed whenever their transaction could be prepared.
+  private static boolean isSupported(Request.Op op) {
+    return switch (op) {
+      case Request.Put put -> !put.ignoreValue() && !put.ignoreLease();
+      case Request.DeleteRange delete -> delete.keys().isSingle();
+      default -> false;
+    };
+  }
+}

@@ -1,0 +1,119 @@
+package io.quorate.store.etcd.session;
+
+import static io.quorate.base.InvariantException.require;
+
+import io.quorate.api.errors.WriteLimits;
+import io.quorate.store.etcd.request.Outcome.Settled;
+import org.jspecify.annotations.Nullable;
+
+/// The stored answers of a session. Their numbers are at most [WriteLimits#MAX_UNACKNOWLEDGED]
+/// above the acknowledged one, so a ring of that size has a place for each.
+final class Answers {
+  /// Receives each answer in the order of the numbers.
+  interface Sink {
+    void answer(long number, Settled answer);
+  }
+
+  private static final int FIRST_SIZE = 8;
+
+  /// Its size is a power of two.
+  private @Nullable Settled[] ring = new Settled[FIRST_SIZE];
+
+  /// Whether the answer at the same place was flushed.
+  private boolean[] isFlushed = new boolean[FIRST_SIZE];
+
+  private long acknowledged;
+
+  Answers(long acknowledged) {
+    this.acknowledged = acknowledged;
+  }
+
+  /// The client needs no answers up to this number.
+  long acknowledged() {
+    return acknowledged;
+  }
+
+  private int place(long number) {
+    return (int) number & (ring.length - 1);
+  }
+
+  /// @param number above the acknowledged one
+  @Nullable Settled get(long number) {
+    return number - acknowledged > ring.length ? null : ring[place(number)];
+  }
+
+  /// @param number above the acknowledged one
+  void put(long number, Settled answer) {
+    require(
+        number > acknowledged && number - acknowledged <= WriteLimits.MAX_UNACKNOWLEDGED,
+        "answer %s is stored, but %s is acknowledged",
+        number,
+        acknowledged);
+    while (number - acknowledged > ring.length) {
+      grow();
+    }
+    ring[place(number)] = answer;
+    isFlushed[place(number)] = false;
+  }
+
+  private void grow() {
+    var smaller = ring;
+    var flushed = isFlushed;
+    ring = new Settled[2 * smaller.length];
+    isFlushed = new boolean[ring.length];
+    for (int ahead = 1; ahead <= smaller.length; ahead++) {
+      long number = acknowledged + ahead;
+      int before = (int) number & (smaller.length - 1);
+      ring[place(number)] = smaller[before];
+      isFlushed[place(number)] = flushed[before];
+    }
+  }
+
+  /// Whether [#flush] has passed on the answer, so that the storage engine has it or will get it.
+  ///
+  /// @param number of an answer that is here
+  boolean isFlushed(long number) {
+    return isFlushed[place(number)];
+  }
+
+  /// Passes on the answers that came since the last call.
+  void flush(Sink fresh) {
+    forEach((number, answer) -> {
+      if (!isFlushed(number)) {
+        isFlushed[place(number)] = true;
+        fresh.answer(number, answer);
+      }
+    });
+  }
+
+  /// Removes the answers up to a number.
+  ///
+  /// @param removed receives them
+  void acknowledge(long upTo, Sink removed) {
+    pass(upTo, removed);
+    for (int ahead = 1; ahead <= placesUpTo(upTo); ahead++) {
+      ring[place(acknowledged + ahead)] = null;
+    }
+    acknowledged = upTo;
+  }
+
+  void forEach(Sink sink) {
+    pass(Long.MAX_VALUE, sink);
+  }
+
+  /// Passes on the answers up to a number.
+  void pass(long upTo, Sink sink) {
+    for (int ahead = 1; ahead <= placesUpTo(upTo); ahead++) {
+      long number = acknowledged + ahead;
+      var answer = ring[place(number)];
+      if (answer != null) {
+        sink.answer(number, answer);
+      }
+    }
+  }
+
+  /// Loops count places instead of numbers, because a number may be [Long#MAX_VALUE].
+  private int placesUpTo(long number) {
+    return Math.clamp(number - acknowledged, 0, ring.length);
+  }
+}

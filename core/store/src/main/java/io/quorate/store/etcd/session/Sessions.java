@@ -1,0 +1,325 @@
+package io.quorate.store.etcd.session;
+
+import static io.quorate.base.InvariantException.require;
+import static java.util.Objects.requireNonNull;
+
+import io.quorate.api.errors.Failure;
+import io.quorate.api.errors.WriteLimits;
+import io.quorate.base.Bytes;
+import io.quorate.base.WireWriter;
+import io.quorate.store.etcd.command.Command;
+import io.quorate.store.etcd.request.Outcome;
+import io.quorate.store.etcd.request.Outcome.Settled;
+import io.quorate.store.storage.engine.EngineView;
+import io.quorate.store.storage.memtable.Memtable;
+import io.quorate.store.storage.mvcc.SessionState;
+import io.quorate.store.storage.mvcc.StoredAnswer;
+import io.quorate.store.storage.mvcc.StoredSessions;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.LongPredicate;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/// The live sessions with their stored answers.
+///
+/// Most answers are acknowledged soon. So they are added to a memtable only before its flush, with
+/// [#flush], and most never are.
+public final class Sessions {
+  /// Estimated heap use of an answer in addition to its bytes, rounded up. All replicas count
+  /// alike.
+  public static final long ANSWER_OVERHEAD = 200;
+
+  /// The most that one stored answer counts for.
+  public static final long LARGEST_ANSWER = ANSWER_OVERHEAD + StoredAnswer.MAX_BYTES;
+
+  private static final class Session {
+    final long id;
+    final long lease;
+    final Answers answers;
+
+    /// The id of the user who has opened it; 0 if there is none.
+    long owner;
+
+    long answerBytes;
+
+    /// Whether it is among the changed sessions.
+    boolean isChanged;
+
+    Session(long id, SessionState state) {
+      this.id = id;
+      this.lease = state.lease();
+      this.answers = new Answers(state.acknowledged());
+    }
+
+    SessionState state() {
+      return new SessionState(lease, answers.acknowledged());
+    }
+  }
+
+  private final Supplier<Memtable> memtable;
+  private final TreeMap<Long, Session> sessions = new TreeMap<>();
+  private final TreeMap<Long, TreeSet<Long>> byLease = new TreeMap<>();
+  private final List<Session> changed = new ArrayList<>();
+  private final TreeMap<Long, Long> bytesByOwner = new TreeMap<>();
+  private long answerBytes;
+
+  /// Loads the sessions from an engine.
+  ///
+  /// @param memtable gives the memtable that receives the changes
+  public Sessions(EngineView stored, Supplier<Memtable> memtable) {
+    this.memtable = memtable;
+    StoredSessions.read(
+        stored,
+        new StoredSessions.Sink() {
+          @Override
+          public void session(long id, SessionState state) {
+            add(new Session(id, state));
+          }
+
+          @Override
+          public void answer(long session, long number, Settled answer) {
+            var found = sessions.get(session);
+            if (found != null) {
+              keep(found, number, answer);
+            }
+          }
+        });
+    sessions.values().forEach(session -> session.answers.flush((number, answer) -> {}));
+  }
+
+  private void add(Session session) {
+    sessions.put(session.id, session);
+    byLease.computeIfAbsent(session.lease, lease -> new TreeSet<>()).add(session.id);
+  }
+
+  private void keep(Session session, long number, Settled answer) {
+    session.answers.put(number, answer);
+    count(session, sizeOf(answer));
+  }
+
+  private void count(Session session, long bytes) {
+    answerBytes += bytes;
+    session.answerBytes += bytes;
+    require(session.answerBytes >= 0, "session %x holds %d bytes", session.id, session.answerBytes);
+    if (session.owner != 0 && bytesByOwner.merge(session.owner, bytes, Long::sum) == 0) {
+      bytesByOwner.remove(session.owner);
+    }
+  }
+
+  /// Counts the answers of a session for a user. Does nothing if the session has ended.
+  public void setOwner(long id, long user) {
+    var session = sessions.get(id);
+    if (session != null) {
+      long bytes = session.answerBytes;
+      count(session, -bytes);
+      session.owner = user;
+      count(session, bytes);
+    }
+  }
+
+  /// The memory of all stored answers.
+  public long answerBytes() {
+    return answerBytes;
+  }
+
+  /// The memory of the stored answers in a user's sessions.
+  public long answerBytesOf(long user) {
+    return bytesByOwner.getOrDefault(user, 0L);
+  }
+
+  /// The memory of the stored answers, by the lease of their sessions.
+  public Map<Long, Long> answerBytesByLease() {
+    var bytes = new TreeMap<Long, Long>();
+    sessions.values().forEach(each -> bytes.merge(each.lease, each.answerBytes, Long::sum));
+    return bytes;
+  }
+
+  /// By how much a command may increase the memory of the stored answers, at most.
+  ///
+  /// @param bytes the most that its own answer counts for
+  public long growthBy(long id, long number, long acknowledged, long bytes) {
+    var session = sessions.get(id);
+    if (session == null) {
+      return bytes;
+    }
+    var answers = session.answers;
+    if (number <= answers.acknowledged() || answers.get(number) != null) {
+      return 0;
+    }
+    var freed = new ArrayList<Settled>();
+    answers.pass(acknowledged, (_, answer) -> freed.add(answer));
+    return bytes - freed.stream().mapToLong(Sessions::sizeOf).sum();
+  }
+
+  private static long sizeOf(Settled settled) {
+    return ANSWER_OVERHEAD
+        + (settled.answer() instanceof Outcome.Done(_, Bytes body) ? body.length() : 0);
+  }
+
+  /// Opens a session.
+  ///
+  /// @param lease an existing lease
+  /// @return the failure; null if the session is open
+  public @Nullable Failure open(long id, long lease) {
+    if (byLease.getOrDefault(lease, new TreeSet<>()).size() >= WriteLimits.MAX_SESSIONS) {
+      return Failure.TOO_MANY_SESSIONS;
+    }
+    var session = new Session(id, new SessionState(lease, 0));
+    add(session);
+    onChange(session);
+    return null;
+  }
+
+  private void onChange(Session session) {
+    if (!session.isChanged) {
+      session.isChanged = true;
+      changed.add(session);
+    }
+  }
+
+  /// Adds the changed sessions to a memtable that is about to be flushed.
+  public void flush(Memtable to) {
+    for (var session : changed) {
+      session.isChanged = false;
+      if (sessions.containsKey(session.id)) {
+        to.putSession(session.id, session.state());
+        session.answers.flush((number, answer) -> to.putAnswer(session.id, number, answer));
+      }
+    }
+    changed.clear();
+  }
+
+  public boolean contains(long id) {
+    return sessions.containsKey(id);
+  }
+
+  /// The ids of a lease's sessions.
+  public List<Long> ofLease(long lease) {
+    var ids = byLease.get(lease);
+    return ids == null ? List.of() : List.copyOf(ids);
+  }
+
+  /// Ends the sessions whose ids match. Their leases stay.
+  public void endAll(LongPredicate matches) {
+    sessions.keySet().stream().filter(matches::test).toList().forEach(this::end);
+  }
+
+  /// Ends an open session.
+  public void end(long id) {
+    var session = requireNonNull(sessions.remove(id));
+    var ofLease = requireNonNull(byLease.get(session.lease));
+    ofLease.remove(id);
+    if (ofLease.isEmpty()) {
+      byLease.remove(session.lease);
+    }
+    delete(session, Long.MAX_VALUE);
+    memtable.get().putSession(id, null);
+  }
+
+  /// Deletes the answers up to a number.
+  private void delete(Session session, long upTo) {
+    var changes = memtable.get();
+    session.answers.acknowledge(
+        upTo,
+        (number, answer) -> {
+          count(session, -sizeOf(answer));
+          if (session.answers.isFlushed(number)) {
+            changes.putAnswer(session.id, number, null);
+          }
+        });
+  }
+
+  /// Deletes the answers that the client no longer needs. Does nothing if the command has ended the
+  /// session.
+  private void acknowledge(Session session, long upTo) {
+    if (upTo > session.answers.acknowledged() && sessions.containsKey(session.id)) {
+      delete(session, upTo);
+      onChange(session);
+    }
+  }
+
+  /// Applies a command of a session, unless it has taken effect before or never may.
+  ///
+  /// @param maxReply longer answers are returned in the form in which they are stored
+  /// @param write makes the command's changes and returns its answer. It may replace the memtable,
+  ///   so nothing is written to the memtable before
+  /// @return [Settled] if the answer is final. After any other outcome, the command may still take
+  ///   effect, or may have taken effect
+  public Outcome apply(Command command, long revision, long maxReply, Supplier<Outcome> write) {
+    var session = sessions.get(command.session());
+    if (session == null) {
+      return new Outcome.Failed(Failure.SESSION_ENDED);
+    }
+    long acknowledged = Math.max(session.answers.acknowledged(), command.acknowledged());
+    var outcome =
+        command.type() == Command.Type.ACKNOWLEDGE
+            ? new Outcome.Done(revision, Bytes.EMPTY)
+            : answer(session, acknowledged, command, maxReply, write);
+    acknowledge(session, acknowledged);
+    return outcome;
+  }
+
+  private Outcome answer(
+      Session session, long acknowledged, Command command, long maxReply, Supplier<Outcome> write) {
+    long number = command.sequence();
+    if (number <= acknowledged) {
+      return new Outcome.Failed(Failure.ACKNOWLEDGED);
+    }
+    var stored = session.answers.get(number);
+    if (stored != null) {
+      return stored;
+    } else if (number - acknowledged > WriteLimits.MAX_UNACKNOWLEDGED) {
+      return new Outcome.Failed(Failure.TOO_MANY_UNACKNOWLEDGED);
+    } else if (command.type() == Command.Type.SETTLE) {
+      return store(
+          session, acknowledged, number, new Settled(new Outcome.Failed(Failure.GIVEN_UP), false));
+    } else if (answerBytes >= WriteLimits.MAX_ANSWER_BYTES) {
+      return new Outcome.Failed(Failure.TOO_MANY_ANSWERS);
+    }
+    var answer = write.get();
+    if (answer instanceof Outcome.Locked
+        || (answer instanceof Outcome.Failed(var why) && isTemporary(why))) {
+      return answer;
+    }
+    var kept =
+        store(
+            session,
+            acknowledged,
+            number,
+            StoredAnswer.of(command.type() == Command.Type.TXN, answer));
+    return answer instanceof Outcome.Done(_, Bytes body) && body.length() <= maxReply
+        ? new Settled(answer, false)
+        : kept;
+  }
+
+  /// Alarms refuse a command only until they are disarmed, so it may take effect later.
+  private static boolean isTemporary(Failure why) {
+    return why == Failure.NO_SPACE || why == Failure.CORRUPT;
+  }
+
+  private Settled store(Session session, long acknowledged, long number, Settled answer) {
+    acknowledge(session, acknowledged);
+    // The command may have revoked the session's own lease.
+    if (sessions.containsKey(session.id)) {
+      keep(session, number, answer);
+      onChange(session);
+    }
+    return answer;
+  }
+
+  /// Writes everything, to compare replicas.
+  public void write(WireWriter out) {
+    for (var session : List.copyOf(sessions.values())) {
+      out.u64(session.id);
+      SessionState.CODEC.write(session.state(), out);
+      session.answers.forEach((number, answer) -> {
+        out.varint(number);
+        StoredAnswer.CODEC.write(answer, out);
+      });
+    }
+  }
+}

@@ -1,0 +1,19 @@
+/// Sessions: a client's identity with numbered writes, so that a write takes effect once, even if
+/// its answer was lost and the client repeated it at another node.
+///
+/// - A command with a session has a number in it. The store keeps its answer atomically with its
+///   changes. A repeated number gets that answer and has no other effect.
+/// - Each command also names the number up to which the client needs no answers any more. These
+///   numbers have no effect from then on, and their answers are deleted.
+/// - To cancel a command, the client *settles* its number. If the command has not taken effect by
+///   then, it never will.
+/// - A session ends with its lease. Its id contains the position of the command that opened it, so
+///   an id is never used twice.
+///
+/// Sessions are part of images and the same on all replicas, so nothing here may depend on the
+/// settings or the memory of a node. A restore into a new cluster ends all sessions, and their
+/// leases and keys with them.
+@NullMarked
+package io.quorate.store.etcd.session;
+
+import org.jspecify.annotations.NullMarked;

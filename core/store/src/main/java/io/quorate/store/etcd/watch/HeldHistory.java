@@ -1,0 +1,150 @@
+package io.quorate.store.etcd.watch;
+
+import static java.util.Objects.requireNonNull;
+
+import io.quorate.store.storage.engine.Engine;
+import io.quorate.store.storage.mvcc.Meta.Revisions;
+import io.quorate.store.storage.mvcc.StoreView;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// The history of a store as it was at one moment. Later compactions do not change it. It keeps
+/// their disk space until it is released, and ends by itself when the store is replaced or closed.
+///
+/// Belongs to the loop.
+public final class HeldHistory {
+  /// A walk over the history. Between its steps, the reader does other work.
+  public interface Walk {
+    /// The first revision.
+    long from();
+
+    /// Continues where the last step has ended. Runs on the reader.
+    ///
+    /// @return whether another step follows
+    boolean step(History history);
+
+    /// Asked on the loop before each step.
+    boolean isAbandoned();
+  }
+
+  /// Is told of the end of a walk, on the loop.
+  public interface Ending {
+    /// @param isComplete false if the walk was abandoned, or the store was replaced or closed
+    void onEnd(boolean isComplete);
+  }
+
+  private final HeldHistories all;
+  private final Revisions revisions;
+
+  /// The readings that wait for the snapshot.
+  private final List<Reading> early = new ArrayList<>();
+
+  private Engine.@Nullable Snapshot snapshot;
+  private int readings;
+  private boolean isReleased;
+
+  HeldHistory(HeldHistories all, Revisions revisions) {
+    this.all = all;
+    this.revisions = revisions;
+  }
+
+  /// Whether it has all changes of a revision, with their previous values.
+  public boolean covers(long revision) {
+    return !isReleased && revisions.compacted() < revision && revision <= newest();
+  }
+
+  /// The store's revision at that moment. A walk may find a few later ones.
+  public long newest() {
+    return revisions.newest();
+  }
+
+  /// Starts a walk. Must not be called after [#release].
+  ///
+  /// @param ending is never called within this call
+  public void read(Walk walk, Ending ending) {
+    var reading = new Reading(walk, ending);
+    readings++;
+    if (snapshot == null) {
+      early.add(reading);
+    } else {
+      reading.runStep();
+    }
+  }
+
+  /// Frees the history once the walks that have started are done. May be called repeatedly.
+  public void release() {
+    isReleased = true;
+    all.forget(this);
+    closeIfUnused();
+  }
+
+  void onSnapshot(Engine.Snapshot taken) {
+    snapshot = taken;
+    all.engine().retain();
+    var due = List.copyOf(early);
+    early.clear();
+    due.forEach(Reading::proceed);
+    closeIfUnused();
+  }
+
+  private void closeIfUnused() {
+    if (isReleased && readings == 0 && snapshot != null) {
+      snapshot.close();
+      snapshot = null;
+      all.engine().release(); // also lets it delete the files that the snapshot has kept
+    }
+  }
+
+  /// The reader uses it during a step, the loop in between.
+  private final class Reading {
+    private final Walk walk;
+    private final Ending ending;
+    private @Nullable History history;
+
+    Reading(Walk walk, Ending ending) {
+      this.walk = walk;
+      this.ending = ending;
+    }
+
+    void proceed() {
+      if (all.isStopped() || walk.isAbandoned()) {
+        end(false);
+      } else {
+        runStep();
+      }
+    }
+
+    void runStep() {
+      var state = requireNonNull(snapshot);
+      all.engine().run(all.reader(), _ -> step(state), this::onStep);
+    }
+
+    private boolean step(Engine.Snapshot state) {
+      if (history == null) {
+        // The snapshot may record a later compaction, but nothing is purged for that yet.
+        var stored = StoreView.of(state);
+        var shown = new Revisions(stored.revisions().newest(), revisions.compacted());
+        history = new History(new StoreView(state, stored.keys(), shown), walk.from());
+      }
+      return walk.step(history);
+    }
+
+    private void onStep(boolean hasMore) {
+      if (hasMore) {
+        proceed();
+      } else {
+        end(true);
+      }
+    }
+
+    private void end(boolean isComplete) {
+      if (history != null) {
+        history.close();
+      }
+      readings--;
+      closeIfUnused();
+      ending.onEnd(isComplete);
+    }
+  }
+}

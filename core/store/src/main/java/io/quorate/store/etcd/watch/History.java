@@ -1,0 +1,77 @@
+package io.quorate.store.etcd.watch;
+
+import io.quorate.base.Bytes;
+import io.quorate.store.etcd.request.KeyRange;
+import io.quorate.store.storage.mvcc.KeyValues;
+import io.quorate.store.storage.mvcc.Keys;
+import io.quorate.store.storage.mvcc.Meta;
+import io.quorate.store.storage.mvcc.RetainedChanges;
+import io.quorate.store.storage.mvcc.StoreView;
+import org.jspecify.annotations.Nullable;
+
+/// Iterates over the changes in a fixed state from a revision on, in order. Initially before the
+/// first one. Not thread-safe, and valid only within the read that it is passed to.
+public final class History implements AutoCloseable {
+  private final Keys keys;
+  private final Meta.Revisions revisions;
+  private final RetainedChanges content;
+
+  public History(StoreView state, long from) {
+    this.keys = state.keys();
+    this.revisions = state.revisions();
+    this.content =
+        new RetainedChanges(
+            keys, revisions, Meta.purgeProgress(state.engine()), from, revisions.newest());
+  }
+
+  /// Changes below this revision are discarded; -1 if nothing was compacted.
+  public long compacted() {
+    return revisions.compacted();
+  }
+
+  /// The newest revision of the state.
+  public long newest() {
+    return revisions.newest();
+  }
+
+  /// Iterates over the keys of a range that existed at a revision, in key order.
+  public Keys.Walk walk(KeyRange range, long revision) {
+    return keys.walk(range, revision);
+  }
+
+  /// @return false at the end
+  public boolean next() {
+    return content.next();
+  }
+
+  public long revision() {
+    return content.mod();
+  }
+
+  public Bytes key() {
+    return KeyValues.key(content.keyValue());
+  }
+
+  /// @param previousToo whether to read the previous key-value as well; it is missing if it was
+  ///   compacted
+  public Event event(boolean previousToo) {
+    var keyValue = content.keyValue();
+    var version = KeyValues.ofStored(keyValue);
+    return new Event(
+        content.mod(),
+        version.isDelete(),
+        keyValue,
+        previousToo && !version.isCreation() ? previous(KeyValues.key(keyValue)) : null);
+  }
+
+  private @Nullable Bytes previous(Bytes key) {
+    long before = content.mod() - 1;
+    var version = before < revisions.compacted() ? null : keys.live(key, before);
+    return version == null ? null : keys.keyValue(key, version);
+  }
+
+  @Override
+  public void close() {
+    content.close();
+  }
+}

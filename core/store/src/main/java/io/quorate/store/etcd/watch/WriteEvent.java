@@ -1,0 +1,89 @@
+package io.quorate.store.etcd.watch;
+
+import io.quorate.base.Bytes;
+import io.quorate.store.etcd.request.KeyRange;
+import io.quorate.store.storage.memtable.Memtable;
+import io.quorate.store.storage.mvcc.Change;
+import io.quorate.store.storage.mvcc.Keys;
+import io.quorate.store.storage.mvcc.PendingDelete;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// The changes of one write. All have the same revision.
+public final class WriteEvent {
+  private final long revision;
+  private final List<Change> changes;
+  private final List<PendingDelete> pending;
+  private final Memtable within;
+  private final Keys keys;
+
+  /// @param changes without those of the pending deletes
+  /// @param within a memtable that contains them, and possibly others
+  /// @param keys the state after the write
+  public WriteEvent(
+      long revision,
+      List<Change> changes,
+      List<PendingDelete> pending,
+      Memtable within,
+      Keys keys) {
+    this.pending = pending;
+    this.revision = revision;
+    this.changes = changes;
+    this.within = within;
+    this.keys = keys;
+  }
+
+  public long revision() {
+    return revision;
+  }
+
+  /// Whether it lists all changes. If not, the write has deleted many more keys, which only
+  /// [#mayChange] and the history know.
+  public boolean isComplete() {
+    return pending.isEmpty();
+  }
+
+  /// The number of listed changes.
+  public int size() {
+    return changes.size();
+  }
+
+  /// The size of the previous key-values, as far as it is known without reading them.
+  public long previousSize() {
+    long size = 0;
+    for (var change : changes) {
+      var before = change.versionBefore(revision);
+      size += before == null ? 0 : before.size();
+    }
+    return size;
+  }
+
+  /// Whether the write may have changed a key of the range. Fast; true may be wrong, false never
+  /// is.
+  public boolean mayChange(KeyRange range) {
+    var next = within.newest().ceilingKey(range.from());
+    return (next != null && range.contains(next))
+        || pending.stream().anyMatch(delete -> delete.range().overlaps(range));
+  }
+
+  /// @param index from 0 on
+  public Bytes key(int index) {
+    return changes.get(index).key();
+  }
+
+  /// @param index from 0 on
+  /// @param previousToo whether to read the previous key-value as well
+  public Event event(int index, boolean previousToo) {
+    var change = changes.get(index);
+    return new Event(
+        revision,
+        change.version().isDelete(),
+        change.keyValue(),
+        previousToo ? previous(change) : null);
+  }
+
+  private @Nullable Bytes previous(Change change) {
+    var before = change.version().isCreation() ? null : change.versionBefore(revision);
+    return before == null ? null : keys.keyValue(change.key(), before);
+  }
+}

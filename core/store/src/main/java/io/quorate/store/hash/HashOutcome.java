@@ -1,8 +1,0 @@
-package io.quorate.store.hash;
-
-import io.quorate.api.errors.Failure;
-
-/// The result of a request for the store's hash.
-public sealed interface HashOutcome permits StoreHash, HashOutcome.Failed {
-  record Failed(Failure failure) implements HashOutcome {}
-}

@@ -1,8 +1,0 @@
-/// The leases of a store.
-///
-/// The keys attached to a lease are an index in the engine. It follows from the live versions of
-/// the keys, so images need not contain it.
-@NullMarked
-package io.quorate.store.lease;
-
-import org.jspecify.annotations.NullMarked;

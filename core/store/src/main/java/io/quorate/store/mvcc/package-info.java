@@ -1,6 +1,0 @@
-/// The multi-version key index, and the records beside it: how they are stored in an engine and
-/// read from it.
-@NullMarked
-package io.quorate.store.mvcc;
-
-import org.jspecify.annotations.NullMarked;

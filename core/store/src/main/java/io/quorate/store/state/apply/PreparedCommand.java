@@ -1,0 +1,99 @@
+package io.quorate.store.state.apply;
+
+import io.quorate.base.Bytes;
+import io.quorate.store.etcd.command.Action;
+import io.quorate.store.etcd.command.Command;
+import io.quorate.store.etcd.command.LeaseExpiry;
+import io.quorate.store.etcd.command.TreeCommand;
+import io.quorate.store.etcd.keys.DeleteRules;
+import io.quorate.store.etcd.keys.KvWrites;
+import io.quorate.store.etcd.keys.Write;
+import io.quorate.store.etcd.query.ResponseBudget;
+import io.quorate.store.etcd.request.Outcome;
+import io.quorate.store.storage.cache.LiveKeyCache;
+import io.quorate.store.storage.engine.Engine.Family;
+import io.quorate.store.storage.memtable.LayeredKeys;
+import io.quorate.store.storage.memtable.Memtable;
+import io.quorate.store.storage.memtable.Memtables;
+import io.quorate.store.storage.mvcc.Change;
+import io.quorate.store.storage.mvcc.Layout;
+import io.quorate.store.storage.mvcc.Meta;
+import io.quorate.store.storage.mvcc.Meta.Revisions;
+import io.quorate.store.storage.mvcc.PendingDelete;
+import io.quorate.store.storage.mvcc.StoreView;
+import io.quorate.store.zookeeper.Tree;
+import io.quorate.store.zookeeper.TreeChange;
+import java.util.ArrayList;
+import java.util.List;
+
+/// The effect of a command that scans many keys, computed by the reader before the command is
+/// applied. So the loop is not blocked, and heartbeats are not delayed.
+///
+/// No other command is applied meanwhile, and the reader uses an engine that contains everything
+/// applied before. So the result is the same as on the loop, on every replica and in every replay.
+///
+/// The keys of a large delete are only counted here. [DeleteWriter] writes their changes later.
+///
+/// @param changes the changes of all its writes
+/// @param writes one for each revision
+/// @param inTree what its writes have done, if the store is a tree
+/// @param outcome the outcome, unless an alarm or an invalid request rejects the command first
+public record PreparedCommand(
+    Memtable changes, List<AppliedWrite> writes, List<TreeChange> inTree, Outcome outcome) {
+  /// The changes of one revision.
+  ///
+  /// @param changes without those of the pending deletes
+  public record AppliedWrite(long revision, List<Change> changes, List<PendingDelete> pending) {
+    static AppliedWrite of(Write write) {
+      return new AppliedWrite(
+          write.revision(), List.copyOf(write.changes()), write.pendingDeletes());
+    }
+  }
+
+  /// @param state contains everything applied before
+  /// @param slice a larger delete becomes pending
+  /// @param budget for the response
+  /// @param responseNeeded whether a local caller waits for the response
+  static PreparedCommand of(
+      Bytes command,
+      StoreView state,
+      DeleteRules.Slice slice,
+      ResponseBudget budget,
+      boolean responseNeeded) {
+    long featureLevel = Meta.featureLevel(state.engine());
+    var rules = DeleteRules.of(featureLevel, slice);
+    var changed = new Memtables();
+    var parts = new ArrayList<AppliedWrite>();
+    var writes =
+        new KvWrites(
+            new LayeredKeys(changed, new LiveKeyCache(0, 0), state.keys()),
+            changed,
+            lease -> state.engine().get(Family.META, Layout.lease(lease)) != null,
+            () -> after(parts, state.revisions()),
+            () -> rules,
+            write -> parts.add(AppliedWrite.of(write)));
+    var inTree = new ArrayList<TreeChange>();
+    var tree = new Tree(writes, featureLevel, inTree::add);
+    var outcome = outcome(command, writes, tree, budget, responseNeeded);
+    return new PreparedCommand(changed.active(), parts, inTree, outcome);
+  }
+
+  private static Revisions after(List<AppliedWrite> writes, Revisions before) {
+    return writes.isEmpty()
+        ? before
+        : new Revisions(writes.getLast().revision(), before.compacted());
+  }
+
+  private static Outcome outcome(
+      Bytes encoded, KvWrites writes, Tree tree, ResponseBudget budget, boolean responseNeeded) {
+    return switch (Action.of(encoded)) {
+      case Action.Write write -> writes.apply(write.op(), budget, responseNeeded);
+      case Action.Revoke revoke -> tree.revoke(List.of(revoke.request().id()));
+      case LeaseExpiry expiry -> tree.revoke(expiry.leases());
+      case TreeCommand.Close close -> tree.revoke(List.of(close.session()));
+      default ->
+          throw new IllegalArgumentException(
+              "not a command that scans keys: " + Command.typeOf(encoded));
+    };
+  }
+}

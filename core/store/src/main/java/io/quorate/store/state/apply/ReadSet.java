@@ -1,0 +1,200 @@
+package io.quorate.store.state.apply;
+
+import io.quorate.base.Bytes;
+import io.quorate.base.MalformedException;
+import io.quorate.store.etcd.command.Action;
+import io.quorate.store.etcd.command.Command;
+import io.quorate.store.etcd.command.TreeCommand;
+import io.quorate.store.etcd.commit.ReadCheck;
+import io.quorate.store.etcd.keys.Transaction;
+import io.quorate.store.etcd.request.Compare;
+import io.quorate.store.etcd.request.KeyRange;
+import io.quorate.store.etcd.request.Request;
+import io.quorate.store.etcd.request.SeenRange;
+import io.quorate.store.etcd.request.TransactionPart;
+import io.quorate.store.etcd.watch.WriteObserver;
+import io.quorate.store.storage.memtable.LayeredKeys;
+import io.quorate.store.zookeeper.Tree;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/// What has to be read from the engine before some commands are applied: keys, ranges and the keys
+/// of leases.
+public final class ReadSet implements Action.Reads {
+  /// @param withValues whether the values are needed as well
+  record Range(KeyRange keys, boolean withValues) {}
+
+  /// If a transaction has read more single keys, they count as scans: the cache may not hold them
+  /// all.
+  private static final int MAX_FETCHED_READS = 1_000;
+
+  private final LayeredKeys inMemory;
+  private final @Nullable WriteObserver observer;
+
+  /// For each key, whether its value is needed as well.
+  private final Map<Bytes, Boolean> keys = new LinkedHashMap<>();
+
+  private final List<Range> ranges = new ArrayList<>();
+  private final List<Long> leases = new ArrayList<>();
+  private final List<SeenRange> seen = new ArrayList<>();
+
+  private ReadSet(LayeredKeys inMemory, @Nullable WriteObserver observer) {
+    this.inMemory = inMemory;
+    this.observer = observer;
+  }
+
+  /// Those of some keys whose values are not in memory.
+  public static ReadSet values(LayeredKeys inMemory, List<Bytes> keys) {
+    var readSet = new ReadSet(inMemory, null);
+    keys.forEach(readSet::valueOf);
+    return readSet;
+  }
+
+  /// What these commands will read and is not in memory yet.
+  ///
+  /// @param observer may need previous values; null if there is none
+  static ReadSet of(
+      Iterable<Bytes> commands, LayeredKeys inMemory, @Nullable WriteObserver observer) {
+    var readSet = new ReadSet(inMemory, observer);
+    for (var encoded : commands) {
+      try {
+        var command = Command.decode(encoded);
+        if (!command.type().is(Action.Naming.class)) {
+          command.action().declareReads(readSet);
+        }
+      } catch (MalformedException e) {
+        // The command will fail without reading anything.
+      }
+    }
+    return readSet;
+  }
+
+  boolean isEmpty() {
+    return keys.isEmpty() && ranges.isEmpty() && leases.isEmpty();
+  }
+
+  /// Whether it contains ranges or leases, not only single keys.
+  boolean hasScans() {
+    return !ranges.isEmpty() || !leases.isEmpty();
+  }
+
+  public Map<Bytes, Boolean> keys() {
+    return keys;
+  }
+
+  List<Range> ranges() {
+    return ranges;
+  }
+
+  List<Long> leases() {
+    return leases;
+  }
+
+  /// The reads of transactions across groups that the commands check.
+  List<SeenRange> seen() {
+    return seen;
+  }
+
+  @Override
+  public void keysOf(long lease) {
+    leases.add(lease);
+  }
+
+  @Override
+  public void versionOf(Bytes key) {
+    key(key, false);
+  }
+
+  @Override
+  public void valueOf(Bytes key) {
+    key(key, true);
+  }
+
+  @Override
+  public void tree(TreeCommand command) {
+    Tree.declareReads(command, this);
+  }
+
+  @Override
+  public void part(TransactionPart part) {
+    if (part.check(Integer.MAX_VALUE) != null) {
+      return; // The command will fail without reading anything.
+    }
+    seen.addAll(part.reads());
+    for (var range : ReadCheck.scannedBy(part.reads())) {
+      if (part.reads().size() > MAX_FETCHED_READS) {
+        ranges.add(new Range(range, false));
+      } else {
+        keys(range, false);
+      }
+    }
+    op(part.writes());
+  }
+
+  @Override
+  public void op(Request.Op op) {
+    switch (op) {
+      case Request.Put put ->
+          key(put.key(), put.prevKv() || put.ignoreValue() || isObserved(put.key()));
+      case Request.DeleteRange delete ->
+          keys(delete.keys(), delete.prevKv() || isObserved(delete.keys()));
+      case Request.Range range -> keys(range.keys(), !range.keysOnly() && !range.countOnly());
+      case Request.Txn txn -> {
+        for (var compare : txn.compares()) {
+          keys(compare.keys(), compare.target() == Compare.Target.VALUE);
+        }
+        txn.success().forEach(this::op);
+        boolean isUnlikely = !txn.failure().isEmpty() && willSucceed(txn);
+        for (var each : txn.failure()) {
+          if (isUnlikely && each instanceof Request.Range range && range.keys().isSingle()) {
+            key(range.key(), false);
+          } else {
+            op(each);
+          }
+        }
+      }
+      case Request.Nothing _ -> {}
+    }
+  }
+
+  /// Whether a transaction would succeed now, as far as memory tells. A compare-and-swap reads the
+  /// key if it fails, and that value need not be fetched otherwise. If an earlier command makes it
+  /// fail after all, the value is in the memtable, or is read when it is needed.
+  private boolean willSucceed(Request.Txn txn) {
+    for (var compare : txn.compares()) {
+      if (!compare.keys().isSingle()
+          || !inMemory.isInMemory(
+              compare.keys().from(), compare.target() == Compare.Target.VALUE)) {
+        return false;
+      }
+    }
+    return Transaction.succeeds(txn, inMemory);
+  }
+
+  private boolean isObserved(Bytes key) {
+    return observer != null && observer.needsPrevious(key);
+  }
+
+  private boolean isObserved(KeyRange range) {
+    return range.isSingle()
+        ? isObserved(range.from())
+        : observer != null && observer.needsPrevious();
+  }
+
+  private void keys(KeyRange range, boolean withValues) {
+    if (range.isSingle()) {
+      key(range.from(), withValues);
+    } else if (!range.isEmpty()) {
+      ranges.add(new Range(range, withValues));
+    }
+  }
+
+  private void key(Bytes key, boolean withValue) {
+    if (!inMemory.isInMemory(key, withValue)) {
+      keys.merge(key, withValue, Boolean::logicalOr);
+    }
+  }
+}

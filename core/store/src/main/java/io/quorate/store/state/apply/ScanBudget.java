@@ -1,0 +1,62 @@
+package io.quorate.store.state.apply;
+
+import io.quorate.store.storage.mvcc.EngineKeys;
+
+/// How many keys a command may scan on the loop. This is checked before the command is applied,
+/// because it cannot be interrupted.
+///
+/// Deleted keys count until they are purged, and a large key or value counts as several keys. A
+/// range or lease counts as one key even if it is empty, because it takes a read to find that out.
+final class ScanBudget {
+  /// Reading a value of this size takes as long as scanning a key.
+  private static final int VALUE_BYTES = 8 << 10;
+
+  private final Layers layers;
+  private long keysLeft;
+
+  ScanBudget(Layers layers, int keys) {
+    this.layers = layers;
+    this.keysLeft = keys;
+  }
+
+  /// Whether the scans of a command exceed the budget. Takes no longer than the budget allows.
+  boolean isExceededBy(ReadSet readSet) {
+    readSet.ranges().forEach(this::scan);
+    readSet.leases().forEach(this::scan);
+    return keysLeft <= 0;
+  }
+
+  private void scan(ReadSet.Range range) {
+    if (keysLeft <= 0) {
+      return;
+    }
+    keysLeft--;
+    keysLeft -= layers.memtables().count(range.keys(), (int) Math.max(0, keysLeft));
+    try (var walk = new EngineKeys(layers.engine().engine()).walkWithDeleted(range.keys())) {
+      while (keysLeft > 0 && walk.next()) {
+        keysLeft -= cost(range.withValues() ? walk.version().size() : walk.key().length());
+      }
+    }
+  }
+
+  private static int cost(int bytes) {
+    return 1 + bytes / VALUE_BYTES;
+  }
+
+  private void scan(long lease) {
+    if (keysLeft <= 0) {
+      return;
+    }
+    keysLeft--;
+    try (var walk = new EngineKeys(layers.engine().engine()).attached(lease)) {
+      while (keysLeft > 0 && walk.next()) {
+        keysLeft -= cost(walk.key().length());
+      }
+    }
+    var inMemtables = layers.memtables().attached(lease).iterator();
+    while (keysLeft > 0 && inMemtables.hasNext()) {
+      inMemtables.next();
+      keysLeft--;
+    }
+  }
+}

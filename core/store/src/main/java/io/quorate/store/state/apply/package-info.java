@@ -1,0 +1,18 @@
+/// Prepares commands so that the loop can apply them without waiting for storage.
+///
+/// - A put needs the previous version of its key. It comes from a memtable or from the cache of
+///   live versions. If it is in neither, [Fetcher] reads it while the batch is still being decided.
+/// - A command that would scan more than 1,000 keys is too slow for the loop. Deleted keys count
+///   until they are purged. [ScanBudget] detects such a command, and the reader computes its
+///   changes as a [PreparedCommand]. No other command is applied meanwhile, and the loop then
+///   applies the changes in one step. The reader checks the reads of a transaction across groups in
+///   the same way.
+/// - A delete of more than 1,000 keys is applied without its changes: the command only stores a
+///   *pending delete*, which hides the keys. [DeleteWriter] then writes the changes in slices,
+///   while later commands are applied.
+/// - [ApplyGate] also delays commands while the memtables are full. It checks this before each
+///   command, so an entry may pause between two commands.
+@NullMarked
+package io.quorate.store.state.apply;
+
+import org.jspecify.annotations.NullMarked;

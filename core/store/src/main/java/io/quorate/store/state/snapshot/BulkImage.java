@@ -1,0 +1,140 @@
+package io.quorate.store.state.snapshot;
+
+import static io.quorate.base.InvariantException.require;
+
+import io.quorate.base.Bytes;
+import io.quorate.base.WireWriter;
+import io.quorate.replica.StateMachine.Durable;
+import io.quorate.replica.StateMachine.Image;
+import io.quorate.store.storage.engine.Engine;
+import io.quorate.store.storage.engine.Engine.Family;
+import io.quorate.store.storage.engine.EngineView;
+import io.quorate.store.storage.engine.SharedEngine;
+import io.quorate.store.storage.mvcc.Meta;
+import io.quorate.store.storage.values.StoredState;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// An image that holds a store as it is stored. Its receiver writes sorted files, and need not look
+/// at a value or build an index.
+///
+/// The content of all [pieces][PieceChain], joined, is: 03, the feature level, and the last applied
+/// entry. Then come these items, in this order. None is split between pieces.
+///
+/// | kind | item |
+/// | --- | --- |
+/// | 01 | the number of a value file, and its next bytes |
+/// | 02, 03, 04 | key and value of an entry of `REV`, `IDX` or `META`, in the order of the keys |
+/// | 00 | the end |
+public final class BulkImage implements Image {
+  static final int VERSION = 3;
+  static final int END = 0;
+  static final int FILE = 1;
+  static final int FIRST_FAMILY = 2;
+  static final List<Family> FAMILIES = List.of(Family.REV, Family.IDX, Family.META);
+
+  private final Engine.Snapshot snapshot;
+  private final StoredState state;
+  private final Durable at;
+  private final PieceChain chain = new PieceChain();
+  private @Nullable SharedEngine user;
+  private boolean hasBegun;
+  private boolean isClosed;
+
+  /// An index into [#FAMILIES].
+  private int family;
+
+  private EngineView.@Nullable Cursor entries;
+
+  public BulkImage(Engine.Snapshot snapshot) {
+    this.snapshot = snapshot;
+    this.state = new StoredState(snapshot);
+    this.at = Meta.applied(snapshot);
+    require(at.appliedCommands() == 0, "the engine contains a part of an entry: %s", at);
+  }
+
+  /// Keeps the engine open until this image is closed.
+  public BulkImage using(SharedEngine engine) {
+    engine.retain();
+    user = engine;
+    return this;
+  }
+
+  @Override
+  public Durable at() {
+    return at;
+  }
+
+  // Synchronized, because a node that stops closes its images while the reader may use them.
+  @Override
+  public synchronized @Nullable Bytes next(int bytes) {
+    if (chain.hasEnded() || isClosed) {
+      return null;
+    }
+    var out = chain.begin(bytes);
+    if (!hasBegun) {
+      hasBegun = true;
+      out.u8(VERSION);
+      out.varint(Meta.featureLevel(snapshot));
+      Meta.APPLIED_CODEC.write(at, out);
+    }
+    if (addFilePart(out, bytes)) {
+      return chain.end(out, false);
+    }
+    do {
+      addEntry(out);
+    } while (family < FAMILIES.size() && out.length() < bytes);
+    boolean isLast = family == FAMILIES.size();
+    if (isLast) {
+      out.u8(END);
+    }
+    return chain.end(out, isLast);
+  }
+
+  private boolean addFilePart(WireWriter out, int bytes) {
+    var part = state.nextPart(bytes);
+    if (part != null) {
+      out.u8(FILE);
+      out.varint(part.file());
+      out.varint(part.bytes().stream().mapToLong(Bytes::length).sum());
+      part.bytes().forEach(out::raw);
+    }
+    return part != null;
+  }
+
+  /// Adds the next entry of the family, or moves on to the next family.
+  private void addEntry(WireWriter out) {
+    if (entries == null) {
+      entries = state.entries().cursor(FAMILIES.get(family), Bytes.EMPTY, null);
+    }
+    if (!entries.isValid()) {
+      entries.close();
+      entries = null;
+      family++;
+      return;
+    }
+    var key = entries.key();
+    var value = entries.value();
+    if (FAMILIES.get(family) == Family.REV) {
+      state.check(key, value);
+    }
+    out.u8(FIRST_FAMILY + family);
+    out.bytes(key);
+    out.bytes(value);
+    entries.next();
+  }
+
+  @Override
+  public synchronized void close() {
+    if (!isClosed) {
+      isClosed = true;
+      if (entries != null) {
+        entries.close();
+      }
+      snapshot.close();
+      if (user != null) {
+        user.release();
+      }
+    }
+  }
+}

@@ -1,0 +1,128 @@
+package io.quorate.store.state.snapshot;
+
+import io.quorate.base.Codec;
+import io.quorate.base.FeatureLevel;
+import io.quorate.base.MalformedException;
+import io.quorate.base.WireReader;
+import io.quorate.base.WireWriter;
+import io.quorate.journal.FormatException;
+import io.quorate.replica.StateMachine.Durable;
+import io.quorate.store.cluster.directory.ClusterPlan;
+import io.quorate.store.cluster.directory.GroupDirectory;
+import io.quorate.store.cluster.directory.NodeEntry;
+import io.quorate.store.storage.mvcc.Alarm;
+import io.quorate.store.storage.mvcc.Lessorship;
+import io.quorate.store.storage.mvcc.Meta;
+import java.util.List;
+
+/// The format of an image that lists the changes of a store. It does not depend on how they are
+/// stored. Snapshot files contain it, and replicas exchange it until they use a [BulkImage].
+///
+/// An image consists of pieces: see [PieceChain].
+///
+/// The content of all pieces, joined: the [Head]; each lease as 02, id, TTL, or as 07, id, TTL,
+/// start; each session as 03, id, state; each stored answer as 04, session, number, answer; each
+/// transaction across groups as 05, record; each record about users and roles as 06, key, value;
+/// each change as 01, revision, position, encoded `mvccpb.KeyValue`; finally 00 and the number of
+/// changes. The keys attached to a lease follow from the changes. No item is split between pieces.
+final class ImageFormat {
+  static final int VERSION = 1;
+
+  /// The format of an image with a feature level. Versions without feature levels refuse it.
+  static final int VERSION_WITH_LEVEL = 2;
+
+  static final int CHANGE = 1;
+  static final int END = 0;
+  static final int LEASE = 2;
+  static final int SESSION = 3;
+  static final int ANSWER = 4;
+  static final int TRANSACTION = 5;
+  static final int AUTH = 6;
+  static final int STARTED_LEASE = 7;
+
+  /// The start of an image.
+  ///
+  /// @param at the last applied entry, and the replica's own data for it
+  record Head(
+      Durable at,
+      Meta.Revisions revisions,
+      List<NodeEntry> nodes,
+      Lessorship lessorship,
+      List<Alarm> alarms,
+      long origin,
+      long featureLevel,
+      GroupDirectory groups,
+      ClusterPlan plan,
+      Meta.LoadProgress loadProgress,
+      long leaseTicks) {
+    static final Codec<Head> CODEC =
+        new Codec<>() {
+          @Override
+          public void write(Head head, WireWriter out) {
+            out.u8(head.featureLevel == 0 ? VERSION : VERSION_WITH_LEVEL);
+            if (head.featureLevel > 0) {
+              out.varint(head.featureLevel);
+            }
+            Meta.APPLIED_CODEC.write(head.at, out);
+            Meta.Revisions.CODEC.write(head.revisions, out);
+            NodeEntry.LIST_CODEC.write(head.nodes, out);
+            Lessorship.CODEC.write(head.lessorship, out);
+            Alarm.LIST_CODEC.write(head.alarms, out);
+            out.varint(head.origin);
+            if (FeatureLevel.GROUPS.isReachedAt(head.featureLevel)) {
+              GroupDirectory.CODEC.write(head.groups, out);
+            }
+            if (FeatureLevel.CHANGES.isReachedAt(head.featureLevel)) {
+              ClusterPlan.CODEC.write(head.plan, out);
+            }
+            if (FeatureLevel.HOMES.isReachedAt(head.featureLevel)) {
+              Meta.LoadProgress.CODEC.write(head.loadProgress, out);
+            }
+            if (FeatureLevel.LEASE_TICKS.isReachedAt(head.featureLevel)) {
+              out.varint(head.leaseTicks);
+            }
+          }
+
+          @Override
+          public Head read(WireReader in) throws MalformedException {
+            int version = in.u8();
+            if (version != VERSION && version != VERSION_WITH_LEVEL) {
+              throw new MalformedException(
+                  FormatException.message(
+                      "an image of the store", version, VERSION + " or " + VERSION_WITH_LEVEL));
+            }
+            long level = version == VERSION ? 0 : readLevel(in);
+            return new Head(
+                Meta.APPLIED_CODEC.read(in),
+                Meta.Revisions.CODEC.read(in),
+                NodeEntry.LIST_CODEC.read(in),
+                Lessorship.CODEC.read(in),
+                Alarm.LIST_CODEC.read(in),
+                in.count(),
+                level,
+                FeatureLevel.GROUPS.isReachedAt(level)
+                    ? GroupDirectory.CODEC.read(in)
+                    : GroupDirectory.EMPTY,
+                FeatureLevel.CHANGES.isReachedAt(level)
+                    ? ClusterPlan.CODEC.read(in)
+                    : ClusterPlan.NONE,
+                FeatureLevel.HOMES.isReachedAt(level)
+                    ? Meta.LoadProgress.CODEC.read(in)
+                    : Meta.LoadProgress.NOTHING,
+                FeatureLevel.LEASE_TICKS.isReachedAt(level) ? in.count() : 0);
+          }
+        };
+  }
+
+  private ImageFormat() {}
+
+  /// @throws MalformedException if this version does not support the feature level
+  static long readLevel(WireReader in) throws MalformedException {
+    long level = in.count();
+    if (level > FeatureLevel.UNDERSTOOD) {
+      throw new MalformedException(
+          FormatException.levelMessage("an image of the store", level, FeatureLevel.UNDERSTOOD));
+    }
+    return level;
+  }
+}

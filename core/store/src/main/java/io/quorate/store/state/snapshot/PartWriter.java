@@ -1,0 +1,145 @@
+package io.quorate.store.state.snapshot;
+
+import io.quorate.base.Bytes;
+import io.quorate.store.etcd.command.LoadPart;
+import io.quorate.store.etcd.request.Outcome;
+import io.quorate.store.storage.mvcc.KeyValues;
+import io.quorate.store.storage.mvcc.Meta;
+import io.quorate.store.storage.mvcc.SessionState;
+import io.quorate.store.storage.mvcc.TransactionRecord;
+import io.quorate.store.storage.mvcc.Version;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/// Cuts the content of a snapshot into the [LoadPart]s that fill a group on a running cluster.
+///
+/// Users, stored answers and unfinished transactions across groups are left out. Sessions end as in
+/// [SessionRemoval]. Memory holds one part, and the keys that are attached to sessions.
+public final class PartWriter implements StoreImport.Sink {
+  /// The limits of a part. A larger change gets a part of its own.
+  public record Size(int items, int bytes) {
+    /// A node applies such a part in a few milliseconds. It fits into a request whatever
+    /// `--max-request-bytes` is.
+    public static final Size DEFAULT = new Size(1000, 256 << 10);
+  }
+
+  private final Size size;
+  private final Consumer<Bytes> parts;
+  private final List<LoadPart.Lease> leases = new ArrayList<>();
+  private final List<LoadPart.KeyChange> changes = new ArrayList<>();
+  private final Set<Long> sessionLeases = new TreeSet<>();
+
+  /// The live keys that are attached to one of those leases, each with its lease.
+  private final Map<Bytes, Long> sessionKeys = new TreeMap<>();
+
+  private long index;
+  private long bytes;
+
+  /// @param parts takes each encoded part
+  public PartWriter(Size size, Consumer<Bytes> parts) {
+    this.size = size;
+    this.parts = parts;
+  }
+
+  @Override
+  public void lease(long id, long ttlSeconds) {
+    makeRoom(0);
+    leases.add(new LoadPart.Lease(id, ttlSeconds));
+  }
+
+  @Override
+  public void change(Version version, Bytes key, Bytes value) {
+    makeRoom((long) key.length() + value.length());
+    changes.add(new LoadPart.KeyChange(version, key.compact(), value.compact()));
+    if (sessionLeases.contains(version.lease())) {
+      sessionKeys.put(key.compact(), version.lease());
+    } else {
+      sessionKeys.remove(key);
+    }
+  }
+
+  private void makeRoom(long needed) {
+    int items = leases.size() + changes.size();
+    if (items == size.items || (items > 0 && bytes + needed > size.bytes)) {
+      write(null);
+    }
+    bytes += needed;
+  }
+
+  private void write(LoadPart.@Nullable End end) {
+    parts.accept(LoadPart.CODEC.encode(new LoadPart(index++, leases, changes, end)));
+    leases.clear();
+    changes.clear();
+    bytes = 0;
+  }
+
+  /// A reader of Quorate's snapshots that passes their content to this writer.
+  public SnapshotReader reader() {
+    return reader((_, _) -> {});
+  }
+
+  /// @param observer also gets the key and the version of each change
+  SnapshotReader reader(BiConsumer<Bytes, Version> observer) {
+    return new SnapshotReader(
+        new ImageReader.Sink() {
+          @Override
+          public void lease(long id, long ttlSeconds) {
+            PartWriter.this.lease(id, ttlSeconds);
+          }
+
+          @Override
+          public void session(long id, SessionState state) {
+            sessionLeases.add(state.lease());
+          }
+
+          @Override
+          public void change(Version version, Bytes key, Bytes keyValue) {
+            observer.accept(key, version);
+            PartWriter.this.change(version, key, KeyValues.value(keyValue));
+          }
+
+          @Override
+          public void answer(long session, long number, Outcome.Settled answer) {}
+
+          @Override
+          public void transaction(TransactionRecord record) {}
+
+          @Override
+          public void auth(Bytes key, Bytes value) {}
+        });
+  }
+
+  /// Writes the last part. The snapshot must have been verified to its end.
+  ///
+  /// @param bump added to the newest revision
+  /// @param markCompacted see [LoadPart.End]
+  /// @return the newest revision of the group
+  public long finish(SnapshotFormat.Head head, long bump, boolean markCompacted) {
+    long newest = Math.addExact(endSessions(head.newest()), bump);
+    write(new LoadPart.End(new Meta.Revisions(newest, head.compacted()), markCompacted));
+    return newest;
+  }
+
+  /// @return the newest revision afterwards
+  private long endSessions(long newest) {
+    var byLease = new TreeMap<Long, List<Bytes>>();
+    sessionKeys.forEach(
+        (key, lease) -> byLease.computeIfAbsent(lease, _ -> new ArrayList<>()).add(key));
+    long revision = newest;
+    for (var keys : byLease.values()) {
+      revision++;
+      for (int sub = 0; sub < keys.size(); sub++) {
+        change(Version.deleted(revision, sub), keys.get(sub), Bytes.EMPTY);
+      }
+    }
+    sessionLeases.forEach(lease -> lease(lease, 0));
+    return revision;
+  }
+}

@@ -1,0 +1,83 @@
+package io.quorate.store.state.snapshot;
+
+import io.quorate.base.Bytes;
+import io.quorate.base.MalformedException;
+import io.quorate.store.etcd.request.Request;
+import io.quorate.store.etcd.request.TransactionPart;
+import io.quorate.store.storage.mvcc.Version;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+
+/// Turns the snapshot of a surviving replica into the parts that fill the recovered group.
+///
+/// The revision jumps beyond those of lost writes. The writes of committed transactions follow, and
+/// then the sessions end. The history is compacted, so that no watch skips the lost writes unaware.
+public final class RecoveredParts {
+  private static final Version ABSENT = Version.deleted(0, 0);
+
+  private final List<Request.Txn> committed;
+  private final PartWriter writer;
+  private final SnapshotReader reader;
+  private final SnapshotParts chunks;
+
+  /// The newest version of each key that those transactions write.
+  private final Map<Bytes, Version> versions = new TreeMap<>();
+
+  /// @param committed the writes of the transactions that are prepared in the snapshot, and that
+  ///   their coordinators have committed
+  /// @param parts takes each encoded part
+  public RecoveredParts(List<Request.Txn> committed, Consumer<Bytes> parts) {
+    this.committed = List.copyOf(committed);
+    this.writer = new PartWriter(PartWriter.Size.DEFAULT, parts);
+    this.reader = writer.reader(versions::replace);
+    this.chunks = new SnapshotParts(reader::add);
+    committed.forEach(
+        txn -> txn.success().forEach(op -> versions.put(TransactionPart.keyOf(op), ABSENT)));
+  }
+
+  /// Takes the next bytes of the snapshot.
+  public void add(Bytes chunk) throws MalformedException {
+    chunks.add(chunk);
+  }
+
+  /// Writes the last parts.
+  ///
+  /// @param bump added to the revision of the snapshot
+  /// @return the revision of the recovered group
+  /// @throws MalformedException if the snapshot is incomplete
+  public long finish(long bump) throws MalformedException {
+    var head = reader.summary().head();
+    long newest = head.newest() + bump;
+    for (var txn : committed) {
+      newest += write(txn, newest + 1) ? 1 : 0;
+    }
+    return writer.finish(
+        new SnapshotFormat.Head(head.cluster(), newest, head.compacted()), 0, true);
+  }
+
+  /// @return whether a key has changed
+  private boolean write(Request.Txn txn, long revision) {
+    int sub = 0;
+    for (var op : txn.success()) {
+      var key = TransactionPart.keyOf(op);
+      var before = versions.getOrDefault(key, ABSENT);
+      if (op instanceof Request.Put put) {
+        long create = before.isDelete() ? revision : before.create();
+        change(
+            new Version(revision, sub++, create, before.version() + 1, put.lease()),
+            key,
+            put.value());
+      } else if (!before.isDelete()) {
+        change(Version.deleted(revision, sub++), key, Bytes.EMPTY);
+      }
+    }
+    return sub > 0;
+  }
+
+  private void change(Version version, Bytes key, Bytes value) {
+    versions.put(key, version);
+    writer.change(version, key, value);
+  }
+}

@@ -1,0 +1,74 @@
+package io.quorate.store.state.snapshot;
+
+import io.quorate.base.Bytes;
+import io.quorate.base.Codec;
+import io.quorate.base.WireWriter;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+
+/// The format of a snapshot file, which etcd's clients can save as well (etcd-M13, M14):
+///
+/// 1. magic number and format version, 4 bytes each
+/// 2. parts, each with its length in 4 bytes: first a [Head], then the pieces of an image
+///    ([ImageFormat])
+/// 3. 4 zero bytes, and more up to a multiple of 512 bytes
+/// 4. SHA-256 of everything before, 32 bytes
+public final class SnapshotFormat {
+  public static final int MAGIC = 0x51_53_4e_50;
+  public static final int VERSION = 1;
+
+  /// Maximum length of a part. It has room for the largest possible value.
+  public static final int MAX_PART = 1 << 30;
+
+  public static final int BLOCK = 512;
+  public static final int TRAILER = 32;
+
+  /// Describes a snapshot.
+  ///
+  /// @param cluster id of the cluster in which it was taken
+  /// @param newest the newest revision
+  /// @param compacted the compacted revision; -1 if nothing was compacted
+  public record Head(long cluster, long newest, long compacted) {
+    public Head(long cluster, ImageFormat.Head image) {
+      this(cluster, image.revisions().newest(), image.revisions().compacted());
+    }
+
+    public static final Codec<Head> CODEC =
+        Codec.of(
+            (head, out) -> {
+              out.u64(head.cluster);
+              out.varint(head.newest);
+              out.varint(head.compacted);
+            },
+            in -> new Head(in.u64(), in.count(), in.varint()));
+  }
+
+  private SnapshotFormat() {}
+
+  /// The start of a file, up to the first piece.
+  static Bytes beginning(Head head) {
+    var out = new WireWriter();
+    out.u32(MAGIC);
+    out.u32(VERSION);
+    var encoded = Head.CODEC.encode(head);
+    out.u32(encoded.length());
+    out.raw(encoded);
+    return out.toBytes();
+  }
+
+  /// The zero bytes after the last part: end mark and padding.
+  ///
+  /// @param before length of the file up to here
+  static Bytes end(long before) {
+    long rest = (before + 4) % BLOCK;
+    return Bytes.of(new byte[4 + (int) (rest == 0 ? 0 : BLOCK - rest)]);
+  }
+
+  public static MessageDigest digest() {
+    try {
+      return MessageDigest.getInstance("SHA-256");
+    } catch (NoSuchAlgorithmException e) {
+      throw new IllegalStateException(e);
+    }
+  }
+}

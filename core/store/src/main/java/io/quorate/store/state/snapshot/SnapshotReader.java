@@ -1,0 +1,162 @@
+package io.quorate.store.state.snapshot;
+
+import io.quorate.base.Bytes;
+import io.quorate.base.MalformedException;
+import io.quorate.base.WireReader;
+import io.quorate.base.WireWriter;
+import io.quorate.replica.Worker;
+import io.quorate.store.cluster.directory.GroupDirectory;
+import io.quorate.store.etcd.request.Outcome.Settled;
+import io.quorate.store.storage.engine.Engines;
+import io.quorate.store.storage.mvcc.Meta;
+import io.quorate.store.storage.mvcc.SessionState;
+import io.quorate.store.storage.mvcc.TransactionRecord;
+import io.quorate.store.storage.mvcc.Version;
+import io.quorate.store.storage.values.PointerCache;
+import io.quorate.store.storage.values.ValueLog;
+import java.nio.ByteBuffer;
+import org.jspecify.annotations.Nullable;
+
+/// Validates the parts of a snapshot file ([SnapshotFormat]). Optionally restores them into an
+/// engine.
+public final class SnapshotReader {
+  private static final Worker AT_ONCE =
+      (task, then) -> {
+        task.run();
+        then.run();
+      };
+
+  private static final ImageReader.Sink NOBODY =
+      new ImageReader.Sink() {
+        @Override
+        public void lease(long id, long ttlSeconds) {}
+
+        @Override
+        public void session(long id, SessionState state) {}
+
+        @Override
+        public void answer(long session, long number, Settled answer) {}
+
+        @Override
+        public void transaction(TransactionRecord record) {}
+
+        @Override
+        public void auth(Bytes key, Bytes value) {}
+
+        @Override
+        public void change(Version version, Bytes key, Bytes keyValue) {}
+      };
+
+  /// The content of a snapshot.
+  ///
+  /// @param changes number of changes
+  /// @param groups the cluster's other groups, whose data are not in it. Each has its confirmed era
+  ///   in place of the first
+  public record Summary(SnapshotFormat.Head head, long changes, GroupDirectory groups) {}
+
+  /// A group with which a new cluster begins.
+  ///
+  /// @param origin identifies the restored state; never 0
+  public record Restored(Meta.Revisions revisions, long origin) {}
+
+  private final ImageReader pieces;
+  private final @Nullable StoreInstallation filled;
+  private SnapshotFormat.@Nullable Head head;
+
+  /// Only validates.
+  public SnapshotReader() {
+    this(NOBODY);
+  }
+
+  /// Validates, and passes the content on.
+  SnapshotReader(ImageReader.Sink content) {
+    filled = null;
+    pieces = new ImageReader(content);
+  }
+
+  /// Validates and restores.
+  ///
+  /// @param directory an empty directory
+  public SnapshotReader(Engines engines, String directory) {
+    filled =
+        new StoreInstallation(
+            engines, AT_ONCE, directory, ValueLog.Sizes.DEFAULT, PointerCache.small());
+    pieces = filled.pieces();
+  }
+
+  /// @throws MalformedException if a snapshot of this version starts differently
+  public static void checkBeginning(int magic, int version) throws MalformedException {
+    if (magic != SnapshotFormat.MAGIC) {
+      throw new MalformedException(
+          "it is not a snapshot of Quorate or etcd (a compressed one must be unpacked first)");
+    } else if (version != SnapshotFormat.VERSION) {
+      throw new MalformedException(
+          "it has snapshot format %s, but this version supports only format %s: use the version that wrote it"
+              .formatted(version, SnapshotFormat.VERSION));
+    }
+  }
+
+  /// @throws MalformedException if it is not the next part
+  public void add(Bytes part) throws MalformedException {
+    if (head == null) {
+      var in = new WireReader(part);
+      head = SnapshotFormat.Head.CODEC.read(in);
+      in.expectEnd();
+      return;
+    }
+    if (filled != null) {
+      filled.addChanges(part);
+    } else {
+      pieces.add(part);
+    }
+  }
+
+  /// The content, after all parts were added.
+  ///
+  /// @throws MalformedException if parts are missing
+  public Summary summary() throws MalformedException {
+    var image = pieces.end();
+    if (head == null || head.newest() != image.revisions().newest()) {
+      throw new MalformedException("its head belongs to another snapshot");
+    }
+    return new Summary(head, pieces.count(), image.plan().withConfirmedEras(image.groups()));
+  }
+
+  /// Turns the restored state into the initial state of a new cluster. The sessions of the old
+  /// cluster end, and their leases and keys with them. Transactions across groups that were not
+  /// finished are dropped.
+  ///
+  /// @param trailer that of the file, which identifies the snapshot
+  /// @param bump added to the newest revision
+  /// @param markCompacted whether to compact up to the new revision. The log of a machine is kept
+  /// @param groups the restored groups beside `default`, if this is `default`
+  /// @throws MalformedException if parts are missing
+  public Restored finish(Bytes trailer, long bump, boolean markCompacted, GroupDirectory groups)
+      throws MalformedException {
+    var found = summary().head();
+    if (filled == null) {
+      throw new IllegalStateException("this reader only validates");
+    }
+    long newest = Math.addExact(filled.removeSessions(), bump);
+    long compacted = markCompacted && !filled.holdsMachine() ? newest : found.compacted();
+    var revisions = new Meta.Revisions(newest, compacted);
+    long origin = origin(trailer, revisions, groups);
+    filled.finishAsNewCluster(revisions, origin, groups);
+    filled.take().engine().close();
+    return new Restored(revisions, origin);
+  }
+
+  /// Identifies the restored state, so that the members of the new cluster can verify that all of
+  /// them begin with the same one. The directory contains the origin of each other group.
+  static long origin(Bytes trailer, Meta.Revisions revisions, GroupDirectory groups) {
+    var out = new WireWriter();
+    out.raw(trailer);
+    Meta.Revisions.CODEC.write(revisions, out);
+    if (!groups.equals(GroupDirectory.EMPTY)) {
+      GroupDirectory.CODEC.write(groups, out);
+    }
+    var digest = SnapshotFormat.digest();
+    digest.update(out.array(), 0, out.length());
+    return Math.max(1, ByteBuffer.wrap(digest.digest()).getLong() >>> 1);
+  }
+}

@@ -1,0 +1,264 @@
+package io.quorate.store.state.snapshot;
+
+import io.quorate.base.Bytes;
+import io.quorate.base.FeatureLevel;
+import io.quorate.base.MalformedException;
+import io.quorate.replica.StateMachine.Durable;
+import io.quorate.replica.StateMachine.Installation;
+import io.quorate.replica.Worker;
+import io.quorate.store.cluster.directory.GroupDirectory;
+import io.quorate.store.cluster.users.RestoredPolicy;
+import io.quorate.store.etcd.request.Outcome.Settled;
+import io.quorate.store.storage.engine.Batch;
+import io.quorate.store.storage.engine.Engine;
+import io.quorate.store.storage.engine.Engines;
+import io.quorate.store.storage.engine.SharedEngine;
+import io.quorate.store.storage.memtable.Memtable;
+import io.quorate.store.storage.mvcc.EngineKeys;
+import io.quorate.store.storage.mvcc.Keys;
+import io.quorate.store.storage.mvcc.MachineHead;
+import io.quorate.store.storage.mvcc.Meta;
+import io.quorate.store.storage.mvcc.SessionState;
+import io.quorate.store.storage.mvcc.StoredLeases;
+import io.quorate.store.storage.mvcc.TransactionRecord;
+import io.quorate.store.storage.mvcc.Version;
+import io.quorate.store.storage.values.PointerCache;
+import io.quorate.store.storage.values.ValueLog;
+import org.jspecify.annotations.Nullable;
+
+/// Fills a new engine with the pieces of an image, in the [ImageFormat] or as a [BulkImage].
+public final class StoreInstallation implements Installation, ImageReader.Sink {
+  /// A batch has the size of this many appends to a value file, because each batch needs an fsync.
+  private static final int APPENDS = 4;
+
+  private final Engines engines;
+  private final Worker storage;
+  private final String directory;
+  private final ValueLog.Sizes valueFiles;
+  private final PointerCache.Part pointers;
+
+  private @Nullable Engine engine;
+  private final ImageReader pieces = new ImageReader(this);
+
+  /// Takes all pieces if the image is in bulk.
+  private @Nullable BulkReader bulk;
+
+  private Memtable changes = new Memtable();
+  private long countedBytes;
+
+  public StoreInstallation(
+      Engines engines,
+      Worker storage,
+      String directory,
+      ValueLog.Sizes valueFiles,
+      PointerCache.Part pointers) {
+    this.pointers = pointers;
+    this.valueFiles = valueFiles;
+    this.engines = engines;
+    this.storage = storage;
+    this.directory = directory;
+  }
+
+  @Override
+  public String directory() {
+    return directory;
+  }
+
+  /// The pieces received so far.
+  ImageReader pieces() {
+    return pieces;
+  }
+
+  private Engine engine() {
+    if (engine == null) {
+      engine = ValueLog.open(openEmpty(), valueFiles, pointers);
+    }
+    return engine;
+  }
+
+  private Engine openEmpty() {
+    engines.delete(directory);
+    return engines.open(directory);
+  }
+
+  @Override
+  public void add(Bytes piece) throws MalformedException {
+    if (engine == null && !pieces.hasBegun() && BulkReader.reads(piece)) {
+      engine = openEmpty();
+      bulk = new BulkReader(engine, valueFiles);
+    }
+    if (bulk == null) {
+      addChanges(piece);
+    } else {
+      bulk.add(piece);
+    }
+  }
+
+  /// Adds a piece in the [ImageFormat].
+  void addChanges(Bytes piece) throws MalformedException {
+    boolean isFirst = !pieces.hasBegun();
+    pieces.add(piece);
+    if (isFirst && usesValueFiles()) {
+      var level = new Batch();
+      Meta.putFeatureLevel(level, pieces.featureLevel());
+      engine().write(level);
+    }
+    if (pieces.hasEnded() || changes.bytes() >= (long) APPENDS * valueFiles.appendBytes()) {
+      var batch = new Batch();
+      changes.addTo(batch);
+      engine().write(batch);
+      changes = new Memtable();
+    }
+  }
+
+  private boolean usesValueFiles() {
+    return FeatureLevel.VALUE_FILES.isReachedAt(pieces.featureLevel());
+  }
+
+  @Override
+  public void lease(long id, long ttlSeconds) {
+    lease(id, new Meta.Lease(ttlSeconds, 0));
+  }
+
+  @Override
+  public void lease(long id, Meta.Lease lease) {
+    changes.putLease(id, lease);
+  }
+
+  @Override
+  public void session(long id, SessionState state) {
+    changes.putSession(id, state);
+  }
+
+  @Override
+  public void answer(long session, long number, Settled answer) {
+    changes.putAnswer(session, number, answer);
+  }
+
+  @Override
+  public void transaction(TransactionRecord record) {
+    changes.putTransaction(record.id(), record);
+  }
+
+  @Override
+  public void auth(Bytes key, Bytes value) {
+    changes.putAuth(key, value);
+  }
+
+  @Override
+  public void change(Version version, Bytes key, Bytes keyValue) {
+    changes.add(version, keyValue, superseded(key, version));
+    countedBytes += version.countedBytes();
+  }
+
+  /// The live version of a key before this change; null if the change created the key.
+  private @Nullable Version superseded(Bytes key, Version version) {
+    return version.version() == 1 || changes.newest(key) != null
+        ? null
+        : new EngineKeys(engine()).live(key, Keys.NEWEST);
+  }
+
+  @Override
+  public Durable finish() throws MalformedException {
+    if (bulk != null) {
+      var at = bulk.finish();
+      engine = ValueLog.open(engine(), valueFiles, pointers);
+      return at;
+    }
+    var head = pieces.end();
+    var batch = new Batch();
+    Meta.putApplied(batch, head.at());
+    Meta.putLessorship(batch, head.lessorship());
+    Meta.putLeaseTicks(batch, head.leaseTicks());
+    Meta.putOrigin(batch, head.origin());
+    Meta.putFeatureLevel(batch, head.featureLevel());
+    putGroups(batch, head.groups());
+    head.alarms().forEach(alarm -> Meta.putAlarm(batch, alarm, true));
+    head.nodes().forEach(node -> Meta.putNode(batch, node.id(), node));
+    Meta.putPlan(batch, head.plan());
+    Meta.putLoadProgress(batch, head.loadProgress());
+    if (FeatureLevel.ACCOUNTS.isReachedAt(head.featureLevel())) {
+      Meta.putCountedBytes(batch, countedBytes);
+    }
+    finish(head, head.revisions(), batch);
+    return head.at();
+  }
+
+  /// Removes all sessions, together with their leases and keys, and all transactions across groups.
+  ///
+  /// @return the newest revision afterwards
+  long removeSessions() throws MalformedException {
+    return SessionRemoval.from(engine(), pieces.end().revisions().newest());
+  }
+
+  /// Whether the history is the log of a user's state machine.
+  boolean holdsMachine() {
+    return new EngineKeys(engine()).live(MachineHead.KEY, Keys.NEWEST) != null;
+  }
+
+  /// Turns the state into the initial state of a new cluster, without the nodes and the log
+  /// position of the old one.
+  ///
+  /// @param revisions the revisions of the new store
+  /// @param origin identifies this initial state
+  /// @param groups the groups beside this one with which the cluster begins
+  void finishAsNewCluster(Meta.Revisions revisions, long origin, GroupDirectory groups)
+      throws MalformedException {
+    var head = pieces.end();
+    var batch = new Batch();
+    Meta.putOrigin(batch, origin);
+    restartLeases(batch);
+    boolean hasPolicy = RestoredPolicy.fromSnapshot(engine(), groups::exists);
+    // Earlier versions must not open a store with users, value files, or a directory of groups.
+    boolean needsLevel = hasPolicy || usesValueFiles() || !groups.equals(GroupDirectory.EMPTY);
+    Meta.putFeatureLevel(batch, needsLevel ? head.featureLevel() : 0);
+    putGroups(batch, groups);
+    finish(head, revisions, batch);
+  }
+
+  /// Renewals after the snapshot are lost, so each lease gets its full TTL.
+  private void restartLeases(Batch batch) {
+    try (var leases = new StoredLeases(engine())) {
+      while (leases.next()) {
+        if (leases.lease().start() > 0) {
+          Meta.putLease(batch, leases.id(), new Meta.Lease(leases.ttlSeconds(), 0));
+        }
+      }
+    }
+  }
+
+  private static void putGroups(Batch batch, GroupDirectory groups) {
+    if (!groups.equals(GroupDirectory.EMPTY)) {
+      Meta.putGroups(batch, groups);
+    }
+  }
+
+  private void finish(ImageFormat.Head head, Meta.Revisions revisions, Batch batch) {
+    Meta.putRevisions(batch, revisions);
+    Meta.putPurgeProgress(batch, Meta.PurgeProgress.upTo(head.revisions().compacted()));
+    engine().write(batch);
+    engine().sync();
+  }
+
+  /// Hands over the filled engine. The caller has to release it.
+  public SharedEngine take() {
+    var filled = engine();
+    return new SharedEngine(engines, storage, directory, filled);
+  }
+
+  @Override
+  public void abandon() {
+    storage.run(
+        () -> {
+          if (bulk != null) {
+            bulk.close();
+          }
+          if (engine != null) {
+            engine.close();
+            engine = null;
+          }
+          engines.delete(directory);
+        },
+        () -> {});
+  }
+}

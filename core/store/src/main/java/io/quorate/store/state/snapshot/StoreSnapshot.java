@@ -1,0 +1,176 @@
+package io.quorate.store.state.snapshot;
+
+import static io.quorate.base.InvariantException.require;
+
+import io.quorate.base.Bytes;
+import io.quorate.base.WireWriter;
+import io.quorate.replica.Worker;
+import io.quorate.store.cluster.directory.GroupDirectory;
+import java.security.MessageDigest;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/// A snapshot of a store in the file format ([SnapshotFormat]), read in chunks. The state is read
+/// twice, first to measure the size of the file. Belongs to the loop; the reader does the work.
+public final class StoreSnapshot {
+  /// Size of a chunk in bytes (etcd-M13).
+  static final int PART = 32 << 10;
+
+  private static final int PIECE = 64 << 10;
+
+  /// How much to measure in one task, so that other reads need not wait long.
+  private static final long MEASURED_TOGETHER = 4 << 20;
+
+  /// A chunk of the file.
+  ///
+  /// @param remaining bytes after it, without the trailer
+  /// @param last whether this is the trailer
+  public record Chunk(Bytes bytes, long remaining, boolean last) {}
+
+  private final StoreImage image;
+  private final Bytes beginning;
+  private final Worker reader;
+  private final MessageDigest digest = SnapshotFormat.digest();
+
+  private long size;
+  private long sent;
+  private @Nullable Bytes at;
+  private boolean begun;
+  private boolean ended;
+  private boolean reading;
+  private boolean closed;
+
+  public StoreSnapshot(StoreImage image, SnapshotFormat.Head head, Worker reader) {
+    this.image = image;
+    this.beginning = SnapshotFormat.beginning(head);
+    this.reader = reader;
+    this.size = beginning.length();
+  }
+
+  /// The newest revision in the snapshot.
+  public long revision() {
+    return image.head().revisions().newest();
+  }
+
+  /// The directory of groups in the snapshot.
+  public GroupDirectory groups() {
+    return image.head().groups();
+  }
+
+  /// Measures the size of the file. Has to be called first. The callback is omitted if the snapshot
+  /// is closed meanwhile.
+  public void measure(Runnable then) {
+    reading = true;
+    reader.run(
+        this::measureSome,
+        () -> {
+          reading = false;
+          if (closed) {
+            image.close();
+          } else if (ended) {
+            ended = false;
+            then.run();
+          } else {
+            measure(then);
+          }
+        });
+  }
+
+  private void measureSome() {
+    long end = size + MEASURED_TOGETHER;
+    while (!ended && size < end) {
+      var piece = image.next(PIECE);
+      if (piece == null) {
+        ended = true;
+        size += SnapshotFormat.end(size).length();
+        image.rewind();
+      } else {
+        size += 4 + piece.length();
+      }
+    }
+  }
+
+  /// Size of the file in bytes, without the trailer.
+  public long size() {
+    return size;
+  }
+
+  /// Reads the next chunk and passes it back on the loop. Must not be called after the trailer.
+  public void next(Consumer<Chunk> then) {
+    var read =
+        new Runnable() {
+          private @Nullable Chunk part;
+
+          @Override
+          public void run() {
+            part = read();
+          }
+
+          Chunk part() {
+            if (part == null) {
+              throw new IllegalStateException("no chunk was read");
+            }
+            return part;
+          }
+        };
+    reading = true;
+    reader.run(
+        read,
+        () -> {
+          reading = false;
+          if (closed) {
+            image.close();
+          } else {
+            then.accept(read.part());
+          }
+        });
+  }
+
+  private Chunk read() {
+    if (sent == size) {
+      return new Chunk(Bytes.of(digest.digest()), 0, true);
+    }
+    var out = new WireWriter(PART);
+    while (out.length() < PART && sent + out.length() < size) {
+      var source = source(size - sent - out.length());
+      int taken = Math.min(source.length(), PART - out.length());
+      out.raw(source.slice(0, taken));
+      at = source.from(taken);
+    }
+    var bytes = out.toBytes();
+    digest.update(bytes.array(), bytes.offset(), bytes.length());
+    sent += bytes.length();
+    return new Chunk(bytes, size - sent, false);
+  }
+
+  /// The next bytes of the file: at least one.
+  ///
+  /// @param left the number of bytes that are missing
+  private Bytes source(long left) {
+    if (at != null && !at.isEmpty()) {
+      return at;
+    }
+    if (!begun) {
+      begun = true;
+      return beginning;
+    }
+    var piece = image.next(PIECE);
+    if (piece == null) {
+      require(
+          left <= SnapshotFormat.BLOCK + 4, "the snapshot is %d bytes shorter than measured", left);
+      return Bytes.of(new byte[(int) left]);
+    }
+    var out = new WireWriter(4 + piece.length());
+    out.u32(piece.length());
+    out.raw(piece);
+    return out.toBytes();
+  }
+
+  /// Releases the state. The callback of a pending read is omitted.
+  public void close() {
+    closed = true;
+    if (!reading) {
+      image.close();
+    }
+  }
+}

@@ -1,0 +1,30 @@
+package io.quorate.store.storage.cache;
+
+import java.util.LinkedHashMap;
+
+/// One limit for the caches of many groups. Above it, the caches of the least recently used groups
+/// are emptied.
+public final class CacheBudget {
+  private final long capacityBytes;
+
+  /// The size of each cache, the least recently used one first.
+  private final LinkedHashMap<LiveKeyCache, Long> sizes = new LinkedHashMap<>(16, 0.75f, true);
+
+  private long bytes;
+
+  public CacheBudget(long capacityBytes) {
+    this.capacityBytes = capacityBytes;
+  }
+
+  /// A cache was used and may have grown. Only other caches are emptied.
+  void onUse(LiveKeyCache cache) {
+    long size = cache.bytes();
+    var before = size == 0 ? sizes.remove(cache) : sizes.put(cache, size);
+    bytes += size - (before == null ? 0 : before);
+    while (bytes > capacityBytes && sizes.size() > 1) {
+      var oldest = sizes.pollFirstEntry();
+      bytes -= oldest.getValue();
+      oldest.getKey().evictAll();
+    }
+  }
+}

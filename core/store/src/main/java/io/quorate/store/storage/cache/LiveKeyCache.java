@@ -1,0 +1,182 @@
+package io.quorate.store.storage.cache;
+
+import io.quorate.base.Bytes;
+import io.quorate.store.storage.mvcc.Change;
+import io.quorate.store.storage.mvcc.Version;
+import java.util.LinkedHashSet;
+import java.util.Set;
+import java.util.SortedMap;
+import org.jspecify.annotations.Nullable;
+
+/// Caches the engine's newest state: live versions of keys, the fact that keys do not exist, and
+/// values of frequently read keys.
+///
+/// Newer changes are in the memtables, which are read first. When a memtable is flushed, its
+/// changes enter this cache. A key may be flushed while a slow read of the same key is in progress.
+/// The result of that read is outdated then and is ignored.
+public final class LiveKeyCache {
+  /// If a flush has changed more keys than this, the cache is cleared instead of updated. Updating
+  /// would block the loop for more than 10 ms.
+  private static final int MAX_FLUSHED_KEYS = 10_000;
+
+  private static final Version NONE = Version.deleted(0, 0);
+
+  /// Which keys have their live version in the cache.
+  private enum Extent {
+    /// Some keys. Loading the others has not started.
+    UNKNOWN,
+    /// Some keys. The others are being loaded.
+    LOADING,
+    /// All keys, so a key that is not here does not exist.
+    ALL,
+    /// Some keys, because there is not enough space for all.
+    SOME
+  }
+
+  private final VersionCache versions;
+  private final ValueCache values;
+  private final @Nullable CacheBudget budget;
+  private Extent extent = Extent.UNKNOWN;
+
+  /// Keys that are being read from the engine and were not flushed since.
+  private final Set<Bytes> fetching = new LinkedHashSet<>();
+
+  /// A cache that shares no limit with others.
+  public LiveKeyCache(long versionBytes, long valueBytes) {
+    this(versionBytes, valueBytes, null);
+  }
+
+  /// @param versionBytes capacity for live versions
+  /// @param valueBytes capacity for values
+  /// @param budget the limit that it shares with the caches of other groups, if any
+  public LiveKeyCache(long versionBytes, long valueBytes, @Nullable CacheBudget budget) {
+    this.budget = budget;
+    this.versions = new VersionCache(versionBytes);
+    this.values = new ValueCache(valueBytes);
+  }
+
+  /// The live version of a key, or a delete if it does not exist; null if unknown.
+  public @Nullable Version version(Bytes key) {
+    var version = versions.get(key);
+    return version == null && extent == Extent.ALL && VersionCache.canHold(key) ? NONE : version;
+  }
+
+  /// The encoded `mvccpb.KeyValue` of a version; null if it is not cached.
+  public @Nullable Bytes keyValue(Bytes key, Version version) {
+    return values.get(key, version);
+  }
+
+  /// Whether the key is short enough for this cache.
+  public boolean canHold(Bytes key) {
+    return VersionCache.canHold(key);
+  }
+
+  /// A key is read. Its value is cached if it is in the memtables, because the next flush removes
+  /// it from there.
+  public void onRead(Bytes key, @Nullable Change overlaid) {
+    if (!values.onRead(key) && overlaid != null && !overlaid.version().isDelete()) {
+      values.put(overlaid.version(), overlaid.keyValue());
+    }
+    onUse();
+  }
+
+  /// A memtable was flushed.
+  ///
+  /// @param newest the last change of each key
+  public void onFlush(SortedMap<Bytes, Change> newest) {
+    if (newest.size() > MAX_FLUSHED_KEYS) {
+      versions.clear();
+      fetching.clear();
+      extent = Extent.UNKNOWN;
+      return;
+    }
+    newest.forEach((key, change) -> {
+      fetching.remove(key);
+      if (change.version().isDelete() && extent == Extent.ALL) {
+        versions.remove(key);
+      } else {
+        put(key, change.version());
+      }
+      values.onChange(key, change.version(), change.keyValue());
+    });
+    onUse();
+  }
+
+  /// A read of this key from the engine starts.
+  public void onFetchStart(Bytes key) {
+    fetching.add(key);
+  }
+
+  /// A read from the engine has finished.
+  ///
+  /// @param version the live version; null if the key does not exist
+  /// @param keyValue the encoded `mvccpb.KeyValue`; null if it was not read
+  public void onFetched(Bytes key, @Nullable Version version, @Nullable Bytes keyValue) {
+    if (!fetching.remove(key)) {
+      return;
+    }
+    put(key, version == null ? NONE : version);
+    if (version != null && keyValue != null) {
+      values.put(version, keyValue);
+    }
+    onUse();
+  }
+
+  private void put(Bytes key, Version version) {
+    if (!versions.put(key, version) && extent != Extent.UNKNOWN) {
+      extent = Extent.SOME;
+    }
+  }
+
+  // The limit of all groups
+
+  /// Reports the size to the shared limit.
+  void onUse() {
+    if (budget != null) {
+      budget.onUse(this);
+    }
+  }
+
+  /// The estimated heap use.
+  long bytes() {
+    return versions.bytes() + values.bytes();
+  }
+
+  /// Frees all memory. The keys are not loaded again, because that would empty the next cache.
+  void evictAll() {
+    versions.clear();
+    values.clear();
+    extent = Extent.SOME;
+  }
+
+  // Loading all live versions
+
+  /// Whether loading can add anything.
+  boolean needsLoading() {
+    return extent == Extent.UNKNOWN;
+  }
+
+  void onLoadStart() {
+    extent = Extent.LOADING;
+  }
+
+  /// Whether loading should continue.
+  boolean isLoading() {
+    return extent == Extent.LOADING;
+  }
+
+  /// Adds a key that was read from the engine. If the key is already cached, that version is newer
+  /// and stays.
+  void onLoaded(Bytes key, Version version) {
+    if (isLoading() && versions.get(key) == null) {
+      put(key, version);
+    }
+  }
+
+  /// All keys were read.
+  void onLoadEnd() {
+    if (isLoading()) {
+      extent = Extent.ALL;
+    }
+  }
+}

@@ -1,0 +1,94 @@
+package io.quorate.store.storage.cache;
+
+import io.quorate.base.Bytes;
+import io.quorate.replica.Worker;
+import io.quorate.store.etcd.request.KeyRange;
+import io.quorate.store.storage.engine.Engine;
+import io.quorate.store.storage.engine.SharedEngine;
+import io.quorate.store.storage.mvcc.EngineKeys;
+import io.quorate.store.storage.mvcc.Keys.Found;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// Loads the live versions of all keys into the cache, in the background. If all of them fit, no
+/// put has to read the previous version from the engine.
+///
+/// Runs when the store is opened, and again after the cache was cleared. Stops if there is not
+/// enough space.
+public final class VersionCacheLoader {
+  /// Keys per step, including deleted ones. Steps are short so that other reads do not wait long.
+  private static final int STEP = 1000;
+
+  /// A step also ends after this many bytes of keys, because a key may be as long as a request.
+  private static final long STEP_BYTES = 1 << 20;
+
+  /// The result of a step.
+  ///
+  /// @param next the start of the next step; null after the last one
+  private record Step(List<Found> live, @Nullable Bytes next) {}
+
+  private final SharedEngine engine;
+  private final Worker reader;
+  private final LiveKeyCache cache;
+  private boolean loading;
+  private boolean stopped;
+
+  public VersionCacheLoader(SharedEngine engine, Worker reader, LiveKeyCache cache) {
+    this.engine = engine;
+    this.reader = reader;
+    this.cache = cache;
+  }
+
+  /// Starts loading if the cache needs it and no loading is in progress.
+  public void loadIfNeeded() {
+    if (!loading && !stopped && cache.needsLoading()) {
+      loading = true;
+      cache.onLoadStart();
+      loadFrom(Bytes.EMPTY);
+    }
+  }
+
+  public void stop() {
+    stopped = true;
+  }
+
+  private void loadFrom(Bytes from) {
+    engine.run(reader, in -> read(in, from), this::onStep);
+  }
+
+  private static Step read(Engine in, Bytes from) {
+    var live = new ArrayList<Found>();
+    int passed = 0;
+    long bytes = 0;
+    try (var walk = new EngineKeys(in).walkWithDeleted(new KeyRange(from, null, false))) {
+      while (walk.next()) {
+        if (passed == STEP || bytes >= STEP_BYTES) {
+          return new Step(live, walk.key());
+        }
+        passed++;
+        bytes += walk.key().length();
+        if (!walk.version().isDelete()) {
+          live.add(new Found(walk.key(), walk.version()));
+        }
+      }
+    }
+    return new Step(live, null);
+  }
+
+  private void onStep(Step step) {
+    for (var each : step.live) {
+      cache.onLoaded(each.key(), each.version());
+    }
+    cache.onUse();
+    if (step.next != null && cache.isLoading() && !stopped) {
+      loadFrom(step.next);
+      return;
+    }
+    loading = false;
+    if (step.next == null) {
+      cache.onLoadEnd();
+    }
+    loadIfNeeded();
+  }
+}

@@ -1,0 +1,144 @@
+package io.quorate.store.storage.engine;
+
+import io.quorate.base.Bytes;
+import java.util.Optional;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/// An ordered key-value storage engine: a port, implemented by RocksDB in production.
+///
+/// It needs no write-ahead log, because the node's journal is one: after a crash it is back in the
+/// state of the last [#sync], or a later one. Keys are ordered as unsigned bytes, in three separate
+/// families.
+///
+/// One thread at a time may write and sync; any thread may read meanwhile. Storage errors are
+/// thrown as [EngineException] and stop the node.
+public interface Engine extends EngineView, AutoCloseable {
+  /// The key spaces. Each is ordered on its own.
+  enum Family {
+    /// Every change, by revision: written in ascending order, mostly read by revision.
+    REV,
+    /// The versions of every key, by key.
+    IDX,
+    /// Metadata, leases, alarms and nodes.
+    META
+  }
+
+  /// Estimates in bytes.
+  ///
+  /// @param held dead files that wait for the end of a read
+  /// @param live what is not known to be dead
+  record DiskUse(long all, long held, long live) {}
+
+  /// Applies a batch atomically. Reads that start later see it; a later [#sync] makes it durable.
+  void write(Batch batch);
+
+  /// Begins to add many new entries to a family, faster than batches would.
+  Loader load(Family family);
+
+  /// Removes all keys of a family from `from` to `to`, which is exclusive.
+  default void removeRange(Family family, Bytes from, Bytes to) {
+    var batch = new Batch();
+    try (var cursor = cursor(family, from, to)) {
+      for (; cursor.isValid(); cursor.next()) {
+        batch.remove(family, cursor.key());
+      }
+    }
+    if (!batch.isEmpty()) {
+      write(batch);
+    }
+  }
+
+  /// A view of the current state, fixed until it is closed.
+  Snapshot snapshot();
+
+  /// Makes everything written so far durable, in all families at once: a crash never leaves them in
+  /// different states.
+  void sync();
+
+  /// The value that a key of [Family#META] would have after a crash now; null if there is none.
+  @Nullable Bytes durable(Bytes key);
+
+  /// Makes everything written so far durable and starts to reclaim the space of deleted data.
+  /// Returns before that is done. Data that an open snapshot can read are reclaimed after it is
+  /// closed.
+  ///
+  /// @param done is called once at the end, on any thread, with the error if there was one. It is
+  ///   not called if the engine is closed before
+  void defragment(Consumer<Optional<String>> done);
+
+  /// The same for the keys from `from` to `to` in all families.
+  default void defragment(Bytes from, Bytes to, Consumer<Optional<String>> done) {
+    defragment(done);
+  }
+
+  /// Starts to rewrite data of earlier formats, which may grow. A following [#defragment] waits for
+  /// that.
+  ///
+  /// @param maxBytes it ends early if [#bytesOnDisk()] reaches this
+  default void convert(long maxBytes) {}
+
+  /// Whether [#tidy] has work. Any thread may ask.
+  default boolean needsTidying() {
+    return false;
+  }
+
+  /// Does a short step of background work, on the thread that writes. An engine with threads of its
+  /// own has nothing to do.
+  default void tidy() {}
+
+  /// Files for data that the engine itself should not hold.
+  Folder folder();
+
+  /// Disk space in use, in bytes.
+  long bytesOnDisk();
+
+  /// Disk space that the keys from `from` to `to` use in all families, in bytes: an estimate.
+  default long bytesOnDisk(Bytes from, Bytes to) {
+    long bytes = 0;
+    for (var family : Family.values()) {
+      try (var cursor = cursor(family, from, to)) {
+        for (; cursor.isValid(); cursor.next()) {
+          bytes += cursor.key().length() + cursor.value().length();
+        }
+      }
+    }
+    return bytes;
+  }
+
+  /// At most this much of [#bytesOnDisk()] is still in write buffers.
+  default long bytesUnflushed() {
+    return 0;
+  }
+
+  /// [#bytesOnDisk()] with what the engine knows about its dead space. This may read the disk.
+  default DiskUse diskUse() {
+    long bytes = bytesOnDisk();
+    return new DiskUse(bytes, 0, bytes);
+  }
+
+  /// Closes the engine. All snapshots and cursors have to be closed before, and no other method may
+  /// be called afterwards.
+  @Override
+  void close();
+
+  /// Adds entries as sorted files. Any of them may be durable at any time, even before earlier
+  /// batches are. Only the thread that writes to the engine may use it.
+  interface Loader extends AutoCloseable {
+    /// @param key greater than all earlier ones, and not in the engine
+    void add(Bytes key, Bytes value);
+
+    /// Makes all entries visible and durable.
+    void finish();
+
+    /// Drops the entries that are not in the engine yet.
+    @Override
+    void close();
+  }
+
+  /// A fixed state of the engine.
+  interface Snapshot extends EngineView, AutoCloseable {
+    @Override
+    void close();
+  }
+}

@@ -1,0 +1,37 @@
+package io.quorate.store.storage.engine;
+
+import io.quorate.base.Bytes;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// Read access to an [Engine]: to its latest state or to a snapshot.
+public interface EngineView {
+  @Nullable Bytes get(Engine.Family family, Bytes key);
+
+  /// The values of many keys, in the order of the keys; null where there is none.
+  List<@Nullable Bytes> getAll(Engine.Family family, List<Bytes> keys);
+
+  /// A cursor over one consistent state, positioned on the first key that is not less than `from`.
+  ///
+  /// @param to exclusive upper bound; null for none
+  Cursor cursor(Engine.Family family, Bytes from, @Nullable Bytes to);
+
+  /// A position in a family: on a key, or past the end.
+  interface Cursor extends AutoCloseable {
+    /// Whether the cursor is on a key. If not, only [#seek] and [#close] may be called.
+    boolean isValid();
+
+    Bytes key();
+
+    Bytes value();
+
+    /// Moves to the next key.
+    void next();
+
+    /// Moves to the first key that is not less than `key`.
+    void seek(Bytes key);
+
+    @Override
+    void close();
+  }
+}

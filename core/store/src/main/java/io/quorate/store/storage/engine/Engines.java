@@ -1,0 +1,18 @@
+package io.quorate.store.storage.engine;
+
+import java.util.List;
+
+/// Opens and deletes engines, each in a directory of its own: a port.
+public interface Engines {
+  /// Opens the engine in a directory in its last durable state, or creates an empty one.
+  ///
+  /// @throws EngineException if it cannot be read or is in use
+  Engine open(String directory);
+
+  /// Deletes a directory, whose engine has to be closed. Does nothing if there is no such
+  /// directory.
+  void delete(String directory);
+
+  /// All directories, in order.
+  List<String> list();
+}

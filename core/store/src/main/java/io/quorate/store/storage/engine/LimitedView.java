@@ -1,0 +1,133 @@
+package io.quorate.store.storage.engine;
+
+import io.quorate.base.Bytes;
+import java.util.List;
+import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
+
+/// A view that allows a limited amount of work, so that a read can be tried as a short one.
+///
+/// Work is counted in steps of a cursor. The bytes of an entry count after it was read, so one
+/// entry of any size is always allowed.
+public final class LimitedView implements EngineView {
+  /// A lookup or a seek takes as long as this many steps.
+  private static final int LOOKUP_STEPS = 8;
+
+  /// Values are read together, and each may need a block of its own.
+  private static final int VALUE_STEPS = 16;
+
+  /// Reading this many bytes takes as long as a step.
+  private static final int STEP_BYTES = 512;
+
+  /// The limit is reached, or the read is abandoned.
+  public static final class ExceededException extends RuntimeException {
+    private static final long serialVersionUID = 1;
+
+    private ExceededException() {
+      super(null, null, false, false);
+    }
+  }
+
+  private final EngineView view;
+  private long stepsLeft = Long.MAX_VALUE;
+  private BooleanSupplier isAbandoned = () -> false;
+
+  /// A view without a limit, until [#allow] sets one.
+  public LimitedView(EngineView view) {
+    this.view = view;
+  }
+
+  /// Allows this much work from now on, until the read is abandoned.
+  public void allow(long steps, BooleanSupplier isAbandoned) {
+    this.isAbandoned = isAbandoned;
+    stepsLeft = steps;
+  }
+
+  public long stepsLeft() {
+    return stepsLeft;
+  }
+
+  /// Ends a read at once if it is going to need more keys than its limit allows.
+  public void expectKeys(long count, boolean withValues) {
+    if (count > stepsLeft / (withValues ? 1 + VALUE_STEPS : 1)) {
+      throw new ExceededException();
+    }
+  }
+
+  private void take(long steps) {
+    stepsLeft -= steps;
+    if (stepsLeft < 0 || isAbandoned.getAsBoolean()) {
+      throw new ExceededException();
+    }
+  }
+
+  private void charge(@Nullable Bytes read) {
+    stepsLeft -= read == null ? 0 : read.length() / STEP_BYTES;
+  }
+
+  @Override
+  public @Nullable Bytes get(Engine.Family family, Bytes key) {
+    take(LOOKUP_STEPS);
+    var value = view.get(family, key);
+    charge(value);
+    return value;
+  }
+
+  @Override
+  public List<@Nullable Bytes> getAll(Engine.Family family, List<Bytes> keys) {
+    take((long) VALUE_STEPS * keys.size());
+    var values = view.getAll(family, keys);
+    values.forEach(this::charge);
+    return values;
+  }
+
+  @Override
+  public Cursor cursor(Engine.Family family, Bytes from, @Nullable Bytes to) {
+    take(LOOKUP_STEPS);
+    return new LimitedCursor(view.cursor(family, from, to));
+  }
+
+  private final class LimitedCursor implements Cursor {
+    private final Cursor cursor;
+
+    LimitedCursor(Cursor cursor) {
+      this.cursor = cursor;
+    }
+
+    @Override
+    public boolean isValid() {
+      return cursor.isValid();
+    }
+
+    @Override
+    public Bytes key() {
+      var key = cursor.key();
+      charge(key);
+      return key;
+    }
+
+    @Override
+    public Bytes value() {
+      var value = cursor.value();
+      charge(value);
+      return value;
+    }
+
+    @Override
+    public void next() {
+      take(1);
+      cursor.next();
+    }
+
+    @Override
+    public void seek(Bytes key) {
+      take(LOOKUP_STEPS);
+      cursor.seek(key);
+    }
+
+    @Override
+    public void close() {
+      cursor.close();
+    }
+  }
+}

@@ -1,0 +1,34 @@
+package io.quorate.store.storage.engine;
+
+import io.quorate.replica.Worker;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+
+/// The workers that read from engines. They are separate, so that neither a short read nor a write
+/// waits for a long read.
+///
+/// @param lookups read single keys and small ranges, and fetch the keys that commands need; at
+///   least one
+/// @param pages does the reads that take a few milliseconds, such as a page of a list
+/// @param scans do the long reads of clients; at least one
+/// @param preparer prepares commands that scan many keys
+/// @param background reads history, images and hashes, and fills caches
+public record Readers(
+    List<Worker> lookups, Worker pages, List<Worker> scans, Worker preparer, Worker background) {
+  /// One worker for all reads.
+  public static Readers of(Worker all) {
+    return new Readers(List.of(all), all, List.of(all), all, all);
+  }
+
+  /// The same workers, but others are the first choice. This spreads the reads of many groups.
+  public Readers rotated(int by) {
+    return new Readers(rotated(lookups, by), pages, rotated(scans, by), preparer, background);
+  }
+
+  private static List<Worker> rotated(List<Worker> workers, int by) {
+    var rotated = new ArrayList<>(workers);
+    Collections.rotate(rotated, by);
+    return List.copyOf(rotated);
+  }
+}

@@ -1,0 +1,154 @@
+package io.quorate.store.storage.memtable;
+
+import static io.quorate.base.InvariantException.require;
+
+import io.quorate.base.Bytes;
+import io.quorate.store.storage.engine.Batch;
+import io.quorate.store.storage.engine.Engine.Family;
+import io.quorate.store.storage.engine.EngineView;
+import io.quorate.store.storage.mvcc.Change;
+import io.quorate.store.storage.mvcc.EngineKeys;
+import io.quorate.store.storage.mvcc.KeyValues;
+import io.quorate.store.storage.mvcc.Keys.Found;
+import io.quorate.store.storage.mvcc.Layout;
+import io.quorate.store.storage.mvcc.PendingDelete;
+import io.quorate.store.storage.mvcc.StoreView;
+import io.quorate.store.storage.mvcc.Version;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.SortedMap;
+import java.util.TreeMap;
+
+/// The next changes of the first pending delete in an engine, as a batch. The batch records the
+/// remaining keys, so the work continues after a crash, without the log.
+///
+/// Nothing else may be written to the engine between the reading of a slice and its batch.
+public final class DeleteSlice {
+  private final EngineView engine;
+  private final boolean isCompacted;
+  private final Batch batch = new Batch();
+  private final TreeMap<Bytes, Change> newest = new TreeMap<>();
+  private long countedBytes;
+  private boolean isLast;
+  private int uncountedKeys;
+  private int discardedVersions;
+
+  private DeleteSlice(EngineView engine, boolean isCompacted) {
+    this.isCompacted = isCompacted;
+    this.engine = engine;
+  }
+
+  /// @param state has a pending delete
+  /// @param maxBytes limits the total length of the keys. A slice has at least one key
+  /// @param isCompacted whether a compaction has discarded the delete, and all changes before its
+  ///   revision are purged. The slice then removes the deleted versions, and writes no history
+  public static DeleteSlice of(StoreView state, int maxKeys, long maxBytes, boolean isCompacted) {
+    var pending = state.keys().pending();
+    var delete = pending.all().getFirst();
+    var found = new ArrayList<Found>();
+    var rest = pending.withoutFirst();
+    long bytes = 0;
+    try (var walk = state.keys().deletedBy(delete)) {
+      while (walk.next()) {
+        require(
+            !delete.isCounted() || found.size() < delete.count(),
+            "the engine has more keys than %s",
+            delete);
+        bytes += walk.key().length();
+        if (!found.isEmpty() && (found.size() == maxKeys || bytes > maxBytes)) {
+          rest = rest.plus(List.of(delete.after(found.size(), walk.key())));
+          break;
+        }
+        found.add(new Found(walk.key(), walk.version()));
+      }
+    }
+    var slice = new DeleteSlice(state.engine(), isCompacted);
+    slice.isLast = rest.all().size() < pending.all().size();
+    require(!slice.isLast || found.size() >= delete.count(), "the engine lacks keys of %s", delete);
+    slice.uncountedKeys = delete.isCounted() ? 0 : found.size();
+    slice.add(delete, found);
+    rest.store(state.engine(), slice.batch);
+    return slice;
+  }
+
+  private void add(PendingDelete delete, List<Found> found) {
+    var live = new EngineKeys(engine).live(found.stream().map(Found::key).toList());
+    for (int i = 0; i < found.size(); i++) {
+      var old = found.get(i);
+      add(
+          old,
+          Version.deleted(delete.revision(), delete.sub() + i),
+          old.version().equals(live.get(i)));
+    }
+  }
+
+  /// @param isNewest false if a later put has moved the old version to the history
+  private void add(Found old, Version delete, boolean isNewest) {
+    var key = old.key();
+    var escaped = Layout.escaped(key);
+    var keyValue = KeyValues.encode(key, delete, Bytes.EMPTY);
+    var version = delete.ofSize(keyValue.length());
+    if (isNewest) {
+      batch.remove(Family.IDX, Layout.newest(escaped));
+      newest.put(key, new Change(key, version, keyValue, null, old.version()));
+    }
+    // The purge has yet to visit a version of the same revision, to find the one that it replaced.
+    if (isCompacted && old.version().mod() < delete.mod()) {
+      discard(escaped, old.version(), isNewest);
+    } else {
+      countedBytes += version.countedBytes();
+      batch.put(Family.REV, Layout.revision(version.mod(), version.sub()), keyValue);
+      if (isNewest) {
+        Memtable.supersede(escaped, old.version(), batch);
+      }
+      Memtable.supersede(escaped, version, batch);
+    }
+    if (old.version().lease() != 0) {
+      var attached = Layout.attached(old.version().lease(), key);
+      // A later put with the same lease has replaced the entry.
+      if (isNewest
+          || Objects.equals(
+              Version.CODEC.encode(old.version()), engine.get(Family.META, attached))) {
+        batch.remove(Family.META, attached);
+      }
+    }
+  }
+
+  private void discard(Bytes escaped, Version old, boolean isNewest) {
+    discardedVersions++;
+    countedBytes -= old.countedBytes();
+    batch.remove(Family.REV, Layout.revision(old.mod(), old.sub()));
+    if (!isNewest) {
+      batch.remove(Family.IDX, Layout.history(escaped, old.mod(), old.sub()));
+    }
+  }
+
+  public Batch batch() {
+    return batch;
+  }
+
+  /// The changes of those keys that have no later change in the engine.
+  public SortedMap<Bytes, Change> newest() {
+    return newest;
+  }
+
+  /// The sum of [Version#countedBytes] over its changes, less that of the versions that it removes.
+  public long countedBytes() {
+    return countedBytes;
+  }
+
+  /// The number of its keys, if their delete has not counted them; otherwise 0.
+  public int uncountedKeys() {
+    return uncountedKeys;
+  }
+
+  public int discardedVersions() {
+    return discardedVersions;
+  }
+
+  /// Whether the delete is complete with this slice.
+  public boolean isLast() {
+    return isLast;
+  }
+}

@@ -1,0 +1,53 @@
+package io.quorate.store.storage.memtable;
+
+import io.quorate.base.Bytes;
+import io.quorate.store.etcd.request.KeyRange;
+import io.quorate.store.storage.engine.Batch;
+import io.quorate.store.storage.engine.EngineView;
+import io.quorate.store.storage.mvcc.Change;
+import io.quorate.store.storage.mvcc.EngineKeys;
+import io.quorate.store.storage.mvcc.Keys;
+import io.quorate.store.storage.mvcc.Layout;
+import io.quorate.store.storage.mvcc.PendingDeletes;
+import java.util.ArrayList;
+import java.util.Collection;
+
+/// Completes the flush of a memtable beside pending deletes.
+///
+/// A put of a deleted key creates the key anew, and knows no earlier version. But the engine may
+/// still have that version as the live one. It moves to the history here, where the delete finds
+/// it. The entry that attaches it to a lease stays until the delete is written.
+final class HiddenVersions {
+  private HiddenVersions() {}
+
+  /// Adds the memtable's pending deletes to its batch, and the hidden versions that it replaces.
+  ///
+  /// @param engine the state before the batch
+  /// @return the last change of each key, with the version that it replaces in the engine
+  static Collection<Change> replace(Memtable memtable, EngineView engine, Batch batch) {
+    var pending =
+        PendingDeletes.of(engine)
+            .plus(memtable.pendingDeletes())
+            .withReused(memtable.reusedLeases());
+    if (pending.isEmpty()) {
+      return memtable.newest().values();
+    }
+    pending.store(engine, batch);
+    var stored = new EngineKeys(engine);
+    var changes = new ArrayList<Change>(memtable.newest().size());
+    for (var change : memtable.newest().values()) {
+      var key = change.key();
+      boolean mayReplace =
+          change.versionBefore(0) == null
+              && pending.mayHide(KeyRange.of(key, Bytes.EMPTY), Keys.NEWEST);
+      var hidden = mayReplace ? stored.live(key, Keys.NEWEST) : null;
+      if (hidden == null) {
+        changes.add(change);
+      } else {
+        Memtable.supersede(Layout.escaped(key), hidden, batch);
+        changes.add(new Change(key, change.version(), change.keyValue(), null, hidden));
+      }
+    }
+    return changes;
+  }
+}

@@ -1,0 +1,286 @@
+package io.quorate.store.storage.memtable;
+
+import static io.quorate.base.InvariantException.require;
+
+import io.quorate.base.Bytes;
+import io.quorate.consensus.Point;
+import io.quorate.replica.StateMachine.Durable;
+import io.quorate.replica.Worker;
+import io.quorate.store.storage.cache.LiveKeyCache;
+import io.quorate.store.storage.engine.Batch;
+import io.quorate.store.storage.engine.Engine;
+import io.quorate.store.storage.engine.SharedEngine;
+import io.quorate.store.storage.mvcc.Meta;
+import io.quorate.store.storage.space.SpaceAccount;
+import io.quorate.store.storage.spans.Spans;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+
+/// Flushes memtables to the engine: one at a time, in one batch together with the applied index.
+/// Later changes go into the next memtable meanwhile.
+///
+/// A memtable may end between any two commands, so that an entry with many large commands need not
+/// fit into memory. Therefore the stored position consists of the last complete entry and the
+/// number of applied commands of the next one.
+
+public final class MemtableFlusher {
+  /// Flush a memtable once it has reached one of these limits.
+  ///
+  /// @param commands number of commands
+  /// @param bytes size of their changes
+  public record Size(int commands, long bytes) {}
+
+  /// @param memtable number of the memtable that has to be flushed
+  /// @param betweenEntries whether the engine must not contain a part of an entry at that moment
+  private record Waiter(long memtable, boolean betweenEntries, Runnable action) {}
+
+  /// Bits for the place of a command within its entry, see [#commandPosition()].
+  private static final int PLACE_BITS = 16;
+
+  private final SharedEngine engine;
+  private final Worker storage;
+  private final Memtables memtables;
+  private final LiveKeyCache cache;
+  private final Spans spans;
+  private final SpaceAccount account;
+  private final Supplier<Meta.Revisions> revisions;
+  private final Consumer<Memtable> beforeFlush;
+  private final Runnable afterFlush;
+  private final Size flushSize;
+  private final List<Waiter> waiters = new ArrayList<>();
+  private final List<Runnable> roomWaiters = new ArrayList<>();
+
+  /// Each gets a snapshot of the engine with the active memtable.
+  private final List<Consumer<Engine.Snapshot>> snapshotTakers = new ArrayList<>();
+
+  /// The number of the active memtable.
+  private long activeNumber = 1;
+
+  private int commands;
+  private boolean dirty;
+  private boolean flushRequested;
+
+  /// The counted size of the sealed memtable, until the storage worker gives it to the account.
+  private volatile long sealedBytes;
+
+  /// Whether a command is being applied. An observer may request a flush meanwhile, but a memtable
+  /// must not end within a command.
+  private boolean withinCommand;
+
+  private Point applied;
+  private Supplier<Bytes> kept;
+
+  /// How many commands are applied since the last complete entry.
+  private int begun;
+
+  /// @param stored the position stored in the engine
+  /// @param beforeFlush adds the changes that are not in the active memtable yet
+  public MemtableFlusher(
+      SharedEngine engine,
+      Worker storage,
+      Memtables memtables,
+      LiveKeyCache cache,
+      Spans spans,
+      SpaceAccount account,
+      Durable stored,
+      Supplier<Meta.Revisions> revisions,
+      Consumer<Memtable> beforeFlush,
+      Runnable afterFlush,
+      Size flushSize) {
+    this.engine = engine;
+    this.storage = storage;
+    this.memtables = memtables;
+    this.cache = cache;
+    this.spans = spans;
+    this.account = account;
+    this.applied = stored.applied();
+    this.kept = stored::metadata;
+    this.begun = stored.appliedCommands();
+    this.revisions = revisions;
+    this.beforeFlush = beforeFlush;
+    this.afterFlush = afterFlush;
+    this.flushSize = flushSize;
+  }
+
+  /// A command starts to be applied.
+  public void onCommandStart() {
+    require(!withinCommand, "a command starts within another");
+
+    withinCommand = true;
+    begun++;
+    commands++;
+    dirty = true;
+  }
+
+  /// The command is completely applied.
+  public void onCommandEnd() {
+    withinCommand = false;
+  }
+
+  /// The position of the current command in the log, as one number: that of its entry, and its
+  /// place within the entry. The same on all replicas.
+  public long commandPosition() {
+    require(begun < 1 << PLACE_BITS, "an entry has %s commands", begun);
+    return ((applied.index() + 1) << PLACE_BITS) | begun;
+  }
+
+  /// All commands of an entry are applied.
+  public void onEntryApplied(Point point, Supplier<Bytes> newKept) {
+    applied = point;
+    kept = newKept;
+    begun = 0;
+    dirty = true;
+    flushIfDue();
+  }
+
+  public boolean isWithinEntry() {
+    return begun > 0;
+  }
+
+  /// The counted size of the versions that the account does not have yet.
+  public long unflushedBytes() {
+    return memtables.active().countedBytes() + sealedBytes;
+  }
+
+  /// Whether the engine contains all memtables.
+  public boolean isFlushed() {
+    return !dirty && memtables.flushing() == null;
+  }
+
+  /// Flushes the active memtable as soon as possible, however small it is.
+  public void flushSoon() {
+    flushRequested = flushRequested || dirty;
+    flushIfDue();
+  }
+
+  /// Runs an action on the loop once the engine contains everything applied so far. Runs it at once
+  /// if it already does.
+  public void whenFlushed(Runnable action) {
+    await(false, action);
+  }
+
+  /// Like [#whenFlushed], but waits for a moment at which the engine contains no part of an entry.
+  public void whenFlushedBetweenEntries(Runnable action) {
+    await(true, action);
+  }
+
+  /// Takes a snapshot that contains everything applied so far, and the command that is being
+  /// applied. It precedes all work that storage does because of a compaction by that command or a
+  /// later one.
+  ///
+  /// @param taker runs on the loop, and has to close the snapshot
+  public void takeSnapshot(Consumer<Engine.Snapshot> taker) {
+    if (dirty) {
+      snapshotTakers.add(taker);
+      flushSoon();
+    } else if (isFlushed()) {
+      taker.accept(engine.engine().snapshot());
+    } else {
+      engine.run(storage, Engine::snapshot, taker); // right behind the running flush
+    }
+  }
+
+  private void await(boolean betweenEntries, Runnable action) {
+    boolean unfinished = betweenEntries && isWithinEntry();
+    if (isFlushed() && !unfinished) {
+      action.run();
+    } else {
+      waiters.add(
+          new Waiter(
+              dirty || unfinished ? activeNumber : activeNumber - 1, betweenEntries, action));
+      flushIfDue();
+    }
+  }
+
+  /// Whether the memtable has to be flushed before the next entry is applied. This is so while
+  /// somebody waits for a flush between entries: if every memtable ended within an entry, they
+  /// would wait forever.
+  public boolean mustFlushFirst() {
+    return dirty && !isWithinEntry() && waiters.stream().anyMatch(Waiter::betweenEntries);
+  }
+
+  /// Runs an action on the loop when the next flush has freed memory.
+  public void whenMemoryFreed(Runnable action) {
+    roomWaiters.add(action);
+    flushSoon();
+  }
+
+  /// Flushes the active memtable if that is due.
+  public void flushIfDue() {
+    if (dirty && !withinCommand && memtables.flushing() == null && isFlushDue()) {
+      flush();
+    }
+  }
+
+  private boolean isFlushDue() {
+    return flushRequested
+        || commands >= flushSize.commands
+        || memtables.active().bytes() >= flushSize.bytes
+        || (!waiters.isEmpty()
+            && (!isWithinEntry() || waiters.stream().anyMatch(waiter -> !waiter.betweenEntries)));
+  }
+
+  private void flush() {
+    var batch = new Batch();
+    boolean betweenEntries = !isWithinEntry();
+    Meta.putApplied(batch, new Durable(applied, kept.get(), begun));
+    var now = revisions.get();
+    Meta.putRevisions(batch, now);
+    beforeFlush.accept(memtables.active());
+    var memtable = memtables.seal();
+    long number = activeNumber++;
+    commands = 0;
+    dirty = false;
+    flushRequested = false;
+    sealedBytes = memtable.countedBytes();
+    var takers = List.copyOf(snapshotTakers);
+    snapshotTakers.clear();
+    Consumer<List<Engine.Snapshot>> then =
+        snapshots -> {
+          onFlushed(number, betweenEntries);
+          for (int i = 0; i < takers.size(); i++) {
+            takers.get(i).accept(snapshots.get(i));
+          }
+        };
+    engine.run(
+        storage,
+        to -> {
+          memtable.addTo(batch);
+          spans.beforeWrite(HiddenVersions.replace(memtable, to, batch), now.newest());
+          sealedBytes = 0;
+          account.write(batch, memtable.countedBytes());
+          return takers.stream().map(_ -> to.snapshot()).toList();
+        },
+        then);
+  }
+
+  private void onFlushed(long number, boolean betweenEntries) {
+    cache.onFlush(memtables.dropFlushed().newest());
+    runWaiters(number, betweenEntries);
+    var forRoom = List.copyOf(roomWaiters);
+    roomWaiters.clear();
+    flushIfDue();
+    forRoom.forEach(Runnable::run);
+    afterFlush.run();
+  }
+
+  private void runWaiters(long number, boolean betweenEntries) {
+    var due = new ArrayDeque<Waiter>();
+    waiters.removeIf(waiter -> {
+      if (waiter.memtable > number || (waiter.betweenEntries && !betweenEntries)) {
+        return false;
+      } else if (waiter.betweenEntries) {
+        // First those that wait for complete entries: the other actions may start a flush that ends
+        // within an entry.
+        due.addFirst(waiter);
+      } else {
+        due.addLast(waiter);
+      }
+      return true;
+    });
+    due.forEach(waiter -> waiter.action.run());
+  }
+}

@@ -1,0 +1,357 @@
+package io.quorate.store.storage.mvcc;
+
+import io.quorate.base.Bytes;
+import io.quorate.store.etcd.request.KeyRange;
+import io.quorate.store.storage.engine.Engine.Family;
+import io.quorate.store.storage.engine.EngineException;
+import io.quorate.store.storage.engine.EngineView;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// Reads keys from an engine: from its latest state or from a snapshot.
+public class EngineKeys implements Keys {
+  /// How many values are read together.
+  private static final int VALUE_BATCH = 256;
+
+  /// How many entries of a key to step over before seeking the next key. A seek costs about ten
+  /// times as much as a step, but a key may have a million entries.
+  private static final int NEXTS_BEFORE_SEEK = 8;
+
+  private final EngineView view;
+  private final PendingDeletes pending;
+
+  /// The keys as they are stored, including those that a pending delete has deleted.
+  public EngineKeys(EngineView view) {
+    this(view, PendingDeletes.NONE);
+  }
+
+  /// The keys as they will be once these deletes are written.
+  public EngineKeys(EngineView view, PendingDeletes pending) {
+    this.view = view;
+    this.pending = pending;
+  }
+
+  public final PendingDeletes pending() {
+    return pending;
+  }
+
+  /// The same stored keys without a pending delete and those after it.
+  protected EngineKeys before(PendingDelete delete) {
+    return new EngineKeys(view, pending.before(delete));
+  }
+
+  /// Iterates over the keys whose changes a pending delete has yet to write, in order. Each has the
+  /// version that was deleted.
+  public final Walk deletedBy(PendingDelete delete) {
+    var before = before(delete);
+    if (delete.isLeaseReused()) {
+      return new OfLease(before.walk(delete.range(), delete.revision()), delete.lease());
+    }
+    return delete.lease() == 0
+        ? before.walk(delete.range(), delete.revision())
+        : before.attached(delete.lease(), delete.range());
+  }
+
+  @Override
+  public @Nullable Version live(Bytes key, long revision) {
+    if (revision == NEWEST) {
+      var newest = view.get(Family.IDX, Layout.newest(Layout.escaped(key)));
+      return live(key, newest);
+    }
+    var last = last(key, revision);
+    return last == null || last.isDelete() ? null : last;
+  }
+
+  private @Nullable Version live(Bytes key, @Nullable Bytes stored) {
+    var version = stored == null ? null : Version.ofStored(stored);
+    return version == null || pending.hides(key, version, NEWEST) ? null : version;
+  }
+
+  /// The live versions of many keys, in the order of the keys; null for keys that do not exist.
+  public List<@Nullable Version> live(List<Bytes> keys) {
+    var entries = new ArrayList<Bytes>(keys.size());
+    for (var key : keys) {
+      entries.add(Layout.newest(Layout.escaped(key)));
+    }
+    var versions = new ArrayList<@Nullable Version>(keys.size());
+    for (var value : view.getAll(Family.IDX, entries)) {
+      versions.add(live(keys.get(versions.size()), value));
+    }
+    return versions;
+  }
+
+  @Override
+  public @Nullable Version last(Bytes key, long revision) {
+    var stored = lastStored(key, revision);
+    return stored == null ? null : pending.last(key, stored, revision);
+  }
+
+  private @Nullable Version lastStored(Bytes key, long revision) {
+    var escaped = Layout.escaped(key);
+    var first = Layout.newest(escaped);
+    try (var cursor = view.cursor(Family.IDX, first, Layout.endOf(escaped))) {
+      if (cursor.isValid() && Layout.isNewest(cursor.key(), escaped)) {
+        var newest = Version.ofStored(cursor.value());
+        if (newest.mod() <= revision) {
+          return newest;
+        }
+      }
+      if (cursor.isValid()) {
+        cursor.seek(Layout.historyUpTo(escaped, revision));
+      }
+      return cursor.isValid() ? Version.ofStored(cursor.value()) : null;
+    }
+  }
+
+  @Override
+  public Walk walk(KeyRange range, long revision) {
+    if (range.isEmpty()) {
+      return new Single(range.from(), null);
+    }
+    return range.isSingle()
+        ? new Single(range.from(), live(range.from(), revision))
+        : pending.hideIn(new IndexWalk(range, revision, false, view), revision);
+  }
+
+  /// Like [#walk] at the newest revision, but includes deleted keys whose history is not purged
+  /// yet. Other walks have to skip those entries, so this one shows the cost of a scan.
+  public Walk walkWithDeleted(KeyRange range) {
+    return pending.markIn(new IndexWalk(range, NEWEST, true, view));
+  }
+
+  @Override
+  public Walk attached(long lease) {
+    return attached(Layout.attached(lease, Bytes.EMPTY), Layout.attachedEnd(lease));
+  }
+
+  /// Iterates over the keys of a range that are attached to a lease.
+  public Walk attached(long lease, KeyRange range) {
+    var end = range.to() == null ? Layout.attachedEnd(lease) : Layout.attached(lease, range.to());
+    return attached(Layout.attached(lease, range.from()), end);
+  }
+
+  @Override
+  public boolean hasAttached(long lease, KeyRange range) {
+    try (var walk = attached(lease, range)) {
+      return walk.next();
+    }
+  }
+
+  /// Iterates over the keys of all leases.
+  public Walk attachedToAny() {
+    return attached(Layout.META_ATTACHED, Layout.META_ATTACHED_END);
+  }
+
+  private Walk attached(Bytes from, Bytes to) {
+    return pending.hideIn(new StoredAttached(view.cursor(Family.META, from, to)), NEWEST);
+  }
+
+  @Override
+  public Bytes keyValue(Bytes key, Version version) {
+    return required(
+        view.get(Family.REV, Layout.revision(version.mod(), version.sub())), key, version);
+  }
+
+  private static Bytes required(@Nullable Bytes keyValue, Bytes key, Version version) {
+    if (keyValue == null) {
+      throw new EngineException("missing value of key %s at %s".formatted(key, version));
+    }
+    return keyValue;
+  }
+
+  @Override
+  public List<Bytes> keyValues(List<Found> found) {
+    var keyValues = new ArrayList<Bytes>(found.size());
+    for (int from = 0; from < found.size(); from += VALUE_BATCH) {
+      var part = found.subList(from, Math.min(from + VALUE_BATCH, found.size()));
+      var values = retainedKeyValues(part);
+      for (int i = 0; i < part.size(); i++) {
+        keyValues.add(required(values.get(i), part.get(i).key(), part.get(i).version()));
+      }
+    }
+    return keyValues;
+  }
+
+  /// Like [#keyValues], but null stands for a version that a compaction has discarded.
+  public List<@Nullable Bytes> retainedKeyValues(List<Found> found) {
+    var revisions = new ArrayList<Bytes>(found.size());
+    for (var each : found) {
+      revisions.add(Layout.revision(each.version().mod(), each.version().sub()));
+    }
+    return view.getAll(Family.REV, revisions);
+  }
+
+  @Override
+  public Changes changes(long from) {
+    var stored = new StoredChanges(view.cursor(Family.REV, Layout.revision(from, 0), null));
+    var deletes = pending.all().stream().filter(delete -> delete.revision() >= from).toList();
+    return deletes.isEmpty() ? stored : new CompletedChanges(stored, deletes, this);
+  }
+
+  private static final class IndexWalk extends AbstractWalk {
+    private final EngineView.Cursor cursor;
+    private final long revision;
+    private final boolean withDeleted;
+
+    /// The key whose entries have been read; null at the start.
+    private @Nullable Bytes done;
+
+    /// Steps before the next seek. After a key with many entries, the next one probably has as
+    /// many.
+    private int nexts = NEXTS_BEFORE_SEEK;
+
+    IndexWalk(KeyRange range, long revision, boolean withDeleted, EngineView view) {
+      this.revision = revision;
+      this.withDeleted = withDeleted;
+      this.cursor =
+          view.cursor(
+              Family.IDX,
+              Layout.newest(Layout.escaped(range.from())),
+              range.to() == null ? null : Layout.newest(Layout.escaped(range.to())));
+    }
+
+    @Override
+    public boolean next() {
+      skipDone();
+      while (cursor.isValid()) {
+        var entry = cursor.key();
+        var escaped = Layout.escapedKeyOf(entry);
+        done = escaped;
+        var last = lastOf(entry, escaped);
+        if (last != null && (withDeleted || !last.isDelete())) {
+          return found(Layout.unescaped(escaped), last);
+        }
+        skipDone();
+      }
+      return false;
+    }
+
+    /// The last change up to the revision, for the key whose first entry the cursor is on. Leaves
+    /// the cursor on one of the key's entries, or after them.
+    private @Nullable Version lastOf(Bytes entry, Bytes escaped) {
+      if (Layout.isNewest(entry, escaped)) {
+        var newest = Version.ofStored(cursor.value());
+        if (newest.mod() <= revision) {
+          return newest;
+        }
+      } else if (Layout.historyMod(entry, escaped) <= revision) {
+        return Version.ofStored(cursor.value());
+      }
+      cursor.seek(Layout.historyUpTo(escaped, revision));
+      return cursor.isValid() && Layout.escapedKeyOf(cursor.key()).equals(escaped)
+          ? Version.ofStored(cursor.value())
+          : null;
+    }
+
+    private void skipDone() {
+      var passed = done;
+      if (passed == null) {
+        return;
+      }
+      int left = nexts;
+      while (cursor.isValid() && Layout.escapedKeyOf(cursor.key()).equals(passed)) {
+        if (left == 0) {
+          cursor.seek(Layout.endOf(passed));
+          nexts = 1;
+          return;
+        }
+        cursor.next();
+        left--;
+      }
+      nexts = NEXTS_BEFORE_SEEK;
+    }
+
+    @Override
+    public void close() {
+      cursor.close();
+    }
+  }
+
+  /// The keys of a walk that have a lease.
+  private static final class OfLease extends AbstractWalk {
+    private final Walk all;
+    private final long lease;
+
+    OfLease(Walk all, long lease) {
+      this.all = all;
+      this.lease = lease;
+    }
+
+    @Override
+    public boolean next() {
+      while (all.next()) {
+        if (all.version().lease() == lease) {
+          return found(all.key(), all.version());
+        }
+      }
+      return false;
+    }
+
+    @Override
+    public void close() {
+      all.close();
+    }
+  }
+
+  /// Iterates over entries as they are stored.
+  private abstract static class Stored implements Cursor {
+    final EngineView.Cursor cursor;
+    private boolean begun;
+
+    Stored(EngineView.Cursor cursor) {
+      this.cursor = cursor;
+    }
+
+    @Override
+    public final boolean next() {
+      if (begun) {
+        cursor.next();
+      }
+      begun = true;
+      return cursor.isValid();
+    }
+
+    @Override
+    public final void close() {
+      cursor.close();
+    }
+  }
+
+  private static final class StoredAttached extends Stored implements Walk {
+    StoredAttached(EngineView.Cursor cursor) {
+      super(cursor);
+    }
+
+    @Override
+    public Bytes key() {
+      return Layout.attachedKey(cursor.key());
+    }
+
+    @Override
+    public Version version() {
+      return Version.ofStored(cursor.value());
+    }
+  }
+
+  private static final class StoredChanges extends Stored implements Changes {
+    StoredChanges(EngineView.Cursor cursor) {
+      super(cursor);
+    }
+
+    @Override
+    public long mod() {
+      return Layout.mod(cursor.key());
+    }
+
+    @Override
+    public int sub() {
+      return Layout.sub(cursor.key());
+    }
+
+    @Override
+    public Bytes keyValue() {
+      return cursor.value();
+    }
+  }
+}

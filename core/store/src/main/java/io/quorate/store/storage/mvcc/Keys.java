@@ -1,0 +1,129 @@
+package io.quorate.store.storage.mvcc;
+
+import io.quorate.base.Bytes;
+import io.quorate.store.etcd.request.KeyRange;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// Read access to the keys of a store, at the newest and at every retained revision.
+public interface Keys {
+  /// Stands for the newest revision.
+  long NEWEST = Long.MAX_VALUE;
+
+  /// An existing key with its version.
+  record Found(Bytes key, Version version) {}
+
+  /// The version of a key at a revision; null if the key did not exist.
+  @Nullable Version live(Bytes key, long revision);
+
+  /// The last change of a key up to a revision, which may be a delete; null if none is retained.
+  @Nullable Version last(Bytes key, long revision);
+
+  /// Iterates over the keys of a range that existed at a revision, in key order.
+  Walk walk(KeyRange range, long revision);
+
+  /// The number of keys in a range that existed at a revision.
+  default long count(KeyRange range, long revision) {
+    return count(walk(range, revision));
+  }
+
+  /// Counts the keys of a walk, and closes it.
+  static long count(Walk walk) {
+    try (walk) {
+      long count = 0;
+      while (walk.next()) {
+        count++;
+      }
+      return count;
+    }
+  }
+
+  /// Iterates over the keys that are attached to a lease now, in key order.
+  Walk attached(long lease);
+
+  /// Whether a key of a range is attached to a lease. The time does not grow with the lease's other
+  /// keys.
+  boolean hasAttached(long lease, KeyRange range);
+
+  /// The encoded `mvccpb.KeyValue` of a version that was read from this object.
+  Bytes keyValue(Bytes key, Version version);
+
+  /// The same for many versions, in their order.
+  List<Bytes> keyValues(List<Found> found);
+
+  /// Iterates over all stored changes from a revision on, in order. They may include changes that a
+  /// compaction has discarded.
+  Changes changes(long from);
+
+  /// An iterator, initially before the first element.
+  interface Cursor extends AutoCloseable {
+    /// @return false at the end
+    boolean next();
+
+    @Override
+    void close();
+  }
+
+  /// Iterates over keys.
+  interface Walk extends Cursor {
+    Bytes key();
+
+    Version version();
+  }
+
+  /// Iterates over changes.
+  interface Changes extends Cursor {
+    long mod();
+
+    int sub();
+
+    Bytes keyValue();
+  }
+
+  /// A walk that stores the current key and version.
+  abstract class AbstractWalk implements Walk {
+    private Bytes key = Bytes.EMPTY;
+    private @Nullable Version version;
+
+    /// @return true, so that [#next()] can return it
+    public final boolean found(Bytes here, Version as) {
+      key = here;
+      version = as;
+      return true;
+    }
+
+    @Override
+    public final Bytes key() {
+      return key;
+    }
+
+    @Override
+    public final Version version() {
+      if (version == null) {
+        throw new IllegalStateException("no key");
+      }
+      return version;
+    }
+  }
+
+  /// A walk over at most one key.
+  final class Single extends AbstractWalk {
+    private final Bytes only;
+    private @Nullable Version left;
+
+    public Single(Bytes key, @Nullable Version version) {
+      this.only = key;
+      this.left = version;
+    }
+
+    @Override
+    public boolean next() {
+      var version = left;
+      left = null;
+      return version != null && found(only, version);
+    }
+
+    @Override
+    public void close() {}
+  }
+}

@@ -1,0 +1,83 @@
+package io.quorate.store.storage.mvcc;
+
+import io.quorate.base.Bytes;
+import io.quorate.base.Codec;
+import io.quorate.base.MalformedException;
+import io.quorate.store.etcd.request.KeyRange;
+import java.util.List;
+
+/// Keys that an applied write has deleted, and whose changes are not written yet. The engine still
+/// has them as live keys, and [PendingDeletes] hides them.
+///
+/// @param revision that of the write
+/// @param sub position of the first key's change within the revision. The others follow in key
+///   order
+/// @param count the number of keys, at least 1; or [#UNCOUNTED]
+/// @param range contains the keys
+/// @param lease only the keys of this lease are deleted; 0: all keys of the range
+/// @param isLeaseReused whether a new lease has the same id. Its keys may then replace the entries
+///   that attach the deleted keys, so those have to be searched among all keys. This needs
+///   [io.quorate.base.FeatureLevel#FULL_DISKS]
+public record PendingDelete(
+    long revision, int sub, int count, KeyRange range, long lease, boolean isLeaseReused) {
+  /// Counting the keys of a lease would delay all later commands. No other change of its revision
+  /// follows them, so their number is not needed.
+  public static final int UNCOUNTED = 0;
+
+  static final Codec<PendingDelete> CODEC =
+      Codec.of(
+          (delete, out) -> {
+            out.varint(delete.revision);
+            out.varint(delete.sub);
+            out.varint(delete.count);
+            KeyRange.LIST_CODEC.write(List.of(delete.range), out);
+            out.u64(delete.lease);
+            if (delete.isLeaseReused) {
+              out.bool(true);
+            }
+          },
+          in -> {
+            long revision = in.count();
+            int sub = (int) in.count();
+            int count = (int) in.count();
+            var ranges = KeyRange.LIST_CODEC.read(in);
+            if (ranges.size() != 1) {
+              throw new MalformedException("a pending delete has " + ranges.size() + " ranges");
+            }
+            return new PendingDelete(
+                revision, sub, count, ranges.getFirst(), in.u64(), in.remaining() > 0 && in.bool());
+          });
+
+  public PendingDelete(long revision, int sub, int count, KeyRange range, long lease) {
+    this(revision, sub, count, range, lease, false);
+  }
+
+  PendingDelete withReusedLease() {
+    return new PendingDelete(revision, sub, count, range, lease, true);
+  }
+
+  public boolean isCounted() {
+    return count != UNCOUNTED;
+  }
+
+  /// Whether the key had this live version when it was deleted, unless an earlier delete did that.
+  boolean covers(Bytes key, Version version) {
+    return (version.mod() < revision || (version.mod() == revision && version.sub() < sub))
+        && !version.isDelete()
+        && (lease == 0 || version.lease() == lease)
+        && range.contains(key);
+  }
+
+  /// The delete of the keys that are not written yet.
+  ///
+  /// @param next the first key that is not written
+  public PendingDelete after(int written, Bytes next) {
+    return new PendingDelete(
+        revision,
+        sub + written,
+        isCounted() ? count - written : UNCOUNTED,
+        new KeyRange(next, range.to(), false),
+        lease,
+        isLeaseReused);
+  }
+}

@@ -1,0 +1,150 @@
+package io.quorate.store.storage.mvcc;
+
+import io.quorate.base.Bytes;
+import io.quorate.store.etcd.request.KeyRange;
+import io.quorate.store.storage.engine.Batch;
+import io.quorate.store.storage.engine.EngineView;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/// The deletes of a state whose changes are not all written. They work like range tombstones: a
+/// read finds a deleted key's last version in the engine, and these deletes hide it.
+///
+/// @param all in the order of their changes. They are written in this order too
+public record PendingDeletes(List<PendingDelete> all) {
+  public static final PendingDeletes NONE = new PendingDeletes(List.of());
+
+  private static final Comparator<PendingDelete> ORDER =
+      Comparator.comparingLong(PendingDelete::revision).thenComparingInt(PendingDelete::sub);
+
+  /// Those that an engine has stored.
+  public static PendingDeletes of(EngineView view) {
+    return NONE.plus(Meta.pendingDeletes(view));
+  }
+
+  /// Adds the changes to a batch by which these deletes replace the stored ones.
+  public void store(EngineView view, Batch batch) {
+    var stored = Meta.pendingDeletes(view);
+    var wanted = all.reversed(); // so the end of a delete changes no other number
+    for (int number = 0; number < Math.max(stored.size(), wanted.size()); number++) {
+      var delete = number < wanted.size() ? wanted.get(number) : null;
+      if (number >= stored.size() || !stored.get(number).equals(delete)) {
+        Meta.putPendingDelete(batch, number, delete);
+      }
+    }
+  }
+
+  public boolean isEmpty() {
+    return all.isEmpty();
+  }
+
+  public PendingDeletes plus(List<PendingDelete> more) {
+    return more.isEmpty()
+        ? this
+        : new PendingDeletes(Stream.concat(all.stream(), more.stream()).sorted(ORDER).toList());
+  }
+
+  /// These deletes after new leases have got some ids. See [PendingDelete#isLeaseReused].
+  public PendingDeletes withReused(Set<Long> leases) {
+    return leases.isEmpty()
+        ? this
+        : new PendingDeletes(
+            all.stream()
+                .map(each -> leases.contains(each.lease()) ? each.withReusedLease() : each)
+                .toList());
+  }
+
+  /// These deletes after the first is complete.
+  public PendingDeletes withoutFirst() {
+    return new PendingDeletes(List.copyOf(all.subList(1, all.size())));
+  }
+
+  /// Those that precede one of them.
+  public PendingDeletes before(PendingDelete delete) {
+    return new PendingDeletes(all.subList(0, all.indexOf(delete)));
+  }
+
+  /// Whether a stored version of a key is deleted at a revision.
+  public boolean hides(Bytes key, Version version, long revision) {
+    return deleteOf(key, version, revision) != null;
+  }
+
+  private @Nullable PendingDelete deleteOf(Bytes key, Version version, long revision) {
+    for (int i = 0; i < all.size() && all.get(i).revision() <= revision; i++) {
+      if (all.get(i).covers(key, version)) {
+        return all.get(i);
+      }
+    }
+    return null;
+  }
+
+  /// The last change of a key up to a revision. For a pending delete, its position within the
+  /// revision is only a lower bound.
+  ///
+  /// @param stored the last change that is written
+  public Version last(Bytes key, Version stored, long revision) {
+    var delete = deleteOf(key, stored, revision);
+    return delete == null ? stored : Version.deleted(delete.revision(), delete.sub());
+  }
+
+  /// Whether one of the stored keys of a range may be deleted at a revision.
+  public boolean mayHide(KeyRange range, long revision) {
+    return !isEmpty()
+        && all.stream()
+            .anyMatch(delete -> delete.revision() <= revision && delete.range().overlaps(range));
+  }
+
+  /// Whether all stored keys of a range are deleted at a revision.
+  ///
+  /// @param lastChange no live key of the range was changed later
+  public boolean hidesAll(KeyRange range, long lastChange, long revision) {
+    return !isEmpty()
+        && all.stream()
+            .anyMatch(delete ->
+                delete.lease() == 0
+                    && lastChange < delete.revision()
+                    && delete.revision() <= revision
+                    && range.intersect(delete.range()).equals(range));
+  }
+
+  /// The walk without the keys that are deleted at a revision.
+  public Keys.Walk hideIn(Keys.Walk stored, long revision) {
+    return isEmpty() ? stored : new Overlay(stored, revision, false);
+  }
+
+  /// The walk in which the deleted keys have a delete as their last change.
+  Keys.Walk markIn(Keys.Walk stored) {
+    return isEmpty() ? stored : new Overlay(stored, Keys.NEWEST, true);
+  }
+
+  private final class Overlay extends Keys.AbstractWalk {
+    private final Keys.Walk stored;
+    private final long revision;
+    private final boolean withDeleted;
+
+    Overlay(Keys.Walk stored, long revision, boolean withDeleted) {
+      this.stored = stored;
+      this.revision = revision;
+      this.withDeleted = withDeleted;
+    }
+
+    @Override
+    public boolean next() {
+      while (stored.next()) {
+        var last = last(stored.key(), stored.version(), revision);
+        if (withDeleted || !last.isDelete()) {
+          return found(stored.key(), last);
+        }
+      }
+      return false;
+    }
+
+    @Override
+    public void close() {
+      stored.close();
+    }
+  }
+}

@@ -1,0 +1,73 @@
+package io.quorate.store.storage.space;
+
+import static java.util.Objects.requireNonNull;
+
+import io.quorate.base.Bytes;
+import io.quorate.replica.Worker;
+import io.quorate.store.storage.engine.Engine;
+import io.quorate.store.storage.engine.SharedEngine;
+import io.quorate.store.storage.mvcc.Version;
+import org.jspecify.annotations.Nullable;
+
+/// Counts the versions of a store that an earlier release or an import has written. It reads the
+/// index of a snapshot in steps, while the account counts all later changes.
+public final class Recount {
+  /// Entries of the index per step.
+  private static final int STEP = 4_096;
+
+  private final SharedEngine engine;
+  private final Worker storage;
+  private final SpaceAccount account;
+
+  private Engine.@Nullable Snapshot snapshot;
+
+  /// Where the next step begins; null at the end.
+  private @Nullable Bytes next = Bytes.EMPTY;
+
+  /// The counted size so far, without what the account had counted at the time of the snapshot.
+  private long missingBytes;
+
+  private boolean isStopped;
+
+  public Recount(SharedEngine engine, Worker storage, SpaceAccount account) {
+    this.engine = engine;
+    this.storage = storage;
+    this.account = account;
+  }
+
+  public void countIfNeeded() {
+    if (!isStopped && !account.sizes().isCounted()) {
+      engine.run(storage, this::step, _ -> afterStep());
+    }
+  }
+
+  private void afterStep() {
+    if (snapshot != null && (isStopped || next == null)) {
+      snapshot.close();
+      snapshot = null;
+    }
+    countIfNeeded();
+  }
+
+  private Engine step(Engine in) {
+    if (snapshot == null) {
+      snapshot = in.snapshot();
+      missingBytes = -account.sizes().counted();
+    }
+    try (var index = snapshot.cursor(Engine.Family.IDX, requireNonNull(next), null)) {
+      for (int i = 0; index.isValid() && i < STEP; index.next(), i++) {
+        missingBytes += Version.ofStored(index.value()).countedBytes();
+      }
+      next = index.isValid() ? index.key() : null;
+    }
+    if (next == null) {
+      account.onCounted(missingBytes);
+    }
+    return in;
+  }
+
+  /// Ends the work, because this state is about to be replaced or closed.
+  public void stop() {
+    isStopped = true;
+  }
+}

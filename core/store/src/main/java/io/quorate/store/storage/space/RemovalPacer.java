@@ -1,0 +1,135 @@
+package io.quorate.store.storage.space;
+
+import io.quorate.base.Bytes;
+import io.quorate.replica.DiskRoom;
+import io.quorate.replica.Worker;
+import io.quorate.store.storage.engine.Batch;
+import io.quorate.store.storage.engine.Engine.Family;
+import io.quorate.store.storage.engine.SharedEngine;
+import java.util.ArrayList;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Map;
+
+/// Keeps the removal of old versions from filling a disk that has no room.
+///
+/// An engine first writes a marker with the key of each removed entry, so the removal of long keys
+/// takes as much space as they do. On such a disk, the removal therefore goes in *rounds*. When its
+/// markers would take a quarter of the free space, it pauses, and the engine rewrites the keys that
+/// the round has touched. That frees both the markers and the entries.
+public final class RemovalPacer {
+  private static final int ROUND_PART = 4;
+
+  /// The keys of one step take at most this fraction of the free space.
+  private static final int STEP_PART = 32;
+
+  /// A round frees nothing while a long read keeps the old files. The removal then waits for the
+  /// space, at first for the smaller number of ticks, and four times as long after each such round.
+  private static final int MIN_PAUSE_TICKS = 4;
+
+  private static final int MAX_PAUSE_TICKS = 64;
+
+  /// The first and the last key that a round has removed.
+  private record Span(Bytes first, Bytes last) {
+    Span join(Span other) {
+      return new Span(
+          first.compareTo(other.first) <= 0 ? first : other.first,
+          last.compareTo(other.last) >= 0 ? last : other.last);
+    }
+  }
+
+  private final SharedEngine engine;
+  private final Worker storage;
+  private final DiskRoom disk;
+  private final Map<Family, Span> spans = new EnumMap<>(Family.class);
+  private final List<Runnable> waiters = new ArrayList<>();
+
+  private long markerBytes;
+  private long freeBeforeRound;
+
+  /// The spans that the engine is rewriting.
+  private int rewrites;
+
+  private int pauseTicks = MIN_PAUSE_TICKS;
+  private int ticksLeft;
+
+  public RemovalPacer(SharedEngine engine, Worker storage, DiskRoom disk) {
+    this.engine = engine;
+    this.storage = storage;
+    this.disk = disk;
+  }
+
+  /// The limit for the total length of the keys in the next step.
+  public long stepBytes(long usual) {
+    return disk.roomBytes() > 0 ? usual : Math.clamp(disk.freeBytes() / STEP_PART, 1, usual);
+  }
+
+  /// Runs a step at once, unless the removal pauses.
+  public void whenReady(Runnable step) {
+    if (ticksLeft == 0) {
+      step.run();
+    } else {
+      waiters.add(step);
+    }
+  }
+
+  /// A step has written its batch.
+  public void onWritten(Batch batch) {
+    if (disk.roomBytes() > 0) {
+      beginRound();
+      return;
+    }
+    if (markerBytes == 0) {
+      freeBeforeRound = disk.freeBytes();
+    }
+    batch.changes().stream().filter(change -> change.value() == null).forEach(this::add);
+    if (markerBytes >= disk.freeBytes() / ROUND_PART) {
+      ticksLeft = pauseTicks;
+      List.copyOf(spans.values()).forEach(this::rewrite);
+      beginRound();
+    }
+  }
+
+  private void beginRound() {
+    spans.clear();
+    markerBytes = 0;
+  }
+
+  /// The keys of `REV` are short, and may be scattered over all its files. So it is not rewritten.
+  private void add(Batch.Operation removal) {
+    markerBytes += removal.key().length();
+    if (removal.family() != Family.REV) {
+      spans.merge(removal.family(), new Span(removal.key(), removal.key()), Span::join);
+    }
+  }
+
+  /// After a failed rewrite, the pause grows as after one that frees nothing.
+  private void rewrite(Span span) {
+    rewrites++;
+    var end = span.last.concat(Bytes.of(new byte[1]));
+    engine.run(
+        storage,
+        in -> {
+          in.defragment(span.first, end, _ -> storage.run(() -> {}, () -> rewrites--));
+          return in;
+        },
+        _ -> {});
+  }
+
+  /// Called about once a second.
+  public void tick() {
+    boolean hasFreed = disk.freeBytes() >= freeBeforeRound;
+    if (ticksLeft > 0 && rewrites == 0 && (hasFreed || --ticksLeft == 0)) {
+      pauseTicks = hasFreed ? MIN_PAUSE_TICKS : Math.min(4 * pauseTicks, MAX_PAUSE_TICKS);
+      endPause();
+    }
+  }
+
+  /// Runs the steps that wait.
+  public void endPause() {
+    ticksLeft = 0;
+    var due = List.copyOf(waiters);
+    waiters.clear();
+    due.forEach(Runnable::run);
+  }
+}

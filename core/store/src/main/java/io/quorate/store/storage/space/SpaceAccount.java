@@ -1,0 +1,110 @@
+package io.quorate.store.storage.space;
+
+import static io.quorate.base.InvariantException.require;
+
+import io.quorate.base.FeatureLevel;
+import io.quorate.store.storage.engine.Batch;
+import io.quorate.store.storage.engine.Engine;
+import io.quorate.store.storage.mvcc.Meta;
+
+/// The sizes of the data in an engine. Only the thread that writes to the engine may change them,
+/// because a measurement may read the disk. Any thread may ask for them.
+public final class SpaceAccount {
+  /// The sizes at one moment, in bytes. Those on disk include all writes since their measurement.
+  ///
+  /// @param counted meaningless unless `isCounted`
+  /// @param onDisk with dead space, and with `held`
+  /// @param held dead files that wait for the end of a read
+  /// @param live `onDisk` without the dead space that the engine reports
+  /// @param changed the counted size of all versions that were written or purged since the opening
+  /// @param purged the part of `changed` that was purged
+  public record Sizes(
+      boolean isCounted,
+      long counted,
+      long onDisk,
+      long held,
+      long live,
+      long changed,
+      long purged) {
+    /// The size to which a quota applies.
+    public long inUse() {
+      return isCounted ? Math.min(counted, live) : live;
+    }
+  }
+
+  private final Engine engine;
+  private final long unmeasuredLimit;
+
+  private volatile Sizes sizes;
+  private long unmeasuredBytes;
+  private boolean mayStoreCount;
+
+  /// @param unmeasuredLimit the disk is measured again when this many bytes were written
+  public SpaceAccount(Engine engine, long unmeasuredLimit) {
+    this.engine = engine;
+    this.unmeasuredLimit = unmeasuredLimit;
+    var stored = Meta.countedBytes(engine);
+    boolean isEmpty = Meta.revisions(engine).newest() == 1;
+    this.sizes = measured(stored.isPresent() || isEmpty, stored.orElse(0), 0, 0);
+  }
+
+  public Sizes sizes() {
+    return sizes;
+  }
+
+  /// Writes a batch together with the new count.
+  ///
+  /// @param change the counted size of the versions that it adds; negative if it purges them
+  public void write(Batch batch, long change) {
+    var before = sizes;
+    long counted = before.counted + change;
+    if (before.isCounted) {
+      require(counted >= 0, "the store purges %s bytes, but has only %s", -change, before.counted);
+      addCount(batch, counted);
+    }
+    engine.write(batch);
+
+    long added = Math.max(0, change);
+    long changed = before.changed + Math.abs(change);
+    long purged = before.purged + Math.max(0, -change);
+    unmeasuredBytes += added;
+    sizes =
+        unmeasuredBytes >= unmeasuredLimit
+            ? measured(before.isCounted, counted, changed, purged)
+            : new Sizes(
+                before.isCounted,
+                counted,
+                before.onDisk + added,
+                before.held,
+                before.live + added,
+                changed,
+                purged);
+  }
+
+  private void addCount(Batch batch, long counted) {
+    mayStoreCount = mayStoreCount || FeatureLevel.ACCOUNTS.isReachedAt(Meta.featureLevel(engine));
+    if (mayStoreCount) {
+      Meta.putCountedBytes(batch, counted);
+    }
+  }
+
+  public void measure() {
+    var before = sizes;
+    sizes = measured(before.isCounted, before.counted, before.changed, before.purged);
+  }
+
+  private Sizes measured(boolean isCounted, long counted, long changed, long purged) {
+    unmeasuredBytes = 0;
+    var disk = engine.diskUse();
+    return new Sizes(isCounted, counted, disk.all(), disk.held(), disk.live(), changed, purged);
+  }
+
+  /// Completes the count.
+  ///
+  /// @param missing the counted size of the versions that the engine had before this account
+  void onCounted(long missing) {
+    var before = sizes;
+    sizes = measured(true, before.counted + missing, before.changed, before.purged);
+    write(new Batch(), 0);
+  }
+}

@@ -1,0 +1,100 @@
+package io.quorate.store.storage.space;
+
+import io.quorate.replica.Worker;
+import io.quorate.store.storage.engine.SharedEngine;
+import java.util.function.LongSupplier;
+
+/// The sizes of a store as its loop sees them. No method reads the disk.
+public final class StoreSpace {
+  private static final int PURGED_PART = 16;
+
+  private final SharedEngine engine;
+  private final Worker storage;
+  private final SpaceAccount account;
+  private final LongSupplier unflushedBytes;
+  private final LongSupplier leaseBytes;
+
+  /// [SpaceAccount.Sizes#changed] when space was last reclaimed; negative before the first time.
+  private long changedAtReclaim = -1;
+
+  private long purgedAtReclaim;
+
+  /// @param unflushedBytes the counted size of the versions that are applied, but not written
+  /// @param leaseBytes the counted size of the leases
+  public StoreSpace(
+      SharedEngine engine,
+      Worker storage,
+      SpaceAccount account,
+      LongSupplier unflushedBytes,
+      LongSupplier leaseBytes) {
+    this.engine = engine;
+    this.storage = storage;
+    this.account = account;
+    this.unflushedBytes = unflushedBytes;
+    this.leaseBytes = leaseBytes;
+  }
+
+  /// Whether the versions of an earlier release are counted.
+  public boolean isCounted() {
+    return account.sizes().isCounted();
+  }
+
+  /// The counted size of all versions.
+  public long countedBytes() {
+    return account.sizes().counted() + unflushedBytes.getAsLong();
+  }
+
+  public long bytesOnDisk() {
+    return account.sizes().onDisk() + unflushedBytes.getAsLong();
+  }
+
+  /// The size to which the quota applies.
+  public long bytesInUse() {
+    var sizes = account.sizes();
+    long flushed = Math.min(sizes.inUse() + leaseBytes.getAsLong(), sizes.live());
+    return flushed + unflushedBytes.getAsLong();
+  }
+
+  /// Measures the size on disk, which the engine also changes by itself.
+  ///
+  /// @param then runs on the loop
+  public void measure(Runnable then) {
+    engine.run(
+        storage,
+        in -> {
+          account.measure();
+          return in;
+        },
+        _ -> then.run());
+  }
+
+  /// The space that is worth reclaiming; 0 unless the store takes more than twice its counted size
+  /// and `slackBytes`.
+  ///
+  /// Long keys take more space than they count. So the store must also have changed in proportion
+  /// to its size, or it would be rewritten again and again.
+  public long deadBytes(long slackBytes) {
+    var sizes = account.sizes();
+    long counted = sizes.counted() + leaseBytes.getAsLong();
+    long dead = sizes.onDisk() - sizes.held() - counted;
+    boolean hasChanged =
+        changedAtReclaim < 0
+            || sizes.changed() - changedAtReclaim > Math.max(slackBytes, counted) / 4;
+    return sizes.isCounted() && hasChanged && dead > counted + slackBytes ? dead : 0;
+  }
+
+  /// The counted size of the versions that were purged since space was last reclaimed; 0 unless it
+  /// is more than a sixteenth of the store and `slackBytes`. On a disk without room, that is worth
+  /// a rewrite.
+  public long purgedBytes(long slackBytes) {
+    var sizes = account.sizes();
+    long purged = sizes.purged() - purgedAtReclaim;
+    return purged > sizes.counted() / PURGED_PART + slackBytes ? purged : 0;
+  }
+
+  /// The engine begins to reclaim the space of all versions that are purged by now.
+  public void onReclaim() {
+    changedAtReclaim = account.sizes().changed();
+    purgedAtReclaim = account.sizes().purged();
+  }
+}

@@ -1,0 +1,52 @@
+package io.quorate.store.storage.spans;
+
+import io.quorate.store.etcd.request.KeyRange;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Objects;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/// Remembers costly counts. A count at a fixed revision never changes, so a later page of a list
+/// can subtract the keys in between from the count of an earlier page.
+///
+/// Any thread may use it. Of two concurrent additions one may be lost, which costs only time.
+final class RecentCounts {
+  private static final int MAX_COUNTS = 64;
+
+  /// Ranges with longer keys are not remembered.
+  private static final int MAX_KEY_BYTES = 1 << 10;
+
+  /// The number of live keys in a range at a revision.
+  record Count(KeyRange range, long revision, long keys) {
+    private boolean endsLike(KeyRange other, long at) {
+      return revision == at && Objects.equals(range.to(), other.to());
+    }
+  }
+
+  /// The latest first.
+  private volatile List<Count> counts = List.of();
+
+  /// The count of the smallest range that contains this one and has the same end; null if there is
+  /// none.
+  @Nullable Count containing(KeyRange range, long revision) {
+    return counts.stream()
+        .filter(each -> each.endsLike(range, revision) && each.range.contains(range.from()))
+        .max(Comparator.comparing(each -> each.range.from()))
+        .orElse(null);
+  }
+
+  /// @param replaced the count of the list's previous page, if any
+  void add(KeyRange range, long revision, long keys, @Nullable Count replaced) {
+    var to = range.to();
+    if (range.from().length() > MAX_KEY_BYTES || (to != null && to.length() > MAX_KEY_BYTES)) {
+      return;
+    }
+    var copy = new KeyRange(range.from().compact(), to == null ? null : to.compact(), false);
+    var others = counts.stream().filter(each -> !each.equals(replaced));
+    counts =
+        Stream.concat(Stream.of(new Count(copy, revision, keys)), others)
+            .limit(MAX_COUNTS)
+            .toList();
+  }
+}

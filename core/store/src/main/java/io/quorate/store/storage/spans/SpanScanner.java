@@ -1,0 +1,199 @@
+package io.quorate.store.storage.spans;
+
+import static io.quorate.base.InvariantException.require;
+
+import io.quorate.base.Bytes;
+import io.quorate.replica.Worker;
+import io.quorate.store.etcd.request.KeyRange;
+import io.quorate.store.storage.engine.Engine;
+import io.quorate.store.storage.engine.SharedEngine;
+import io.quorate.store.storage.mvcc.EngineKeys;
+import io.quorate.store.storage.mvcc.Meta;
+import io.quorate.store.storage.spans.SpanTree.Span;
+import java.util.ArrayList;
+import java.util.Optional;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
+
+/// Scans spans in the background to renew their summaries. It works in short steps on the storage
+/// worker, so no write happens during a step.
+///
+/// - A span that is unknown or has grown to twice its size is split.
+/// - Loose bounds are tightened once they have slowed a read.
+/// - After a compaction, small neighbours are merged.
+public final class SpanScanner {
+  /// How many full spans a step scans.
+  private static final int STEP_SPANS = 16;
+
+  /// A step also ends after this many bytes of keys, because a key may be as long as a request.
+  private static final long STEP_BYTES = 1 << 20;
+
+  private final SharedEngine engine;
+  private final Worker storage;
+  private final Spans spans;
+  private final int spanKeys;
+  private final LongSupplier purged;
+
+  /// The compaction after which spans were last merged.
+  private long merged;
+
+  /// Where loose bounds remain to be tightened; null for nowhere.
+  private @Nullable KeyRange loose;
+
+  private boolean isWorking;
+  private boolean isStopped;
+
+  /// @param spanKeys the number of keys in a new span
+  /// @param purged the last compaction whose discarded versions have left the engine
+  public SpanScanner(
+      SharedEngine engine, Worker storage, Spans spans, int spanKeys, LongSupplier purged) {
+    this.engine = engine;
+    this.storage = storage;
+    this.spans = spans;
+    this.spanKeys = spanKeys;
+    this.purged = purged;
+    this.merged = purged.getAsLong();
+  }
+
+  /// Starts work if there is some, and none is in progress.
+  public void scanIfNeeded() {
+    if (isWorking || isStopped) {
+      return;
+    }
+    if (loose == null && spans.loose() != null) {
+      loose = spans.loose();
+      spans.forgetLoose();
+    }
+    long compaction = purged.getAsLong();
+    boolean mustMerge = compaction > merged;
+    if (!mustMerge && loose == null && !isHeavy(spans.tree().summary())) {
+      return;
+    }
+    isWorking = true;
+    merged = compaction;
+    var toTighten = Optional.ofNullable(loose);
+    engine.run(
+        storage,
+        in -> {
+          if (mustMerge) {
+            merge(compaction);
+          }
+          return new Step(in).run(toTighten);
+        },
+        rest -> {
+          loose = rest.orElse(null);
+          isWorking = false;
+          scanIfNeeded();
+        });
+  }
+
+  public void stop() {
+    isStopped = true;
+  }
+
+  private boolean isHeavy(Summary summary) {
+    return summary.weight() > 2L * spanKeys;
+  }
+
+  /// Merges pairs only. A scan still passes the engine's tombstones of purged keys for a while, so
+  /// spans must not grow at once.
+  private void merge(long compaction) {
+    var result = new ArrayList<Span>();
+    boolean isLastSingle = false;
+    for (var span : spans.tree().spans()) {
+      var summary = span.summary();
+      if (summary.stableSince() < compaction) {
+        summary = summary.withWeight(summary.live());
+      }
+      if (isLastSingle && summary.weight() <= spanKeys - result.getLast().summary().weight()) {
+        var last = result.removeLast();
+        var keys = new KeyRange(last.keys().from(), span.keys().to(), false);
+        result.add(new Span(keys, last.summary().plus(summary)));
+        isLastSingle = false;
+      } else {
+        result.add(new Span(span.keys(), summary));
+        isLastSingle = summary.isKnown();
+      }
+    }
+    spans.replace(SpanTree.of(result));
+  }
+
+  private final class Step {
+    private final EngineKeys keys;
+
+    /// The summary of no keys. Deletions before the last compaction may have left no trace.
+    private final Summary none;
+
+    private long keysLeft = (long) STEP_SPANS * spanKeys;
+    private long bytesLeft = STEP_BYTES;
+
+    Step(Engine engine) {
+      this.keys = new EngineKeys(engine);
+      long compacted = Math.max(0, Meta.revisions(engine).compacted());
+      this.none = new Summary(0, 0, compacted, Interval.NONE, Interval.NONE, false);
+    }
+
+    /// @param toTighten where to tighten loose bounds
+    /// @return where that remains to be done
+    Optional<KeyRange> run(Optional<KeyRange> toTighten) {
+      var rest = toTighten.orElse(null);
+      while (!isOver()) {
+        var heavy = spans.tree().first(KeyRange.ALL, SpanScanner.this::isHeavy);
+        if (heavy != null) {
+          scan(heavy);
+          continue;
+        }
+        var next = rest == null ? null : spans.tree().first(rest, Summary::isLoose);
+        if (rest == null || next == null) {
+          return Optional.empty();
+        }
+        var end = scan(next);
+        rest = end == null ? null : new KeyRange(end, rest.to(), false);
+      }
+      return Optional.ofNullable(rest);
+    }
+
+    private boolean isOver() {
+      return keysLeft <= 0 || bytesLeft <= 0;
+    }
+
+    /// Replaces a span by spans with exact summaries. If the step ends first, the rest of the span
+    /// keeps what was known about it.
+    ///
+    /// @return the end of the scanned keys
+    private @Nullable Bytes scan(Span span) {
+      var parts = new ArrayList<Span>();
+      var from = span.keys().from();
+      var summary = none;
+      var rest = span.summary();
+      keysLeft--;
+      try (var walk = keys.walkWithDeleted(span.keys())) {
+        while (walk.next()) {
+          if (summary.weight() == spanKeys) {
+            var cut = walk.key().compact();
+            parts.add(new Span(new KeyRange(from, cut, false), summary));
+            rest = rest.without(summary.live(), summary.weight());
+            from = cut;
+            summary = none;
+            if (isOver()) {
+              parts.add(new Span(new KeyRange(cut, span.keys().to(), false), rest));
+              spans.replace(spans.tree().split(parts));
+              return cut;
+            }
+          }
+          summary = summary.plus(Summary.of(walk.version()));
+          keysLeft--;
+          bytesLeft -= walk.key().length();
+        }
+      }
+      require(
+          !rest.isKnown() || rest.live() == summary.live(),
+          "a span should have %s live keys, but has %s",
+          rest.live(),
+          summary.live());
+      parts.add(new Span(new KeyRange(from, span.keys().to(), false), summary));
+      spans.replace(spans.tree().split(parts));
+      return span.keys().to();
+    }
+  }
+}

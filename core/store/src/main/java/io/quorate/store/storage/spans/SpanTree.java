@@ -1,0 +1,133 @@
+package io.quorate.store.storage.spans;
+
+import io.quorate.base.Bytes;
+import io.quorate.store.etcd.request.KeyRange;
+import io.quorate.store.storage.mvcc.Change;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/// Adjacent spans as an immutable, balanced binary tree.
+sealed interface SpanTree {
+  KeyRange keys();
+
+  Summary summary();
+
+  /// The number of spans.
+  int size();
+
+  /// One span.
+  record Span(KeyRange keys, Summary summary) implements SpanTree {
+    @Override
+    public int size() {
+      return 1;
+    }
+  }
+
+  /// The spans of two trees.
+  record Fork(SpanTree left, SpanTree right, KeyRange keys, Summary summary, int size)
+      implements SpanTree {
+    Fork(SpanTree left, SpanTree right) {
+      this(
+          left,
+          right,
+          new KeyRange(left.keys().from(), right.keys().to(), false),
+          left.summary().beside(right.summary()),
+          left.size() + right.size());
+    }
+  }
+
+  /// @param spans adjacent and in order, at least one
+  static SpanTree of(List<Span> spans) {
+    int half = spans.size() / 2;
+    return half == 0
+        ? spans.getFirst()
+        : new Fork(of(spans.subList(0, half)), of(spans.subList(half, spans.size())));
+  }
+
+  /// All spans, in order.
+  default List<Span> spans() {
+    var spans = new ArrayList<Span>(size());
+    addTo(spans);
+    return spans;
+  }
+
+  private void addTo(List<Span> spans) {
+    switch (this) {
+      case Span span -> spans.add(span);
+      case Fork fork -> {
+        fork.left.addTo(spans);
+        fork.right.addTo(spans);
+      }
+    }
+  }
+
+  /// The first span that overlaps a range and passes a test; null if there is none.
+  ///
+  /// @param test must pass for each tree that has such a span
+  default @Nullable Span first(KeyRange range, Predicate<Summary> test) {
+    if (!test.test(summary()) || !keys().overlaps(range)) {
+      return null;
+    }
+    return switch (this) {
+      case Span span -> span;
+      case Fork fork -> {
+        var found = fork.left.first(range, test);
+        yield found != null ? found : fork.right.first(range, test);
+      }
+    };
+  }
+
+  /// The tree after changes.
+  ///
+  /// @param changes the last change of each changed key, in key order
+  default SpanTree after(List<Change> changes) {
+    if (changes.isEmpty() || (size() == 1 && !summary().isKnown())) {
+      return this;
+    }
+    return switch (this) {
+      case Span span -> {
+        var summary = span.summary;
+        for (var change : changes) {
+          summary = summary.after(change.versionBefore(0), change.version());
+        }
+        yield new Span(span.keys, summary);
+      }
+      case Fork fork -> {
+        int cut = countBefore(changes, fork.right.keys().from());
+        yield new Fork(
+            fork.left.after(changes.subList(0, cut)),
+            fork.right.after(changes.subList(cut, changes.size())));
+      }
+    };
+  }
+
+  private static int countBefore(List<Change> changes, Bytes key) {
+    int low = 0;
+    int high = changes.size();
+    while (low < high) {
+      int middle = (low + high) >>> 1;
+      if (changes.get(middle).key().compareTo(key) < 0) {
+        low = middle + 1;
+      } else {
+        high = middle;
+      }
+    }
+    return low;
+  }
+
+  /// The tree in which some spans replace the span that begins where they do. A subtree is rebuilt
+  /// if one of its sides then has more than three quarters of its spans.
+  default SpanTree split(List<Span> parts) {
+    if (!(this instanceof Fork fork)) {
+      return of(parts);
+    }
+    var changed =
+        fork.left.keys().contains(parts.getFirst().keys.from())
+            ? new Fork(fork.left.split(parts), fork.right)
+            : new Fork(fork.left, fork.right.split(parts));
+    int larger = Math.max(changed.left.size(), changed.right.size());
+    return 4L * larger > 3L * changed.size ? of(changed.spans()) : changed;
+  }
+}

@@ -1,0 +1,245 @@
+package io.quorate.store.storage.spans;
+
+import io.quorate.store.etcd.request.KeyRange;
+import io.quorate.store.storage.engine.EngineView;
+import io.quorate.store.storage.engine.LimitedView;
+import io.quorate.store.storage.mvcc.EngineKeys;
+import io.quorate.store.storage.mvcc.Keys;
+import io.quorate.store.storage.mvcc.PendingDelete;
+import io.quorate.store.storage.mvcc.PendingDeletes;
+import java.util.Comparator;
+import java.util.PriorityQueue;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/// Reads keys from a snapshot of the engine, and skips the spans that need no scan.
+public final class SpannedKeys extends EngineKeys {
+  /// Scanning this many spans is cheaper than remembering a count or tightening bounds.
+  private static final int FEW_SPANS = 3;
+
+  /// Guides a walk to the keys that a read needs.
+  public interface Search {
+    /// Orders parts of the range. The most promising one comes first.
+    Comparator<Bounds> order();
+
+    /// Whether a part may have a key that is still needed.
+    boolean mayNeed(Bounds part);
+
+    /// Whether the search gains from tight bounds of revisions.
+    boolean usesBounds();
+  }
+
+  private static final Search ALL_IN_ORDER =
+      new Search() {
+        @Override
+        public Comparator<Bounds> order() {
+          return Comparator.comparing(part -> part.keys().from());
+        }
+
+        @Override
+        public boolean mayNeed(Bounds part) {
+          return true;
+        }
+
+        @Override
+        public boolean usesBounds() {
+          return false;
+        }
+      };
+
+  private final EngineView snapshot;
+  private final long newest;
+  private final SpanTree tree;
+  private final RecentCounts counts;
+  private final Consumer<KeyRange> onLoose;
+
+  /// How many spans were scanned for the current count because they had changed.
+  private int changedSpans;
+
+  /// A span that has changed after this revision is always scanned.
+  private long lastExact = Long.MAX_VALUE;
+
+  /// @param newest the revision of the snapshot
+  /// @param tree knows all changes up to that revision
+  /// @param onLoose takes a range in which loose bounds have slowed a search
+  SpannedKeys(
+      EngineView snapshot,
+      PendingDeletes pending,
+      long newest,
+      SpanTree tree,
+      RecentCounts counts,
+      Consumer<KeyRange> onLoose) {
+    super(snapshot, pending);
+    this.snapshot = snapshot;
+    this.newest = newest;
+    this.tree = tree;
+    this.counts = counts;
+    this.onLoose = onLoose;
+  }
+
+  /// The tree may know slices of the delete that the snapshot lacks. So it tells nothing about
+  /// spans that have changed at the delete's revision.
+  @Override
+  protected EngineKeys before(PendingDelete delete) {
+    var earlier =
+        new SpannedKeys(
+            snapshot, pending().before(delete), newest, tree, new RecentCounts(), onLoose);
+    earlier.lastExact = delete.revision() - 1;
+    return earlier;
+  }
+
+  @Override
+  public Walk walk(KeyRange range, long revision) {
+    return range.isSingle() ? super.walk(range, revision) : search(range, revision, ALL_IN_ORDER);
+  }
+
+  /// Iterates over the keys of those spans that a search may need. The keys of each span are in
+  /// order, and the spans are in the order of the search.
+  public Walk search(KeyRange range, long revision, Search search) {
+    return new SpanWalk(range, Math.min(revision, newest), search);
+  }
+
+  @Override
+  public long count(KeyRange range, long revision) {
+    if (range.isSingle() || range.isEmpty()) {
+      return super.count(range, revision);
+    }
+    long at = Math.min(revision, newest);
+    var earlier = counts.containing(range, at);
+    changedSpans = 0;
+    long keys =
+        earlier == null
+            ? count(tree, range, at)
+            : earlier.keys()
+                - count(tree, new KeyRange(earlier.range().from(), range.from(), false), at);
+    if (earlier != null || changedSpans > FEW_SPANS) {
+      counts.add(range, at, keys, earlier);
+    }
+    return keys;
+  }
+
+  private long count(SpanTree part, KeyRange range, long revision) {
+    if (!mayHaveKeys(part, range, revision)) {
+      return 0;
+    }
+    var common = part.keys().intersect(range);
+    boolean isExact = isExact(part, revision);
+    if (isExact && common.equals(part.keys())) {
+      return part.summary().live();
+    } else if (part instanceof SpanTree.Fork fork) {
+      return count(fork.left(), range, revision) + count(fork.right(), range, revision);
+    }
+    if (!isExact) {
+      changedSpans += part.summary().isKnown() ? 1 : FEW_SPANS + 1;
+    }
+    return Keys.count(scan(common, revision));
+  }
+
+  /// The keys of a range are about to be read. A short read ends here if they are too many.
+  ///
+  /// @param limit how many of them at most
+  public void expectKeys(KeyRange range, long revision, long limit, boolean withValues) {
+    if (snapshot instanceof LimitedView limited) {
+      limited.expectKeys(
+          Math.min(limit, atLeast(tree, range, Math.min(revision, newest))), withValues);
+    }
+  }
+
+  /// Counts the keys of those spans that need no scan.
+  private long atLeast(SpanTree part, KeyRange range, long revision) {
+    if (!part.keys().overlaps(range)) {
+      return 0;
+    } else if (part.keys().intersect(range).equals(part.keys())) {
+      return isExact(part, revision) ? part.summary().live() : 0;
+    }
+    return part instanceof SpanTree.Fork fork
+        ? atLeast(fork.left(), range, revision) + atLeast(fork.right(), range, revision)
+        : 0;
+  }
+
+  private Walk scan(KeyRange range, long revision) {
+    return super.walk(range, revision);
+  }
+
+  /// Whether the summary counts the live keys at a revision. It knows no pending delete.
+  private boolean isExact(SpanTree part, long revision) {
+    return part.summary().isExactAt(revision) && !pending().mayHide(part.keys(), revision);
+  }
+
+  private boolean mayHaveKeys(SpanTree part, KeyRange range, long revision) {
+    var summary = part.summary();
+    return part.keys().overlaps(range)
+        && (!summary.isExactAt(Math.min(revision, lastExact))
+            || (summary.live() > 0
+                && !pending().hidesAll(part.keys(), summary.mod().max(), revision)));
+  }
+
+  private record Candidate(SpanTree part, Bounds bounds) {}
+
+  /// A best-first search of the tree.
+  private final class SpanWalk extends AbstractWalk {
+    private final KeyRange range;
+    private final long revision;
+    private final Search search;
+    private final PriorityQueue<Candidate> candidates;
+    private @Nullable Walk current;
+    private int looseSpans;
+
+    SpanWalk(KeyRange range, long revision, Search search) {
+      this.range = range;
+      this.revision = revision;
+      this.search = search;
+      this.candidates =
+          new PriorityQueue<>(Comparator.comparing(Candidate::bounds, search.order()));
+      offer(tree);
+    }
+
+    private void offer(SpanTree part) {
+      if (mayHaveKeys(part, range, revision)) {
+        var summary = part.summary();
+        var keys = part.keys().intersect(range);
+        candidates.add(
+            new Candidate(
+                part, new Bounds(keys, summary.createAt(revision), summary.modAt(revision))));
+      }
+    }
+
+    @Override
+    public boolean next() {
+      while (current == null || !current.next()) {
+        close();
+        current = nextSpan();
+        if (current == null) {
+          return false;
+        }
+      }
+      return found(current.key(), current.version());
+    }
+
+    private @Nullable Walk nextSpan() {
+      for (var best = candidates.poll(); best != null; best = candidates.poll()) {
+        if (!search.mayNeed(best.bounds)) {
+          continue;
+        }
+        if (best.part instanceof SpanTree.Fork fork) {
+          offer(fork.left());
+          offer(fork.right());
+        } else {
+          if (search.usesBounds() && best.part.summary().isLoose() && ++looseSpans == FEW_SPANS) {
+            onLoose.accept(range);
+          }
+          return scan(best.bounds.keys(), revision);
+        }
+      }
+      return null;
+    }
+
+    @Override
+    public void close() {
+      if (current != null) {
+        current.close();
+        current = null;
+      }
+    }
+  }
+}

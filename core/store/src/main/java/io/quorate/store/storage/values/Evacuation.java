@@ -1,0 +1,104 @@
+package io.quorate.store.storage.values;
+
+import static io.quorate.base.InvariantException.require;
+
+import io.quorate.base.Bytes;
+import io.quorate.store.storage.engine.Batch;
+import io.quorate.store.storage.engine.Engine;
+import io.quorate.store.storage.engine.Engine.Family;
+import io.quorate.store.storage.values.ValueFiles.Value;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// Copies the live values of a file to another one, in steps. After a crash, it starts again and
+/// finds the copied values dead.
+///
+/// It walks over the file's records. If a damaged length ends that walk, it searches all of `REV`
+/// for the remaining pointers. So only the damage of a live value stops the node.
+final class Evacuation {
+  /// How many entries of `REV` a step of the search looks at.
+  private static final int SEARCH_STEP = 4_096;
+
+  private final Engine engine;
+  private final ValueFiles files;
+  private final long file;
+  private final List<Value> live = new ArrayList<>();
+  private final List<Pointer> pointers = new ArrayList<>();
+  private long position;
+
+  /// Where the search continues; null during the walk.
+  private @Nullable Bytes searchFrom;
+
+  Evacuation(Engine engine, ValueFiles files, long file) {
+    this.engine = engine;
+    this.files = files;
+    this.file = file;
+    files.seal(file);
+  }
+
+  long file() {
+    return file;
+  }
+
+  boolean isDone() {
+    return !files.isLive(file);
+  }
+
+  /// @param bytes how much of the file to read; more if one value is larger
+  void step(int bytes) {
+    if (searchFrom == null) {
+      walk(bytes);
+    } else {
+      search(searchFrom, bytes);
+    }
+    if (!live.isEmpty()) {
+      var batch = new Batch();
+      files.append(ValueFiles.Tail.EVACUATED, live, batch);
+      files.release(pointers, batch);
+      engine.write(batch);
+      live.clear();
+      pointers.clear();
+    }
+  }
+
+  private void walk(int bytes) {
+    var records = Records.read(engine.folder(), file, position, files.length(file), bytes);
+    if (records.isEmpty()) {
+      searchFrom = Bytes.EMPTY;
+    }
+    var stored = engine.getAll(Family.REV, records.stream().map(Records::key).toList()).iterator();
+    for (var record : records) {
+      var place = new Pointer(file, position, record.length());
+      if (place.equals(Pointer.in(stored.next()))) {
+        var key = Records.key(record).compact();
+        if (!Records.isIntact(record, key)) {
+          throw place.damage(engine.folder()); // the copy would get a valid checksum
+        }
+        live.add(new Value(key, Records.value(record)));
+        pointers.add(place);
+      }
+      position += record.length();
+    }
+  }
+
+  private void search(Bytes from, int bytes) {
+    try (var cursor = engine.cursor(Family.REV, from, null)) {
+      long taken = 0;
+      for (int i = 0; cursor.isValid() && i < SEARCH_STEP && taken < bytes; i++) {
+        var pointer = Pointer.in(cursor.value());
+        if (pointer != null && pointer.file() == file) {
+          live.add(new Value(cursor.key(), pointer.read(cursor.key(), engine.folder())));
+          pointers.add(pointer);
+          taken += pointer.length();
+        }
+        cursor.next();
+      }
+      if (cursor.isValid()) {
+        searchFrom = cursor.key();
+      } else {
+        require(taken > 0, "%s has live bytes, but no pointer to them", ValueFiles.nameOf(file));
+      }
+    }
+  }
+}

@@ -1,0 +1,59 @@
+package io.quorate.store.storage.values;
+
+import io.quorate.base.Bytes;
+import io.quorate.base.MalformedException;
+import io.quorate.base.WireReader;
+import io.quorate.base.WireWriter;
+import io.quorate.store.storage.engine.EngineException;
+import io.quorate.store.storage.engine.Folder;
+import org.jspecify.annotations.Nullable;
+
+/// The place of a record in a file. Its encoding begins with 00, which no protobuf message does.
+///
+/// @param length that of the whole record
+record Pointer(long file, long position, int length) {
+  private static final int MAX_LENGTH = 32;
+
+  /// Decodes an entry of `REV`; null if it is missing or the value itself.
+  static @Nullable Pointer in(@Nullable Bytes stored) {
+    if (stored == null || stored.isEmpty() || stored.at(0) != 0) {
+      return null;
+    }
+    try {
+      var in = new WireReader(stored.from(1));
+      return new Pointer(in.count(), in.count(), (int) in.count());
+    } catch (MalformedException e) {
+      throw EngineException.damage("corrupt pointer to a value: " + e.getMessage());
+    }
+  }
+
+  Bytes encode() {
+    var out = new WireWriter(MAX_LENGTH);
+    out.u8(0);
+    out.varint(file);
+    out.varint(position);
+    out.varint(length);
+    return out.toBytes();
+  }
+
+  /// The value of a key; null if this place does not have it intact.
+  @Nullable Bytes tryRead(Bytes key, Folder folder) {
+    var record = folder.read(ValueFiles.nameOf(file), position, length);
+    return Records.isIntact(record, key) ? Records.value(record) : null;
+  }
+
+  /// @throws EngineException if this place does not have the key's value intact
+  Bytes read(Bytes key, Folder folder) {
+    var value = tryRead(key, folder);
+    if (value == null) {
+      throw damage(folder);
+    }
+    return value;
+  }
+
+  EngineException damage(Folder folder) {
+    return EngineException.damage(
+        "the store cannot be read: the record at byte %s of %s is damaged"
+            .formatted(position, folder.pathOf(ValueFiles.nameOf(file))));
+  }
+}

@@ -1,0 +1,70 @@
+package io.quorate.store.storage.values;
+
+import io.quorate.base.Bytes;
+import io.quorate.store.storage.engine.Batch;
+import io.quorate.store.storage.engine.Engine;
+import io.quorate.store.storage.engine.Engine.Family;
+import io.quorate.store.storage.mvcc.Layout;
+import io.quorate.store.storage.mvcc.Meta;
+import io.quorate.store.storage.values.ValueFiles.Value;
+import java.util.ArrayList;
+import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
+
+/// Moves large values from the inner engine to files, in steps. It ends at the revision that was
+/// the newest at its start.
+final class Sweep {
+  /// How many entries a step looks at.
+  private static final int STEP = 4_096;
+
+  private final Engine engine;
+  private final ValueFiles files;
+  private final ValueLog.Sizes sizes;
+  private final BooleanSupplier hasRoom;
+  private final Bytes end;
+
+  /// Null at the end.
+  private @Nullable Bytes next;
+
+  /// @param hasRoom the sweep ends early once this is false
+  Sweep(
+      Engine engine, ValueFiles files, ValueLog.Sizes sizes, Bytes from, BooleanSupplier hasRoom) {
+    this.hasRoom = hasRoom;
+    this.engine = engine;
+    this.files = files;
+    this.sizes = sizes;
+    this.end = Layout.revision(Meta.revisions(engine).newest() + 1, 0);
+    this.next = from;
+  }
+
+  boolean isDone() {
+    return next == null;
+  }
+
+  /// @return the size of the values that it has moved
+  long step() {
+    if (next == null || !hasRoom.getAsBoolean()) {
+      next = null;
+      return 0;
+    }
+    var values = new ArrayList<Value>();
+    long bytes = 0;
+    try (var cursor = engine.cursor(Family.REV, next, end)) {
+      for (int i = 0; cursor.isValid() && i < STEP && bytes < sizes.appendBytes(); i++) {
+        var stored = cursor.value();
+        if (sizes.isLarge(stored) && Pointer.in(stored) == null) {
+          values.add(new Value(cursor.key(), stored));
+          bytes += stored.length();
+        }
+        cursor.next();
+      }
+      next = cursor.isValid() ? cursor.key() : null;
+    }
+    if (!values.isEmpty()) {
+      var batch = new Batch();
+      files.append(ValueFiles.Tail.WRITTEN, values, batch);
+      engine.write(batch);
+    }
+    return bytes;
+  }
+}

@@ -1,0 +1,252 @@
+package io.quorate.store.storage.values;
+
+import static io.quorate.base.InvariantException.require;
+import static java.util.Objects.requireNonNull;
+
+import io.quorate.base.Bytes;
+import io.quorate.base.WireWriter;
+import io.quorate.store.storage.engine.Batch;
+import io.quorate.store.storage.engine.Engine;
+import io.quorate.store.storage.engine.Engine.Family;
+import io.quorate.store.storage.engine.EngineException;
+import io.quorate.store.storage.engine.Folder;
+import io.quorate.store.storage.mvcc.Layout;
+import io.quorate.store.storage.mvcc.Meta;
+import io.quorate.store.storage.mvcc.Meta.ValueFile;
+import java.util.Arrays;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableSet;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.regex.Pattern;
+
+/// The files of a store, and how much of each is live. Every change also goes into a batch, which
+/// the caller has to write next. Only the thread that writes to the engine may change them.
+final class ValueFiles {
+  private static final String SUFFIX = ".values";
+  private static final Pattern NAME = Pattern.compile("(\\d{1,18})" + Pattern.quote(SUFFIX));
+
+  /// A file is evacuated when this fraction of it is dead.
+  private static final int DEAD_PART = 4;
+
+  /// A file that is still growing must also have this fraction of its full length.
+  private static final int TAIL_PART = 8;
+
+  /// A value with its key in `REV`.
+  record Value(Bytes key, Bytes bytes) {}
+
+  /// The files that grow. Values that have outlived a file tend to stay. Among new values, each
+  /// evacuation would copy them again.
+  enum Tail {
+    WRITTEN,
+    EVACUATED
+  }
+
+  private final Folder folder;
+  private final long fileBytes;
+  private final TreeMap<Long, ValueFile> files;
+  private final PointerCache.Part cache;
+
+  /// The keys of [#files], for other threads.
+  private volatile long[] live = {};
+
+  private final TreeSet<Long> due = new TreeSet<>();
+
+  /// The lengths of the files without live values. The durable state may still point to them.
+  private final Map<Long, Long> unused = new TreeMap<>();
+
+  private final Map<Tail, Long> tails = new EnumMap<>(Tail.class);
+
+  /// The highest number of a file.
+  private volatile long last;
+
+  private volatile long bytes;
+  private volatile long liveBytes;
+
+  /// @throws EngineException if a file is missing or too short
+  ValueFiles(Engine engine, long fileBytes, PointerCache.Part cache) {
+    this.cache = cache;
+    this.folder = engine.folder();
+    this.fileBytes = fileBytes;
+    this.files = new TreeMap<>(Meta.valueFiles(engine));
+    var present = new TreeSet<Long>();
+    for (var name : folder.list()) {
+      var match = NAME.matcher(name);
+      if (match.matches()) {
+        present.add(Long.parseLong(match.group(1)));
+      }
+    }
+    last = present.isEmpty() ? 0 : present.last();
+    files.replaceAll((number, stored) -> found(number, stored, present));
+    files.forEach((number, file) -> count(number, ValueFile.EMPTY, file));
+    present.removeAll(files.keySet());
+    present.forEach(number -> unused.put(number, folder.length(nameOf(number))));
+    publish();
+  }
+
+  /// After a crash, a file may be longer than the engine has recorded. The rest is dead.
+  private ValueFile found(long number, ValueFile stored, Set<Long> present) {
+    if (!present.contains(number)) {
+      throw damage(number, "is missing");
+    }
+    long length = folder.length(nameOf(number));
+    if (length < stored.length()) {
+      throw damage(number, "is shorter than %s bytes".formatted(stored.length()));
+    }
+    return new ValueFile(length, stored.live());
+  }
+
+  private EngineException damage(long number, String what) {
+    return EngineException.damage(
+        "the store cannot be read: %s %s".formatted(folder.pathOf(nameOf(number)), what));
+  }
+
+  private void publish() {
+    if (live.length != files.size()) {
+      live = files.keySet().stream().mapToLong(Long::longValue).toArray();
+    }
+  }
+
+  static String nameOf(long file) {
+    return file + SUFFIX;
+  }
+
+  /// Appends values durably, and adds their pointers to a batch.
+  void append(Tail tail, List<Value> values, Batch batch) {
+    if (values.isEmpty()) {
+      return;
+    }
+    long number = tails.computeIfAbsent(tail, _ -> nextNumber());
+    var file = files.getOrDefault(number, ValueFile.EMPTY);
+    var out =
+        new WireWriter(values.stream().mapToInt(each -> Records.HEAD + each.bytes.length()).sum());
+    for (var value : values) {
+      require(value.key.length() == Layout.REVISION_LENGTH, "%s is no revision", value.key);
+      var pointer =
+          new Pointer(number, file.length() + out.length(), Records.HEAD + value.bytes.length());
+      Records.write(value.key, value.bytes, out);
+      cache.put(value.key, pointer);
+      batch.put(Family.REV, value.key, pointer.encode());
+    }
+    folder.append(nameOf(number), file.length(), Bytes.of(out.array(), 0, out.length()));
+    if (file.length() + out.length() >= fileBytes) {
+      seal(number);
+    }
+    set(number, new ValueFile(file.length() + out.length(), file.live() + out.length()), batch);
+  }
+
+  private long nextNumber() {
+    long number = last + 1;
+    last = number;
+    return number;
+  }
+
+  /// Notes that a batch removes or replaces these pointers.
+  void release(List<Pointer> pointers, Batch batch) {
+    var released = new TreeMap<Long, Long>();
+    pointers.forEach(each -> released.merge(each.file(), (long) each.length(), Long::sum));
+    released.forEach((number, dead) -> {
+      var file = files.getOrDefault(number, ValueFile.EMPTY);
+      require(dead <= file.live(), "%s has %s, but loses %s bytes", nameOf(number), file, dead);
+      set(number, new ValueFile(file.length(), file.live() - dead), batch);
+    });
+  }
+
+  private void set(long number, ValueFile now, Batch batch) {
+    var before = files.getOrDefault(number, ValueFile.EMPTY);
+    if (now.live() > 0) {
+      files.put(number, now);
+      Meta.putValueFile(batch, number, now);
+      count(number, before, now);
+    } else {
+      seal(number);
+      files.remove(number);
+      unused.put(number, now.length());
+      Meta.putValueFile(batch, number, null);
+      count(number, before, ValueFile.EMPTY);
+    }
+    publish();
+  }
+
+  private void count(long number, ValueFile before, ValueFile now) {
+    long allBefore = bytes;
+    long liveBefore = liveBytes;
+    bytes = allBefore + now.length() - before.length();
+    liveBytes = liveBefore + now.live() - before.live();
+    if (now.length() - now.live() > now.length() / DEAD_PART
+        && (!tails.containsValue(number) || now.length() >= fileBytes / TAIL_PART)) {
+      due.add(number);
+    } else {
+      due.remove(number);
+    }
+  }
+
+  /// Ends the appends to a file.
+  void seal(long number) {
+    tails.values().remove(number);
+  }
+
+  /// The highest number of a file. Any thread may ask.
+  long last() {
+    return last;
+  }
+
+  boolean isEmpty() {
+    return files.isEmpty();
+  }
+
+  /// Whether a file has live values. Any thread may ask.
+  boolean isLive(long number) {
+    return Arrays.binarySearch(live, number) >= 0;
+  }
+
+  /// The length of a file that has live values.
+  long length(long number) {
+    return requireNonNull(files.get(number)).length();
+  }
+
+  long liveBytes(long number) {
+    return files.getOrDefault(number, ValueFile.EMPTY).live();
+  }
+
+  /// The files that should be evacuated.
+  NavigableSet<Long> due() {
+    return due;
+  }
+
+  /// The files that have any dead value.
+  List<Long> withDeadValues() {
+    return files.entrySet().stream()
+        .filter(each -> each.getValue().live() < each.getValue().length())
+        .map(Map.Entry::getKey)
+        .toList();
+  }
+
+  boolean hasUnused() {
+    return !unused.isEmpty();
+  }
+
+  long unusedBytes() {
+    return unused.values().stream().mapToLong(Long::longValue).sum();
+  }
+
+  /// Hands over the files without live values: their lengths by number.
+  Map<Long, Long> takeUnused() {
+    var taken = new TreeMap<>(unused);
+    unused.clear();
+    return taken;
+  }
+
+  /// The length of all files that have live values. Any thread may ask.
+  long bytes() {
+    return bytes;
+  }
+
+  /// Any thread may ask.
+  long liveBytes() {
+    return liveBytes;
+  }
+}

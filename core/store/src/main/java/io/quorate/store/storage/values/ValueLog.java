@@ -1,0 +1,325 @@
+package io.quorate.store.storage.values;
+
+import io.quorate.base.Bytes;
+import io.quorate.base.FeatureLevel;
+import io.quorate.replica.DiskRoom;
+import io.quorate.store.storage.engine.Batch;
+import io.quorate.store.storage.engine.Engine;
+import io.quorate.store.storage.engine.Folder;
+import io.quorate.store.storage.mvcc.Meta;
+import io.quorate.store.storage.values.ValueFiles.Tail;
+import io.quorate.store.storage.values.ValueFiles.Value;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.TreeSet;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/// An engine that keeps the large values of another one in files. A key of `REV` may be put only
+/// once, and its value must not begin with 00.
+public final class ValueLog extends ValueView implements Engine {
+  /// @param valueBytes smaller values stay in the inner engine
+  /// @param appendBytes how many bytes of values are worth an fsync
+  /// @param fileBytes a file ends after this length
+  /// @param disk limits the copies that evacuations make
+  public record Sizes(int valueBytes, int appendBytes, long fileBytes, DiskRoom disk) {
+    /// A file takes at most this fraction of a disk's reserve, so that its evacuation fits there.
+    private static final int RESERVE_PART = 4;
+
+    public static final Sizes DEFAULT = new Sizes(1 << 10, 512 << 10, 64 << 20);
+
+    public Sizes(int valueBytes, int appendBytes, long fileBytes) {
+      this(valueBytes, appendBytes, fileBytes, DiskRoom.UNLIMITED);
+    }
+
+    /// These sizes for the files on a disk.
+    public Sizes on(DiskRoom other) {
+      long part = other.reserveBytes() / RESERVE_PART;
+      return new Sizes(
+          valueBytes, appendBytes, part == 0 ? fileBytes : Math.min(fileBytes, part), other);
+    }
+
+    boolean isLarge(@Nullable Bytes value) {
+      return value != null && value.length() >= valueBytes;
+    }
+
+    /// How many bytes of a file a step of an evacuation reads.
+    int stepBytes() {
+      return 4 * appendBytes;
+    }
+  }
+
+  private final Engine engine;
+  private final Sizes sizes;
+  private final Sources sources;
+  private final Pins pins;
+  private final ValueFiles files;
+  private boolean isEnabled;
+
+  /// The first key of the large values that wait for a sweep; null if there are none.
+  private @Nullable Bytes firstUnswept;
+
+  private long unsweptBytes;
+
+  /// What sweeps have moved since the last sync.
+  private volatile long sweptBytes;
+
+  private @Nullable Sweep sweep;
+  private @Nullable Evacuation evacuation;
+
+  /// The files that a defragmentation has yet to evacuate.
+  private final ArrayDeque<Long> toDefragment = new ArrayDeque<>();
+
+  private final List<Consumer<Optional<String>>> defragmented = new ArrayList<>();
+  private volatile boolean hasWork;
+
+  /// The smallest copy with which a file could be evacuated; `Long.MAX_VALUE` if none is due.
+  private volatile long nextCopyBytes = Long.MAX_VALUE;
+
+  /// @throws io.quorate.journal.FormatException if this version does not support the store
+  public static ValueLog open(Engine engine, Sizes sizes, PointerCache.Part cache) {
+    Meta.claim(engine);
+    var files = new ValueFiles(engine, sizes.fileBytes, cache);
+    return new ValueLog(engine, sizes, new Sources(engine.folder(), files, cache, new Pins()));
+  }
+
+  private ValueLog(Engine engine, Sizes sizes, Sources sources) {
+    super(engine, sources);
+    this.engine = engine;
+    this.sizes = sizes;
+    this.sources = sources;
+    this.pins = sources.pins();
+    this.files = sources.files();
+    noteWork();
+  }
+
+  private boolean isEnabled() {
+    isEnabled = isEnabled || FeatureLevel.VALUE_FILES.isReachedAt(Meta.featureLevel(engine));
+    return isEnabled;
+  }
+
+  @Override
+  public void write(Batch batch) {
+    var large = new ArrayList<Value>();
+    var removed = new TreeSet<Bytes>();
+    long bytes = 0;
+    for (var change : batch.changes()) {
+      var value = change.value();
+      if (change.family() == Family.REV && value == null) {
+        removed.add(change.key());
+      } else if (value != null && isLarge(change)) {
+        large.add(new Value(change.key(), value));
+        bytes += value.length();
+      }
+    }
+    boolean isAppended = bytes >= sizes.appendBytes && isEnabled();
+    var written = new Batch();
+    for (var change : batch.changes()) {
+      if (!isAppended || !isLarge(change)) {
+        written.add(change);
+      }
+    }
+    if (isAppended) {
+      files.append(Tail.WRITTEN, large, written);
+    } else if (!large.isEmpty()) {
+      firstUnswept = firstUnswept == null ? large.getFirst().key() : firstUnswept;
+      unsweptBytes += bytes;
+    }
+    if (!removed.isEmpty() && !files.isEmpty()) {
+      removed.forEach(sources.cache()::remove);
+      files.release(pointersAt(List.copyOf(removed)), written);
+    }
+    engine.write(written);
+    noteWork();
+  }
+
+  private boolean isLarge(Batch.Operation change) {
+    return change.family() == Family.REV && sizes.isLarge(change.value());
+  }
+
+  private List<Pointer> pointersAt(List<Bytes> keys) {
+    var pointers = new ArrayList<Pointer>();
+    for (var stored : engine.getAll(Family.REV, keys)) {
+      var pointer = Pointer.in(stored);
+      if (pointer != null) {
+        pointers.add(pointer);
+      }
+    }
+    return pointers;
+  }
+
+  // Work in the background
+
+  private void noteWork() {
+    nextCopyBytes = files.due().stream().mapToLong(files::liveBytes).min().orElse(Long.MAX_VALUE);
+    hasWork =
+        sweep != null
+            || evacuation != null
+            || isSweepDue()
+            || files.hasUnused()
+            || !defragmented.isEmpty();
+  }
+
+  private boolean isSweepDue() {
+    return unsweptBytes >= sizes.appendBytes && isEnabled();
+  }
+
+  @Override
+  public boolean needsTidying() {
+    return hasWork || nextCopyBytes < sizes.disk.rewritableBytes() || pins.mayHaveFreeFiles();
+  }
+
+  /// Evacuations and sweeps both take a step, so that neither starves the other.
+  @Override
+  public void tidy() {
+    boolean hasEvacuated = evacuate();
+    boolean hasSwept = sweep();
+    if (files.hasUnused()) {
+      sync();
+      pins.retire(files.takeUnused());
+    }
+    pins.takeFreeFiles().forEach(file -> engine.folder().delete(ValueFiles.nameOf(file)));
+    if (!defragmented.isEmpty() && toDefragment.isEmpty() && !hasEvacuated && !hasSwept) {
+      var waiting = List.copyOf(defragmented);
+      defragmented.clear();
+      sync();
+      engine.defragment(failure -> waiting.forEach(done -> done.accept(failure)));
+    }
+    noteWork();
+  }
+
+  /// Starts no other evacuation while a defragmentation waits, so that it ends under load.
+  ///
+  /// @return whether there was something to do
+  private boolean evacuate() {
+    toDefragment.removeIf(file -> !fits(file));
+    if (evacuation != null && !fits(evacuation.file())) {
+      evacuation = null; // other writes have taken the space
+    }
+    if (evacuation == null && !toDefragment.isEmpty()) {
+      evacuation = new Evacuation(engine, files, toDefragment.remove());
+    } else if (evacuation == null && defragmented.isEmpty()) {
+      files.due().stream()
+          .filter(this::fits)
+          .findFirst()
+          .ifPresent(file -> evacuation = new Evacuation(engine, files, file));
+    }
+    if (evacuation == null) {
+      return false;
+    }
+    if (!evacuation.isDone()) {
+      evacuation.step(sizes.stepBytes());
+    }
+    evacuation = evacuation.isDone() ? null : evacuation;
+    return true;
+  }
+
+  /// A file is deleted only when all its live values are copied.
+  private boolean fits(long file) {
+    return files.liveBytes(file) < sizes.disk.rewritableBytes();
+  }
+
+  /// Like [#evacuate].
+  private boolean sweep() {
+    if (sweep == null && firstUnswept != null && defragmented.isEmpty() && isSweepDue()) {
+      startSweep(firstUnswept, Long.MAX_VALUE);
+    }
+    if (sweep == null) {
+      return false;
+    }
+    long swept = sweptBytes;
+    sweptBytes = swept + sweep.step();
+    sweep = sweep.isDone() ? null : sweep;
+    return true;
+  }
+
+  private void startSweep(Bytes from, long maxBytes) {
+    sweep =
+        new Sweep(
+            engine,
+            files,
+            sizes,
+            from,
+            () -> maxBytes == Long.MAX_VALUE || diskUse().live() < maxBytes);
+    firstUnswept = null;
+    unsweptBytes = 0;
+  }
+
+  /// Moves the values that an earlier version or an import has written. They take more space in
+  /// files, where they are not compressed.
+  @Override
+  public void convert(long maxBytes) {
+    if (isEnabled()) {
+      startSweep(Bytes.EMPTY, maxBytes);
+      noteWork();
+    }
+  }
+
+  @Override
+  public void defragment(Consumer<Optional<String>> done) {
+    sync();
+    toDefragment.addAll(files.withDeadValues());
+    defragmented.add(done);
+    noteWork();
+  }
+
+  /// Rewrites no value file.
+  @Override
+  public void defragment(Bytes from, Bytes to, Consumer<Optional<String>> done) {
+    sync();
+    engine.defragment(from, to, done);
+  }
+
+  // The rest of an engine
+
+  /// The values stay in the inner engine.
+  @Override
+  public Loader load(Family family) {
+    return engine.load(family);
+  }
+
+  @Override
+  public Snapshot snapshot() {
+    return new OfSnapshot(pins.pin(), engine.snapshot(), sources);
+  }
+
+  @Override
+  public void sync() {
+    engine.sync();
+    sweptBytes = 0;
+  }
+
+  @Override
+  public @Nullable Bytes durable(Bytes key) {
+    return engine.durable(key);
+  }
+
+  @Override
+  public Folder folder() {
+    return engine.folder();
+  }
+
+  @Override
+  public long bytesOnDisk() {
+    return diskUse().all();
+  }
+
+  @Override
+  public DiskUse diskUse() {
+    long inner = Math.max(0, engine.bytesOnDisk() - bytesCountedTwice());
+    long held = pins.heldBytes() + files.unusedBytes();
+    return new DiskUse(inner + files.bytes() + held, held, inner + files.liveBytes());
+  }
+
+  /// A write buffer keeps a moved value until its flush, which drops it.
+  private long bytesCountedTwice() {
+    return sweptBytes == 0 ? 0 : Math.min(sweptBytes, engine.bytesUnflushed());
+  }
+
+  @Override
+  public void close() {
+    engine.close();
+  }
+}

@@ -1,0 +1,182 @@
+package io.quorate.store.storage.values;
+
+import io.quorate.base.Bytes;
+import io.quorate.store.storage.engine.Engine;
+import io.quorate.store.storage.engine.Engine.Family;
+import io.quorate.store.storage.engine.EngineView;
+import io.quorate.store.storage.engine.Folder;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// Reads an inner engine or its snapshot, and replaces pointers by their values.
+///
+/// A lookup in `REV` may find a value that the view lacks, because the cache of pointers knows no
+/// snapshots. That value is still the only one that its key ever had. Cursors are exact.
+class ValueView implements EngineView {
+  /// What all views of a store share.
+  record Sources(Folder folder, ValueFiles files, PointerCache.Part cache, Pins pins) {}
+
+  private final EngineView view;
+  private final Sources sources;
+
+  ValueView(EngineView view, Sources sources) {
+    this.view = view;
+    this.sources = sources;
+  }
+
+  @Override
+  public @Nullable Bytes get(Family family, Bytes key) {
+    return family == Family.REV ? getAll(family, List.of(key)).getFirst() : view.get(family, key);
+  }
+
+  @Override
+  public List<@Nullable Bytes> getAll(Family family, List<Bytes> keys) {
+    if (family != Family.REV) {
+      return view.getAll(family, keys);
+    }
+    var pinned = sources.pins.pin();
+    try {
+      var values = new ArrayList<@Nullable Bytes>(keys.size());
+      var missed = new ArrayList<Bytes>();
+      for (var key : keys) {
+        var value = byCache(key);
+        values.add(value);
+        if (value == null) {
+          missed.add(key);
+        }
+      }
+      var stored = view.getAll(family, missed).iterator();
+      for (int i = 0; i < keys.size(); i++) {
+        if (values.get(i) == null) {
+          values.set(i, byEngine(keys.get(i), stored.next()));
+        }
+      }
+      return values;
+    } finally {
+      pinned.unpin();
+    }
+  }
+
+  /// A file that is live during a pin stays until the pin ends.
+  private @Nullable Bytes byCache(Bytes key) {
+    var hint = sources.cache.get(key);
+    return hint != null && sources.files.isLive(hint.file())
+        ? hint.tryRead(key, sources.folder)
+        : null;
+  }
+
+  private @Nullable Bytes byEngine(Bytes key, @Nullable Bytes stored) {
+    var pointer = Pointer.in(stored);
+    if (pointer == null) {
+      return stored;
+    }
+    sources.cache.put(key, pointer);
+    return pointer.read(key, sources.folder);
+  }
+
+  @Override
+  public Cursor cursor(Family family, Bytes from, @Nullable Bytes to) {
+    return family == Family.REV ? new ValueCursor(from, to) : view.cursor(family, from, to);
+  }
+
+  final Folder files() {
+    return sources.folder;
+  }
+
+  /// No file with a higher number has a value of this view.
+  long lastFile() {
+    return sources.files.last();
+  }
+
+  private final class ValueCursor implements Cursor {
+    private final Pins.Pin pinned = sources.pins.pin();
+    private final Cursor cursor;
+    private boolean isClosed;
+
+    /// The value at the position, once it was read.
+    private @Nullable Bytes value;
+
+    ValueCursor(Bytes from, @Nullable Bytes to) {
+      cursor = view.cursor(Family.REV, from, to);
+      pinned.limitTo(lastFile());
+    }
+
+    @Override
+    public boolean isValid() {
+      return cursor.isValid();
+    }
+
+    @Override
+    public Bytes key() {
+      return cursor.key();
+    }
+
+    @Override
+    public Bytes value() {
+      if (value == null) {
+        var stored = cursor.value();
+        var pointer = Pointer.in(stored);
+        value = pointer == null ? stored : pointer.read(cursor.key(), sources.folder);
+      }
+      return value;
+    }
+
+    @Override
+    public void next() {
+      value = null;
+      cursor.next();
+    }
+
+    @Override
+    public void seek(Bytes key) {
+      value = null;
+      cursor.seek(key);
+    }
+
+    @Override
+    public void close() {
+      if (!isClosed) {
+        isClosed = true;
+        cursor.close();
+        pinned.unpin();
+      }
+    }
+  }
+
+  /// A snapshot, which pins its files until it is closed.
+  static final class OfSnapshot extends ValueView implements Engine.Snapshot {
+    private final Pins.Pin pinned;
+    private final long lastFile;
+    private final Engine.Snapshot snapshot;
+    private boolean isClosed;
+
+    /// @param pinned before the snapshot was taken
+    OfSnapshot(Pins.Pin pinned, Engine.Snapshot snapshot, Sources sources) {
+      super(snapshot, sources);
+      this.pinned = pinned;
+      this.snapshot = snapshot;
+      this.lastFile = sources.files.last();
+      pinned.limitTo(lastFile);
+    }
+
+    @Override
+    long lastFile() {
+      return lastFile;
+    }
+
+    /// The snapshot of the inner engine, with pointers in place of values.
+    EngineView inner() {
+      return snapshot;
+    }
+
+    @Override
+    public void close() {
+      if (!isClosed) {
+        isClosed = true;
+        snapshot.close();
+        pinned.unpin();
+      }
+    }
+  }
+}

@@ -1,0 +1,100 @@
+package io.quorate.store.zookeeper;
+
+import io.quorate.base.Bytes;
+import io.quorate.store.zookeeper.wire.Acl;
+import io.quorate.store.zookeeper.wire.ErrorCode;
+import io.quorate.store.zookeeper.wire.Identity;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+
+/// What the identities of a connection allow.
+public record Access(List<Identity> identities) {
+  /// Each write of a znode or of its children stores the ACL again.
+  static final int MAX_ACL_BYTES = 2 << 10;
+
+  private static final Bytes HIDDEN_HASH = Bytes.utf8(":x");
+
+  /// @param permissions one of them is enough
+  public boolean allows(Acl acl, int permissions) {
+    for (var entry : acl.entries()) {
+      if ((entry.permissions() & permissions) != 0 && isMeant(entry.identity())) {
+        return true;
+      }
+    }
+    return acl.entries().isEmpty() || identities.contains(Identity.SUPER);
+  }
+
+  void require(Znode znode, int permissions) throws TreeException {
+    TreeException.check(allows(znode.acl(), permissions), ErrorCode.NO_AUTH);
+  }
+
+  private boolean isMeant(Identity named) {
+    if (!named.scheme().equals(Identity.IP)) {
+      return named.equals(Identity.ANYONE) || identities.contains(named);
+    }
+    var range = IpRange.parse(named.id());
+    for (var own : identities) {
+      var address = own.scheme().equals(Identity.IP) ? IpRange.parse(own.id()) : null;
+      if (range != null && address != null && range.contains(address.address())) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  /// Checks an ACL that a client sets. Drops repeated entries, and replaces the scheme `auth`.
+  Acl complete(Acl asked) throws TreeException {
+    if (asked.equals(Acl.OPEN)) {
+      return Acl.OPEN;
+    }
+    TreeException.check(!asked.entries().isEmpty(), ErrorCode.INVALID_ACL);
+    var seen = new LinkedHashSet<Acl.Entry>();
+    var entries = new ArrayList<Acl.Entry>();
+    int bytes = Integer.BYTES;
+    for (var entry : asked.entries()) {
+      for (var identity : seen.add(entry) ? meantBy(entry.identity()) : List.<Identity>of()) {
+        entries.add(new Acl.Entry(entry.permissions(), identity));
+        bytes += entries.getLast().length();
+        TreeException.check(bytes <= MAX_ACL_BYTES, ErrorCode.BAD_ARGUMENTS);
+      }
+    }
+    return new Acl(entries);
+  }
+
+  private List<Identity> meantBy(Identity named) throws TreeException {
+    if (!named.scheme().equals(Identity.AUTH)) {
+      TreeException.check(isValid(named), ErrorCode.INVALID_ACL);
+      return List.of(named);
+    }
+    var digests = identities.stream().filter(own -> own.scheme().equals(Identity.DIGEST)).toList();
+    TreeException.check(!digests.isEmpty(), ErrorCode.INVALID_ACL);
+    return digests;
+  }
+
+  /// Whether a client may name this identity in an ACL.
+  public static boolean isValid(Identity named) {
+    if (named.scheme().equals(Identity.DIGEST)) {
+      // As in ZooKeeper, colons at the end do not count.
+      return named.id().toUtf8().split(":", 0).length == 2;
+    }
+    return named.scheme().equals(Identity.IP)
+        ? IpRange.parse(named.id()) != null
+        : named.equals(Identity.ANYONE);
+  }
+
+  /// An ACL as this connection may read it. Only an administrator sees the hashes of digests.
+  Acl visible(Acl acl) {
+    return allows(acl, Acl.ADMIN)
+        ? acl
+        : new Acl(acl.entries().stream().map(Access::withoutHash).toList());
+  }
+
+  private static Acl.Entry withoutHash(Acl.Entry entry) {
+    var named = entry.identity();
+    return named.scheme().equals(Identity.DIGEST)
+        ? new Acl.Entry(
+            entry.permissions(), new Identity(Identity.DIGEST, named.user().concat(HIDDEN_HASH)))
+        : entry;
+  }
+}

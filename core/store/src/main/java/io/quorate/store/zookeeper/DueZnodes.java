@@ -1,0 +1,53 @@
+package io.quorate.store.zookeeper;
+
+import io.quorate.base.Bytes;
+import io.quorate.store.etcd.command.TreeCommand;
+import io.quorate.store.etcd.query.Query;
+import io.quorate.store.storage.mvcc.Keys;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// Finds the containers and the znodes with a TTL that a sweep deletes, one page at a time.
+///
+/// @param from the first path to look at
+public record DueZnodes(Bytes from, long nowMillis) implements Query<DueZnodes.Page> {
+  private static final int PAGE_ZNODES = 500;
+  private static final int PAGE_BYTES = 256 << 10;
+
+  /// @param next the first path of the next page; null after the last one
+  public record Page(TreeCommand.Sweep sweep, @Nullable Bytes next) {}
+
+  @Override
+  public @Nullable List<Bytes> keys() {
+    return null;
+  }
+
+  @Override
+  public Page answer(Keys state, long revision) {
+    var due = new ArrayList<TreeCommand.Sweep.Due>();
+    long bytes = 0;
+    try (var walk = state.walk(TreeKeys.sweepFrom(from), Keys.NEWEST)) {
+      for (int seen = 0; walk.next(); seen++) {
+        var path = TreeKeys.pathOfSweep(walk.key());
+        if (seen == PAGE_ZNODES || bytes >= PAGE_BYTES) {
+          return new Page(new TreeCommand.Sweep(due), path);
+        }
+        bytes += path.length();
+        var version = state.live(TreeKeys.stat(path), Keys.NEWEST);
+        if (version != null && isDue(new TreeView(state), path)) {
+          due.add(new TreeCommand.Sweep.Due(path, version.mod()));
+        }
+      }
+    }
+    return new Page(new TreeCommand.Sweep(due), null);
+  }
+
+  private boolean isDue(TreeView view, Bytes path) {
+    try {
+      return view.get(path).isDue(nowMillis);
+    } catch (TreeException e) {
+      return false;
+    }
+  }
+}

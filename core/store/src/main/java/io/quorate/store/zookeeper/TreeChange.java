@@ -1,0 +1,20 @@
+package io.quorate.store.zookeeper;
+
+import io.quorate.base.Bytes;
+import io.quorate.store.zookeeper.wire.Acl;
+import io.quorate.store.zookeeper.wire.EventType;
+
+/// What a command has done in a tree. The changed keys would not tell: they hide a znode that one
+/// multi creates and deletes.
+public sealed interface TreeChange {
+  /// @param acl that of the znode. A watcher needs its permission to read
+  record Event(long zxid, EventType type, Bytes path, Acl acl) implements TreeChange {}
+
+  /// A session has got a new connection, which has this number.
+  record Reconnection(long session, long connection) implements TreeChange {}
+
+  record SessionEnd(long session) implements TreeChange {}
+
+  /// An image was installed. The changes before it were not reported.
+  record Replacement() implements TreeChange {}
+}

@@ -1,0 +1,25 @@
+package io.quorate.store.zookeeper;
+
+import io.quorate.store.zookeeper.wire.ErrorCode;
+
+/// A request fails with an error of ZooKeeper. This is frequent, so it has no stack trace.
+public final class TreeException extends Exception {
+  private static final long serialVersionUID = 1;
+
+  private final ErrorCode error;
+
+  TreeException(ErrorCode error) {
+    super(error.name(), null, false, false);
+    this.error = error;
+  }
+
+  ErrorCode error() {
+    return error;
+  }
+
+  static void check(boolean condition, ErrorCode otherwise) throws TreeException {
+    if (!condition) {
+      throw new TreeException(otherwise);
+    }
+  }
+}

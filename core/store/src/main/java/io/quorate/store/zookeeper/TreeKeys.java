@@ -1,0 +1,76 @@
+package io.quorate.store.zookeeper;
+
+import io.quorate.base.Bytes;
+import io.quorate.base.WireWriter;
+import io.quorate.store.etcd.request.KeyRange;
+import java.util.HexFormat;
+
+/// The keys of a tree.
+///
+/// | key | value |
+/// | --- | --- |
+/// | `quorate/zookeeper` | marks the tree |
+/// | `/a/b` | the data of a znode |
+/// | `stat/a//b`, and `stat` for the root | its [Znode] |
+/// | `session/ID`, with 16 hexadecimal digits | a [TreeSession] |
+/// | `sweep/a/b` | marks a container, or a znode with a TTL |
+///
+/// No path has two slashes in a row. So the children of `/a` are the keys with the prefix
+/// `stat/a//`, and its descendants those with `stat/a/`.
+public final class TreeKeys {
+  public static final Bytes MARK = Bytes.utf8("quorate/zookeeper");
+  public static final Bytes MARK_VALUE = Bytes.utf8("a tree of znodes, format 1");
+
+  /// The data keys of all znodes.
+  static final KeyRange DATA = withPrefix(ZnodePaths.ROOT);
+
+  private static final Bytes STAT = Bytes.utf8("stat");
+  private static final Bytes SWEEP = Bytes.utf8("sweep");
+
+  private TreeKeys() {}
+
+  /// Different paths have different keys only if they are valid.
+  public static Bytes stat(Bytes path) {
+    int slash = ZnodePaths.lastSlash(path);
+    if (slash < 0 || path.equals(ZnodePaths.ROOT)) {
+      return STAT;
+    }
+    var key = new WireWriter(STAT.length() + path.length() + 1);
+    key.raw(STAT);
+    key.raw(path.slice(0, slash + 1));
+    key.raw(path.from(slash));
+    return Bytes.of(key.array());
+  }
+
+  /// The stat keys of a znode's children. Each is the start of this range, followed by the name.
+  static KeyRange children(Bytes path) {
+    return withPrefix(descendants(path).from().concat(ZnodePaths.ROOT));
+  }
+
+  /// The stat keys of all znodes below a path.
+  static KeyRange descendants(Bytes path) {
+    var prefix = STAT.concat(path);
+    return withPrefix(path.equals(ZnodePaths.ROOT) ? prefix : prefix.concat(ZnodePaths.ROOT));
+  }
+
+  public static Bytes session(long id) {
+    return Bytes.utf8("session/" + HexFormat.of().toHexDigits(id));
+  }
+
+  public static Bytes sweep(Bytes path) {
+    return SWEEP.concat(path);
+  }
+
+  /// The sweep keys from that of a path on.
+  static KeyRange sweepFrom(Bytes path) {
+    return new KeyRange(sweep(path), KeyRange.endOfPrefix(sweep(ZnodePaths.ROOT)), false);
+  }
+
+  static Bytes pathOfSweep(Bytes key) {
+    return key.from(SWEEP.length());
+  }
+
+  private static KeyRange withPrefix(Bytes prefix) {
+    return new KeyRange(prefix, KeyRange.endOfPrefix(prefix), false);
+  }
+}

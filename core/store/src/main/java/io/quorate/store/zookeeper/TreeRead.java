@@ -1,0 +1,90 @@
+package io.quorate.store.zookeeper;
+
+import io.quorate.base.Bytes;
+import io.quorate.store.etcd.query.Query;
+import io.quorate.store.storage.mvcc.Keys;
+import io.quorate.store.zookeeper.wire.Operation;
+import io.quorate.store.zookeeper.wire.Packet;
+import io.quorate.store.zookeeper.wire.WatchKind;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/// Consecutive reads of a connection, which all see one state.
+///
+/// @param lastZxid that of the connection's last reply
+/// @param packets each has an [Operation.Read]
+/// @param known earlier lists of children, by the path of their parent
+/// @param stepBytes once the replies have this size, the remaining requests wait for the next state
+/// @param maxReplyBytes a larger reply is replaced by an error
+public record TreeRead(
+    long session,
+    Access access,
+    long lastZxid,
+    List<Packet> packets,
+    Map<Bytes, ChildList> known,
+    int stepBytes,
+    long maxReplyBytes)
+    implements Query<TreeRead.Result> {
+
+  public record Watch(Bytes path, WatchKind kind) {}
+
+  /// @param revision that of the state
+  /// @param answered how many of the requests have their reply
+  /// @param lastZxid that of the last of these replies
+  /// @param frames the replies, and the events that `setWatches` has fired
+  /// @param watches begin at the revision
+  /// @param scanned the lists of children that were read from the state
+  /// @param outdated the parent of a known list that has changed. Its request has no reply yet
+  public record Result(
+      long revision,
+      int answered,
+      long lastZxid,
+      Bytes frames,
+      List<Watch> watches,
+      List<ChildList> scanned,
+      @Nullable Bytes outdated) {}
+
+  @Override
+  public @Nullable List<Bytes> keys() {
+    var keys = new ArrayList<Bytes>(2 * packets.size());
+    for (var packet : packets) {
+      if (!addKeys((Operation.Read) packet.operation(), keys)) {
+        return null;
+      }
+    }
+    return keys;
+  }
+
+  /// @return false if the read is not for the loop
+  private boolean addKeys(Operation.Read read, List<Bytes> keys) {
+    return switch (read) {
+      case Operation.GetChildren get when !known.containsKey(get.path()) -> false;
+      case Operation.CountDescendants _,
+          Operation.GetEphemerals _,
+          Operation.SetWatches _,
+          Operation.MultiRead _ ->
+          false;
+      case Operation.SingleRead single -> {
+        if (ZnodePaths.isValid(single.path())) {
+          keys.add(TreeKeys.stat(single.path()));
+          if (single instanceof Operation.GetData) {
+            keys.add(single.path());
+          }
+        }
+        yield true;
+      }
+    };
+  }
+
+  @Override
+  public Result answer(Keys state, long revision) {
+    return new ZnodeReads(this, state, revision).answer();
+  }
+
+  @Override
+  public long bytesOf(Result result) {
+    return result.frames.length();
+  }
+}

@@ -1,0 +1,53 @@
+package io.quorate.store.zookeeper;
+
+import io.quorate.base.Bytes;
+import io.quorate.base.Codec;
+
+/// The value of a session's key.
+///
+/// @param connection counts the connections of the session. Only the newest one may write
+/// @param pathBytes the total length of the paths of its ephemerals
+public record TreeSession(
+    int timeoutMillis, Bytes passwordHash, long connection, int ephemerals, long pathBytes) {
+  /// The end of a session deletes all its ephemerals in one revision, which has to fit into memory.
+  static final int MAX_EPHEMERALS = 20_000;
+
+  static final long MAX_PATH_BYTES = 4 << 20;
+
+  public static final Codec<TreeSession> CODEC =
+      Codec.of(
+          (session, out) -> {
+            out.varint(session.timeoutMillis);
+            out.bytes(session.passwordHash);
+            out.varint(session.connection);
+            out.varint(session.ephemerals);
+            out.varint(session.pathBytes);
+          },
+          in ->
+              new TreeSession(
+                  (int) in.varint(), in.bytes(), in.varint(), (int) in.varint(), in.varint()));
+
+  /// The lease lasts 2 seconds longer than the session, so that a client notices a lost connection
+  /// before its session expires.
+  long leaseSeconds() {
+    return Math.ceilDiv(timeoutMillis, 1000) + 2L;
+  }
+
+  TreeSession reconnected() {
+    return new TreeSession(timeoutMillis, passwordHash, connection + 1, ephemerals, pathBytes);
+  }
+
+  /// @param count 1 for a new ephemeral, and -1 for a deleted one
+  TreeSession counting(Bytes path, int count) {
+    return new TreeSession(
+        timeoutMillis,
+        passwordHash,
+        connection,
+        ephemerals + count,
+        pathBytes + (long) count * path.length());
+  }
+
+  boolean isWithinLimits() {
+    return ephemerals <= MAX_EPHEMERALS && pathBytes <= MAX_PATH_BYTES;
+  }
+}

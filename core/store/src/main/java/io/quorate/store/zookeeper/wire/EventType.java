@@ -1,0 +1,19 @@
+package io.quorate.store.zookeeper.wire;
+
+/// What has happened to a znode.
+public enum EventType {
+  CREATED(1),
+  DELETED(2),
+  DATA_CHANGED(3),
+  CHILDREN_CHANGED(4);
+
+  private final int number;
+
+  EventType(int number) {
+    this.number = number;
+  }
+
+  public int number() {
+    return number;
+  }
+}

@@ -1,0 +1,59 @@
+package io.quorate.store.zookeeper.wire;
+
+import io.quorate.base.Bytes;
+import io.quorate.base.Codec;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.util.Base64;
+
+/// Who a connection is, or whom an entry of an [Acl] means. ZooKeeper calls it an id.
+public record Identity(Bytes scheme, Bytes id) {
+  public static final Bytes WORLD = Bytes.utf8("world");
+  public static final Bytes DIGEST = Bytes.utf8("digest");
+  public static final Bytes IP = Bytes.utf8("ip");
+
+  /// Stands for the digests of the connection that sets an ACL.
+  public static final Bytes AUTH = Bytes.utf8("auth");
+
+  public static final Identity ANYONE = new Identity(WORLD, Bytes.utf8("anyone"));
+
+  /// Passes all ACLs.
+  public static final Identity SUPER = new Identity(Bytes.utf8("super"), Bytes.EMPTY);
+
+  public static final Codec<Identity> CODEC =
+      Codec.of(
+          (identity, out) -> {
+            Jute.write(identity.scheme, out);
+            Jute.write(identity.id, out);
+          },
+          in -> new Identity(Jute.string(in), Jute.string(in)));
+
+  /// The identity that a client proves with `user:password`.
+  public static Identity ofSecret(Bytes secret) {
+    try {
+      var hash = MessageDigest.getInstance("SHA-1").digest(secret.toArray());
+      var encoded = Bytes.utf8(":" + Base64.getEncoder().encodeToString(hash));
+      return new Identity(DIGEST, beforeColon(secret).concat(encoded));
+    } catch (NoSuchAlgorithmException e) {
+      throw new IllegalStateException("every JDK has SHA-1", e);
+    }
+  }
+
+  /// The id without the hash of a digest.
+  public Bytes user() {
+    return scheme.equals(DIGEST) ? beforeColon(id) : id;
+  }
+
+  private static Bytes beforeColon(Bytes text) {
+    int end = 0;
+    while (end < text.length() && text.at(end) != ':') {
+      end++;
+    }
+    return text.slice(0, end);
+  }
+
+  /// The size of its encoding.
+  public int length() {
+    return 2 * Integer.BYTES + scheme.length() + id.length();
+  }
+}

@@ -1,0 +1,184 @@
+package io.quorate.store.etcd.hash;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.api.CompactionRequest;
+import io.quorate.api.HashKVResponse;
+import io.quorate.api.errors.Failure;
+import io.quorate.base.Bytes;
+import io.quorate.store.StoreHarness;
+import io.quorate.store.etcd.command.Command;
+import io.quorate.store.etcd.request.Outcome;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+class HashTest {
+  private final StoreHarness store = new StoreHarness();
+
+  private StoreHash hash(long revision) {
+    if (store.hash(revision) instanceof StoreHash hash) {
+      return hash;
+    }
+    throw new AssertionError("no hash at " + revision);
+  }
+
+  private void fill() {
+    for (int i = 0; i < 20; i++) {
+      store.put("k" + i % 6, "v" + i);
+      if (i % 7 == 6) {
+        store.delete("k" + i % 6);
+      }
+    }
+  }
+
+  @Test
+  void hashHasItsRevisions_etcd97() throws Exception {
+    fill(); // up to 23
+    var hash = hash(0);
+
+    assertThat(hash.revision()).isEqualTo(23);
+    assertThat(hash.newest()).isEqualTo(23);
+    assertThat(hash.compacted()).isEqualTo(-1);
+    assertThat(hash(10).revision()).isEqualTo(10);
+    assertThat(hash(10).newest()).isEqualTo(23);
+    assertThat(HashKVResponse.parseFrom(hash(10).body().toArray()))
+        .isEqualTo(
+            HashKVResponse.newBuilder()
+                .setHash(hash(10).hash())
+                .setCompactRevision(-1)
+                .setHashRevision(10)
+                .build());
+  }
+
+  @Test
+  void hashNeedsAnExistingRevision_etcd97() {
+    fill();
+    store.compact(9);
+
+    assertThat(store.hash(24)).isEqualTo(new HashOutcome.Failed(Failure.FUTURE_REVISION));
+    assertThat(store.hash(8)).isEqualTo(new HashOutcome.Failed(Failure.COMPACTED));
+    assertThat(hash(10).compacted()).isEqualTo(9);
+  }
+
+  @Test
+  void compactionKeepsTheHashOfItsRevision_etcd97() {
+    fill();
+    var at9 = hash(9);
+    var at15 = hash(15);
+    store.compact(9);
+    assertThat(hash(9)).isEqualTo(at9);
+    assertThat(hash(15)).isNotEqualTo(at15);
+    var since9 = hash(15);
+    store.compact(15);
+    store.put("a", "b");
+
+    assertThat(hash(15)).isEqualTo(since9.seenAt(24));
+    assertThat(hash(9)).isEqualTo(at9.seenAt(24));
+  }
+
+  @Test
+  void compactionsInQuickSuccessionKeepTheSameHashes() {
+    var slow = new StoreHarness();
+    for (int i = 0; i < 9; i++) {
+      store.put("k" + i % 3, "v" + i);
+      slow.put("k" + i % 3, "v" + i);
+    }
+    slow.compact(4);
+    slow.settle();
+    slow.compact(8);
+    slow.settle();
+    store.entry(List.of(compaction(4), compaction(8)));
+
+    assertThat(hash(4).compacted()).isEqualTo(-1);
+    assertThat(hash(8).compacted()).isEqualTo(4);
+    assertThat(hash(4)).isEqualTo(slow.hash(4));
+    assertThat(hash(8)).isEqualTo(slow.hash(8));
+  }
+
+  private static Bytes compaction(long revision) {
+    return StoreHarness.command(
+        Command.Type.COMPACT, CompactionRequest.newBuilder().setRevision(revision).build());
+  }
+
+  @Test
+  void onlyTheLatestCompactionsKeepTheirHashes() {
+    fill();
+    for (long revision = 2; revision <= 12; revision++) {
+      store.compact(revision);
+    }
+
+    assertThat(store.hash(2)).isEqualTo(new HashOutcome.Failed(Failure.COMPACTED));
+    assertThat(hash(3).compacted()).isEqualTo(2);
+    store.settle();
+    assertThat(hash(3).compacted()).isEqualTo(2);
+    assertThat(store.hash(2)).isEqualTo(new HashOutcome.Failed(Failure.COMPACTED));
+  }
+
+  @Test
+  void hashesOfRevisionsDiffer() {
+    fill();
+    var seen = new HashSet<Integer>();
+    for (long revision = 1; revision <= 23; revision++) {
+      assertThat(hash(revision).hash()).isNotZero();
+      assertThat(seen.add(hash(revision).hash())).isTrue();
+    }
+  }
+
+  @Test
+  void hashIsEqualAfterARestartAndOnOtherReplicas_etcd100() throws Exception {
+    fill();
+    store.compact(9);
+    var before = hash(15);
+    var image = store.image(100);
+
+    assertThat(hash(15)).isEqualTo(before);
+    store.flush();
+    store.crash("1");
+    assertThat(hash(15)).isEqualTo(before);
+    var other = new StoreHarness();
+    other.install(image, "2");
+    assertThat(other.hash(15)).isEqualTo(before);
+  }
+
+  @Test
+  void hashIgnoresTheProgressOfRemoval() {
+    for (int i = 0; i < 4_000; i++) {
+      store.put("k" + i % 11, "v" + i);
+    }
+    store.store.flush();
+    store.settle();
+    store.compact(3_500);
+    store.store.flush();
+    long digest = store.store.digest();
+    store.storage.work();
+    store.storage.handOver();
+    var hashes = new ArrayList<HashOutcome>();
+    while (!store.storage.isIdle()) {
+      int before = hashes.size();
+      store.store.hash(0, hashes::add);
+      while (hashes.size() == before) {
+        store.reader.work();
+        store.reader.handOver();
+      }
+      assertThat(store.store.digest()).isEqualTo(digest);
+      store.storage.work();
+      store.storage.handOver();
+    }
+    assertThat(hashes).hasSizeGreaterThan(2).containsOnly(hash(0));
+  }
+
+  @Test
+  void hashesEndWhenTheirCallerLeaves() {
+    var harness = new StoreHarness();
+    harness.fill("key", 100);
+    var outcomes = new ArrayList<Object>();
+
+    harness.store.hash(0, () -> true, outcomes::add);
+    harness.store.hashAll(() -> true, outcomes::add);
+    harness.settle();
+
+    assertThat(outcomes).hasExactlyElementsOfTypes(HashOutcome.Failed.class, Outcome.Failed.class);
+  }
+}

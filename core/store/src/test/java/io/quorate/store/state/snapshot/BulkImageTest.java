@@ -1,0 +1,166 @@
+package io.quorate.store.state.snapshot;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.quorate.base.Bytes;
+import io.quorate.base.FeatureLevel;
+import io.quorate.store.StoreHarness;
+import io.quorate.store.storage.engine.Engine;
+import io.quorate.store.storage.engine.Engines;
+import io.quorate.store.storage.engine.Folder;
+import io.quorate.store.storage.engine.GroupEngines;
+import io.quorate.store.storage.engine.HeapEngines;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+class BulkImageTest {
+  private static final int PIECE = 200;
+
+  private final HeapEngines disk = new HeapEngines();
+  private final Folder files = disk.open("1").folder();
+  private final StoreHarness store = filled(disk, FeatureLevel.UNDERSTOOD);
+
+  private static StoreHarness filled(Engines engines, int level) {
+    var filled = new StoreHarness(engines, ImageTest.SMALL);
+    filled.entry(StoreHarness.raiseLevel(level));
+    for (int i = 0; i < 80; i++) {
+      filled.put("k" + i % 60, "value " + i);
+    }
+    filled.flush();
+    return filled;
+  }
+
+  private static List<Bytes> contents(Folder folder) {
+    return folder.list().stream()
+        .map(name -> folder.read(name, 0, (int) folder.length(name)))
+        .toList();
+  }
+
+  @Test
+  void valueFilesArriveAsTheyAre() throws Exception {
+    var other = new StoreHarness();
+
+    other.install(store.imageForReplica(PIECE), "2");
+
+    assertThat(other.all(0)).isEqualTo(store.all(0));
+    var copies = other.engines.open("2").folder();
+    assertThat(copies.list()).hasSizeGreaterThan(3).isEqualTo(files.list());
+    assertThat(contents(copies)).isEqualTo(contents(files));
+  }
+
+  @Test
+  void earlierVersionsGetTheFormatThatTheyRead() {
+    var earlier = filled(new HeapEngines(), FeatureLevel.BULK_IMAGES.number() - 1);
+
+    assertThat((int) earlier.imageForReplica(PIECE).getFirst().at(PieceChain.HEAD))
+        .isEqualTo(ImageFormat.VERSION_WITH_LEVEL);
+    assertThat((int) store.imageForReplica(PIECE).getFirst().at(PieceChain.HEAD))
+        .isEqualTo(BulkImage.VERSION);
+  }
+
+  @Test
+  void everyDamagedByteOfALiveValueStopsTheSender() {
+    var name = files.list().getFirst();
+    var intact = contents(files).getFirst();
+    for (int at = 0; at < intact.length(); at++) {
+      var damaged = intact.toArray();
+      damaged[at] ^= 4;
+      files.delete(name);
+      files.append(name, 0, Bytes.of(damaged));
+      store.crash("1");
+      store.settle();
+
+      assertThatThrownBy(() -> store.imageForReplica(PIECE))
+          .hasMessageContaining(name + " is damaged");
+    }
+  }
+
+  /// A crash tears an append. The next change of the file records its whole length.
+  @Test
+  void tornEndOfAFileDoesNoHarm() throws Exception {
+    for (var name : files.list()) {
+      files.append(name, files.length(name), Bytes.utf8("\0\0\0\0\0\0\0\1torn bytes of a record"));
+    }
+    store.crash("1");
+    store.compact(store.delete("k45").revision());
+    store.flush();
+    var other = new StoreHarness();
+
+    other.install(store.imageForReplica(PIECE), "2");
+
+    assertThat(other.store.digest()).isEqualTo(store.store.digest());
+    assertThat(contents(other.engines.open("2").folder()))
+        .anyMatch(file -> file.toUtf8().endsWith("torn bytes of a record"));
+  }
+
+  private static final class CrashException extends RuntimeException {
+    private static final long serialVersionUID = 1;
+  }
+
+  /// Crashes at a write, and loses all batches that were not synced.
+  private static final class Crashing implements HeapEngines.Medium {
+    int writesLeft = Integer.MAX_VALUE;
+
+    @Override
+    public void onWrite(String what) {
+      if (writesLeft-- == 0) {
+        throw new CrashException();
+      }
+    }
+
+    @Override
+    public int batchesFound(int written) {
+      return 0;
+    }
+  }
+
+  /// The group shares its engine with others, so its remains must be found there.
+  @ParameterizedTest
+  @ValueSource(ints = {15, 16})
+  void crashAtAnyWriteLeavesTheOldStateAndNoRemains(int level) throws Exception {
+    var pieces = filled(new HeapEngines(), level).imageForReplica(PIECE);
+    int crashes = 0;
+    while (true) {
+      var medium = new Crashing();
+      var shared = new HeapEngines(medium);
+      var old = new StoreHarness(new GroupEngines(shared).of(7), ImageTest.SMALL);
+      old.put("old", "state");
+      old.flush();
+      var before = entriesAndFiles(shared);
+      old = new StoreHarness(new GroupEngines(shared).of(7), ImageTest.SMALL);
+      medium.writesLeft = crashes++;
+      try {
+        var installation = old.store.install("2");
+        for (var piece : pieces) {
+          installation.add(piece);
+        }
+        installation.finish();
+        break;
+      } catch (CrashException e) {
+        var again = new StoreHarness(new GroupEngines(shared).of(7), ImageTest.SMALL);
+        again.store.deleteRemains();
+        assertThat(again.all(0)).containsExactly("old=state");
+        again.flush();
+        assertThat(entriesAndFiles(shared)).as("after crash %s", crashes).isEqualTo(before);
+      }
+    }
+    assertThat(crashes).isGreaterThan(15);
+  }
+
+  private static List<Object> entriesAndFiles(HeapEngines shared) {
+    var engine = shared.open("1");
+    var all = new ArrayList<Object>(engine.folder().list());
+    for (var family : Engine.Family.values()) {
+      try (var cursor = engine.cursor(family, Bytes.EMPTY, null)) {
+        for (; cursor.isValid(); cursor.next()) {
+          all.add(cursor.key());
+        }
+      }
+    }
+    return all;
+  }
+}

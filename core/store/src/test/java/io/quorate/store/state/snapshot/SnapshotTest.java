@@ -1,0 +1,329 @@
+package io.quorate.store.state.snapshot;
+
+import static java.util.Objects.requireNonNull;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.quorate.api.AlarmRequest;
+import io.quorate.api.AlarmRequest.AlarmAction;
+import io.quorate.api.AlarmType;
+import io.quorate.api.TxnRequest;
+import io.quorate.api.errors.Failure;
+import io.quorate.base.Bytes;
+import io.quorate.base.MalformedException;
+import io.quorate.base.WireReader;
+import io.quorate.base.WireWriter;
+import io.quorate.consensus.Point;
+import io.quorate.store.KvStore;
+import io.quorate.store.StoreHarness;
+import io.quorate.store.auth.Permission;
+import io.quorate.store.auth.Token;
+import io.quorate.store.cluster.directory.GroupDirectory;
+import io.quorate.store.etcd.command.Command;
+import io.quorate.store.etcd.command.PolicyChange;
+import io.quorate.store.etcd.command.TransactionCommands.Prepare;
+import io.quorate.store.etcd.request.TransactionId;
+import io.quorate.store.etcd.request.TransactionPart;
+import io.quorate.store.storage.engine.HeapEngines;
+import io.quorate.store.storage.mvcc.Lessorship;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+
+class SnapshotTest {
+  private final StoreHarness store = new StoreHarness();
+
+  private List<StoreSnapshot.Chunk> parts() {
+    var parts = new ArrayList<StoreSnapshot.Chunk>();
+    store.store.snapshot(77, snapshot -> snapshot.measure(() -> take(snapshot, parts)));
+    store.settle();
+    return parts;
+  }
+
+  private static void take(StoreSnapshot snapshot, List<StoreSnapshot.Chunk> parts) {
+    snapshot.next(part -> {
+      parts.add(part);
+      if (part.last()) {
+        snapshot.close();
+      } else {
+        take(snapshot, parts);
+      }
+    });
+  }
+
+  private static byte[] file(List<StoreSnapshot.Chunk> parts) {
+    var out = new WireWriter();
+    parts.forEach(part -> out.raw(part.bytes()));
+    return out.toBytes().toArray();
+  }
+
+  /// Passes the content of a file to a reader and returns the trailer.
+  private static Bytes read(byte[] file, SnapshotReader reader) throws MalformedException {
+    var in = new WireReader(Bytes.of(file));
+    SnapshotReader.checkBeginning(in.u32(), in.u32());
+    for (int length = in.u32(); length != 0; length = in.u32()) {
+      reader.add(in.raw(length));
+    }
+    return Bytes.of(file).from(file.length - SnapshotFormat.TRAILER);
+  }
+
+  private void fill() {
+    for (int i = 0; i < 3_000; i++) {
+      store.put("k%04d".formatted(i % 1_000), "value " + i);
+    }
+    store.put("large", "x".repeat(200_000));
+    store.delete("k0007");
+    store.grant(5, 60);
+    store.put(StoreHarness.putOf("leased", "x").setLease(5));
+    store.compact(500);
+    store.becomeLessor(1);
+    store.apply(
+        Command.Type.ALARM,
+        AlarmRequest.newBuilder()
+            .setAction(AlarmAction.ACTIVATE)
+            .setMemberID(3)
+            .setAlarm(AlarmType.CORRUPT)
+            .build());
+  }
+
+  @Test
+  void chunksMatchEtcdsFormat() throws Exception { // etcd-M13, M14
+    fill();
+    var parts = parts();
+    var file = file(parts);
+    assertThat(file.length % 512).isEqualTo(32);
+    long left = file.length - 32L;
+    for (var part : parts.subList(0, parts.size() - 1)) {
+      left -= part.bytes().length();
+      assertThat(part.bytes().length()).isBetween(1, 32 << 10);
+      assertThat(part.remaining()).isEqualTo(left);
+    }
+    assertThat(left).isZero();
+    var digest = SnapshotFormat.digest();
+    digest.update(file, 0, file.length - 32);
+    assertThat(parts.getLast().bytes().toArray()).isEqualTo(digest.digest());
+  }
+
+  @Test
+  void snapshotIsUnaffectedByConcurrentWrites() throws Exception {
+    fill();
+    var expected = file(parts());
+    var parts = new ArrayList<StoreSnapshot.Chunk>();
+    store.store.snapshot(77, snapshot -> snapshot.measure(() -> take(snapshot, parts)));
+    store.reader.work();
+    store.delete("large");
+    store.settle();
+    assertThat(file(parts)).isEqualTo(expected);
+  }
+
+  /// Abandoned snapshots use no resources.
+  @Test
+  void snapshotCanBeClosedWhileMeasured() {
+    for (int i = 0; i < 64; i++) {
+      store.put("key" + i, "x".repeat(200_000));
+    }
+    var begun = new ArrayList<StoreSnapshot>();
+    store.store.snapshot(77, begun::add);
+    store.settle();
+    var snapshot = begun.getFirst();
+    snapshot.measure(() -> {
+      throw new AssertionError("measured all the same");
+    });
+    store.reader.work();
+    store.reader.handOver();
+    snapshot.close();
+    store.reader.work();
+    store.reader.handOver();
+    assertThat(store.reader.isIdle()).isTrue();
+  }
+
+  @Test
+  void restoredStoreHasHistoryAndLeasesButNoClusterState() throws Exception {
+    fill();
+    var engines = new HeapEngines();
+    var reader = new SnapshotReader(engines, "1");
+    var trailer = read(file(parts()), reader);
+    assertThat(reader.summary().head())
+        .isEqualTo(new SnapshotFormat.Head(77, store.store.revision(), 500));
+    reader.finish(trailer, 0, false, GroupDirectory.EMPTY);
+
+    var restored = new StoreHarness(engines, KvStore.Limits.DEFAULT);
+    assertThat(restored.store.durableState().applied()).isEqualTo(Point.ORIGIN);
+    assertThat(restored.store.revision()).isEqualTo(store.store.revision());
+    assertThat(restored.all(0)).isEqualTo(store.all(0));
+    assertThat(restored.all(700)).isEqualTo(store.all(700));
+    assertThat(restored.hash(0)).isEqualTo(store.hash(0));
+    assertThat(restored.store.leases()).isEqualTo(store.store.leases());
+    assertThat(restored.leaseKeys(5)).containsExactly("leased");
+    assertThat(restored.store.lessorship()).isEqualTo(Lessorship.NONE);
+    assertThat(restored.store.alarms()).isEmpty();
+    assertThat(restored.store.directory()).isEmpty();
+    assertThat(store.store.origin()).isZero();
+    assertThat(restored.store.origin()).isPositive();
+    restored.put("k0007", "again");
+    assertThat(restored.store.revision()).isEqualTo(store.store.revision() + 1);
+
+    restored.install(restored.image(1_000), "2");
+    assertThat(restored.store.origin()).as("travels with images").isPositive();
+  }
+
+  /// Opens a session on a new lease and returns its id.
+  private long open(long lease) throws MalformedException {
+    store.grant(lease, 60);
+    var request = new WireWriter();
+    request.u64(lease);
+    var opened =
+        store.entry(List.of(Command.of(Command.Type.OPEN_SESSION, request.toBytes()).encode()));
+    return new WireReader(opened.getFirst().body()).u64();
+  }
+
+  @Test
+  void restoredClusterHasNoSessions() throws Exception {
+    long session = open(5);
+    var put = Bytes.of(StoreHarness.putOf("a", "1").build().toByteArray());
+    var write = new Command(Command.Type.PUT, session, 1, 0, put).encode();
+    assertThat(store.entry(List.of(write)).getFirst().failure()).isNull();
+    var engines = new HeapEngines();
+    var reader = new SnapshotReader(engines, "1");
+    reader.finish(read(file(parts()), reader), 0, false, GroupDirectory.EMPTY);
+
+    var restored = new StoreHarness(engines, KvStore.Limits.DEFAULT);
+    assertThat(restored.entry(List.of(write)).getFirst().failure())
+        .isEqualTo(Failure.SESSION_ENDED);
+    assertThat(restored.store.featureLevel()).isZero();
+    var image = restored.image(1_000);
+    var again = new StoreHarness();
+    again.install(image, "2");
+    assertThat(again.store.digest()).isEqualTo(restored.store.digest());
+  }
+
+  /// A later group of the new cluster may get the number of one that was not restored.
+  @Test
+  void restoredClusterKeepsUsersButNoTokensOrRightsInMissingGroups() throws Exception {
+    var own =
+        new Permission(
+            Permission.DEFAULT_GROUP, Permission.Type.READ, Bytes.utf8("a"), Bytes.EMPTY);
+    var foreign = new Permission(2, Permission.Type.READ, Bytes.utf8("b"), Bytes.EMPTY);
+    var policy = store.store.policy();
+    Stream.of(
+            new PolicyChange.AddUser("root", "hash"),
+            new PolicyChange.GrantRole("root", "root"),
+            new PolicyChange.Enable(),
+            new PolicyChange.AddRole("app"),
+            new PolicyChange.GrantPermission("app", own),
+            new PolicyChange.GrantPermission("app", foreign))
+        .forEach(change -> policy.change(change, _ -> true));
+    var token = new Token(Bytes.utf8("hash"), "root", 1);
+    assertThat(policy.issue(new Token.Issue(token, 1, 0))).isNull();
+    store.put("a", "1");
+    var engines = new HeapEngines();
+    var reader = new SnapshotReader(engines, "1");
+    reader.finish(read(file(parts()), reader), 0, false, GroupDirectory.EMPTY);
+
+    var restored = new StoreHarness(engines, KvStore.Limits.DEFAULT).store.policy();
+    assertThat(restored.isEnabled()).isTrue();
+    assertThat(restored.users()).isEqualTo(policy.users());
+    assertThat(requireNonNull(restored.roles().get("app")).permissions()).containsExactly(own);
+    assertThat(restored.tokens().find(token.hash())).isNull();
+    assertThat(restored.version()).isGreaterThan(policy.version());
+  }
+
+  /// The other groups are not restored to the same moment.
+  @Test
+  void restoredStoreHasNoUnfinishedTransactions() throws Exception {
+    var writes = TxnRequest.newBuilder();
+    writes.addSuccessBuilder().setRequestPut(StoreHarness.putOf("a", "1"));
+    var part = TransactionPart.of(List.of(), Bytes.of(writes.build().toByteArray()));
+    var prepare = new Prepare(new TransactionId(2, 3, 4), 0, part);
+    var command = Command.of(Command.Type.TXN_PREPARE, Prepare.CODEC.encode(prepare));
+    store.entry(List.of(command.encode()));
+    assertThat(store.store.transactions().holding()).hasSize(1);
+    var engines = new HeapEngines();
+    var reader = new SnapshotReader(engines, "1");
+    reader.finish(read(file(parts()), reader), 0, false, GroupDirectory.EMPTY);
+
+    var restored = new StoreHarness(engines, KvStore.Limits.DEFAULT);
+    assertThat(restored.store.transactions().isIdle()).isTrue();
+    assertThat(restored.put("a", "2").failure()).isNull();
+  }
+
+  @Test
+  void sessionsEndWithTheirLeasesAndKeysInARestore() throws Exception {
+    open(5);
+    open(6);
+    open(7);
+    store.grant(8, 60);
+    for (int i = 0; i < 6_000; i++) { // more than one batch
+      store.put(StoreHarness.putOf("five%04d".formatted(i), "x").setLease(5));
+    }
+    store.put(StoreHarness.putOf("seven", "x").setLease(7));
+    store.put(StoreHarness.putOf("eight", "x").setLease(8));
+    store.put("none", "x");
+    long revision = store.store.revision();
+    var file = file(parts());
+    var restored = new ArrayList<StoreHarness>();
+    for (int i = 0; i < 2; i++) {
+      var engines = new HeapEngines();
+      var reader = new SnapshotReader(engines, "1");
+      var revisions = reader.finish(read(file, reader), 0, false, GroupDirectory.EMPTY).revisions();
+      assertThat(revisions.newest()).isEqualTo(revision + 2);
+      restored.add(new StoreHarness(engines, KvStore.Limits.DEFAULT));
+    }
+
+    var first = restored.getFirst();
+    assertThat(first.all(0)).containsExactly("eight=x", "none=x");
+    assertThat(first.store.leases()).containsOnlyKeys(8L);
+    assertThat(first.leaseKeys(8)).containsExactly("eight");
+    assertThat(first.leaseKeys(5)).isEmpty();
+    assertThat(first.store.revision()).isEqualTo(revision + 2);
+    assertThat(first.all(revision)).isEqualTo(store.all(revision));
+    assertThat(first.all(revision + 1)).containsExactly("eight=x", "none=x", "seven=x");
+
+    var second = restored.getLast();
+    assertThat(second.store.digest()).isEqualTo(first.store.digest());
+    assertThat(second.store.origin()).isEqualTo(first.store.origin());
+    assertThat(second.hash(0)).isEqualTo(first.hash(0));
+
+    store.revoke(5);
+    store.revoke(6);
+    store.revoke(7);
+    assertThat(first.hash(0)).as("as if the leases were revoked").isEqualTo(store.hash(0));
+  }
+
+  @Test
+  void restoreCanRaiseTheRevisionAndMarkItCompacted() throws Exception {
+    fill();
+    var file = file(parts());
+    var engines = new HeapEngines();
+    var plain = new SnapshotReader(new HeapEngines(), "1");
+    plain.finish(read(file, plain), 0, false, GroupDirectory.EMPTY);
+    var reader = new SnapshotReader(engines, "1");
+    reader.finish(read(file, reader), 1_000, true, GroupDirectory.EMPTY);
+    var restored = new StoreHarness(engines, KvStore.Limits.DEFAULT);
+    restored.settle();
+    assertThat(restored.store.revision()).isEqualTo(store.store.revision() + 1_000);
+    assertThat(restored.store.compacted()).isEqualTo(restored.store.revision());
+    assertThat(restored.all(0)).isEqualTo(store.all(0));
+  }
+
+  @Test
+  void damagedSnapshotIsRefused() throws Exception {
+    fill();
+    var file = file(parts());
+    for (int i = 0; i < file.length - 600; i += 997) {
+      var damaged = file.clone();
+      damaged[i] ^= 0x10;
+      assertThatThrownBy(
+              () -> {
+                var reader = new SnapshotReader();
+                read(damaged, reader);
+                if (reader.summary().head().cluster() != 77
+                    || reader.summary().head().compacted() != 500) {
+                  throw new MalformedException("what only the SHA-256 covers");
+                }
+              })
+          .isInstanceOf(MalformedException.class);
+    }
+  }
+}
