@@ -6,8 +6,8 @@ import io.quorate.node.Callback;
 import io.quorate.node.Node;
 import io.quorate.server.http.Health;
 import io.quorate.services.rpc.RpcError;
+import io.quorate.store.etcd.alarm.Alarm;
 import io.quorate.store.etcd.request.Outcome;
-import io.quorate.store.storage.mvcc.Alarm;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -45,7 +45,7 @@ final class NodeHealth implements Health {
   @Override
   public List<String> alarms() {
     return started.groups().stream()
-        .flatMap(groups -> groups.ofDefault().store().alarms().stream())
+        .flatMap(groups -> groups.ofDefault().store().alarms().raised().stream())
         .map(Alarm::name)
         .distinct()
         .toList();

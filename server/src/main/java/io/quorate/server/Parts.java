@@ -23,8 +23,9 @@ import io.quorate.server.tls.PeerGuard;
 import io.quorate.server.tls.Tls;
 import io.quorate.services.groups.KvStores;
 import io.quorate.services.rpc.Unread;
-import io.quorate.store.KvStore;
 import io.quorate.store.etcd.request.Outcome;
+import io.quorate.store.storage.StoreLimits;
+import io.quorate.store.storage.StorePorts;
 import io.quorate.store.storage.engine.GroupEngines;
 import io.quorate.store.storage.values.PointerCache;
 import java.security.SecureRandom;
@@ -104,14 +105,14 @@ final class Parts {
 
     stores =
         new KvStores(
-            new KvStore.Ports(
+            new StorePorts(
                 engines,
                 storageWorker,
                 readers.readers(),
                 null,
                 new PointerCache(config.storage().caches().pointers()).of(Node.DEFAULT_GROUP)),
             new GroupEngines(engines.in(config.dataDir().resolve("groups"))),
-            KvStore.Limits.forHeap(Runtime.getRuntime().maxMemory())
+            StoreLimits.forHeap(Runtime.getRuntime().maxMemory())
                 .withCaches(
                     config.storage().caches().versions(), config.storage().caches().values()),
             config.storage().caches().otherGroups(),

@@ -30,9 +30,14 @@ import io.quorate.services.watch.Watcher;
 import io.quorate.store.KvStore;
 import io.quorate.store.StoreHarness;
 import io.quorate.store.etcd.command.Command;
-import io.quorate.store.etcd.request.KeyRange;
+import io.quorate.store.etcd.compaction.CompactionCommands;
+import io.quorate.store.etcd.keys.KeyCommands;
+import io.quorate.store.etcd.lease.LeaseCommands;
 import io.quorate.store.etcd.request.Outcome;
 import io.quorate.store.etcd.watch.Event;
+import io.quorate.store.storage.StoreLimits;
+import io.quorate.store.storage.StorePorts;
+import io.quorate.store.storage.mvcc.KeyRange;
 import io.quorate.store.storage.values.PointerCache;
 import io.quorate.store.storage.values.ValueLog;
 import java.nio.file.Path;
@@ -65,8 +70,8 @@ class StoreThreadsTest {
   private static final long RESERVE_BYTES = 64 << 10;
 
   /// A slice has 16 keys, and values of 200 bytes go to files.
-  private static final KvStore.Limits LIMITS =
-      new KvStore.Limits(
+  private static final StoreLimits LIMITS =
+      new StoreLimits(
           256 << 10,
           8 << 10,
           8 << 10,
@@ -146,7 +151,7 @@ class StoreThreadsTest {
     while (!answer.isDone()) {
       loop.run(() -> {
         store.flush();
-        store.retryWaitingWork();
+        store.disk().retryWaitingWork();
         if (!answer.isDone() && isSo.getAsBoolean()) {
           answer.complete(true);
         }
@@ -174,7 +179,7 @@ class StoreThreadsTest {
           }
         };
     var worker = new ThreadWorker(storage, loop::run);
-    var ports = new KvStore.Ports(engines, worker, readers.readers(), null, PointerCache.small());
+    var ports = new StorePorts(engines, worker, readers.readers(), null, PointerCache.small());
     store = KvStore.open(ports, LIMITS, disk, "1");
     hub = new WatchHub(store, new ReplayTurns((_, _) -> {}));
     StoreHarness.raiseLevel(FeatureLevel.UNDERSTOOD).forEach(each -> add(each, () -> {}));
@@ -238,7 +243,7 @@ class StoreThreadsTest {
     var txn = TxnRequest.newBuilder();
     keys.forEach(key ->
         txn.addSuccess(RequestOp.newBuilder().setRequestPut(putOf(key, value).setLease(lease))));
-    add(command(Command.Type.TXN, txn.build()), () -> model.put(keys, value, lease));
+    add(command(KeyCommands.TXN, txn.build()), () -> model.put(keys, value, lease));
   }
 
   private void delete() {
@@ -246,7 +251,7 @@ class StoreThreadsTest {
     var from = key(first);
     var to = key(first + 1 + random.nextInt(KEYS));
     add(
-        command(Command.Type.DELETE_RANGE, deleteOf(from, to).build()),
+        command(KeyCommands.DELETE_RANGE, deleteOf(from, to).build()),
         () ->
             model.delete(kv ->
                 text(kv.getKey()).compareTo(from) >= 0 && text(kv.getKey()).compareTo(to) < 0));
@@ -254,25 +259,23 @@ class StoreThreadsTest {
 
   private void grant(long lease) {
     var request = LeaseGrantRequest.newBuilder().setID(lease).setTTL(60).build();
-    add(command(Command.Type.LEASE_GRANT, request), () -> {});
+    add(command(LeaseCommands.GRANT, request), () -> {});
   }
 
   private void endLease(long lease) {
     var request = LeaseRevokeRequest.newBuilder().setID(lease).build();
-    add(
-        command(Command.Type.LEASE_REVOKE, request),
-        () -> model.delete(kv -> kv.getLease() == lease));
+    add(command(LeaseCommands.REVOKE, request), () -> model.delete(kv -> kv.getLease() == lease));
     grant(lease);
   }
 
   private void compact(long revision) {
     var request = CompactionRequest.newBuilder().setRevision(revision).build();
-    add(command(Command.Type.COMPACT, request), () -> compacted = revision);
+    add(command(CompactionCommands.COMPACT, request), () -> compacted = revision);
   }
 
   private void compactDelete() {
     add(
-        Command.ofNumber(Command.Type.COMPACT_DELETE, compacted).encode(),
+        Command.ofNumber(CompactionCommands.COMPACT_DELETE, compacted).encode(),
         () -> {
           if (++compacted > model.revision()) {
             model.addEmptyRevision();
@@ -285,7 +288,7 @@ class StoreThreadsTest {
   private void beginOtherWork() {
     hasRoom = random.nextInt(25) == 0 ? !hasRoom : hasRoom;
     if (openReads < MAX_OPEN_READS) {
-      readsBesideDeletes += store.hasPendingDeletes() ? 1 : 0;
+      readsBesideDeletes += store.disk().hasPendingDeletes() ? 1 : 0;
       int first = random.nextInt(KEYS);
       read(store, key(first), key(first + 1 + random.nextInt(KEYS)), pastRevision(), () -> {});
     }
@@ -306,18 +309,19 @@ class StoreThreadsTest {
   /// A compaction may overtake the read.
   private void read(KvStore in, String from, String to, long revision, Runnable then) {
     openReads++;
-    in.range(
-        StoreHarness.parsed(rangeOf(from, to).setRevision(revision)),
-        outcome -> {
-          openReads--;
-          if (outcome instanceof Outcome.Failed(var why)) {
-            assertThat(why).isEqualTo(Failure.COMPACTED);
-            assertThat(revision).isLessThan(in.compacted());
-          } else {
-            assertThat(keysIn(outcome)).isEqualTo(model.range(from, to, revision));
-          }
-          then.run();
-        });
+    in.reads()
+        .range(
+            StoreHarness.parsed(rangeOf(from, to).setRevision(revision)),
+            outcome -> {
+              openReads--;
+              if (outcome instanceof Outcome.Failed(var why)) {
+                assertThat(why).isEqualTo(Failure.COMPACTED);
+                assertThat(revision).isLessThan(in.compacted());
+              } else {
+                assertThat(keysIn(outcome)).isEqualTo(model.range(from, to, revision));
+              }
+              then.run();
+            });
   }
 
   private static List<KeyValue> keysIn(Outcome outcome) {
@@ -406,14 +410,14 @@ class StoreThreadsTest {
         && !isCopying
         && hub.unsyncedWatchers() == 0
         && store.isFlushed()
-        && !store.hasPendingDeletes()
-        && !store.isPurging();
+        && !store.disk().hasPendingDeletes()
+        && !store.disk().isPurging();
   }
 
   private boolean checkEnd() {
     hub.flush();
     assertThat(watches).allMatch(each -> model.changes(each.next, model.revision()).isEmpty());
-    assertThat(store.space().countedBytes()).isEqualTo(store.recountedBytes());
+    assertThat(store.disk().space().countedBytes()).isEqualTo(store.disk().recountedBytes());
     assertThat(List.of(checkedCopies, checkedEvents, readsBesideDeletes)).allMatch(n -> n > 0);
     read(store, "key/", "key0", model.revision(), store::close);
     return true;

@@ -23,7 +23,7 @@ import io.quorate.simulation.world.Site;
 import io.quorate.simulation.world.Trace;
 import io.quorate.simulation.world.World;
 import io.quorate.store.cluster.directory.GroupEntry;
-import io.quorate.store.etcd.command.PlanChange;
+import io.quorate.store.cluster.directory.PlanChange;
 import io.quorate.store.etcd.request.Outcome;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;

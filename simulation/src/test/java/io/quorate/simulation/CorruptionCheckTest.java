@@ -14,8 +14,9 @@ import io.quorate.simulation.checks.Checker;
 import io.quorate.simulation.world.SimulatedDisk;
 import io.quorate.simulation.world.SimulatedHost;
 import io.quorate.simulation.world.World;
+import io.quorate.store.etcd.alarm.Alarm;
 import io.quorate.store.etcd.command.Command;
-import io.quorate.store.storage.mvcc.Alarm;
+import io.quorate.store.etcd.keys.KeyCommands;
 import java.util.Arrays;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -63,7 +64,7 @@ class CorruptionCheckTest {
 
   /// Changes the data of one replica.
   private void corrupt(SimulatedHost host) {
-    var command = Command.of(Command.Type.PUT, Bytes.of(put("c", "d").toByteArray())).encode();
+    var command = Command.of(KeyCommands.PUT, Bytes.of(put("c", "d").toByteArray())).encode();
     host.onLoop(() -> scenario.store(host).apply(command, false));
     write(5);
   }
@@ -76,7 +77,7 @@ class CorruptionCheckTest {
   }
 
   private void areCorrupt(long... nodes) {
-    assertThat(scenario.store(scenario.leader()).alarms())
+    assertThat(scenario.store(scenario.leader()).alarms().raised())
         .containsExactlyInAnyOrderElementsOf(
             Arrays.stream(nodes).mapToObj(node -> new Alarm(node, Alarm.CORRUPT)).toList());
   }
@@ -106,7 +107,7 @@ class CorruptionCheckTest {
       restarted.crash(SimulatedDisk.Loss.NOTHING);
       restarted.start();
       world.run(SECOND / 10);
-    } while (scenario.store(restarted).lastHashedCompaction() > 0);
+    } while (scenario.store(restarted).reads().lastHashedCompaction() > 0);
     scenario.serve();
     world.run(20 * SECOND);
 

@@ -21,6 +21,7 @@ import io.quorate.services.rpc.Rpc;
 import io.quorate.simulation.world.SimulatedDisk;
 import io.quorate.simulation.world.World;
 import io.quorate.store.etcd.command.Command;
+import io.quorate.store.etcd.command.CommandType;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 
@@ -100,7 +101,7 @@ abstract class GroupFixture {
   /// Proposes a command that no client can send, and leaves time to apply it.
   ///
   /// @param place the place of the group in the list of groups
-  void decide(int place, Command.Type type, Bytes request) {
+  void decide(int place, CommandType type, Bytes request) {
     var group = Scenario.nodeOf(world.host(0)).groups().get(place);
     world
         .host(0)

@@ -50,13 +50,14 @@ import io.quorate.simulation.world.Site;
 import io.quorate.store.cluster.directory.GroupDirectory;
 import io.quorate.store.cluster.directory.Target;
 import io.quorate.store.etcd.command.Command;
-import io.quorate.store.etcd.command.TransactionCommands.Decide;
-import io.quorate.store.etcd.command.TransactionCommands.Prepare;
+import io.quorate.store.etcd.commit.TransactionCommands;
+import io.quorate.store.etcd.commit.TransactionCommands.Decide;
+import io.quorate.store.etcd.commit.TransactionCommands.Prepare;
+import io.quorate.store.etcd.commit.TransactionRecord.PreparedGroup;
 import io.quorate.store.etcd.request.Outcome;
 import io.quorate.store.etcd.request.TransactionId;
 import io.quorate.store.state.snapshot.PartWriter;
 import io.quorate.store.state.snapshot.SnapshotFormat;
-import io.quorate.store.storage.mvcc.TransactionRecord.PreparedGroup;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -590,7 +591,8 @@ class GroupRecoveryTest {
             calls.call(at, "a", "quorate.v1.Sessions/Open", open, OpenSessionResponse.parser()));
     var id = new TransactionId(GROUP_A, SessionId.parse(session.getSession()).number(), 1);
     var command =
-        Command.of(Command.Type.TXN_PREPARE, Prepare.CODEC.encode(new Prepare(id, 0, part(inB))));
+        Command.of(
+            TransactionCommands.PREPARE, Prepare.CODEC.encode(new Prepare(id, 0, part(inB))));
     var outcome = scenario.propose(with(GROUP_B).getFirst(), GROUP_B, command.encode());
     return new Open(id, ((Outcome.Done) outcome).position());
   }
@@ -607,7 +609,7 @@ class GroupRecoveryTest {
     var participants = List.of(new PreparedGroup(GROUP_B, open.position));
     var request =
         Decide.CODEC.encode(new Decide(GROUP_A, part(writing("a", "both", "")), participants));
-    var command = new Command(Command.Type.TXN_DECIDE, open.id.session(), 1, 0, request);
+    var command = new Command(TransactionCommands.DECIDE, open.id.session(), 1, 0, request);
     scenario.propose(at, GROUP_A, command.encode());
   }
 

@@ -28,10 +28,10 @@ import io.quorate.api.quorate.SwitchGroupRequest;
 import io.quorate.base.Bytes;
 import io.quorate.base.WireReader;
 import io.quorate.base.WireWriter;
-import io.quorate.store.etcd.command.Command;
+import io.quorate.store.cluster.restore.GroupLoader;
+import io.quorate.store.etcd.command.MachineHead;
 import io.quorate.store.state.snapshot.PartWriter;
 import io.quorate.store.state.snapshot.SnapshotReader;
-import io.quorate.store.storage.mvcc.MachineHead;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
@@ -181,7 +181,7 @@ class GroupRestoreTest extends AuthFixture {
 
     assertThat(keys(root.in(COPY))).containsExactly("detached");
     assertThat(all(root.in(COPY), 4).getCount()).isEqualTo(2);
-    assertThat(scenario.store(world.host(0), id).leases()).isEmpty();
+    assertThat(scenario.store(world.host(0), id).leases().ttls()).isEmpty();
   }
 
   @Test
@@ -292,7 +292,7 @@ class GroupRestoreTest extends AuthFixture {
     finish(id);
     root.in(COPY).puts("new");
 
-    parts.forEach(part -> decide(2, Command.Type.LOAD_PART, part));
+    parts.forEach(part -> decide(2, GroupLoader.LOAD_PART, part));
     cancel(id);
     world.run(40 * SECOND);
 

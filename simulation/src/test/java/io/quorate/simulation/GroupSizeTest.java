@@ -72,13 +72,13 @@ class GroupSizeTest {
   void sizeInUseFallsWithTheCompaction() {
     fillWithSmallValues();
     var store = scenario.cluster.machines.of(site.host, GROUP_A);
-    long before = store.bytesInUse();
+    long before = store.disk().bytesInUse();
     var reader = StalledReader.ofSnapshot(scenario.cluster, site, "a");
 
     deleteAndCompact();
     deleteAndCompactAgain();
 
-    assertThat(store.bytesInUse()).isLessThan(before / 100);
+    assertThat(store.disk().bytesInUse()).isLessThan(before / 100);
     reader.cancel();
     Accounts.checkSums(scenario.cluster);
   }
@@ -117,7 +117,7 @@ class GroupSizeTest {
             .toList();
 
     assertThat(puts).map(scenario::errorOf).containsOnly("", Failure.NO_SPACE.text());
-    assertThat(scenario.cluster.machines.of(site.host, GROUP_A).space().countedBytes())
+    assertThat(scenario.cluster.machines.of(site.host, GROUP_A).disk().space().countedBytes())
         .isBetween(QUOTA - 50_000, QUOTA + 300_000);
   }
 }

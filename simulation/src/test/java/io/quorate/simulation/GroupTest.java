@@ -27,8 +27,9 @@ import io.quorate.services.rpc.RpcError;
 import io.quorate.services.rpc.StreamRpc;
 import io.quorate.simulation.world.SimulatedDisk;
 import io.quorate.simulation.world.SimulatedHost;
-import io.quorate.store.etcd.command.Command;
-import io.quorate.store.etcd.command.GroupDeletion;
+import io.quorate.store.cluster.directory.GroupChanges;
+import io.quorate.store.cluster.directory.GroupDeletion;
+import io.quorate.store.etcd.commit.TransactionCommands;
 import io.quorate.store.etcd.request.Outcome;
 import java.util.ArrayList;
 import java.util.List;
@@ -359,7 +360,7 @@ class GroupTest extends GroupFixture {
   void deletionFinishesAfterACrashBetweenItsSteps() {
     create(0, "orders", "paxos");
     world.run(3 * SECOND);
-    decide(1, Command.Type.TXN_CLOSE, Bytes.EMPTY);
+    decide(1, TransactionCommands.CLOSE, Bytes.EMPTY);
     assertThat(list(0)).hasSize(2);
     restartAll();
     world.run(5 * SECOND);
@@ -373,7 +374,7 @@ class GroupTest extends GroupFixture {
     create(0, "orders", "paxos");
     put(0, "orders", "new");
     var late = GroupDeletion.CODEC.encode(new GroupDeletion("orders", Scenario.FIRST_GROUP));
-    decide(0, Command.Type.DELETE_GROUP, late);
+    decide(0, GroupChanges.DELETE, late);
     assertThat(get(1, "orders")).isEqualTo("new");
   }
 }

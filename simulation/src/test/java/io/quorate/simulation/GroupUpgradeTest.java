@@ -13,8 +13,9 @@ import io.quorate.simulation.machines.Digest;
 import io.quorate.simulation.workloads.SimulatedThread;
 import io.quorate.simulation.world.Draw;
 import io.quorate.simulation.world.SimulatedDisk;
-import io.quorate.store.etcd.command.Command;
-import io.quorate.store.etcd.command.Publication;
+import io.quorate.store.cluster.directory.DirectoryCommands;
+import io.quorate.store.cluster.directory.Publication;
+import io.quorate.store.etcd.commit.TransactionCommands;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
@@ -38,7 +39,7 @@ class GroupUpgradeTest extends GroupFixture {
     scenario.serve();
     world.run(3 * SECOND);
     var publication = new Publication(earlier.id(), "earlier", List.of(), "0.2.0", EARLIER_LEVEL);
-    decide(0, Command.Type.PUBLISH, Publication.CODEC.encode(publication));
+    decide(0, DirectoryCommands.PUBLISH, Publication.CODEC.encode(publication));
     world.run(3 * SECOND);
     create(0, "orders", "paxos");
     put(0, "orders", "kept");
@@ -76,7 +77,7 @@ class GroupUpgradeTest extends GroupFixture {
 
   @Test
   void upgradeDoesNotFinishAnOldDeletion() {
-    decide(1, Command.Type.TXN_CLOSE, Bytes.EMPTY);
+    decide(1, TransactionCommands.CLOSE, Bytes.EMPTY);
     restartAll();
     world.run(20 * SECOND);
     assertThat(level()).isEqualTo(FeatureLevel.UNDERSTOOD);

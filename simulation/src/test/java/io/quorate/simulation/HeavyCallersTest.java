@@ -27,6 +27,7 @@ import io.quorate.simulation.workloads.HeavyRequest;
 import io.quorate.simulation.workloads.ServedCall;
 import io.quorate.simulation.world.SimulatedStores;
 import io.quorate.simulation.world.World;
+import io.quorate.store.etcd.session.Sessions;
 import java.lang.management.ManagementFactory;
 import java.util.ArrayList;
 import java.util.List;
@@ -210,7 +211,7 @@ class HeavyCallersTest extends AuthFixture {
     }
     assertThat(calls.stream().map(this::outcome).distinct())
         .containsExactly(ALLOWED, error(Failure.TOO_MANY_ANSWERS));
-    assertThat(scenario.store(world.host(0)).sessions().answerBytes())
+    assertThat(scenario.store(world.host(0)).subject(Sessions.class).answerBytes())
         .isBetween(20L << 20, 22L << 20);
     assertThat(warningsFor(root)).singleElement().asString().contains("revoke these leases");
     assertThat(warningsFor(other)).isEmpty();

@@ -155,7 +155,7 @@ class LeaderSpreadTest {
 
   private int leases() {
     return node(0).groups().stream()
-        .mapToInt(each -> scenario.store(world.host(0), each.number()).leases().size())
+        .mapToInt(each -> scenario.store(world.host(0), each.number()).leases().ttls().size())
         .sum();
   }
 

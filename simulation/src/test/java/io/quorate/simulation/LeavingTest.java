@@ -20,13 +20,15 @@ import io.quorate.node.Protocols;
 import io.quorate.services.rpc.SessionId;
 import io.quorate.simulation.world.SimulatedDisk.Loss;
 import io.quorate.simulation.world.Site;
+import io.quorate.store.cluster.directory.GroupChanges;
 import io.quorate.store.cluster.directory.GroupEntry;
 import io.quorate.store.etcd.command.Command;
-import io.quorate.store.etcd.command.TransactionCommands.Decide;
-import io.quorate.store.etcd.command.TransactionCommands.Prepare;
+import io.quorate.store.etcd.commit.TransactionCommands;
+import io.quorate.store.etcd.commit.TransactionCommands.Decide;
+import io.quorate.store.etcd.commit.TransactionCommands.Prepare;
+import io.quorate.store.etcd.commit.TransactionRecord.PreparedGroup;
 import io.quorate.store.etcd.request.Outcome;
 import io.quorate.store.etcd.request.TransactionId;
-import io.quorate.store.storage.mvcc.TransactionRecord.PreparedGroup;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -59,13 +61,14 @@ class LeavingTest {
         scenario.propose(
             leaving,
             GROUP_B,
-            Command.of(Command.Type.TXN_PREPARE, Prepare.CODEC.encode(prepare)).encode());
+            Command.of(TransactionCommands.PREPARE, Prepare.CODEC.encode(prepare)).encode());
     long position = new WireReader(((Outcome.Done) prepared).body()).u64();
     var decide = new Decide(GROUP_A, part, List.of(new PreparedGroup(GROUP_B, position)));
     scenario.propose(
         first,
         GROUP_A,
-        new Command(Command.Type.TXN_DECIDE, session, 1, 0, Decide.CODEC.encode(decide)).encode());
+        new Command(TransactionCommands.DECIDE, session, 1, 0, Decide.CODEC.encode(decide))
+            .encode());
     scenario.world.run(10 * SECOND);
     assertThat(removal.isOver()).as("the removal waits for `b`").isFalse();
 
@@ -97,7 +100,7 @@ class LeavingTest {
     scenario.propose(
         first,
         GROUP_B,
-        Command.of(Command.Type.TXN_PREPARE, Prepare.CODEC.encode(prepare)).encode());
+        Command.of(TransactionCommands.PREPARE, Prepare.CODEC.encode(prepare)).encode());
     var store = requireNonNull(scenario.cluster.machines.all(first.host).get(GROUP_B));
     assertThat(store.transactions().holding()).hasSize(1);
 
@@ -192,7 +195,7 @@ class LeavingTest {
     var first = scenario.site(1);
     var late = new GroupEntry(0, "late", scenario.cluster.checker.era(GROUP_A));
     scenario.remove(first, scenario.site(3));
-    var creation = Command.of(Command.Type.CREATE_GROUP, GroupEntry.CODEC.encode(late)).encode();
+    var creation = Command.of(GroupChanges.CREATE, GroupEntry.CODEC.encode(late)).encode();
     assertThat(scenario.propose(first, Node.DEFAULT_GROUP, creation))
         .isEqualTo(new Outcome.Failed(Failure.MEMBERS_CHANGED));
     scenario.verify();

@@ -112,7 +112,7 @@ class LessorTest {
             .max(
                 Comparator.comparingLong(
                     host -> Scenario.nodeOf(host).group().replica().applied()));
-    return scenario.storeOf(upToDate.orElseThrow()).leases().containsKey(LEASE);
+    return scenario.storeOf(upToDate.orElseThrow()).leases().ttls().containsKey(LEASE);
   }
 
   private void livesForAnother(long nanos) {
@@ -135,7 +135,7 @@ class LessorTest {
     livesForAnother(granted + TTL - world.timeline().now());
     goesSoon();
     for (var host : world.hosts()) {
-      assertThat(scenario.storeOf(host).leases()).isEmpty();
+      assertThat(scenario.storeOf(host).leases().ttls()).isEmpty();
       assertThat(scenario.storeOf(host).revision()).isEqualTo(3);
     }
   }
@@ -284,7 +284,7 @@ class LessorTest {
     var asked = ask(lessor, true);
     world.run(2 * SECOND);
     assertThat(asked.state).isNull();
-    assertThat(scenario.storeOf(lessor).leases()).containsKey(LEASE);
+    assertThat(scenario.storeOf(lessor).leases().ttls()).containsKey(LEASE);
     assertThat(Scenario.nodeOf(lessor).group().pendingProposals()).isZero();
   }
 }

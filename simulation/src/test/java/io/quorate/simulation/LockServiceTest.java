@@ -142,7 +142,7 @@ class LockServiceTest {
       failed(call);
       assertThat(keys()).as("cancelled after %s00 us", i).containsExactly("l/1");
     }
-    assertThat(scenario.storeOf(scenario.leader()).leases()).containsOnlyKeys(1L, 2L, 3L);
+    assertThat(scenario.storeOf(scenario.leader()).leases().ttls()).containsOnlyKeys(1L, 2L, 3L);
   }
 
   /// The lock is released at any moment around the read of the queue and the start of the watch,
@@ -195,7 +195,7 @@ class LockServiceTest {
   @Test
   void clientWithoutALeaseGetsOne() {
     var lock = done(lock(scenario.follower(), 0));
-    var leases = scenario.storeOf(scenario.leader()).leases();
+    var leases = scenario.storeOf(scenario.leader()).leases().ttls();
     assertThat(leases).hasSize(4).containsValue(60L);
     long granted = leases.keySet().stream().filter(id -> id > 3).findFirst().orElseThrow();
     assertThat(lock.getKey().toStringUtf8()).isEqualTo("l/" + Long.toHexString(granted));

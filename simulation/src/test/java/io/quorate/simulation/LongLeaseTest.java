@@ -79,7 +79,7 @@ class LongLeaseTest {
 
     scenario.cluster.checkEqual();
     assertThat(scenario.cluster.stores("a"))
-        .allMatch(store -> store.leaseTimes().usedSeconds(LEASE) == 20);
+        .allMatch(store -> store.leases().usedSeconds(LEASE) == 20);
   }
 
   @Test

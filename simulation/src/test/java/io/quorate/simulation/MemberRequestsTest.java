@@ -170,14 +170,14 @@ class MemberRequestsTest extends GroupFixture {
                 "etcdserverpb.Lease/LeaseGrant",
                 LeaseGrantRequest.newBuilder().setID(7).setTTL(10)))
         .isEmpty();
-    var lessorship = scenario.store(world.host(0)).lessorship();
+    var lessorship = scenario.store(world.host(0)).leases().lessorship();
     for (var protocol : List.of("zab", "paxos", "raft")) {
       world.run(3 * SECOND);
       assertThat(change(to(protocol))).isEmpty();
     }
-    assertThat(scenario.store(world.host(0)).lessorship()).isEqualTo(lessorship);
+    assertThat(scenario.store(world.host(0)).leases().lessorship()).isEqualTo(lessorship);
     world.run(3 * SECOND);
-    assertThat(scenario.store(world.host(0)).leases())
+    assertThat(scenario.store(world.host(0)).leases().ttls())
         .as("no switch has renewed the lease")
         .isEmpty();
   }

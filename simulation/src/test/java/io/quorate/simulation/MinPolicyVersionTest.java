@@ -12,7 +12,7 @@ import io.quorate.node.Callback;
 import io.quorate.node.Group;
 import io.quorate.node.LeaseState;
 import io.quorate.services.lease.Lessor;
-import io.quorate.store.auth.Authority;
+import io.quorate.store.etcd.command.Authority;
 import io.quorate.store.etcd.request.Outcome;
 import java.util.ArrayList;
 import java.util.List;

@@ -15,7 +15,7 @@ import io.quorate.services.placement.PlacerTask;
 import io.quorate.simulation.world.AdminCall;
 import io.quorate.simulation.world.Site;
 import io.quorate.store.cluster.directory.ClusterPlan;
-import io.quorate.store.etcd.command.PlanChange;
+import io.quorate.store.cluster.directory.PlanChange;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;

@@ -157,15 +157,15 @@ class QuotaTest {
     node.begin(new SimulatedHost.Speed(SECOND / 1_000, SECOND / 50, 0));
     deleteCompactAndDisarm();
     // The flush of the compaction is under way then, and the purge has to wait.
-    scenario.until(() -> scenario.store(node).isPurging(), SECOND);
+    scenario.until(() -> scenario.store(node).disk().isPurging(), SECOND);
     node.storage().hangUntil(world.timeline().now() + SECOND);
 
     assertThat(call(node, "KV/Put", put("on credit"))).isEqualTo(DONE);
     assertThat(call(node, "KV/Put", put("beyond an eighth"))).isEqualTo(NO_SPACE);
-    assertThat(scenario.store(node).isPurging()).isTrue();
+    assertThat(scenario.store(node).disk().isPurging()).isTrue();
 
-    scenario.until(() -> !scenario.store(node).isPurging(), 10 * SECOND);
-    assertThat(scenario.store(node).alarms()).isEmpty();
+    scenario.until(() -> !scenario.store(node).disk().isPurging(), 10 * SECOND);
+    assertThat(scenario.store(node).alarms().raised()).isEmpty();
     assertThat(call(node, "KV/Put", put("after the purge"))).isEqualTo(DONE);
   }
 
@@ -178,7 +178,7 @@ class QuotaTest {
 
     assertThat(scenario.store(node).compacted()).isNegative();
     assertThat(call(node, "KV/Put", put("another"))).isEqualTo(DONE);
-    assertThat(scenario.store(node).alarms()).isEmpty();
+    assertThat(scenario.store(node).alarms().raised()).isEmpty();
   }
 
   @Test
@@ -187,10 +187,10 @@ class QuotaTest {
     var compaction = CompactionRequest.newBuilder().setRevision(scenario.store(node).revision());
     assertThat(call(node, "KV/Compact", compaction.build())).isEqualTo(DONE);
     alarm(AlarmAction.DEACTIVATE, node.id());
-    scenario.until(() -> !scenario.store(node).isPurging(), 10 * SECOND);
+    scenario.until(() -> !scenario.store(node).disk().isPurging(), 10 * SECOND);
 
     assertThat(call(node, "KV/Put", put("another"))).isEqualTo(NO_SPACE);
-    assertThat(scenario.store(node).alarms()).hasSize(1);
+    assertThat(scenario.store(node).alarms().raised()).hasSize(1);
   }
 
   @Test

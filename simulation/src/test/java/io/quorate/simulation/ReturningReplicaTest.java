@@ -15,7 +15,7 @@ import io.quorate.simulation.world.SimulatedDisk;
 import io.quorate.simulation.world.Site;
 import io.quorate.store.KvStore;
 import io.quorate.store.cluster.directory.ClusterPlan;
-import io.quorate.store.etcd.command.PlanChange;
+import io.quorate.store.cluster.directory.PlanChange;
 import io.quorate.store.etcd.request.Outcome;
 import io.quorate.store.state.snapshot.StoreSnapshot;
 import java.util.ArrayList;
@@ -183,7 +183,7 @@ class ReturningReplicaTest {
     moveTo(spare);
     scenario.until("it is deleted", () -> !scenario.cluster.machines.hasData(home.host, GROUP_A));
     var outcomes = new ArrayList<Outcome>();
-    old.hashAll(() -> false, outcomes::add);
+    old.reads().hashAll(() -> false, outcomes::add);
     assertThat(outcomes).containsExactly(new Outcome.Failed(Failure.REPLICA_MOVED));
     assertThat(scenario.keys(home, "a")).containsAll(keys);
   }

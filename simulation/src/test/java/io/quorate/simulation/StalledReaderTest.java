@@ -58,7 +58,7 @@ class StalledReaderTest {
 
   private long largestReplica() {
     return scenario.cluster.stores("a").stream()
-        .mapToLong(store -> store.bytesOnDisk())
+        .mapToLong(store -> store.disk().bytesOnDisk())
         .max()
         .orElseThrow();
   }

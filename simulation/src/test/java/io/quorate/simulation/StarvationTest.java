@@ -17,9 +17,10 @@ import io.quorate.base.Bytes;
 import io.quorate.services.rpc.Rpc;
 import io.quorate.services.rpc.SessionId;
 import io.quorate.store.etcd.command.Command;
-import io.quorate.store.etcd.command.Notice;
+import io.quorate.store.etcd.notice.Notice;
+import io.quorate.store.etcd.notice.NoticeCommands;
 import io.quorate.store.etcd.request.Footprint;
-import io.quorate.store.etcd.request.KeyRange;
+import io.quorate.store.storage.mvcc.KeyRange;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -134,7 +135,7 @@ class StarvationTest extends TransactionScenario {
   void claimOfADeadNodeDelaysOnlyItsKeysAndEnds() {
     var claim =
         new Notice.Claim(Footprint.reading(List.of(KeyRange.of(Bytes.utf8("k"), Bytes.EMPTY))));
-    propose(ZAB, Command.of(Command.Type.NOTICE, Notice.CODEC.encode(claim)).encode());
+    propose(ZAB, Command.of(NoticeCommands.ANNOUNCE, Notice.CODEC.encode(claim)).encode());
     assertThat(
             timeOf(commit(0, writing("a", "k", "1"), reading("b", "k").addWrites(putOp("l", "1")))))
         .isLessThan(SECOND / 2);

@@ -37,12 +37,13 @@ import io.quorate.services.rpc.Rpc;
 import io.quorate.services.rpc.SessionId;
 import io.quorate.simulation.world.World;
 import io.quorate.store.etcd.command.Command;
-import io.quorate.store.etcd.command.TransactionCommands.Decide;
-import io.quorate.store.etcd.command.TransactionCommands.Prepare;
+import io.quorate.store.etcd.commit.TransactionCommands;
+import io.quorate.store.etcd.commit.TransactionCommands.Decide;
+import io.quorate.store.etcd.commit.TransactionCommands.Prepare;
+import io.quorate.store.etcd.commit.TransactionRecord.PreparedGroup;
 import io.quorate.store.etcd.request.Outcome;
 import io.quorate.store.etcd.request.TransactionId;
 import io.quorate.store.etcd.request.TransactionPart;
-import io.quorate.store.storage.mvcc.TransactionRecord.PreparedGroup;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.BiFunction;
@@ -249,7 +250,7 @@ abstract class TransactionScenario {
   long prepare(GroupPart.Builder part) throws MalformedException {
     var id = new TransactionId(PAXOS, session.number(), ++number);
     var request = Prepare.CODEC.encode(new Prepare(id, number - 1, part(part)));
-    var outcome = propose(ZAB, Command.of(Command.Type.TXN_PREPARE, request).encode());
+    var outcome = propose(ZAB, Command.of(TransactionCommands.PREPARE, request).encode());
     return new WireReader(((Outcome.Done) outcome).body()).u64();
   }
 
@@ -257,7 +258,7 @@ abstract class TransactionScenario {
     var participants = List.of(new PreparedGroup(ZAB, position));
     var request = Decide.CODEC.encode(new Decide(PAXOS, part(part), participants));
     var command =
-        new Command(Command.Type.TXN_DECIDE, session.number(), number, number - 1, request);
+        new Command(TransactionCommands.DECIDE, session.number(), number, number - 1, request);
     assertThat(((Outcome.Settled) propose(PAXOS, command.encode())).answer())
         .isInstanceOf(Outcome.Done.class);
   }

@@ -116,7 +116,7 @@ class TreeTest {
     long session = client.session();
     scenario.cut(follower, leader);
 
-    scenario.until("the session expires", () -> !store().leases().containsKey(session));
+    scenario.until("the session expires", () -> !store().leases().ttls().containsKey(session));
 
     assertThat(client.isConnected()).isFalse();
   }
@@ -266,14 +266,14 @@ class TreeTest {
     while (connection.call(new TreeRequest.Create("/n" + created, "x".repeat(5_000), 0)) == 0) {
       created++;
     }
-    assertThat(store().alarms()).hasSize(1);
+    assertThat(store().alarms().raised()).hasSize(1);
 
     var later = new RawConnection(leader.host);
     assertThat(later.call(set("/n0", 1))).isEqualTo(ErrorCode.QUOTA_EXCEEDED.number());
     for (int i = 0; i < created; i++) {
       assertThat(later.call(new TreeRequest.Delete("/n" + i))).isZero();
     }
-    scenario.until("the alarm is disarmed", () -> store().alarms().isEmpty());
+    scenario.until("the alarm is disarmed", () -> store().alarms().raised().isEmpty());
 
     assertThat(new RawConnection(leader.host).call(create("/a"))).isZero();
   }
@@ -292,7 +292,8 @@ class TreeTest {
     }
 
     assertThat(greedy.whyClosed).contains("watches take up too much memory");
-    assertThat(500_000L * watches).isBetween(store().heldBytes() / 3, store().heldBytes() * 2 / 3);
+    assertThat(500_000L * watches)
+        .isBetween(store().limits().heldBytes() / 3, store().limits().heldBytes() * 2 / 3);
     assertThat(modest.call(new TreeRequest.AddWatch(name, false))).isZero();
   }
 

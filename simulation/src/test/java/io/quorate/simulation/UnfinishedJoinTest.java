@@ -8,7 +8,7 @@ import io.quorate.consensus.raft.Raft;
 import io.quorate.node.Node;
 import io.quorate.simulation.world.SimulatedDisk.Loss;
 import io.quorate.simulation.world.Site;
-import io.quorate.store.etcd.command.PlanChange;
+import io.quorate.store.cluster.directory.PlanChange;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;

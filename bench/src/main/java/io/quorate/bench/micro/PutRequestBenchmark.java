@@ -3,6 +3,7 @@ package io.quorate.bench.micro;
 import io.quorate.base.Bytes;
 import io.quorate.base.MalformedException;
 import io.quorate.store.etcd.command.Command;
+import io.quorate.store.etcd.keys.KeyCommands;
 import io.quorate.store.etcd.request.Request;
 import io.quorate.store.etcd.request.Validation;
 import org.openjdk.jmh.annotations.Benchmark;
@@ -25,6 +26,6 @@ public class PutRequestBenchmark extends Micro {
   /// Encodes the request as a command of a batch.
   @Benchmark
   public Bytes command() {
-    return Command.of(Command.Type.PUT, request).encode();
+    return Command.of(KeyCommands.PUT, request).encode();
   }
 }

@@ -9,6 +9,7 @@ import io.quorate.consensus.Payload;
 import io.quorate.consensus.ReplicaId;
 import io.quorate.replica.Commands;
 import io.quorate.store.etcd.command.Command;
+import io.quorate.store.etcd.keys.KeyCommands;
 import java.util.List;
 import java.util.Locale;
 import java.util.function.IntUnaryOperator;
@@ -37,7 +38,7 @@ final class Puts {
   static List<Bytes> commands(IntUnaryOperator key) {
     return IntStream.range(0, BATCH)
         .map(key)
-        .mapToObj(each -> Command.of(Command.Type.PUT, request(each)).encode())
+        .mapToObj(each -> Command.of(KeyCommands.PUT, request(each)).encode())
         .toList();
   }
 

@@ -6,7 +6,10 @@ import io.quorate.consensus.Point;
 import io.quorate.replica.Worker;
 import io.quorate.store.KvStore;
 import io.quorate.store.etcd.command.Command;
+import io.quorate.store.etcd.compaction.CompactionCommands;
 import io.quorate.store.etcd.request.Outcome;
+import io.quorate.store.storage.StoreLimits;
+import io.quorate.store.storage.StorePorts;
 import io.quorate.store.storage.engine.HeapEngines;
 import java.util.ArrayDeque;
 import java.util.List;
@@ -52,8 +55,7 @@ public class StoreBenchmark extends Micro {
   private final Later storage = new Later();
   private final Later reader = new Later();
   private final KvStore store =
-      KvStore.open(
-          new KvStore.Ports(new HeapEngines(), storage, reader), KvStore.Limits.DEFAULT, "1");
+      KvStore.open(new StorePorts(new HeapEngines(), storage, reader), StoreLimits.DEFAULT, "1");
   private List<List<Bytes>> batches = List.of();
   private long index;
   private long compactAt = KEPT;
@@ -74,7 +76,9 @@ public class StoreBenchmark extends Micro {
   public void flush() {
     if (store.revision() > compactAt) {
       var request = CompactionRequest.newBuilder().setRevision(store.revision() - 1).build();
-      entry(List.of(Command.of(Command.Type.COMPACT, Bytes.of(request.toByteArray())).encode()));
+      entry(
+          List.of(
+              Command.of(CompactionCommands.COMPACT, Bytes.of(request.toByteArray())).encode()));
       compactAt = store.revision() + KEPT;
     }
     store.flush();

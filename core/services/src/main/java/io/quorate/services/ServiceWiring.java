@@ -64,8 +64,9 @@ import io.quorate.services.zookeeper.TreeService;
 import io.quorate.store.KvStore;
 import io.quorate.store.cluster.directory.GroupEntry;
 import io.quorate.store.cluster.directory.GroupLimits;
+import io.quorate.store.cluster.directory.Publication;
 import io.quorate.store.cluster.directory.Retention;
-import io.quorate.store.etcd.command.Publication;
+import io.quorate.store.etcd.command.GroupKind;
 import io.quorate.store.etcd.request.Outcome;
 import java.util.List;
 import java.util.function.Consumer;
@@ -140,7 +141,7 @@ public final class ServiceWiring {
     this.node = node;
     this.stores = stores;
     this.unread = unread;
-    this.watchMemory = new Shares(stores.unserved(Node.DEFAULT_GROUP).heldBytes());
+    this.watchMemory = new Shares(stores.unserved(Node.DEFAULT_GROUP).limits().heldBytes());
     this.replayTurns = new ReplayTurns(node::after);
     this.settings = settings;
     this.reports = reports;
@@ -289,7 +290,7 @@ public final class ServiceWiring {
         .addTo(tasks);
     followLimits(services);
     if (group.number() != Node.DEFAULT_GROUP) {
-      new MachineCompactor(group, store, services::markMachine).addTo(tasks);
+      new MachineCompactor(group, store).addTo(tasks);
     }
     if (settings.corruptionCheckNanos() > 0) {
       new CorruptionCheck(node, services.name(), group, store)
@@ -305,13 +306,14 @@ public final class ServiceWiring {
     var compactor = new AutoCompactor(tasks, services.group(), store);
     Consumer<GroupLimits> follow =
         own -> {
-          var limits = own.effective(store.isTree(), settings.limits());
+          var limits = own.effective(store.kind() == GroupKind.TREE, settings.limits());
           services.quota().setLimit(limits.quotaBytes());
           compactor.retain(limits.retention());
         };
     registry.followLimits(services.number(), follow);
     tasks.once(
-        store::isTree, () -> follow.accept(ofDefault.store().groups().limitsOf(services.number())));
+        () -> store.kind() == GroupKind.TREE,
+        () -> follow.accept(ofDefault.store().groups().limitsOf(services.number())));
   }
 
   private List<String> allWarnings() {

@@ -21,6 +21,8 @@ import io.quorate.services.rpc.RpcMethods;
 import io.quorate.store.KvStore;
 import io.quorate.store.cluster.directory.GroupDirectory;
 import io.quorate.store.cluster.directory.GroupEntry;
+import io.quorate.store.storage.StoreLimits;
+import io.quorate.store.storage.StorePorts;
 import io.quorate.store.storage.engine.HeapEngines;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -89,8 +91,8 @@ class ClientApiTest {
   @Test
   void auditNamesTheUserOrRoleOfEachAuthCall() {
     Worker idle = (_, _) -> {};
-    var ports = new KvStore.Ports(new HeapEngines(), idle, idle);
-    var policy = KvStore.open(ports, KvStore.Limits.DEFAULT, "1").policy();
+    var ports = new StorePorts(new HeapEngines(), idle, idle);
+    var policy = KvStore.open(ports, StoreLimits.DEFAULT, "1").policy();
     var request = Bytes.of(AuthUserGetRequest.newBuilder().setName("x").build().toByteArray());
     for (var method : AuthGrpc.getServiceDescriptor().getMethods()) {
       var name = method.getFullMethodName();

@@ -26,7 +26,7 @@ class AbandonedReadsTest {
   @Test
   void waitingReadsDoNoWork() {
     for (int i = 0; i < 100; i++) {
-      store.store.range(all, () -> steps.incrementAndGet() > 0, answers::add);
+      store.store.reads().range(all, () -> steps.incrementAndGet() > 0, answers::add);
     }
     store.settle();
     assertThat(steps).hasValue(100);
@@ -35,11 +35,11 @@ class AbandonedReadsTest {
 
   @Test
   void runningReadStops() {
-    store.store.range(all, () -> steps.incrementAndGet() < 0, answers::add);
+    store.store.reads().range(all, () -> steps.incrementAndGet() < 0, answers::add);
     store.settle();
     assertThat(answers.removeFirst()).isInstanceOf(Outcome.Done.class);
     int most = steps.getAndSet(0) * 3 / 4;
-    store.store.range(all, () -> steps.incrementAndGet() > most, answers::add);
+    store.store.reads().range(all, () -> steps.incrementAndGet() > most, answers::add);
     store.settle();
     assertThat(answers).singleElement().isInstanceOf(Outcome.Failed.class);
     assertThat(steps).hasValueBetween(most, most + 2);

@@ -8,8 +8,9 @@ import io.quorate.api.CompactionRequest;
 import io.quorate.api.RequestOp;
 import io.quorate.api.TxnRequest;
 import io.quorate.api.errors.Failure;
-import io.quorate.store.etcd.command.Command;
+import io.quorate.store.etcd.compaction.CompactionCommands;
 import io.quorate.store.etcd.request.Outcome;
+import io.quorate.store.storage.StoreLimits;
 import io.quorate.store.storage.engine.Engine.Family;
 import io.quorate.store.storage.engine.HeapEngines;
 import io.quorate.store.storage.mvcc.EngineKeys;
@@ -79,7 +80,7 @@ class CompactionTest {
   @Test
   void keysWithOneVersionAreNotLookedUpInTheIndex() {
     var reads = new ReadCounter();
-    var counted = new StoreHarness(new HeapEngines(reads), KvStore.Limits.DEFAULT);
+    var counted = new StoreHarness(new HeapEngines(reads), StoreLimits.DEFAULT);
     counted.fill("k", 5_000);
     counted.flush();
     long before = reads.steps;
@@ -142,7 +143,7 @@ class CompactionTest {
   void readOfTheLatestRevisionNeverFailsAsCompacted() {
     store.put("a", "1");
     var answered = new ArrayList<Outcome>();
-    store.store.range(StoreHarness.parsed(rangeOf("a", "z")), answered::add);
+    store.store.reads().range(StoreHarness.parsed(rangeOf("a", "z")), answered::add);
     store.put("a", "2");
     store.put("a", "3");
     store.compact(4);
@@ -157,7 +158,7 @@ class CompactionTest {
     store.put("a", "1");
     store.put("a", "2");
     var answered = new ArrayList<Outcome>();
-    store.store.range(StoreHarness.parsed(rangeOf("a", "z").setRevision(2)), answered::add);
+    store.store.reads().range(StoreHarness.parsed(rangeOf("a", "z").setRevision(2)), answered::add);
     store.compact(3);
     while (!store.storage.isIdle()) {
       store.storage.work();
@@ -174,10 +175,10 @@ class CompactionTest {
       store.put("a", "x");
     }
     store.apply(
-        Command.Type.COMPACT,
+        CompactionCommands.COMPACT,
         CompactionRequest.newBuilder().setRevision(2_501).setPhysical(true).build());
     var removed = new AtomicBoolean();
-    store.store.whenPurged(2_501, () -> removed.set(true));
+    store.store.disk().whenPurged(2_501, () -> removed.set(true));
     assertThat(removed.get()).isFalse();
     store.settle();
 
@@ -186,7 +187,7 @@ class CompactionTest {
     assertThat(stored()).containsExactly("2501.0 a");
 
     var again = new AtomicBoolean();
-    store.store.whenPurged(2_501, () -> again.set(true));
+    store.store.disk().whenPurged(2_501, () -> again.set(true));
     store.settle();
     assertThat(again.get()).isTrue();
   }

@@ -9,7 +9,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.quorate.base.Bytes;
 import io.quorate.consensus.Point;
 import io.quorate.replica.StateMachine.Durable;
-import io.quorate.store.etcd.command.Command;
+import io.quorate.store.etcd.keys.KeyCommands;
 import io.quorate.store.etcd.request.Outcome;
 import java.util.ArrayList;
 import java.util.List;
@@ -24,7 +24,7 @@ class DurabilityTest {
   }
 
   private static Bytes put(String key, String value) {
-    return command(Command.Type.PUT, putOf(key, value).build());
+    return command(KeyCommands.PUT, putOf(key, value).build());
   }
 
   @Test
@@ -233,8 +233,7 @@ class DurabilityTest {
     store.flush();
     store.crash("1");
     var commands =
-        List.of(
-            command(Command.Type.PUT, putOf("a", "2").setPrevKv(true).build()), put("new", "1"));
+        List.of(command(KeyCommands.PUT, putOf("a", "2").setPrevKv(true).build()), put("new", "1"));
     var asked = new AtomicBoolean();
     assertThat(store.store.isReady(commands, true, () -> asked.set(true))).isFalse();
     store.settle();
@@ -288,7 +287,7 @@ class DurabilityTest {
     store.crash("1");
     store.store.apply(put("a", "2"), false);
     store.store.apply(
-        command(Command.Type.DELETE_RANGE, StoreHarness.deleteOf("b", "c").build()), false);
+        command(KeyCommands.DELETE_RANGE, StoreHarness.deleteOf("b", "c").build()), false);
     store.store.onEntryApplied(new Point(3, 1), () -> Bytes.EMPTY);
 
     assertThat(store.all(0)).containsExactly("a=2");
@@ -299,12 +298,12 @@ class DurabilityTest {
   void cachedKeyIsReadWithinTheCall() {
     store.put("a", "1");
     var answered = new ArrayList<Outcome>();
-    store.store.range(StoreHarness.parsed(rangeOf("a", "")), answered::add);
+    store.store.reads().range(StoreHarness.parsed(rangeOf("a", "")), answered::add);
     assertThat(answered).hasSize(1);
 
     store.store.flush();
     store.settle();
-    store.store.range(StoreHarness.parsed(rangeOf("a", "")), answered::add);
+    store.store.reads().range(StoreHarness.parsed(rangeOf("a", "")), answered::add);
     assertThat(answered).hasSize(2);
   }
 
@@ -317,7 +316,7 @@ class DurabilityTest {
       store.put("long/" + i + "x".repeat(10_000), "1");
     }
     store.store.apply(
-        command(Command.Type.DELETE_RANGE, StoreHarness.deleteOf("a1", "a2").build()), false);
+        command(KeyCommands.DELETE_RANGE, StoreHarness.deleteOf("a1", "a2").build()), false);
     store.flush();
     store.crash("1");
     assertThat(store.store.isReady(List.of(put("a3", "2"), put("new", "2")), true, () -> {}))
@@ -333,14 +332,14 @@ class DurabilityTest {
     store.flush();
     store.crash("1");
     var answered = new ArrayList<Outcome>();
-    store.store.range(StoreHarness.parsed(rangeOf("a", "")), answered::add);
-    store.store.range(StoreHarness.parsed(rangeOf("none", "")), answered::add);
+    store.store.reads().range(StoreHarness.parsed(rangeOf("a", "")), answered::add);
+    store.store.reads().range(StoreHarness.parsed(rangeOf("none", "")), answered::add);
     assertThat(answered).isEmpty();
     store.settle();
     assertThat(answered).hasSize(2);
 
-    store.store.range(StoreHarness.parsed(rangeOf("a", "")), answered::add);
-    store.store.range(StoreHarness.parsed(rangeOf("none", "")), answered::add);
+    store.store.reads().range(StoreHarness.parsed(rangeOf("a", "")), answered::add);
+    store.store.reads().range(StoreHarness.parsed(rangeOf("none", "")), answered::add);
     assertThat(answered).hasSize(4);
     assertThat(answered.get(2)).isEqualTo(answered.get(0));
     assertThat(answered.get(3)).isEqualTo(answered.get(1));
@@ -353,7 +352,7 @@ class DurabilityTest {
     store.store.flush();
     store.settle();
     var answered = new ArrayList<Outcome>();
-    store.store.range(StoreHarness.parsed(rangeOf("a", "")), answered::add);
+    store.store.reads().range(StoreHarness.parsed(rangeOf("a", "")), answered::add);
     store.reader.work();
     store.put("a", "small");
     store.store.flush();

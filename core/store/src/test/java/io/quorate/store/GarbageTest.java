@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.quorate.base.Bytes;
 import io.quorate.consensus.Point;
 import io.quorate.store.etcd.request.DrawnRequests;
+import io.quorate.store.storage.StoreLimits;
 import io.quorate.store.storage.engine.HeapEngines;
 import java.util.List;
 import java.util.Random;
@@ -47,7 +48,7 @@ class GarbageTest {
     var one = new StoreHarness();
     var other =
         new StoreHarness(
-            new HeapEngines(), new KvStore.Limits(4_000, 2_000, 3_000, 7, 2_000, 1 << 20, 10));
+            new HeapEngines(), new StoreLimits(4_000, 2_000, 3_000, 7, 2_000, 1 << 20, 10));
     int failed = 0;
     for (int i = 0; i < COMMANDS; i++) {
       var commands = List.of(command(one.store.revision()));

@@ -4,8 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.api.RequestOp;
 import io.quorate.api.TxnRequest;
-import io.quorate.store.etcd.command.Command;
+import io.quorate.store.etcd.keys.KeyCommands;
 import io.quorate.store.etcd.request.Outcome;
+import io.quorate.store.storage.StoreLimits;
+import io.quorate.store.storage.StorePorts;
 import io.quorate.store.storage.engine.Readers;
 import io.quorate.store.storage.values.PointerCache;
 import java.util.ArrayList;
@@ -18,8 +20,8 @@ class ShortReadsTest {
   private static final int KEYS = 5_000;
 
   /// Without caches, every write has to fetch its key.
-  private static final KvStore.Limits LIMITS =
-      new KvStore.Limits(16 << 20, 0, 0, 256, 1 << 20, 16 << 20, 1000);
+  private static final StoreLimits LIMITS =
+      new StoreLimits(16 << 20, 0, 0, 256, 1 << 20, 16 << 20, 1000);
 
   private final StoreHarness store = new StoreHarness();
   private final QueuedWorker scans = new QueuedWorker();
@@ -32,13 +34,18 @@ class ShortReadsTest {
         new Readers(List.of(store.reader), scans, List.of(scans), store.reader, store.reader);
     store.store =
         KvStore.open(
-            new KvStore.Ports(store.engines, store.storage, readers, null, PointerCache.small()),
+            new StorePorts(store.engines, store.storage, readers, null, PointerCache.small()),
             LIMITS,
             "1");
     store.settle();
-    store.store.range(StoreHarness.parsed(StoreHarness.rangeOf("k", "l")), longAnswers::add);
-    store.store.range(
-        StoreHarness.parsed(StoreHarness.rangeOf("k", "l").setLimit(200)), longAnswers::add);
+    store
+        .store
+        .reads()
+        .range(StoreHarness.parsed(StoreHarness.rangeOf("k", "l")), longAnswers::add);
+    store
+        .store
+        .reads()
+        .range(StoreHarness.parsed(StoreHarness.rangeOf("k", "l").setLimit(200)), longAnswers::add);
     store.settle();
   }
 
@@ -75,9 +82,9 @@ class ShortReadsTest {
     var answers = new ArrayList<Outcome>();
     var get = StoreHarness.rangeOf("k000007", "").setRevision(store.store.revision());
 
-    store.store.range(StoreHarness.parsed(get), answers::add);
+    store.store.reads().range(StoreHarness.parsed(get), answers::add);
     var put = StoreHarness.putOf("k000007", "new").build();
-    store.store.apply(StoreHarness.command(Command.Type.PUT, put), false);
+    store.store.apply(StoreHarness.command(KeyCommands.PUT, put), false);
     store.settle();
 
     assertThat(StoreHarness.Answer.of(answers.getFirst()).range().getKvs(0).getVersion()).isOne();

@@ -8,6 +8,7 @@ import io.quorate.api.RangeRequest.SortTarget;
 import io.quorate.api.RequestOp;
 import io.quorate.api.TxnRequest;
 import io.quorate.store.etcd.request.Outcome;
+import io.quorate.store.storage.StoreLimits;
 import io.quorate.store.storage.engine.HeapEngines;
 import java.util.ArrayList;
 import java.util.Random;
@@ -36,7 +37,7 @@ class SpanModelTest {
     random = new Random(seed);
     naive = new NaiveStore();
     int loopKeys = 8 << random.nextInt(3);
-    var limits = new KvStore.Limits(1 << 20, 4_000, 4_000, 20, 1 << 20, 1 << 20, loopKeys);
+    var limits = new StoreLimits(1 << 20, 4_000, 4_000, 20, 1 << 20, 1 << 20, loopKeys);
     store = new StoreHarness(new HeapEngines(), limits);
     for (int step = 0; step < STEPS; step++) {
       int choice = random.nextInt(200);
@@ -75,7 +76,7 @@ class SpanModelTest {
     do {
       long at = request.getRevision() > 0 ? request.getRevision() : naive.revision();
       var answers = new ArrayList<Outcome>();
-      store.store.range(StoreHarness.parsed(request), answers::add);
+      store.store.reads().range(StoreHarness.parsed(request), answers::add);
       while (answers.isEmpty()) {
         var worker = random.nextBoolean() ? store.storage : store.reader;
         worker.work();

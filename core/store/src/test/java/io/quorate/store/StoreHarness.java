@@ -23,17 +23,24 @@ import io.quorate.base.MalformedException;
 import io.quorate.consensus.Point;
 import io.quorate.replica.DiskRoom;
 import io.quorate.replica.StateMachine.Image;
+import io.quorate.store.cluster.directory.DirectoryCommands;
 import io.quorate.store.cluster.directory.NodeEntry;
 import io.quorate.store.etcd.command.Command;
-import io.quorate.store.etcd.command.LeaseExpiry;
+import io.quorate.store.etcd.command.CommandType;
+import io.quorate.store.etcd.compaction.CompactionCommands;
 import io.quorate.store.etcd.hash.HashOutcome;
-import io.quorate.store.etcd.request.KeyRange;
-import io.quorate.store.etcd.request.KeySet;
+import io.quorate.store.etcd.keys.KeyCommands;
+import io.quorate.store.etcd.lease.LeaseCommands;
+import io.quorate.store.etcd.lease.LeaseExpiry;
+import io.quorate.store.etcd.lease.Lessorship;
 import io.quorate.store.etcd.request.Outcome;
 import io.quorate.store.etcd.request.Request;
+import io.quorate.store.storage.StoreLimits;
+import io.quorate.store.storage.StorePorts;
 import io.quorate.store.storage.engine.Engines;
 import io.quorate.store.storage.engine.HeapEngines;
-import io.quorate.store.storage.mvcc.Lessorship;
+import io.quorate.store.storage.mvcc.KeyRange;
+import io.quorate.store.storage.mvcc.KeySet;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -78,7 +85,7 @@ public final class StoreHarness {
   }
 
   public final Engines engines;
-  final KvStore.Limits limits;
+  final StoreLimits limits;
   public QueuedWorker storage = new QueuedWorker();
   public QueuedWorker reader = new QueuedWorker();
   public KvStore store;
@@ -110,15 +117,15 @@ public final class StoreHarness {
       };
 
   public StoreHarness() {
-    this(new HeapEngines(), KvStore.Limits.DEFAULT);
+    this(new HeapEngines(), StoreLimits.DEFAULT);
   }
 
-  public StoreHarness(Engines engines, KvStore.Limits limits) {
+  public StoreHarness(Engines engines, StoreLimits limits) {
     this(engines, limits, "1");
   }
 
   /// Opens a store in a directory.
-  public StoreHarness(Engines engines, KvStore.Limits limits, String directory) {
+  public StoreHarness(Engines engines, StoreLimits limits, String directory) {
     this.engines = engines;
     this.limits = limits;
     this.store = open(directory);
@@ -131,18 +138,18 @@ public final class StoreHarness {
   }
 
   private KvStore open(String directory) {
-    return KvStore.open(new KvStore.Ports(engines, storage, reader), limits, disk, directory);
+    return KvStore.open(new StorePorts(engines, storage, reader), limits, disk, directory);
   }
 
   /// Runs all tasks of the workers.
   public void settle() {
-    store.retryWaitingWork();
+    store.disk().retryWaitingWork();
     while (!storage.isIdle() || !reader.isIdle()) {
       storage.work();
       storage.handOver();
       reader.work();
       reader.handOver();
-      store.retryWaitingWork();
+      store.disk().retryWaitingWork();
     }
   }
 
@@ -194,7 +201,7 @@ public final class StoreHarness {
   public void fill(String prefix, int keys) {
     for (int i = 0; i < keys; i++) {
       var request = putOf(prefix + "%06d".formatted(i), "x").build();
-      store.apply(command(Command.Type.PUT, request), false);
+      store.apply(command(KeyCommands.PUT, request), false);
     }
     index++;
     store.onEntryApplied(new Point(index, 1), () -> Bytes.EMPTY);
@@ -210,11 +217,11 @@ public final class StoreHarness {
     }
   }
 
-  public Answer apply(Command.Type type, MessageLite request) {
+  public Answer apply(CommandType type, MessageLite request) {
     return entry(List.of(command(type, request))).getFirst();
   }
 
-  public static Bytes command(Command.Type type, MessageLite request) {
+  public static Bytes command(CommandType type, MessageLite request) {
     return Command.of(type, Bytes.of(request.toByteArray())).encode();
   }
 
@@ -222,8 +229,8 @@ public final class StoreHarness {
   public static List<Bytes> raiseLevel(int level) {
     var node = new NodeEntry(1, NodeEntry.NO_DISK, "", List.of(), List.of(), "", level);
     return List.of(
-        Command.of(Command.Type.DIRECTORY, NodeEntry.LIST_CODEC.encode(List.of(node))).encode(),
-        Command.ofNumber(Command.Type.RAISE_LEVEL, level).encode());
+        Command.of(DirectoryCommands.CREATE, NodeEntry.LIST_CODEC.encode(List.of(node))).encode(),
+        Command.ofNumber(DirectoryCommands.RAISE_LEVEL, level).encode());
   }
 
   public static ByteString bytes(String text) {
@@ -247,7 +254,7 @@ public final class StoreHarness {
   }
 
   public Answer put(PutRequest.Builder request) {
-    return apply(Command.Type.PUT, request.build());
+    return apply(KeyCommands.PUT, request.build());
   }
 
   public Answer delete(String key) {
@@ -259,36 +266,35 @@ public final class StoreHarness {
   }
 
   public Answer delete(DeleteRangeRequest.Builder request) {
-    return apply(Command.Type.DELETE_RANGE, request.build());
+    return apply(KeyCommands.DELETE_RANGE, request.build());
   }
 
   public Answer txn(TxnRequest.Builder request) {
-    return apply(Command.Type.TXN, request.build());
+    return apply(KeyCommands.TXN, request.build());
   }
 
   public Answer compact(long revision) {
     return apply(
-        Command.Type.COMPACT, CompactionRequest.newBuilder().setRevision(revision).build());
+        CompactionCommands.COMPACT, CompactionRequest.newBuilder().setRevision(revision).build());
   }
 
   public Answer grant(long id, long ttlSeconds) {
     return apply(
-        Command.Type.LEASE_GRANT,
-        LeaseGrantRequest.newBuilder().setID(id).setTTL(ttlSeconds).build());
+        LeaseCommands.GRANT, LeaseGrantRequest.newBuilder().setID(id).setTTL(ttlSeconds).build());
   }
 
   public Answer revoke(long id) {
-    return apply(Command.Type.LEASE_REVOKE, LeaseRevokeRequest.newBuilder().setID(id).build());
+    return apply(LeaseCommands.REVOKE, LeaseRevokeRequest.newBuilder().setID(id).build());
   }
 
   public Answer becomeLessor(long number) {
     var request = Lessorship.CODEC.encode(new Lessorship(number, 7, 1));
-    return entry(List.of(Command.of(Command.Type.BECOME_LESSOR, request).encode())).getFirst();
+    return entry(List.of(Command.of(LeaseCommands.BECOME_LESSOR, request).encode())).getFirst();
   }
 
   public Answer expire(long lessor, Long... leases) {
     var request = LeaseExpiry.CODEC.encode(new LeaseExpiry(lessor, List.of(leases)));
-    return entry(List.of(Command.of(Command.Type.LEASE_EXPIRE, request).encode())).getFirst();
+    return entry(List.of(Command.of(LeaseCommands.EXPIRE, request).encode())).getFirst();
   }
 
   // Reads
@@ -296,11 +302,13 @@ public final class StoreHarness {
   /// The keys of a lease.
   public List<String> leaseKeys(long lease) {
     var slot = new Slot();
-    store.leaseKeys(
-        lease,
-        new KeySet(List.of(KeyRange.ALL)),
-        () -> false,
-        outcome -> slot.answer = Answer.of(outcome));
+    store
+        .reads()
+        .leaseKeys(
+            lease,
+            new KeySet(List.of(KeyRange.ALL)),
+            () -> false,
+            outcome -> slot.answer = Answer.of(outcome));
     settle();
     try {
       var response = LeaseTimeToLiveResponse.parseFrom(slot.taken().bytes());
@@ -323,7 +331,7 @@ public final class StoreHarness {
 
   public Answer range(RangeRequest.Builder request) {
     var slot = new Slot();
-    store.range(parsed(request), outcome -> slot.answer = Answer.of(outcome));
+    store.reads().range(parsed(request), outcome -> slot.answer = Answer.of(outcome));
     settle();
     return slot.taken();
   }
@@ -343,10 +351,12 @@ public final class StoreHarness {
   public Answer read(TxnRequest.Builder request) {
     var slot = new Slot();
     try {
-      store.read(
-          Request.Txn.read(Bytes.of(request.build().toByteArray())),
-          () -> false,
-          outcome -> slot.answer = Answer.of(outcome));
+      store
+          .reads()
+          .read(
+              Request.Txn.read(Bytes.of(request.build().toByteArray())),
+              () -> false,
+              outcome -> slot.answer = Answer.of(outcome));
     } catch (MalformedException e) {
       throw new AssertionError(e);
     }
@@ -371,7 +381,7 @@ public final class StoreHarness {
         new Object() {
           @Nullable HashOutcome outcome;
         };
-    store.hash(revision, outcome -> slot.outcome = outcome);
+    store.reads().hash(revision, outcome -> slot.outcome = outcome);
     settle();
     if (slot.outcome == null) {
       throw new AssertionError("no answer");

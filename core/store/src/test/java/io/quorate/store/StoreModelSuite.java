@@ -18,14 +18,18 @@ import io.quorate.base.MalformedException;
 import io.quorate.consensus.Point;
 import io.quorate.store.StoreHarness.Answer;
 import io.quorate.store.etcd.command.Command;
-import io.quorate.store.etcd.command.LeaseExpiry;
+import io.quorate.store.etcd.compaction.CompactionCommands;
 import io.quorate.store.etcd.hash.HashOutcome;
 import io.quorate.store.etcd.hash.StoreHash;
+import io.quorate.store.etcd.keys.KeyCommands;
+import io.quorate.store.etcd.lease.LeaseCommands;
+import io.quorate.store.etcd.lease.LeaseExpiry;
+import io.quorate.store.etcd.lease.Lessorship;
 import io.quorate.store.etcd.request.DrawnRequests;
 import io.quorate.store.etcd.request.Outcome;
 import io.quorate.store.etcd.request.Request;
+import io.quorate.store.storage.StoreLimits;
 import io.quorate.store.storage.engine.Engines;
-import io.quorate.store.storage.mvcc.Lessorship;
 import io.quorate.store.storage.values.ValueLog;
 import java.util.ArrayList;
 import java.util.List;
@@ -38,9 +42,8 @@ import org.junit.jupiter.api.TestFactory;
 /// Compares the store with a simple model for random histories on any engine, with random worker
 /// delays, crashes, compactions, images and a disk that lacks room at times.
 public abstract class StoreModelSuite {
-  private static final KvStore.Limits SMALL =
-      new KvStore.Limits(
-          4_000, 2_000, 3_000, 5, 2_000, 1 << 20, 2, new ValueLog.Sizes(14, 60, 400));
+  private static final StoreLimits SMALL =
+      new StoreLimits(4_000, 2_000, 3_000, 5, 2_000, 1 << 20, 2, new ValueLog.Sizes(14, 60, 400));
 
   /// Creates an empty place for engines.
   protected abstract Engines place() throws Exception;
@@ -74,7 +77,7 @@ public abstract class StoreModelSuite {
     naive = new NaiveStore();
     entries.clear();
     openReads = 0;
-    var limits = random.nextBoolean() ? SMALL : KvStore.Limits.DEFAULT;
+    var limits = random.nextBoolean() ? SMALL : StoreLimits.DEFAULT;
     var store = new StoreHarness(place(), limits);
     store.betweenCommands = betweenCommands(store);
     store.storage.delaysGentleTasks = random.nextBoolean();
@@ -108,7 +111,7 @@ public abstract class StoreModelSuite {
         case 12, 13, 14, 15, 16, 17, 18, 19, 20, 21 -> work(store);
         default -> write(store);
       }
-      while (store.store.hasPendingDeletes()
+      while (store.store.disk().hasPendingDeletes()
           && random.nextInt(store.storage.delaysGentleTasks ? 2 : 20) > 0) {
         switch (random.nextInt(16)) {
           case 0 -> store = crash(store, limits, directory);
@@ -122,7 +125,8 @@ public abstract class StoreModelSuite {
     store.hasRoom = true;
     store.finish();
     assertThat(openReads).isZero();
-    assertThat(store.store.space().countedBytes()).isEqualTo(store.store.recountedBytes());
+    assertThat(store.store.disk().space().countedBytes())
+        .isEqualTo(store.store.disk().recountedBytes());
     checkAgainstAnother(store);
     checkLeases(store);
     for (long revision = Math.max(naive.compacted(), 1); revision <= naive.revision(); revision++) {
@@ -170,34 +174,33 @@ public abstract class StoreModelSuite {
         long revision = draw.revision(naive.revision());
         var request = CompactionRequest.newBuilder().setRevision(revision).build();
         yield new Applied(
-            StoreHarness.command(Command.Type.COMPACT, request), naive.compact(revision));
+            StoreHarness.command(CompactionCommands.COMPACT, request), naive.compact(revision));
       }
       case 1, 2 -> {
         DeleteRangeRequest request = draw.delete();
         yield new Applied(
-            StoreHarness.command(Command.Type.DELETE_RANGE, request), naive.delete(request));
+            StoreHarness.command(KeyCommands.DELETE_RANGE, request), naive.delete(request));
       }
       case 12, 13 -> {
         long id = draw.lease();
         long ttlSeconds = random.nextInt(10) == 0 ? 9_000_000_001L : 1 + random.nextInt(1000);
         var request = LeaseGrantRequest.newBuilder().setID(id).setTTL(ttlSeconds).build();
         yield new Applied(
-            StoreHarness.command(Command.Type.LEASE_GRANT, request), naive.grant(id, ttlSeconds));
+            StoreHarness.command(LeaseCommands.GRANT, request), naive.grant(id, ttlSeconds));
       }
       case 14 -> {
         long id = draw.lease();
         var request = LeaseRevokeRequest.newBuilder().setID(id).build();
-        yield new Applied(
-            StoreHarness.command(Command.Type.LEASE_REVOKE, request), naive.revoke(id));
+        yield new Applied(StoreHarness.command(LeaseCommands.REVOKE, request), naive.revoke(id));
       }
       case 15 -> drawLessor();
       case 3, 4, 5, 6 -> {
         TxnRequest request = draw.txn(naive.revision());
-        yield new Applied(StoreHarness.command(Command.Type.TXN, request), naive.txn(request));
+        yield new Applied(StoreHarness.command(KeyCommands.TXN, request), naive.txn(request));
       }
       default -> {
         PutRequest request = draw.put();
-        yield new Applied(StoreHarness.command(Command.Type.PUT, request), naive.put(request));
+        yield new Applied(StoreHarness.command(KeyCommands.PUT, request), naive.put(request));
       }
     };
   }
@@ -207,17 +210,17 @@ public abstract class StoreModelSuite {
     if (random.nextBoolean()) {
       var request = Lessorship.CODEC.encode(new Lessorship(number, 7, 1));
       return new Applied(
-          Command.of(Command.Type.BECOME_LESSOR, request).encode(), naive.becomeLessor(number));
+          Command.of(LeaseCommands.BECOME_LESSOR, request).encode(), naive.becomeLessor(number));
     }
     var leases = Stream.generate(draw::lease).limit(1 + random.nextInt(2)).toList();
     var request = LeaseExpiry.CODEC.encode(new LeaseExpiry(number, leases));
     return new Applied(
-        Command.of(Command.Type.LEASE_EXPIRE, request).encode(), naive.expire(number, leases));
+        Command.of(LeaseCommands.EXPIRE, request).encode(), naive.expire(number, leases));
   }
 
   private void checkLeases(StoreHarness store) {
-    assertThat(store.store.leases()).isEqualTo(naive.leases());
-    assertThat(store.store.lessorship().number()).isEqualTo(naive.lessor());
+    assertThat(store.store.leases().ttls()).isEqualTo(naive.leases());
+    assertThat(store.store.leases().lessorship().number()).isEqualTo(naive.lessor());
     for (long id : naive.leases().keySet()) {
       assertThat(store.leaseKeys(id)).isEqualTo(naive.keysOf(id));
     }
@@ -248,7 +251,7 @@ public abstract class StoreModelSuite {
 
   // Crashes and images
 
-  private StoreHarness crash(StoreHarness store, KvStore.Limits limits, String directory)
+  private StoreHarness crash(StoreHarness store, StoreLimits limits, String directory)
       throws Exception {
     openReads = 0;
     var place = crash(store.engines);
@@ -287,7 +290,7 @@ public abstract class StoreModelSuite {
       other.index++;
       other.store.onEntryApplied(new Point(other.index, 1), () -> Bytes.EMPTY);
     }
-    boolean isPending = store.store.hasPendingDeletes();
+    boolean isPending = store.store.disk().hasPendingDeletes();
     if (isPending) {
       checkLeases(store);
     } else {
@@ -317,18 +320,24 @@ public abstract class StoreModelSuite {
     if (random.nextInt(4) == 0) {
       var request = draw.reading(newest);
       try {
-        store.store.read(
-            Request.Txn.read(Bytes.of(request.toByteArray())),
-            () -> false,
-            outcome -> readAnswered(outcome, request, newest, compacted));
+        store
+            .store
+            .reads()
+            .read(
+                Request.Txn.read(Bytes.of(request.toByteArray())),
+                () -> false,
+                outcome -> readAnswered(outcome, request, newest, compacted));
       } catch (MalformedException e) {
         throw new AssertionError(e);
       }
     } else {
       var request = draw.range(newest);
-      store.store.range(
-          StoreHarness.parsed(request.toBuilder()),
-          outcome -> rangeAnswered(outcome, request, newest));
+      store
+          .store
+          .reads()
+          .range(
+              StoreHarness.parsed(request.toBuilder()),
+              outcome -> rangeAnswered(outcome, request, newest));
     }
   }
 

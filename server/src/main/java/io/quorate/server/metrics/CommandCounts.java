@@ -4,9 +4,12 @@ import io.quorate.base.Bytes;
 import io.quorate.node.DurationHistogram;
 import io.quorate.store.CommandObserver;
 import io.quorate.store.KvStore;
-import io.quorate.store.etcd.command.Command;
+import io.quorate.store.etcd.command.CommandType;
+import io.quorate.store.etcd.keys.KeyCommands;
+import io.quorate.store.etcd.lease.LeaseCommands;
 import io.quorate.store.etcd.request.Outcome;
-import java.util.EnumMap;
+import io.quorate.store.state.apply.CommandTable;
+import java.util.HashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
@@ -15,7 +18,7 @@ final class CommandCounts implements CommandObserver {
   /// Receives the durations of one kind of command.
   interface Visitor {
     /// @param success whether the commands succeeded
-    void visit(Command.Type type, boolean success, DurationHistogram times);
+    void visit(CommandType type, boolean success, DurationHistogram times);
   }
 
   /// Commands that take longer count as slow: nanoseconds (etcd-F6).
@@ -26,14 +29,14 @@ final class CommandCounts implements CommandObserver {
   private final AllLocks allLocks;
 
   /// The durations of the kinds of commands that were applied.
-  private final Map<Command.Type, DurationHistogram> done = new EnumMap<>(Command.Type.class);
+  private final Map<CommandType, DurationHistogram> done = new HashMap<>();
 
-  private final Map<Command.Type, DurationHistogram> failed = new EnumMap<>(Command.Type.class);
+  private final Map<CommandType, DurationHistogram> failed = new HashMap<>();
   private long slow;
   private long transactions;
 
   /// The kind of the command that is being applied; null if the command is invalid.
-  private Command.@Nullable Type current;
+  private @Nullable CommandType current;
 
   private long changedBefore;
   private long startNanos;
@@ -58,7 +61,7 @@ final class CommandCounts implements CommandObserver {
 
   void forEachKind(Visitor visitor) {
     var none = noTimes();
-    for (var type : Command.Type.values()) {
+    for (var type : CommandTable.types()) {
       visitor.visit(type, true, done.getOrDefault(type, none));
       visitor.visit(type, false, failed.getOrDefault(type, none));
     }
@@ -76,8 +79,8 @@ final class CommandCounts implements CommandObserver {
 
   @Override
   public void onCommandStart(Bytes command) {
-    current = Command.typeOf(command).orElse(null);
-    locks.onCommand(current == Command.Type.LEASE_EXPIRE);
+    current = CommandTable.typeOf(command).orElse(null);
+    locks.onCommand(current == LeaseCommands.EXPIRE);
     changedBefore = changed();
     startNanos = System.nanoTime();
   }
@@ -93,12 +96,12 @@ final class CommandCounts implements CommandObserver {
     return store.counts().puts() + store.counts().deletes();
   }
 
-  private void count(Command.Type type, Outcome outcome, long took, long changed) {
+  private void count(CommandType type, Outcome outcome, long took, long changed) {
     var answer = outcome instanceof Outcome.Settled(var settled, _) ? settled : outcome;
     var times = answer instanceof Outcome.Done ? done : failed;
     times.computeIfAbsent(type, _ -> noTimes()).record(took);
     slow += took > SLOW ? 1 : 0;
-    transactions += type == Command.Type.TXN && changed > 1 ? 1 : 0;
+    transactions += type == KeyCommands.TXN && changed > 1 ? 1 : 0;
   }
 
   @Override

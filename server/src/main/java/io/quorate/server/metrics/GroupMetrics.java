@@ -2,6 +2,7 @@ package io.quorate.server.metrics;
 
 import io.quorate.services.ServiceWiring;
 import io.quorate.services.groups.ServedGroup;
+import io.quorate.store.etcd.command.GroupKind;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
@@ -30,12 +31,12 @@ public final class GroupMetrics {
             "quorate_group_size_bytes",
             "Storage size of a group on disk in bytes.",
             LABELS,
-            values -> add(values, group -> (double) group.store().bytesOnDisk()))
+            values -> add(values, group -> (double) group.store().disk().bytesOnDisk()))
         .gauges(
             "quorate_group_size_in_use_bytes",
             "Size of a group to which its quota applies, in bytes.",
             LABELS,
-            values -> add(values, group -> (double) group.store().bytesInUse()))
+            values -> add(values, group -> (double) group.store().disk().bytesInUse()))
         .gauges(
             "quorate_group_quota_bytes",
             "Storage size in bytes from which a group refuses writes.",
@@ -54,7 +55,7 @@ public final class GroupMetrics {
     addTreeGauge(
         "sessions",
         "Number of ZooKeeper sessions in a tree.",
-        tree -> tree.store().leases().size());
+        tree -> tree.store().leases().ttls().size());
     addTreeGauge("znodes", "Number of znodes in a tree.", tree -> tree.treeCounts().znodes());
     addTreeGauge(
         "connections",
@@ -72,7 +73,10 @@ public final class GroupMetrics {
         help,
         LABELS,
         values ->
-            add(values, group -> group.store().isTree(), tree -> (double) value.applyAsLong(tree)));
+            add(
+                values,
+                group -> group.store().kind() == GroupKind.TREE,
+                tree -> (double) value.applyAsLong(tree)));
   }
 
   /// Dashboards divide by a quota.

@@ -1,11 +1,11 @@
 package io.quorate.server.metrics;
 
 import io.quorate.base.Bytes;
-import io.quorate.store.KvStore;
-import io.quorate.store.etcd.request.KeyRange;
+import io.quorate.store.KeyView;
 import io.quorate.store.etcd.watch.History;
 import io.quorate.store.etcd.watch.WriteEvent;
 import io.quorate.store.etcd.watch.WriteObserver;
+import io.quorate.store.storage.mvcc.KeyRange;
 import io.quorate.store.storage.mvcc.Keys;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -27,7 +27,7 @@ final class LockCounts implements WriteObserver {
   /// The keys of locks that one write changed.
   private record Changes(long revision, boolean isExpiry, List<Bytes> deleted, List<Bytes> put) {}
 
-  private final KvStore store;
+  private final KeyView store;
   private final Map<Bytes, Queue> queues = new HashMap<>();
   private long lost;
   private boolean isExpiry;
@@ -36,7 +36,7 @@ final class LockCounts implements WriteObserver {
   /// The changes since the last read of all keys began; null when it has ended.
   private @Nullable List<Changes> pending;
 
-  LockCounts(KvStore store) {
+  LockCounts(KeyView store) {
     this.store = store;
     store.observe(this);
     readAll(false);
@@ -107,14 +107,16 @@ final class LockCounts implements WriteObserver {
     int read = ++reads;
     pending = new ArrayList<>();
     long revision = store.revision();
-    store.history(
-        revision + 1,
-        state -> oldestFirst(state, revision),
-        found -> {
-          if (read == reads) {
-            onRead(found, afterExpiry);
-          }
-        });
+    store
+        .reads()
+        .history(
+            revision + 1,
+            state -> oldestFirst(state, revision),
+            found -> {
+              if (read == reads) {
+                onRead(found, afterExpiry);
+              }
+            });
   }
 
   private static List<Keys.Found> oldestFirst(History state, long revision) {

@@ -7,7 +7,7 @@ import io.quorate.services.placement.PlacerTask;
 import io.quorate.services.placement.Reason;
 import io.quorate.services.watch.WatchHub;
 import io.quorate.store.KvStore;
-import io.quorate.store.storage.mvcc.Alarm;
+import io.quorate.store.etcd.alarm.Alarm;
 import java.util.List;
 import java.util.function.ToDoubleFunction;
 import java.util.function.ToLongBiFunction;
@@ -53,11 +53,11 @@ final class StoreMetrics {
         .gauge(
             "etcd_mvcc_db_total_size_in_bytes",
             "Storage size on disk in bytes.",
-            () -> ofStore(KvStore::bytesOnDisk))
+            () -> ofStore(each -> each.disk().bytesOnDisk()))
         .gauge(
             "etcd_mvcc_db_total_size_in_use_in_bytes",
             "Estimated size of the live data in bytes.",
-            () -> ofStore(KvStore::bytesInUse))
+            () -> ofStore(each -> each.disk().bytesInUse()))
         .gauge(
             "etcd_debugging_mvcc_current_revision",
             "Current revision.",
@@ -79,7 +79,7 @@ final class StoreMetrics {
         List.of("server_id", "alarm_type"),
         values ->
             sources.groups().stream()
-                .flatMap(groups -> groups.ofDefault().store().alarms().stream())
+                .flatMap(groups -> groups.ofDefault().store().alarms().raised().stream())
                 .forEach(alarm -> values.add(1, Long.toHexString(alarm.node()), typeOf(alarm))));
   }
 

@@ -23,9 +23,10 @@ import io.quorate.server.rocksdb.RocksEngines;
 import io.quorate.services.groups.KvStores;
 import io.quorate.services.recovery.MissingReplicaException;
 import io.quorate.services.recovery.Survivor;
-import io.quorate.store.KvStore;
 import io.quorate.store.cluster.directory.GroupEntry;
 import io.quorate.store.state.snapshot.SnapshotReader.Restored;
+import io.quorate.store.storage.StoreLimits;
+import io.quorate.store.storage.StorePorts;
 import io.quorate.store.storage.engine.EngineException;
 import io.quorate.store.storage.engine.GroupEngines;
 import java.io.IOException;
@@ -195,9 +196,9 @@ public final class ForcedCluster {
       var work = new WorkQueue();
       var stores =
           new KvStores(
-              new KvStore.Ports(engines, work, work),
+              new StorePorts(engines, work, work),
               new GroupEngines(engines.in(copies.resolve(GroupStores.GROUPS))),
-              KvStore.Limits.forHeap(Runtime.getRuntime().maxMemory()),
+              StoreLimits.forHeap(Runtime.getRuntime().maxMemory()),
               (_, _) -> {});
       var survivor = new Survivor(disk, old, journal, stores, work);
       var restored = fill(next, survivor, members);

@@ -9,7 +9,7 @@ import io.quorate.base.Bytes;
 import io.quorate.services.rpc.Rpc;
 import io.quorate.services.rpc.RpcError;
 import io.quorate.services.rpc.Unread;
-import io.quorate.store.auth.User;
+import io.quorate.store.cluster.users.User;
 import java.io.InputStream;
 import java.util.concurrent.Executor;
 import java.util.function.BiConsumer;

@@ -108,7 +108,7 @@ public final class FourLetterWords {
         new ArrayList<>(List.of("zk_version\t" + VERSION, "zk_server_state\t" + mode(here)));
     here.ifPresent(tree -> {
       lines.add("zk_num_alive_connections\t" + tree.treeCounts().connections());
-      lines.add("zk_global_sessions\t" + tree.store().leases().size());
+      lines.add("zk_global_sessions\t" + tree.store().leases().ttls().size());
       lines.add("zk_znode_count\t" + tree.treeCounts().znodes());
       lines.add("zk_watch_count\t" + tree.treeCounts().watches());
       if (mode(here).equals("leader")) {

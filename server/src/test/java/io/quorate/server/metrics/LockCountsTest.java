@@ -8,11 +8,14 @@ import io.quorate.api.LeaseRevokeRequest;
 import io.quorate.base.Bytes;
 import io.quorate.base.FeatureLevel;
 import io.quorate.consensus.Point;
-import io.quorate.store.KvStore;
 import io.quorate.store.StoreHarness;
 import io.quorate.store.etcd.command.Command;
-import io.quorate.store.etcd.command.LeaseExpiry;
-import io.quorate.store.storage.mvcc.Lessorship;
+import io.quorate.store.etcd.command.CommandType;
+import io.quorate.store.etcd.keys.KeyCommands;
+import io.quorate.store.etcd.lease.LeaseCommands;
+import io.quorate.store.etcd.lease.LeaseExpiry;
+import io.quorate.store.etcd.lease.Lessorship;
+import io.quorate.store.storage.StoreLimits;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -25,10 +28,10 @@ class LockCountsTest {
   @BeforeEach
   void leases() {
     harness.settle();
-    apply(Command.of(Command.Type.BECOME_LESSOR, Lessorship.CODEC.encode(new Lessorship(1, 7, 1))));
+    apply(
+        Command.of(LeaseCommands.BECOME_LESSOR, Lessorship.CODEC.encode(new Lessorship(1, 7, 1))));
     for (long lease = 1; lease <= 3; lease++) {
-      apply(
-          Command.Type.LEASE_GRANT, LeaseGrantRequest.newBuilder().setID(lease).setTTL(60).build());
+      apply(LeaseCommands.GRANT, LeaseGrantRequest.newBuilder().setID(lease).setTTL(60).build());
     }
   }
 
@@ -38,25 +41,24 @@ class LockCountsTest {
     harness.store.onEntryApplied(new Point(harness.index, 1), () -> Bytes.EMPTY);
   }
 
-  private void apply(Command.Type type, MessageLite request) {
+  private void apply(CommandType type, MessageLite request) {
     apply(Command.of(type, Bytes.of(request.toByteArray())));
   }
 
   private void put(String key, long lease) {
     apply(
-        Command.Type.PUT,
+        KeyCommands.PUT,
         StoreHarness.putOf("quorate/lock/" + key, "owner").setLease(lease).build());
   }
 
   private void delete(String key, String end) {
-    apply(Command.Type.DELETE_RANGE, StoreHarness.deleteOf(key, end).build());
+    apply(KeyCommands.DELETE_RANGE, StoreHarness.deleteOf(key, end).build());
   }
 
   private void expire(Long... leases) {
     apply(
         Command.of(
-            Command.Type.LEASE_EXPIRE,
-            LeaseExpiry.CODEC.encode(new LeaseExpiry(1, List.of(leases)))));
+            LeaseCommands.EXPIRE, LeaseExpiry.CODEC.encode(new LeaseExpiry(1, List.of(leases)))));
   }
 
   private void hasCounts(int held, int waiters, int lost) {
@@ -98,7 +100,7 @@ class LockCountsTest {
     put("b/3-1", 3);
     expire(1L);
     hasCounts(2, 0, 1);
-    apply(Command.Type.LEASE_REVOKE, LeaseRevokeRequest.newBuilder().setID(3).build());
+    apply(LeaseCommands.REVOKE, LeaseRevokeRequest.newBuilder().setID(3).build());
     hasCounts(1, 0, 1);
     delete("quorate/lock/a/2-1", "");
     expire(2L);
@@ -113,11 +115,11 @@ class LockCountsTest {
     put("a/2-1", 2);
     put("a/1-2", 1);
     put("b/3-1", 3);
-    for (int i = 0; i < KvStore.Limits.DEFAULT.loopKeys(); i++) {
-      apply(Command.Type.PUT, StoreHarness.putOf("k" + i, "").setLease(1).build());
+    for (int i = 0; i < StoreLimits.DEFAULT.loopKeys(); i++) {
+      apply(KeyCommands.PUT, StoreHarness.putOf("k" + i, "").setLease(1).build());
     }
     harness.expire(1, 1L);
-    assertThat(harness.store.hasPendingDeletes()).isTrue();
+    assertThat(harness.store.disk().hasPendingDeletes()).isTrue();
     harness.settle();
     hasCounts(2, 0, 1);
   }
@@ -157,7 +159,7 @@ class LockCountsTest {
     second.settle();
     second.store.apply(
         Command.of(
-                Command.Type.PUT,
+                KeyCommands.PUT,
                 Bytes.of(StoreHarness.putOf("quorate/lock/a/3-1", "owner").build().toByteArray()))
             .encode(),
         false);

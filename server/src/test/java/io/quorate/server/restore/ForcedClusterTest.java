@@ -30,10 +30,12 @@ import io.quorate.server.config.ServerConfig;
 import io.quorate.server.config.UsageException;
 import io.quorate.server.disk.Directories;
 import io.quorate.server.rocksdb.RocksEngines;
-import io.quorate.store.KvStore;
 import io.quorate.store.StoreHarness;
+import io.quorate.store.cluster.directory.GroupChanges;
 import io.quorate.store.cluster.directory.GroupEntry;
 import io.quorate.store.etcd.command.Command;
+import io.quorate.store.etcd.keys.KeyCommands;
+import io.quorate.store.storage.StoreLimits;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.SecureRandom;
@@ -112,7 +114,7 @@ class ForcedClusterTest {
   }
 
   private Entry put(long index, long batch, String key) {
-    return entry(index, batch, StoreHarness.command(Command.Type.PUT, putOf(key, "v").build()));
+    return entry(index, batch, StoreHarness.command(KeyCommands.PUT, putOf(key, "v").build()));
   }
 
   private Entry put(long index, String key) {
@@ -126,7 +128,7 @@ class ForcedClusterTest {
 
   private Entry createGroup(long index, Era first) {
     var request = GroupEntry.CODEC.encode(new GroupEntry(0, "orders", first));
-    return entry(index, index, Command.of(Command.Type.CREATE_GROUP, request).encode());
+    return entry(index, index, Command.of(GroupChanges.CREATE, request).encode());
   }
 
   private static JournalRecord log(Entry... entries) {
@@ -136,7 +138,7 @@ class ForcedClusterTest {
   /// Each key of `default` with the revision of its last change.
   private List<String> keys() throws Exception {
     try (var engines = new RocksEngines(data().resolve(GroupStores.STORE))) {
-      var found = new StoreHarness(engines, KvStore.Limits.DEFAULT, "1").range("a", "z").range();
+      var found = new StoreHarness(engines, StoreLimits.DEFAULT, "1").range("a", "z").range();
       return found.getKvsList().stream()
           .map(each -> each.getKey().toStringUtf8() + each.getModRevision())
           .toList();
@@ -198,7 +200,7 @@ class ForcedClusterTest {
     journal("raft", 0, log(createGroup(1, FirstEra.of("zab").among(members()))));
     ForcedCluster.prepare(config(true));
     try (var engines = new RocksEngines(data().resolve(GroupStores.STORE))) {
-      var groups = new StoreHarness(engines, KvStore.Limits.DEFAULT, "1").store.groups();
+      var groups = new StoreHarness(engines, StoreLimits.DEFAULT, "1").store.groups();
       var first = requireNonNull(groups.named("orders")).firstEra();
       assertThat(first.protocol()).isEqualTo("zab");
       assertThat(first.voters()).hasSize(1);

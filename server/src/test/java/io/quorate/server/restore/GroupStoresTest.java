@@ -10,7 +10,6 @@ import io.quorate.consensus.ReplicaId;
 import io.quorate.node.peers.Members;
 import io.quorate.replica.StateMachine;
 import io.quorate.server.rocksdb.RocksEngines;
-import io.quorate.store.KvStore;
 import io.quorate.store.StoreHarness;
 import io.quorate.store.cluster.directory.GroupDirectory;
 import io.quorate.store.cluster.directory.GroupEntry;
@@ -18,6 +17,7 @@ import io.quorate.store.cluster.directory.GroupLimits;
 import io.quorate.store.cluster.directory.Zoning;
 import io.quorate.store.state.snapshot.SnapshotFormat;
 import io.quorate.store.state.snapshot.SnapshotReader;
+import io.quorate.store.storage.StoreLimits;
 import io.quorate.store.storage.engine.GroupEngines;
 import io.quorate.store.storage.engine.HeapEngines;
 import java.nio.file.Files;
@@ -63,7 +63,7 @@ class GroupStoresTest {
   /// The snapshot of a store whose key `name` has the name of the group.
   private static Bytes read(int number, String group, SnapshotReader reader)
       throws MalformedException {
-    var harness = new StoreHarness(new HeapEngines(), KvStore.Limits.DEFAULT, "1");
+    var harness = new StoreHarness(new HeapEngines(), StoreLimits.DEFAULT, "1");
     harness.put("name", group);
     var store = harness.store;
     var head = new SnapshotFormat.Head(1, store.revision(), store.compacted());
@@ -90,7 +90,7 @@ class GroupStoresTest {
       origins.add(requireNonNull(restored.get(GroupEntry.DEFAULT)).origin());
 
       try (var engines = new RocksEngines(building.resolve(GroupStores.STORE))) {
-        var groups = new StoreHarness(engines, KvStore.Limits.DEFAULT, "1").store.groups();
+        var groups = new StoreHarness(engines, StoreLimits.DEFAULT, "1").store.groups();
         assertThat(groups.limits()).isEqualTo(saved().limits());
         assertThat(groups.groups())
             .map(entry -> entry.firstEra().voters().size())
@@ -100,7 +100,7 @@ class GroupStoresTest {
         for (var entry : groups.groups()) {
           var its = others.of(entry.number());
           if (entry.firstEra().hasVoterOn(node)) {
-            var store = new StoreHarness(its, KvStore.Limits.DEFAULT, "1");
+            var store = new StoreHarness(its, StoreLimits.DEFAULT, "1");
             assertThat(store.store.origin()).isEqualTo(entry.firstEra().origin());
             assertThat(store.range("a", "z").range().getKvs(0).getValue().toStringUtf8())
                 .isEqualTo(entry.name());

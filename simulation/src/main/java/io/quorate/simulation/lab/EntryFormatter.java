@@ -6,12 +6,18 @@ import io.quorate.base.Bytes;
 import io.quorate.base.MalformedException;
 import io.quorate.consensus.Payload;
 import io.quorate.replica.Commands;
-import io.quorate.store.etcd.command.Action;
+import io.quorate.store.cluster.directory.DirectoryCommands;
+import io.quorate.store.cluster.directory.GroupChanges;
 import io.quorate.store.etcd.command.Command;
-import io.quorate.store.etcd.command.LeaseExpiry;
-import io.quorate.store.etcd.command.TransactionCommands;
+import io.quorate.store.etcd.command.CommandType;
+import io.quorate.store.etcd.commit.TransactionCommands;
+import io.quorate.store.etcd.keys.KeyCommands;
+import io.quorate.store.etcd.lease.LeaseCommands;
+import io.quorate.store.etcd.lease.LeaseExpiry;
 import io.quorate.store.etcd.request.Compare;
 import io.quorate.store.etcd.request.Request;
+import io.quorate.store.etcd.session.SessionCommands;
+import io.quorate.store.state.apply.CommandTable;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -52,7 +58,7 @@ final class EntryFormatter {
     var commands = new ArrayList<Command>();
     try {
       for (var encoded : Commands.split(batch)) {
-        commands.add(Command.decode(encoded));
+        commands.add(CommandTable.decode(encoded));
       }
     } catch (MalformedException e) {
       return new Label("malformed command", false);
@@ -67,34 +73,49 @@ final class EntryFormatter {
         ofClients.isEmpty() || isPreparing.getAsBoolean());
   }
 
-  private static boolean isInternal(Command.Type type) {
-    return switch (type) {
-      case LEASE_EXPIRE, TXN_FINISH -> false;
-      case CREATE_GROUP, OPEN_SESSION, ACKNOWLEDGE, CHANGE_PLAN -> true;
-      default -> !type.mayComeFromClients();
-    };
+  private static boolean isInternal(CommandType type) {
+    if (type.mayComeFromClients()) {
+      return List.of(
+              GroupChanges.CREATE,
+              SessionCommands.OPEN,
+              SessionCommands.ACKNOWLEDGE,
+              DirectoryCommands.CHANGE_PLAN)
+          .contains(type);
+    }
+    return type != LeaseCommands.EXPIRE && type != TransactionCommands.FINISH;
   }
 
   private String of(Command command, Predicate<String> isEarlier) {
-    return switch (command.action()) {
-      case Action.Write(Request.Put put) -> pair(put.key(), put.value());
-      case Action.Write(Request.Txn txn) -> of(txn);
-      case Action.Grant(var grant) -> "lease %s s".formatted(grant.ttlSeconds());
+    return switch (command.decodedRequest()) {
+      case KeyCommands.KeyWrite(Request.Put put) -> pair(put.key(), put.value());
+      case KeyCommands.KeyWrite(Request.Txn txn) -> of(txn);
+      case Request.LeaseGrant grant -> "lease %s s".formatted(grant.ttlSeconds());
       case LeaseExpiry _ -> "lease expires";
       case TransactionCommands.Prepare prepare -> {
         prepared.add(List.of(prepare.id().session(), prepare.id().number()));
         yield "prepare T" + prepare.id().number();
       }
       case TransactionCommands.Decide _ -> "decide T" + command.sequence();
-      case Action.FinishTransaction(var finish) ->
+      case TransactionCommands.Finish finish ->
           (finish.position() == 0 ? "abort T" : "commit T") + finish.id().number();
       // The coordinator aborts a transaction if it is asked before it has decided.
-      case Action.OfSession _
-          when command.type() == Command.Type.SETTLE
+      case Bytes _
+          when command.type() == SessionCommands.SETTLE
               && prepared.contains(List.of(command.session(), command.sequence())) ->
           (isEarlier.test("decide T" + command.sequence()) ? "look up T" : "abort T")
               + command.sequence();
-      default -> command.type().name().toLowerCase(Locale.ROOT).replace('_', ' ');
+      case null, default -> of(command.type());
+    };
+  }
+
+  /// Splits the label into words. Some labels are etcd's names, which would mean little here.
+  private static String of(CommandType type) {
+    return switch (type.label()) {
+      case "Compaction" -> "compact";
+      case "LeaseCheckpoint" -> "lease time";
+      case "ClusterMemberAttrSet" -> "directory";
+      case "ClusterVersionSet" -> "raise level";
+      default -> type.label().replaceAll("(?<=.)(?=[A-Z])", " ").toLowerCase(Locale.ROOT);
     };
   }
 

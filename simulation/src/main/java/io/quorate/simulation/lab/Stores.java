@@ -57,7 +57,8 @@ final class Stores {
         var version = new Version(each.getValue(), each.getValue().revision());
         if (!version.equals(asked.put(replica, version))) {
           cluster.onLoop(
-              node, () -> version.store.range(EVERYTHING, outcome -> onRead(replica, outcome)));
+              node,
+              () -> version.store.reads().range(EVERYTHING, outcome -> onRead(replica, outcome)));
         }
       }
     }

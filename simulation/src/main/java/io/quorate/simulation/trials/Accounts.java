@@ -23,9 +23,11 @@ public final class Accounts {
     cluster.world.runUntil(() -> areFlushed(cluster), SECOND / 100, SECOND);
     for (var host : cluster.members()) {
       for (var store : storesOf(cluster, host)) {
-        long counted = store.space().countedBytes();
+        long counted = store.disk().space().countedBytes();
         check(
-            !store.isFlushed() || !store.space().isCounted() || counted == store.recountedBytes(),
+            !store.isFlushed()
+                || !store.disk().space().isCounted()
+                || counted == store.disk().recountedBytes(),
             "F4",
             "a store of %s has counted %s bytes, which a recount does not confirm",
             host,
@@ -60,8 +62,8 @@ public final class Accounts {
   }
 
   private static boolean isTidy(KvStore store) {
-    return store.space().isCounted()
-        && store.bytesOnDisk() <= 2 * store.space().countedBytes() + CONSTANT_BYTES;
+    return store.disk().space().isCounted()
+        && store.disk().bytesOnDisk() <= 2 * store.disk().space().countedBytes() + CONSTANT_BYTES;
   }
 
   private static List<KvStore> allStores(SimulatedCluster cluster) {

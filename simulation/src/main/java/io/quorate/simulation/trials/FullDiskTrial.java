@@ -8,7 +8,6 @@ import io.quorate.simulation.world.Draw;
 import io.quorate.simulation.world.SimulatedCluster;
 import io.quorate.simulation.world.Site;
 import io.quorate.simulation.world.World;
-import io.quorate.store.KvStore;
 import java.util.List;
 import java.util.function.Function;
 
@@ -151,7 +150,8 @@ public final class FullDiskTrial {
       }
     }
     for (var host : cluster.members()) {
-      if (cluster.machines.all(host).values().stream().anyMatch(KvStore::hasPendingDeletes)) {
+      if (cluster.machines.all(host).values().stream()
+          .anyMatch(each -> each.disk().hasPendingDeletes())) {
         return host + " has a pending delete";
       }
     }

@@ -17,6 +17,8 @@ import io.quorate.store.etcd.request.Outcome;
 import io.quorate.store.etcd.request.Request;
 import io.quorate.store.state.snapshot.SnapshotFormat;
 import io.quorate.store.state.snapshot.SnapshotReader;
+import io.quorate.store.storage.StoreLimits;
+import io.quorate.store.storage.StorePorts;
 import io.quorate.store.storage.engine.HeapEngines;
 import java.util.ArrayList;
 import java.util.Map;
@@ -89,7 +91,7 @@ public final class BackupCall implements StreamRpc.Responses {
     }
     reader.finish(
         file.from(file.length() - SnapshotFormat.TRAILER), 0, false, GroupDirectory.EMPTY);
-    return KvStore.open(new KvStore.Ports(engines, AT_ONCE, AT_ONCE), KvStore.Limits.DEFAULT, "1");
+    return KvStore.open(new StorePorts(engines, AT_ONCE, AT_ONCE), StoreLimits.DEFAULT, "1");
   }
 
   private static RangeResponse keysOf(KvStore store)
@@ -97,7 +99,7 @@ public final class BackupCall implements StreamRpc.Responses {
     var zero = ByteString.copyFrom(new byte[1]);
     var all = RangeRequest.newBuilder().setKey(zero).setRangeEnd(zero).build();
     var outcomes = new ArrayList<Outcome>();
-    store.range(Request.Range.read(Bytes.of(all.toByteArray())), outcomes::add);
+    store.reads().range(Request.Range.read(Bytes.of(all.toByteArray())), outcomes::add);
     return RangeResponse.parseFrom(((Outcome.Done) outcomes.getFirst()).body().asByteBuffer());
   }
 }

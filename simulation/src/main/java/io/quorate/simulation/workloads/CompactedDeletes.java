@@ -7,8 +7,9 @@ import io.quorate.simulation.world.SimulatedCluster;
 import io.quorate.simulation.world.World;
 import io.quorate.store.CommandObserver;
 import io.quorate.store.KvStore;
-import io.quorate.store.etcd.command.Command;
+import io.quorate.store.etcd.compaction.CompactionCommands;
 import io.quorate.store.etcd.request.Outcome;
+import io.quorate.store.state.apply.CommandTable;
 import java.util.Set;
 import java.util.TreeSet;
 
@@ -42,7 +43,7 @@ final class CompactedDeletes {
 
     @Override
     public void onCommandStart(Bytes command) {
-      isMeant = Command.typeOf(command).orElse(null) == Command.Type.COMPACT_DELETE;
+      isMeant = CommandTable.typeOf(command).orElse(null) == CompactionCommands.COMPACT_DELETE;
       revisionBefore = store.revision();
     }
 

@@ -182,7 +182,7 @@ public final class KeyWorkload implements Workload {
   }
 
   private List<Long> leftLeases() {
-    return stores().stream().flatMap(store -> store.leases().keySet().stream()).toList();
+    return stores().stream().flatMap(store -> store.leases().ttls().keySet().stream()).toList();
   }
 
   /// Acts like an operator: first disarms alarms that block all writes, then frees space, then

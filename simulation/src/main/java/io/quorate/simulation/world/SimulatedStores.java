@@ -17,6 +17,8 @@ import io.quorate.services.zookeeper.TreeService;
 import io.quorate.store.KvStore;
 import io.quorate.store.cluster.directory.Retention;
 import io.quorate.store.etcd.request.Outcome;
+import io.quorate.store.storage.StoreLimits;
+import io.quorate.store.storage.StorePorts;
 import io.quorate.store.storage.engine.Engines;
 import io.quorate.store.storage.engine.GroupEngines;
 import io.quorate.store.storage.engine.HeapEngines;
@@ -34,8 +36,8 @@ import java.util.stream.Stream;
 
 /// The real key-value stores and services of each host. The storage survives restarts.
 public final class SimulatedStores {
-  private static final KvStore.Limits SMALL =
-      new KvStore.Limits(
+  private static final StoreLimits SMALL =
+      new StoreLimits(
           4 << 10, 2 << 10, 8 << 10, 4, 1 << 10, 1 << 20, 2, new ValueLog.Sizes(24, 64, 512));
 
   /// The limit of a node for unread responses.
@@ -47,7 +49,7 @@ public final class SimulatedStores {
   private static final TreeService.Settings TREES =
       new TreeService.Settings(40_000, "", 700_000_000);
 
-  private final KvStore.Limits limits;
+  private final StoreLimits limits;
 
   /// Negative: none.
   private long quotaBytes = -1;
@@ -80,12 +82,12 @@ public final class SimulatedStores {
     this(SMALL);
   }
 
-  private SimulatedStores(KvStore.Limits limits) {
+  private SimulatedStores(StoreLimits limits) {
     this.limits = limits;
   }
 
   public static SimulatedStores ofProduction() {
-    return new SimulatedStores(KvStore.Limits.DEFAULT);
+    return new SimulatedStores(StoreLimits.DEFAULT);
   }
 
   /// Sets the zones of the hosts, and the time after which a node counts as dead. Each node then
@@ -133,7 +135,7 @@ public final class SimulatedStores {
     var opened = new TreeMap<Integer, KvStore>();
     stores.put(host.id(), opened);
     var ports =
-        new KvStore.Ports(
+        new StorePorts(
             storage(host, Node.DEFAULT_GROUP),
             host.storage(),
             host.readers(),
@@ -244,14 +246,14 @@ public final class SimulatedStores {
   /// A hash of a group's state; empty unless that is exactly the state of the last applied entry.
   OptionalLong digest(SimulatedHost host, int group) {
     var store = of(host, group);
-    return store.isWithinEntry() || store.hasPendingDeletes()
+    return store.isWithinEntry() || store.disk().hasPendingDeletes()
         ? OptionalLong.empty()
         : OptionalLong.of(store.digest());
   }
 
   /// Whether a host still writes the slices of a large delete.
   boolean hasPendingDeletes(SimulatedHost host) {
-    return all(host).values().stream().anyMatch(KvStore::hasPendingDeletes);
+    return all(host).values().stream().anyMatch(each -> each.disk().hasPendingDeletes());
   }
 
   /// The node has started, and has not taken a turn yet.

@@ -7,11 +7,12 @@ import io.quorate.base.Bytes;
 import io.quorate.simulation.checks.Coverage;
 import io.quorate.store.CommandObserver;
 import io.quorate.store.KvStore;
+import io.quorate.store.etcd.alarm.Alarm;
 import io.quorate.store.etcd.command.Action;
-import io.quorate.store.etcd.command.LeaseExpiry;
-import io.quorate.store.etcd.command.TreeCommand;
+import io.quorate.store.etcd.lease.LeaseExpiry;
 import io.quorate.store.etcd.request.Outcome;
-import io.quorate.store.storage.mvcc.Alarm;
+import io.quorate.store.state.apply.CommandTable;
+import io.quorate.store.zookeeper.TreeCommand;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -80,8 +81,9 @@ public final class TreeHistory {
           public void onCommandEnd(Outcome outcome) {
             if (!isOver && outcome instanceof Outcome.Done) {
               boolean isFull =
-                  store.alarms().stream().anyMatch(alarm -> alarm.type() == Alarm.NO_SPACE);
-              onApplied(Action.of(command), before, store.revision(), isFull);
+                  store.alarms().raised().stream()
+                      .anyMatch(alarm -> alarm.type() == Alarm.NO_SPACE);
+              onApplied(CommandTable.actionOf(command), before, store.revision(), isFull);
             }
           }
 

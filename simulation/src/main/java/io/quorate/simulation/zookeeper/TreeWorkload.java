@@ -157,7 +157,7 @@ public final class TreeWorkload implements Workload {
   }
 
   private boolean sessionsAre(int count) {
-    return cluster.stores(GROUP).stream().allMatch(store -> store.leases().size() == count);
+    return cluster.stores(GROUP).stream().allMatch(store -> store.leases().ttls().size() == count);
   }
 
   /// The replies also prove that the client has got all its events.

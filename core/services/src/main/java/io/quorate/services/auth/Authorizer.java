@@ -47,7 +47,7 @@ public final class Authorizer {
     this.node = served.node();
     this.served = served;
     this.maxTxnOps = maxTxnOps;
-    this.large = new LargeRequests(maxTxnOps, served.store().heldBytes());
+    this.large = new LargeRequests(maxTxnOps, served.store().limits().heldBytes());
     this.minVersions = minVersions;
     this.logins = new Logins(served, ports);
     var passwords = new PasswordQueue(ports.worker());

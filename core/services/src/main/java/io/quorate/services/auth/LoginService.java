@@ -10,8 +10,8 @@ import io.quorate.services.rpc.MethodTable;
 import io.quorate.services.rpc.Right;
 import io.quorate.services.rpc.Rpc;
 import io.quorate.services.rpc.Scope;
-import io.quorate.store.auth.User;
 import io.quorate.store.cluster.users.Policy;
+import io.quorate.store.cluster.users.User;
 
 /// etcd's `Authenticate`: checks a password, and answers with a token (etcd-A16).
 final class LoginService {

@@ -7,9 +7,10 @@ import io.quorate.node.Callback;
 import io.quorate.node.Node;
 import io.quorate.services.groups.ServedGroup;
 import io.quorate.services.rpc.Caller;
-import io.quorate.store.auth.Token;
-import io.quorate.store.auth.User;
 import io.quorate.store.cluster.users.Policy;
+import io.quorate.store.cluster.users.Token;
+import io.quorate.store.cluster.users.User;
+import io.quorate.store.cluster.users.UserCommands;
 import io.quorate.store.etcd.command.Command;
 import io.quorate.store.etcd.request.Outcome;
 import io.quorate.store.state.snapshot.SnapshotFormat;
@@ -65,7 +66,7 @@ final class Logins {
     var request = Token.Issue.CODEC.encode(new Token.Issue(token, user.passwordVersion(), now));
     served.propose(
         Caller.NODE,
-        Command.of(Command.Type.ISSUE_TOKEN, request),
+        Command.of(UserCommands.ISSUE_TOKEN, request),
         Callback.of(
             outcome -> {
               if (outcome instanceof Outcome.Done) {
@@ -113,7 +114,7 @@ final class Logins {
       var later = new Token(token.hash(), token.user(), node.wallMillis() + ports.tokenTtlMillis());
       served.propose(
           Caller.NODE,
-          Command.of(Command.Type.EXTEND_TOKEN, Token.CODEC.encode(later)),
+          Command.of(UserCommands.EXTEND_TOKEN, Token.CODEC.encode(later)),
           Callback.of(_ -> extending.remove(token.hash()), _ -> extending.remove(token.hash())));
     }
   }

@@ -12,8 +12,10 @@ import io.quorate.services.groups.GroupLocation;
 import io.quorate.services.groups.GroupRegistry;
 import io.quorate.services.groups.ServedGroup;
 import io.quorate.services.rpc.RpcError;
-import io.quorate.store.auth.MinPolicyVersion;
+import io.quorate.store.cluster.users.CommandAuthorizer;
+import io.quorate.store.cluster.users.MinPolicyVersion;
 import io.quorate.store.cluster.users.Policy;
+import io.quorate.store.cluster.users.UserCommands;
 import io.quorate.store.etcd.command.Command;
 import io.quorate.store.etcd.request.Outcome;
 import java.util.ArrayList;
@@ -55,7 +57,7 @@ public final class MinPolicyVersions {
   public void serve(ServedGroup group) {
     raising.remove(
         group.number()); // an earlier replica may have stopped while it raised the minimum version
-    group.store().observeMinVersion(() -> onMinVersion(group));
+    group.store().observe(CommandAuthorizer.Observer.class, () -> onMinVersion(group));
     group.group().onLeadership(_ -> raiseIfLeader(group));
     onMinVersion(group);
     raiseIfLeader(group);
@@ -118,7 +120,7 @@ public final class MinPolicyVersions {
 
   private Bytes raising() {
     var minVersion = new MinPolicyVersion(policy().version(), policy().isEnabled());
-    return Command.of(Command.Type.RAISE_MIN_VERSION, MinPolicyVersion.CODEC.encode(minVersion))
+    return Command.of(UserCommands.RAISE_MIN_VERSION, MinPolicyVersion.CODEC.encode(minVersion))
         .encode();
   }
 

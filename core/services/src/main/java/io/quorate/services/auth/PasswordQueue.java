@@ -7,7 +7,7 @@ import io.quorate.api.errors.Failure;
 import io.quorate.node.CallFailure;
 import io.quorate.replica.Worker;
 import io.quorate.services.rpc.Rpc;
-import io.quorate.store.auth.User;
+import io.quorate.store.cluster.users.User;
 import java.util.ArrayDeque;
 import java.util.LinkedHashMap;
 import java.util.function.Consumer;

@@ -2,7 +2,7 @@
 ///
 /// All calls of clients pass the [io.quorate.services.auth.Authorizer], whatever their transport.
 /// The declaration of each method, an [io.quorate.services.rpc.ApiMethod], has the right that it
-/// needs. The package `store.auth` explains versions of the policy and minimum versions.
+/// needs. The package `store.cluster.users` explains versions of the policy and minimum versions.
 ///
 /// A large request is parsed only after [io.quorate.services.auth.LargeRequests] has checked its
 /// limits and its caller.

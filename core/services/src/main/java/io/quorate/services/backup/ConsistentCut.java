@@ -9,7 +9,7 @@ import io.quorate.services.groups.ServedGroup;
 import io.quorate.services.peers.Cut.Report;
 import io.quorate.services.peers.Cut.State;
 import io.quorate.services.peers.Cut.Step;
-import io.quorate.store.etcd.command.Notice;
+import io.quorate.store.etcd.notice.Notice;
 import io.quorate.store.etcd.request.Outcome;
 import java.util.Collection;
 import java.util.List;

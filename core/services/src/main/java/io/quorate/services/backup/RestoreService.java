@@ -24,9 +24,10 @@ import io.quorate.services.rpc.MethodTable;
 import io.quorate.services.rpc.Right;
 import io.quorate.services.rpc.Rpc;
 import io.quorate.services.rpc.Scope;
+import io.quorate.store.cluster.directory.GroupChanges;
 import io.quorate.store.cluster.directory.GroupDirectory;
 import io.quorate.store.cluster.directory.RestoreStep;
-import io.quorate.store.etcd.command.Action;
+import io.quorate.store.cluster.restore.GroupLoader;
 import io.quorate.store.etcd.command.Command;
 import io.quorate.store.etcd.request.Outcome;
 import java.util.List;
@@ -112,7 +113,7 @@ public final class RestoreService {
   }
 
   private void load(Rpc.Metadata metadata, ContinueRestoreRequest request, Rpc.Reply reply) {
-    var command = Command.of(Command.Type.LOAD_PART, Bytes.of(request.getPart().toByteArray()));
+    var command = Command.of(GroupLoader.LOAD_PART, Bytes.of(request.getPart().toByteArray()));
     findReplica(
         request.getId(),
         reply,
@@ -187,7 +188,7 @@ public final class RestoreService {
         isRecovery ? FeatureLevel.PLACEMENT : FeatureLevel.HOMES,
         Failure.NO_RESTORES_YET,
         call,
-        () -> served.propose(caller, new Action.RestoreGroup(step).command(), call));
+        () -> served.propose(caller, GroupChanges.command(step), call));
   }
 
   private Callback<Outcome> whenDone(Rpc.Reply reply, Consumer<Outcome.Done> then) {

@@ -4,11 +4,12 @@ import io.quorate.node.Callback;
 import io.quorate.node.GroupTasks;
 import io.quorate.node.Node;
 import io.quorate.services.groups.LoadingReplica;
-import io.quorate.store.KvStore;
-import io.quorate.store.auth.Authority;
+import io.quorate.store.ClusterView;
+import io.quorate.store.cluster.directory.GroupChanges;
 import io.quorate.store.cluster.directory.GroupEntry;
 import io.quorate.store.cluster.directory.RestoreStep;
-import io.quorate.store.etcd.command.Action;
+import io.quorate.store.cluster.restore.GroupLoader;
+import io.quorate.store.etcd.command.Authority;
 import io.quorate.store.etcd.request.Outcome;
 
 /// Cancels a restore whose command has stopped sending, so that its group does not stay forever.
@@ -20,13 +21,13 @@ public final class RestoreTimeout {
   private static final long PATIENCE_NANOS = 30_000_000_000L;
 
   private final Node<Outcome> node;
-  private final KvStore ofDefault;
+  private final ClusterView ofDefault;
   private final LoadingReplica replica;
   private long parts;
   private long idleNanos;
   private boolean wasInCharge;
 
-  public RestoreTimeout(Node<Outcome> node, KvStore ofDefault, LoadingReplica replica) {
+  public RestoreTimeout(Node<Outcome> node, ClusterView ofDefault, LoadingReplica replica) {
     this.node = node;
     this.ofDefault = ofDefault;
     this.replica = replica;
@@ -46,7 +47,7 @@ public final class RestoreTimeout {
       return;
     }
     long before = parts;
-    parts = replica.store().loadProgress().parts();
+    parts = replica.store().subject(GroupLoader.class).progress().parts();
     idleNanos = parts == before ? idleNanos + INTERVAL_NANOS : 0;
     // A new leader gets one interval to apply the parts that it has missed.
     boolean mayCancel = wasInCharge && isInCharge();
@@ -54,8 +55,7 @@ public final class RestoreTimeout {
     if (mayCancel && idleNanos >= PATIENCE_NANOS) {
       node.log(
           GroupEntry.logLine(replica.entry().name(), "cancelling a restore that gets no data"));
-      var cancel =
-          new Action.RestoreGroup(new RestoreStep.Cancel(replica.group().number())).command();
+      var cancel = GroupChanges.command(new RestoreStep.Cancel(replica.group().number()));
       node.group().propose(cancel.by(Authority.NODE).encode(), Callback.ignored());
     }
   }

@@ -11,14 +11,14 @@ import io.quorate.services.peers.Step;
 import io.quorate.services.rpc.Caller;
 import io.quorate.services.rpc.Rpc;
 import io.quorate.store.etcd.command.Command;
+import io.quorate.store.etcd.commit.TransactionRecord.Prepared;
+import io.quorate.store.etcd.commit.TransactionRecord.Reserved;
 import io.quorate.store.etcd.request.Footprint;
-import io.quorate.store.etcd.request.KeySet;
 import io.quorate.store.etcd.request.Outcome;
 import io.quorate.store.etcd.request.SeenRange;
 import io.quorate.store.etcd.request.TransactionId;
 import io.quorate.store.etcd.request.TransactionPart;
-import io.quorate.store.storage.mvcc.TransactionRecord.Prepared;
-import io.quorate.store.storage.mvcc.TransactionRecord.Reserved;
+import io.quorate.store.storage.mvcc.KeySet;
 import java.util.ArrayDeque;
 import java.util.List;
 import java.util.function.BooleanSupplier;
@@ -111,14 +111,16 @@ record LocalParticipant(ServedGroup group, BooleanSupplier isAbandoned) implemen
   private void confirm(List<SeenRange> reads, Callback<Outcome> call) {
     var store = group.store();
     var guard = store.transactions().guard(SeenRange.keysOf(reads));
-    store.confirm(
-        reads,
-        isAbandoned,
-        outcome -> {
-          guard.close();
-          var by = guard.lockedBy();
-          call.onResult(by == null ? outcome : new Outcome.Locked(by));
-        });
+    store
+        .reads()
+        .confirm(
+            reads,
+            isAbandoned,
+            outcome -> {
+              guard.close();
+              var by = guard.lockedBy();
+              call.onResult(by == null ? outcome : new Outcome.Locked(by));
+            });
   }
 
   /// Before the barrier, the replica may know transactions that ended long ago.

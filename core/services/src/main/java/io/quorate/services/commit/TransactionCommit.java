@@ -13,13 +13,14 @@ import io.quorate.services.peers.Step;
 import io.quorate.services.rpc.Caller;
 import io.quorate.services.rpc.SessionId;
 import io.quorate.store.etcd.command.Command;
-import io.quorate.store.etcd.command.TransactionCommands.Decide;
-import io.quorate.store.etcd.command.TransactionCommands.Prepare;
+import io.quorate.store.etcd.commit.TransactionCommands;
+import io.quorate.store.etcd.commit.TransactionCommands.Decide;
+import io.quorate.store.etcd.commit.TransactionCommands.Prepare;
+import io.quorate.store.etcd.commit.TransactionRecord.PreparedGroup;
 import io.quorate.store.etcd.request.Footprint;
 import io.quorate.store.etcd.request.Outcome;
 import io.quorate.store.etcd.request.TransactionId;
 import io.quorate.store.etcd.request.TransactionPart;
-import io.quorate.store.storage.mvcc.TransactionRecord.PreparedGroup;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -112,7 +113,7 @@ final class TransactionCommit {
 
   private void prepare(Share share, boolean waits, Runnable done) {
     var request = Prepare.CODEC.encode(new Prepare(id, sequence.acknowledged(), share.part));
-    var command = Command.of(Command.Type.TXN_PREPARE, request);
+    var command = Command.of(TransactionCommands.PREPARE, request);
     var call =
         step(
             outcome -> {
@@ -164,7 +165,7 @@ final class TransactionCommit {
     }
     var request =
         Decide.CODEC.encode(new Decide(id.coordinator(), shares.getFirst().part, prepares));
-    var command = SessionService.command(Command.Type.TXN_DECIDE, sequence, request);
+    var command = SessionService.command(TransactionCommands.DECIDE, sequence, request);
     var call =
         Callback.<Outcome>of(
             outcome -> {

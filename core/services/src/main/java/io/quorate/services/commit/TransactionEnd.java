@@ -7,9 +7,11 @@ import io.quorate.services.groups.ServedGroup;
 import io.quorate.services.peers.Step;
 import io.quorate.services.rpc.Caller;
 import io.quorate.store.etcd.command.Command;
-import io.quorate.store.etcd.command.TransactionCommands.Finish;
+import io.quorate.store.etcd.commit.TransactionCommands;
+import io.quorate.store.etcd.commit.TransactionCommands.Finish;
 import io.quorate.store.etcd.request.Outcome;
 import io.quorate.store.etcd.request.TransactionId;
+import io.quorate.store.etcd.session.SessionCommands;
 
 /// The last steps of a transaction across groups. Any node can take them, any number of times.
 public final class TransactionEnd {
@@ -26,7 +28,7 @@ public final class TransactionEnd {
       long acknowledged,
       Callback<Outcome> call) {
     var command =
-        new Command(Command.Type.SETTLE, id.session(), id.number(), acknowledged, Bytes.EMPTY);
+        new Command(SessionCommands.SETTLE, id.session(), id.number(), acknowledged, Bytes.EMPTY);
     coordinator.authorize(
         caller, command, call, encoded -> coordinator.group().propose(encoded, call));
   }
@@ -45,6 +47,7 @@ public final class TransactionEnd {
   static void finish(
       Participant participant, TransactionId id, long position, Callback<Outcome> call) {
     var request = Finish.CODEC.encode(new Finish(id, position));
-    participant.take(new Step.Propose(Command.of(Command.Type.TXN_FINISH, request).encode()), call);
+    participant.take(
+        new Step.Propose(Command.of(TransactionCommands.FINISH, request).encode()), call);
   }
 }

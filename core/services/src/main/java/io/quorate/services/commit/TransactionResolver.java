@@ -8,11 +8,11 @@ import io.quorate.services.groups.GroupRegistry;
 import io.quorate.services.groups.ServedGroup;
 import io.quorate.services.peers.Step;
 import io.quorate.store.etcd.command.Command;
-import io.quorate.store.etcd.command.TransactionCommands;
+import io.quorate.store.etcd.commit.TransactionCommands;
+import io.quorate.store.etcd.commit.TransactionRecord.Committed;
+import io.quorate.store.etcd.commit.TransactionRecord.Holding;
 import io.quorate.store.etcd.request.Outcome;
 import io.quorate.store.etcd.request.TransactionId;
-import io.quorate.store.storage.mvcc.TransactionRecord.Committed;
-import io.quorate.store.storage.mvcc.TransactionRecord.Holding;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -179,7 +179,7 @@ public final class TransactionResolver {
     if (!followed.isEmpty()) {
       var request = TransactionCommands.FORGET_CODEC.encode(followed);
       own.group()
-          .propose(Command.of(Command.Type.TXN_FORGET, request).encode(), Callback.ignored());
+          .propose(Command.of(TransactionCommands.FORGET, request).encode(), Callback.ignored());
     }
   }
 }

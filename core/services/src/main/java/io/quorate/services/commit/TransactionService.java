@@ -30,14 +30,15 @@ import io.quorate.services.rpc.RpcError;
 import io.quorate.services.rpc.Scope;
 import io.quorate.services.rpc.SessionId;
 import io.quorate.store.etcd.command.Command;
-import io.quorate.store.etcd.command.TransactionCommands.Reserve;
+import io.quorate.store.etcd.commit.TransactionCommands;
+import io.quorate.store.etcd.commit.TransactionCommands.Reserve;
 import io.quorate.store.etcd.request.Footprint;
-import io.quorate.store.etcd.request.KeyRange;
 import io.quorate.store.etcd.request.Outcome;
 import io.quorate.store.etcd.request.SeenRange;
 import io.quorate.store.etcd.request.TransactionId;
 import io.quorate.store.etcd.request.TransactionPart;
 import io.quorate.store.etcd.request.Validation;
+import io.quorate.store.storage.mvcc.KeyRange;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -476,7 +477,7 @@ public final class TransactionService {
     var next = left.getFirst();
     var command =
         Command.of(
-            Command.Type.TXN_RESERVE,
+            TransactionCommands.RESERVE,
             Reserve.CODEC.encode(new Reserve(id, acknowledged, next.ranges)));
     var call =
         ServedGroup.replyTo(

@@ -8,14 +8,14 @@ import io.quorate.node.Group;
 import io.quorate.node.Scheduler;
 import io.quorate.store.KvStore;
 import io.quorate.store.etcd.command.Action;
-import io.quorate.store.etcd.command.Command;
-import io.quorate.store.etcd.command.Notice;
+import io.quorate.store.etcd.notice.Notice;
 import io.quorate.store.etcd.query.PartOutcome;
 import io.quorate.store.etcd.query.RangePart;
 import io.quorate.store.etcd.request.Footprint;
-import io.quorate.store.etcd.request.KeyRange;
 import io.quorate.store.etcd.request.Outcome;
 import io.quorate.store.etcd.request.TransactionId;
+import io.quorate.store.state.apply.CommandTable;
+import io.quorate.store.storage.mvcc.KeyRange;
 import io.quorate.store.storage.mvcc.Keys;
 import java.util.ArrayList;
 import java.util.List;
@@ -93,7 +93,7 @@ public final class LockWaits {
     var proposal = new Proposal(command, isWanted, call);
     var pauses = notices.pauses();
     if (pauses.isEmpty()
-        || Command.typeOf(command).filter(type -> type.is(Action.Writing.class)).isEmpty()) {
+        || CommandTable.typeOf(command).filter(type -> type.is(Action.Writing.class)).isEmpty()) {
       proposal.attempt();
     } else if (pausedBytes >= MAX_PAUSED_BYTES) {
       call.onFailure(CallFailure.TOO_MANY_REQUESTS);
@@ -237,7 +237,7 @@ public final class LockWaits {
 
     @Override
     Footprint keys() {
-      return Action.of(command).footprint();
+      return CommandTable.actionOf(command).footprint();
     }
 
     @Override

@@ -5,7 +5,8 @@ import io.quorate.node.Group;
 import io.quorate.node.Scheduler;
 import io.quorate.store.KvStore;
 import io.quorate.store.etcd.command.Command;
-import io.quorate.store.etcd.command.Notice;
+import io.quorate.store.etcd.notice.Notice;
+import io.quorate.store.etcd.notice.NoticeCommands;
 import io.quorate.store.etcd.request.Footprint;
 import io.quorate.store.etcd.request.Outcome;
 import java.util.ArrayList;
@@ -34,7 +35,7 @@ public final class Notices {
   Notices(Scheduler node, Group<Outcome> group, KvStore store) {
     this.node = node;
     this.group = group;
-    store.observeNotices(this::onNotice);
+    store.observe(Notice.Observer.class, this::onNotice);
   }
 
   /// Publishes a notice, without any guarantee that it arrives.
@@ -53,7 +54,7 @@ public final class Notices {
   }
 
   private void propose(Notice notice, Consumer<Outcome> then) {
-    var command = Command.of(Command.Type.NOTICE, Notice.CODEC.encode(notice));
+    var command = Command.of(NoticeCommands.ANNOUNCE, Notice.CODEC.encode(notice));
     group.propose(command.encode(), Callback.of(then, why -> {}));
   }
 

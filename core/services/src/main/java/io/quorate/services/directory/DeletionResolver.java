@@ -4,8 +4,9 @@ import io.quorate.node.Callback;
 import io.quorate.node.GroupTasks;
 import io.quorate.node.Node;
 import io.quorate.services.groups.ServedGroup;
+import io.quorate.store.cluster.directory.GroupChanges;
+import io.quorate.store.cluster.directory.GroupDeletion;
 import io.quorate.store.etcd.command.Command;
-import io.quorate.store.etcd.command.GroupDeletion;
 import io.quorate.store.etcd.request.Outcome;
 
 /// Finishes the deletion of a group. A deletion first closes the group in its own log, and then
@@ -29,7 +30,6 @@ public final class DeletionResolver {
 
   private void remove() {
     var request = GroupDeletion.CODEC.encode(new GroupDeletion(own.name(), own.number()));
-    node.group()
-        .propose(Command.ofNode(Command.Type.DELETE_GROUP, request).encode(), Callback.ignored());
+    node.group().propose(Command.ofNode(GroupChanges.DELETE, request).encode(), Callback.ignored());
   }
 }

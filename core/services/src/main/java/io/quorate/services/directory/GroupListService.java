@@ -24,6 +24,7 @@ import io.quorate.services.rpc.RpcMethods;
 import io.quorate.services.rpc.Scope;
 import io.quorate.store.cluster.directory.GroupLimits;
 import io.quorate.store.cluster.directory.Placement;
+import io.quorate.store.etcd.command.GroupKind;
 import java.util.ArrayList;
 
 /// Lists the groups that a caller may use, with the state of their replicas on this node. For a
@@ -131,20 +132,20 @@ public final class GroupListService {
         statusOf(here.name(), replica.era())
             .setLeaderNodeId(leader == null ? 0 : leader.node())
             .setRevision(store.revision())
-            .setSizeOnDisk(store.bytesOnDisk())
-            .setSizeInUse(store.bytesInUse())
+            .setSizeOnDisk(store.disk().bytesOnDisk())
+            .setSizeInUse(store.disk().bytesInUse())
             .setApplied(replica.applied())
             .setCallsPerSecond((int) Math.ceil(here.load().callsPerSecond(served.node().now())));
-    if (store.isTree()) {
+    if (store.kind() == GroupKind.TREE) {
       var counts = here.treeCounts();
       status.setTree(
           TreeFigures.newBuilder()
-              .setSessions(store.leases().size())
+              .setSessions(store.leases().ttls().size())
               .setZnodes(counts.znodes())
               .setConnections(counts.connections())
               .setWatches(counts.watches()));
     }
-    for (var alarm : store.alarms()) {
+    for (var alarm : store.alarms().raised()) {
       status.addAlarms(
           AlarmMember.newBuilder()
               .setMemberID(alarm.node())

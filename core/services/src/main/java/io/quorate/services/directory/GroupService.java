@@ -21,11 +21,12 @@ import io.quorate.services.rpc.MethodTable;
 import io.quorate.services.rpc.Right;
 import io.quorate.services.rpc.Rpc;
 import io.quorate.services.rpc.Scope;
+import io.quorate.store.cluster.directory.GroupChanges;
+import io.quorate.store.cluster.directory.GroupDeletion;
 import io.quorate.store.cluster.directory.GroupEntry;
 import io.quorate.store.cluster.directory.GroupSetup;
-import io.quorate.store.etcd.command.Action;
 import io.quorate.store.etcd.command.Command;
-import io.quorate.store.etcd.command.GroupDeletion;
+import io.quorate.store.etcd.commit.TransactionCommands;
 import io.quorate.store.etcd.request.Outcome;
 import java.util.List;
 import java.util.OptionalInt;
@@ -70,7 +71,7 @@ public final class GroupService {
     }
     propose(
         metadata.caller(),
-        Command.of(Command.Type.CREATE_GROUP, Action.CreateGroup.CODEC.encode(creation)),
+        Command.of(GroupChanges.CREATE, GroupChanges.CreateGroup.CODEC.encode(creation)),
         creation.setup(),
         header ->
             reply.complete(
@@ -95,10 +96,11 @@ public final class GroupService {
       reply.fail(Code.INVALID_ARGUMENT, "quorate: " + e.getMessage());
       return;
     }
-    var change = Action.SetUpGroup.CODEC.encode(new Action.SetUpGroup(request.getName(), setup));
+    var change =
+        GroupChanges.SetUpGroup.CODEC.encode(new GroupChanges.SetUpGroup(request.getName(), setup));
     propose(
         metadata.caller(),
-        Command.of(Command.Type.SET_UP_GROUP, change),
+        Command.of(GroupChanges.SET_UP, change),
         setup,
         header -> {
           Runnable answer =
@@ -148,7 +150,7 @@ public final class GroupService {
   /// Waits until no transaction across groups needs the group, and closes it for further ones.
   private void endTransactions(
       Caller caller, ServedGroup deleted, long since, Rpc.Reply reply, Runnable then) {
-    var close = Command.of(Command.Type.TXN_CLOSE, Bytes.EMPTY);
+    var close = Command.of(TransactionCommands.CLOSE, Bytes.EMPTY);
     var call =
         ServedGroup.replyTo(
             reply,
@@ -193,7 +195,7 @@ public final class GroupService {
     propose(
         caller,
         Command.of(
-            Command.Type.DELETE_GROUP, GroupDeletion.CODEC.encode(new GroupDeletion(name, number))),
+            GroupChanges.DELETE, GroupDeletion.CODEC.encode(new GroupDeletion(name, number))),
         GroupSetup.NOTHING,
         header -> reply.complete(DeleteGroupResponse.newBuilder().setHeader(header)),
         reply);

@@ -10,11 +10,11 @@ import io.quorate.services.groups.ServedGroup;
 import io.quorate.services.placement.NodeLoads;
 import io.quorate.services.rpc.Rpc;
 import io.quorate.store.cluster.directory.ClusterPlan;
+import io.quorate.store.cluster.directory.GroupChanges;
 import io.quorate.store.cluster.directory.GroupEntry;
 import io.quorate.store.cluster.directory.GroupLimits;
 import io.quorate.store.cluster.directory.Target;
 import io.quorate.store.cluster.directory.Zoning;
-import io.quorate.store.etcd.command.Action;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -28,7 +28,7 @@ public final class NewGroups {
   }
 
   /// Returns null after it has failed the call.
-  public Action.@Nullable CreateGroup of(CreateGroupRequest request, Rpc.Reply reply) {
+  public GroupChanges.@Nullable CreateGroup of(CreateGroupRequest request, Rpc.Reply reply) {
     var own = served.group().replica().era();
     var voters = staying(own.voters());
     // The removal of another node would wait forever for a group without a quorum.
@@ -48,7 +48,7 @@ public final class NewGroups {
               ? firstEra(request.getProtocol(), own, voters, learners(own), zoning)
               : firstEra(
                   request.getProtocol(), own, placed(limits, own, voters), List.of(), zoning);
-      return new Action.CreateGroup(new GroupEntry(0, request.getName(), era), setup);
+      return new GroupChanges.CreateGroup(new GroupEntry(0, request.getName(), era), setup);
     } catch (IllegalArgumentException e) {
       reply.fail(Code.INVALID_ARGUMENT, "quorate: " + e.getMessage());
       return null;

@@ -9,6 +9,7 @@ import io.quorate.node.Node;
 import io.quorate.node.NodeProgress;
 import io.quorate.services.groups.ServedGroup;
 import io.quorate.services.placement.MoveHistory;
+import io.quorate.store.etcd.command.GroupKind;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.Map;
@@ -34,12 +35,16 @@ public final class RecentWork {
     var report = OverviewResponse.newBuilder().addAllMoves(moves.latest(node.now()));
     for (var group : groups.get()) {
       int calls = (int) Math.ceil(group.load().callsPerSecond(node.now()));
-      if (calls > 0 || group.isMachine()) {
+      boolean leadsMachine =
+          group.number() != Node.DEFAULT_GROUP
+              && group.store().kind() == GroupKind.MACHINE_LOG
+              && group.group().isLeader();
+      if (calls > 0 || leadsMachine) {
         report.addGroups(
             GroupActivity.newBuilder()
                 .setGroup(group.name())
                 .setCallsPerSecond(calls)
-                .setIsMachine(group.isMachine()));
+                .setIsMachine(leadsMachine));
       }
     }
     return Bytes.of(report.build().toByteArray());

@@ -9,9 +9,9 @@ import io.quorate.services.rpc.MethodTable;
 import io.quorate.services.rpc.Right;
 import io.quorate.services.rpc.Rpc;
 import io.quorate.services.rpc.Scope;
-import io.quorate.store.etcd.command.Command;
+import io.quorate.store.etcd.alarm.Alarm;
+import io.quorate.store.etcd.alarm.Alarms;
 import io.quorate.store.etcd.request.Request.ChangeAlarm;
-import io.quorate.store.storage.mvcc.Alarm;
 import java.util.List;
 
 /// etcd's `Alarm`: lists, raises and disarms alarms (etcd-M4, M5).
@@ -41,13 +41,13 @@ final class AlarmService {
     switch (request.action()) {
       case GET -> served.afterBarrier(reply, () -> list(request.type(), reply));
       case ACTIVATE, DEACTIVATE ->
-          served.propose(Command.Type.ALARM, metadata, request, bytes, served.replyTo(reply));
+          served.propose(Alarms.CHANGE, metadata, request, bytes, served.replyTo(reply));
       case UNKNOWN -> answer(List.of(), reply);
     }
   }
 
   private void list(long type, Rpc.Reply reply) {
-    var raised = served.store().alarms();
+    var raised = served.store().alarms().raised();
     answer(
         type == 0 ? raised : raised.stream().filter(alarm -> alarm.type() == type).toList(), reply);
   }

@@ -13,7 +13,7 @@ import io.quorate.services.rpc.Reader;
 import io.quorate.services.rpc.Right;
 import io.quorate.services.rpc.Rpc;
 import io.quorate.services.rpc.Scope;
-import io.quorate.store.auth.Rights;
+import io.quorate.store.cluster.users.Rights;
 import java.util.List;
 import java.util.function.Supplier;
 
@@ -101,8 +101,8 @@ final class InspectService {
             .setLast(status.last())
             .setRevision(store.revision())
             .setCompactRevision(store.compacted())
-            .setSizeOnDisk(store.bytesOnDisk())
-            .setSizeInUse(store.bytesInUse())
+            .setSizeOnDisk(store.disk().bytesOnDisk())
+            .setSizeInUse(store.disk().bytesInUse())
             .setFeatureLevel(store.featureLevel());
     for (var peer : status.peers()) {
       response.addPeers(

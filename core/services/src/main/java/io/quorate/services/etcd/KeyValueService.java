@@ -13,11 +13,13 @@ import io.quorate.services.rpc.MethodTable;
 import io.quorate.services.rpc.Right;
 import io.quorate.services.rpc.Rpc;
 import io.quorate.services.rpc.Scope;
-import io.quorate.store.etcd.command.Command;
-import io.quorate.store.etcd.request.KeyRange;
+import io.quorate.store.etcd.command.CommandType;
+import io.quorate.store.etcd.compaction.CompactionCommands;
+import io.quorate.store.etcd.keys.KeyCommands;
 import io.quorate.store.etcd.request.Outcome;
 import io.quorate.store.etcd.request.Request;
 import io.quorate.store.etcd.request.Validation;
+import io.quorate.store.storage.mvcc.KeyRange;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
@@ -61,7 +63,7 @@ final class KeyValueService {
 
   /// Checks the quota of a write, validates it and proposes it, in etcd's order (etcd-8).
   private void write(
-      Command.Type type, Rpc.Metadata metadata, Request request, Bytes bytes, Rpc.Reply reply) {
+      CommandType type, Rpc.Metadata metadata, Request request, Bytes bytes, Rpc.Reply reply) {
     quota.admit(
         request,
         reply,
@@ -85,17 +87,17 @@ final class KeyValueService {
   }
 
   private void put(Rpc.Metadata metadata, Request.Put put, Bytes bytes, Rpc.Reply reply) {
-    write(Command.Type.PUT, metadata, put, bytes, reply);
+    write(KeyCommands.PUT, metadata, put, bytes, reply);
   }
 
   private void deleteRange(
       Rpc.Metadata metadata, Request.DeleteRange delete, Bytes bytes, Rpc.Reply reply) {
-    write(Command.Type.DELETE_RANGE, metadata, delete, bytes, reply);
+    write(KeyCommands.DELETE_RANGE, metadata, delete, bytes, reply);
   }
 
   private void txn(Rpc.Metadata metadata, Request.Txn txn, Bytes bytes, Rpc.Reply reply) {
     if (!txn.isReadOnly()) {
-      write(Command.Type.TXN, metadata, txn, bytes, reply);
+      write(KeyCommands.TXN, metadata, txn, bytes, reply);
     } else if (isValid(txn, reply)) {
       reads.begin(
           metadata.consistency(),
@@ -106,7 +108,7 @@ final class KeyValueService {
                   metadata.consistency(),
                   txn.isSerializable(),
                   keysOf(txn),
-                  then -> served.store().read(txn, reply::isCancelled, then),
+                  then -> served.store().reads().read(txn, reply::isCancelled, then),
                   reply));
     }
   }
@@ -122,7 +124,7 @@ final class KeyValueService {
                   metadata.consistency(),
                   range.serializable(),
                   range.revision() > 0 ? List.of() : List.of(range.keys()),
-                  then -> served.store().range(range, reply::isCancelled, then),
+                  then -> served.store().reads().range(range, reply::isCancelled, then),
                   reply));
     }
   }
@@ -174,7 +176,7 @@ final class KeyValueService {
     }
     var answer = served.replyTo(reply);
     served.propose(
-        Command.Type.COMPACT,
+        CompactionCommands.COMPACT,
         metadata,
         compact,
         bytes,
@@ -182,7 +184,10 @@ final class KeyValueService {
           @Override
           public void onResult(Outcome outcome) {
             if (compact.physical() && isCompacted(outcome)) {
-              served.store().whenPurged(served.store().compacted(), () -> answer.onResult(outcome));
+              served
+                  .store()
+                  .disk()
+                  .whenPurged(served.store().compacted(), () -> answer.onResult(outcome));
             } else {
               answer.onResult(outcome);
             }

@@ -25,11 +25,12 @@ import io.quorate.services.rpc.Rpc;
 import io.quorate.services.rpc.RpcError;
 import io.quorate.services.rpc.Scope;
 import io.quorate.services.rpc.StreamRpc;
-import io.quorate.store.auth.User;
+import io.quorate.store.cluster.users.User;
 import io.quorate.store.etcd.command.Command;
-import io.quorate.store.etcd.request.KeySet;
+import io.quorate.store.etcd.lease.LeaseCommands;
 import io.quorate.store.etcd.request.Outcome;
 import io.quorate.store.etcd.request.Request;
+import io.quorate.store.storage.mvcc.KeySet;
 
 /// etcd's `Lease` (etcd-153 to 168). Grants and revocations are proposed. Renewals and remaining
 /// times come from the lessor.
@@ -84,7 +85,7 @@ final class LeaseService {
     if (asked.ttlSeconds() > Request.LeaseGrant.MAX_TTL) {
       reply.fail(Failure.LEASE_TTL_TOO_LARGE);
     } else if (metadata.caller().home() != User.NO_HOME
-        && served.store().leases().size() >= OwnerLimits.MAX_LEASES) {
+        && served.store().leases().ttls().size() >= OwnerLimits.MAX_LEASES) {
       reply.fail(OwnerLimits.TOO_MANY_LEASES);
     } else {
       grant(Math.max(asked.ttlSeconds(), lessor.minTtlSeconds()), asked.id(), metadata, reply);
@@ -97,7 +98,7 @@ final class LeaseService {
     var grant = new Request.LeaseGrant(ttlSeconds, id == 0 ? pick() : id);
     var answer = served.replyTo(reply);
     served.propose(
-        Command.Type.LEASE_GRANT,
+        LeaseCommands.GRANT,
         metadata,
         grant,
         grant.encode(),
@@ -120,7 +121,7 @@ final class LeaseService {
 
   private void revoke(
       Rpc.Metadata metadata, Request.LeaseRevoke revoke, Bytes bytes, Rpc.Reply reply) {
-    served.propose(Command.Type.LEASE_REVOKE, metadata, revoke, bytes, served.replyTo(reply));
+    served.propose(LeaseCommands.REVOKE, metadata, revoke, bytes, served.replyTo(reply));
   }
 
   private StreamRpc.Requests tie(Rpc.Metadata metadata, StreamRpc.Responses responses) {
@@ -132,7 +133,7 @@ final class LeaseService {
     var request = LeaseRevokeRequest.newBuilder().setID(lease).build().toByteArray();
     served.propose(
         caller,
-        Command.of(Command.Type.LEASE_REVOKE, Bytes.of(request)),
+        Command.of(LeaseCommands.REVOKE, Bytes.of(request)),
         Callback.of(
             outcome -> {
               if (outcome instanceof Outcome.Failed(var why) && why == Failure.POLICY_CHANGED) {
@@ -161,6 +162,7 @@ final class LeaseService {
                 _ -> {
                   served
                       .store()
+                      .reads()
                       .leaseKeys(
                           lease,
                           readable,
@@ -225,6 +227,7 @@ final class LeaseService {
     }
     served
         .store()
+        .reads()
         .checkLeasedKeys(
             readable(metadata),
             reply::isCancelled,

@@ -73,8 +73,8 @@ final class MaintenanceService {
             .setVersion(EtcdServices.API_VERSION)
             .setStorageVersion(EtcdServices.API_VERSION)
             // Never 0, because `etcdctl` divides by it (etcd-M3).
-            .setDbSize(Math.max(1, store.bytesOnDisk()))
-            .setDbSizeInUse(store.bytesInUse())
+            .setDbSize(Math.max(1, store.disk().bytesOnDisk()))
+            .setDbSizeInUse(store.disk().bytesInUse())
             .setDbSizeQuota(quota.limitBytes())
             .setRaftIndex(replica.decided())
             .setRaftAppliedIndex(replica.applied())
@@ -86,7 +86,7 @@ final class MaintenanceService {
     } else {
       response.setLeader(leader.node());
     }
-    for (var alarm : store.alarms()) {
+    for (var alarm : store.alarms().raised()) {
       response.addErrors(
           "memberID:%s alarm:%s ".formatted(Long.toUnsignedString(alarm.node()), alarm.name()));
     }
@@ -97,6 +97,7 @@ final class MaintenanceService {
     long start = served.node().now();
     served
         .store()
+        .reads()
         .hash(
             request.getRevision(),
             reply::isCancelled,
@@ -110,14 +111,14 @@ final class MaintenanceService {
   }
 
   private void hash(Rpc.Metadata metadata, Bytes bytes, Rpc.Reply reply) {
-    served.store().hashAll(reply::isCancelled, outcome -> served.answer(outcome, reply));
+    served.store().reads().hashAll(reply::isCancelled, outcome -> served.answer(outcome, reply));
   }
 
   /// Answers when the space is free, so that an alarm can be disarmed afterwards. Reads and writes
   /// continue meanwhile (etcd-M10).
   private void defragment(Rpc.Metadata metadata, Bytes bytes, Rpc.Reply reply) {
     served.log("defragmenting: the storage frees the space of removed data");
-    long before = served.store().bytesOnDisk();
+    long before = served.store().disk().bytesOnDisk();
     served
         .store()
         .defragment(
@@ -129,7 +130,7 @@ final class MaintenanceService {
               }
               served.log(
                   "defragmented: the storage takes up %s bytes, before %s"
-                      .formatted(served.store().bytesOnDisk(), before));
+                      .formatted(served.store().disk().bytesOnDisk(), before));
               reply.complete(Bytes.EMPTY);
             });
   }

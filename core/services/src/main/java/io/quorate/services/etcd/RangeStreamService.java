@@ -124,7 +124,7 @@ final class RangeStreamService {
 
     private void readWhole(Request.Range asked) {
       Consumer<Consumer<Outcome>> read =
-          then -> served.store().range(asked, this::isCancelled, then);
+          then -> served.store().reads().range(asked, this::isCancelled, then);
       if (ignoresLocks(asked)) {
         read.accept(this::sendWhole);
       } else {
@@ -154,11 +154,15 @@ final class RangeStreamService {
             .locks()
             .readPart(
                 asked.keys(),
-                then -> served.store().rangePart(asked, null, size, this::isCancelled, then),
+                then ->
+                    served.store().reads().rangePart(asked, null, size, this::isCancelled, then),
                 part -> read(asked, part));
       } else {
         // Further parts have the revision of the first one.
-        served.store().rangePart(asked, place, size, this::isCancelled, part -> read(asked, part));
+        served
+            .store()
+            .reads()
+            .rangePart(asked, place, size, this::isCancelled, part -> read(asked, part));
       }
     }
 

@@ -2,7 +2,7 @@ package io.quorate.services.etcd;
 
 import io.quorate.api.WatchCreateRequest;
 import io.quorate.base.Bytes;
-import io.quorate.store.etcd.request.KeyRange;
+import io.quorate.store.storage.mvcc.KeyRange;
 
 /// The keys that a request to create a watcher means.
 final class WatchedKeys {

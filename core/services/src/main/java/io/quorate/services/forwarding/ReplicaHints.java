@@ -10,7 +10,7 @@ import io.quorate.api.ResponseHeader;
 import io.quorate.api.WatchGrpc;
 import io.quorate.api.quorate.QueuesGrpc;
 import io.quorate.base.Bytes;
-import io.quorate.store.KvStore;
+import io.quorate.store.ClusterView;
 import java.io.IOException;
 import java.util.List;
 import java.util.stream.Stream;
@@ -39,10 +39,10 @@ public final class ReplicaHints {
   /// A response in two parts, so that its body is not copied.
   record Response(Bytes head, Bytes body) {}
 
-  private final KvStore ofDefault;
+  private final ClusterView ofDefault;
 
   /// @param ofDefault the store of the group `default`
-  public ReplicaHints(KvStore ofDefault) {
+  public ReplicaHints(ClusterView ofDefault) {
     this.ofDefault = ofDefault;
   }
 

@@ -5,7 +5,7 @@ import static io.quorate.base.InvariantException.require;
 import io.quorate.base.Bytes;
 import io.quorate.node.calls.Call;
 import io.quorate.services.rpc.Unread;
-import io.quorate.store.auth.User;
+import io.quorate.store.cluster.users.User;
 import java.util.ArrayDeque;
 import java.util.List;
 

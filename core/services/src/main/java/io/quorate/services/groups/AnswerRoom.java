@@ -72,7 +72,7 @@ public final class AnswerRoom {
 
   /// A repeated command always has room. So has one that acknowledges as much as it may add.
   boolean hasRoom(Caller caller, SessionId.Sequence sequence, boolean isSettling) {
-    var sessions = served.store().sessions();
+    var sessions = served.store().subject(Sessions.class);
     long user = userOf(caller);
     long free = WriteLimits.MAX_ANSWER_BYTES - sessions.answerBytes() - underWay;
     long needed = 0;
@@ -119,7 +119,7 @@ public final class AnswerRoom {
 
   /// Names the leases whose sessions take up most, if the answers fill much of the room.
   public Optional<String> warning() {
-    var sessions = served.store().sessions();
+    var sessions = served.store().subject(Sessions.class);
     if (sessions.answerBytes() < WARNING_BYTES) {
       return Optional.empty();
     }

@@ -417,7 +417,8 @@ public final class GroupRegistry {
 
   /// The number of groups in which an alarm is raised.
   public int withAlarm() {
-    return (int) served.values().stream().filter(each -> !each.store().alarms().isEmpty()).count();
+    return (int)
+        served.values().stream().filter(each -> !each.store().alarms().raised().isEmpty()).count();
   }
 
   /// The groups that are open here, with `default` as the first one.

@@ -3,8 +3,10 @@ package io.quorate.services.groups;
 import io.quorate.node.Node;
 import io.quorate.replica.DiskRoom;
 import io.quorate.store.KvStore;
-import io.quorate.store.SharedMemory;
 import io.quorate.store.etcd.request.Outcome;
+import io.quorate.store.storage.SharedMemory;
+import io.quorate.store.storage.StoreLimits;
+import io.quorate.store.storage.StorePorts;
 import io.quorate.store.storage.engine.GroupEngines;
 import java.util.Map;
 import java.util.TreeMap;
@@ -12,9 +14,9 @@ import java.util.function.BiConsumer;
 
 /// Opens the key-value stores of a node's groups, during one life of the node.
 public final class KvStores implements Node.StateMachines<Outcome> {
-  private final KvStore.Ports ports;
+  private final StorePorts ports;
   private final GroupEngines ofOthers;
-  private final KvStore.Limits limits;
+  private final StoreLimits limits;
   private final SharedMemory shared;
   private final BiConsumer<Integer, KvStore> onOpened;
 
@@ -23,9 +25,9 @@ public final class KvStores implements Node.StateMachines<Outcome> {
 
   /// Stores whose other groups together may cache as much as the group `default`.
   public KvStores(
-      KvStore.Ports ports,
+      StorePorts ports,
       GroupEngines ofOthers,
-      KvStore.Limits limits,
+      StoreLimits limits,
       BiConsumer<Integer, KvStore> onOpened) {
     this(ports, ofOthers, limits, limits.versionCacheBytes() + limits.valueCacheBytes(), onOpened);
   }
@@ -37,9 +39,9 @@ public final class KvStores implements Node.StateMachines<Outcome> {
   /// @param otherCacheBytes the limit for the caches of all other groups together
   /// @param onOpened takes each store with the number of its group, before it applies a command
   public KvStores(
-      KvStore.Ports ports,
+      StorePorts ports,
       GroupEngines ofOthers,
-      KvStore.Limits limits,
+      StoreLimits limits,
       long otherCacheBytes,
       BiConsumer<Integer, KvStore> onOpened) {
     this.ports = ports;
@@ -55,7 +57,7 @@ public final class KvStores implements Node.StateMachines<Outcome> {
         group == Node.DEFAULT_GROUP
             ? KvStore.open(ports, limits, disk, directory)
             : KvStore.open(
-                new KvStore.Ports(
+                new StorePorts(
                     ofOthers.of(group),
                     ports.storage(),
                     ports.readers().rotated(group),

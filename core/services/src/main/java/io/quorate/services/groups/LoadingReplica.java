@@ -3,12 +3,13 @@ package io.quorate.services.groups;
 import io.quorate.node.Group;
 import io.quorate.store.KvStore;
 import io.quorate.store.cluster.directory.GroupEntry;
+import io.quorate.store.cluster.restore.GroupLoader;
 import io.quorate.store.etcd.request.Outcome;
 
 /// The replica of a restored group, until the group has its name and this replica has all data. It
 /// has no services. So no call reads it, no lease expires, and nothing compacts it.
 public record LoadingReplica(GroupEntry entry, Group<Outcome> group, KvStore store) {
   public boolean isComplete() {
-    return store.loadProgress().isComplete();
+    return store.subject(GroupLoader.class).progress().isComplete();
   }
 }

@@ -5,11 +5,13 @@ import io.quorate.node.CallFailure;
 import io.quorate.node.Callback;
 import io.quorate.services.rpc.Rpc;
 import io.quorate.store.cluster.directory.GroupEntry;
+import io.quorate.store.etcd.alarm.Alarm;
+import io.quorate.store.etcd.alarm.Alarms;
 import io.quorate.store.etcd.command.Command;
+import io.quorate.store.etcd.command.GroupKind;
 import io.quorate.store.etcd.request.Outcome;
 import io.quorate.store.etcd.request.QuotaCost;
 import io.quorate.store.etcd.request.Request;
-import io.quorate.store.storage.mvcc.Alarm;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
@@ -88,7 +90,8 @@ public final class Quota {
   /// The size up to which a conversion of old data may let the storage grow. Writes keep a quarter
   /// of the quota, and half of the disk's room.
   public long bytesForConversion() {
-    long byDisk = served.store().bytesInUse() + served.node().diskStates().space().roomBytes() / 2;
+    long byDisk =
+        served.store().disk().bytesInUse() + served.node().diskStates().space().roomBytes() / 2;
     return limitBytes < 0 ? byDisk : Math.min(byDisk, limitBytes / 4 * 3);
   }
 
@@ -117,7 +120,7 @@ public final class Quota {
     if (!lacksDiskSpace()) {
       deletesSince = null;
     } else if (deletesSince == null || deletesSince.compacted != store.compacted()) {
-      deletesSince = new FirstDelete(store.compacted(), store.space().countedBytes());
+      deletesSince = new FirstDelete(store.compacted(), store.disk().space().countedBytes());
     }
     boolean wasRefusing = hasRefusedDelete;
     hasRefusedDelete = refusesDeletes();
@@ -134,7 +137,7 @@ public final class Quota {
     long allowedBytes = served.node().diskStates().space().reserveBytes() / DELETES_PART;
     return deletesSince != null
         && deletesSince.compacted == store.compacted()
-        && store.space().countedBytes() - deletesSince.countedBytes > allowedBytes
+        && store.disk().space().countedBytes() - deletesSince.countedBytes > allowedBytes
         && lacksDiskSpace();
   }
 
@@ -152,10 +155,11 @@ public final class Quota {
   private boolean takeRoom(long cost, long mostBytes) {
     if (lacksDiskSpace()) {
       return false;
-    } else if (limitBytes < 0 || served.store().bytesInUse() + cost < limitBytes) {
+    } else if (limitBytes < 0 || served.store().disk().bytesInUse() + cost < limitBytes) {
       creditedBytes = 0;
       return true;
-    } else if (served.store().isPurging() && creditedBytes + mostBytes <= limitBytes / SLACK_PART) {
+    } else if (served.store().disk().isPurging()
+        && creditedBytes + mostBytes <= limitBytes / SLACK_PART) {
       creditedBytes += mostBytes;
       return true;
     }
@@ -173,7 +177,7 @@ public final class Quota {
   private void judge(Doubtful write) {
     if (takeRoom(write.cost, write.mostBytes)) {
       write.admit.run();
-    } else if (lacksDiskSpace() || served.store().isPurging()) {
+    } else if (lacksDiskSpace() || served.store().disk().isPurging()) {
       write.refuse.run();
     } else {
       creditedBytes = 0;
@@ -223,7 +227,8 @@ public final class Quota {
 
   private boolean hasRoomBesideOthers() {
     long slack = Math.max(limitBytes / SLACK_PART, MIN_SLACK_BYTES);
-    return reservedBytes == 0 || served.store().bytesInUse() + reservedBytes - slack < limitBytes;
+    return reservedBytes == 0
+        || served.store().disk().bytesInUse() + reservedBytes - slack < limitBytes;
   }
 
   private void start(Write write) {
@@ -260,7 +265,7 @@ public final class Quota {
 
   /// Raises the alarm first, so that a client that was refused finds it raised.
   private void refuseWithAlarm(Runnable refuse) {
-    if (served.store().alarms().contains(noSpaceAlarm())) {
+    if (served.store().alarms().raised().contains(noSpaceAlarm())) {
       refuse.run();
       return;
     }
@@ -278,20 +283,20 @@ public final class Quota {
   private void raiseAlarm() {
     var option = GroupEntry.option(served.name());
     var remedy =
-        served.store().isTree()
+        served.store().kind() == GroupKind.TREE
             ? "delete znodes, or raise the quota with quorate group set"
             : "delete keys, then run quorate compact REVISION%s and quorate alarm disarm%s"
                 .formatted(option, option);
     served.log(
         "storage takes up %s bytes, and a write would reach the quota of %s: the alarm NOSPACE is raised, and writes are refused; %s"
-            .formatted(served.store().bytesInUse(), limitBytes, remedy));
+            .formatted(served.store().disk().bytesInUse(), limitBytes, remedy));
     var raise =
         new Request.ChangeAlarm(
             Request.ChangeAlarm.Action.ACTIVATE, served.node().id(), Alarm.NO_SPACE);
     served
         .group()
         .propose(
-            Command.ofNode(Command.Type.ALARM, raise.encode()).encode(),
+            Command.ofNode(Alarms.CHANGE, raise.encode()).encode(),
             Callback.of(_ -> answer(), _ -> answer()));
   }
 

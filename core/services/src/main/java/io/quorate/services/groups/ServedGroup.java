@@ -19,9 +19,11 @@ import io.quorate.services.rpc.MethodTable;
 import io.quorate.services.rpc.Rpc;
 import io.quorate.services.rpc.RpcMethods;
 import io.quorate.store.KvStore;
-import io.quorate.store.auth.Authority;
 import io.quorate.store.cluster.directory.GroupEntry;
+import io.quorate.store.etcd.command.Authority;
 import io.quorate.store.etcd.command.Command;
+import io.quorate.store.etcd.command.CommandType;
+import io.quorate.store.etcd.command.GroupKind;
 import io.quorate.store.etcd.request.Outcome;
 import io.quorate.store.etcd.request.Request;
 import io.quorate.store.etcd.request.Validation;
@@ -58,7 +60,6 @@ public final class ServedGroup {
   private final LeaderlessStreams leaderless;
   private final GroupLoad load = new GroupLoad();
   private final TreeCounts treeCounts = new TreeCounts();
-  private boolean isMachine;
   private long termsBefore;
 
   /// @param maxRequestBytes maximum size of a command
@@ -141,18 +142,9 @@ public final class ServedGroup {
   /// only once its feature level has risen.
   public boolean mayBeTree() {
     return number() != Node.DEFAULT_GROUP
-        && (store().isTree()
+        && (store().kind() == GroupKind.TREE
             || store().revision() == 1
             || !FeatureLevel.TREES.isReachedAt(store().featureLevel()));
-  }
-
-  /// Whether the group is the log of a user's state machine. Only its leader knows.
-  public boolean isMachine() {
-    return isMachine && group().isLeader();
-  }
-
-  public void markMachine(boolean hasHead) {
-    isMachine = hasHead;
   }
 
   public TreeCounts treeCounts() {
@@ -256,7 +248,7 @@ public final class ServedGroup {
   ///
   /// @param bytes the encoded request
   public void propose(
-      Command.Type type,
+      CommandType type,
       Rpc.Metadata metadata,
       Request request,
       Bytes bytes,
@@ -279,14 +271,14 @@ public final class ServedGroup {
     var tooLarge = Validation.checkSize(command.lengthWithoutUser(), maxRequestBytes);
     if (tooLarge != null) {
       call.onResult(new Outcome.Failed(tooLarge));
-    } else if (store.refusal(request) == null) {
+    } else if (store.alarms().refusal(request) == null) {
       propose(caller, command, call);
     } else {
       // The alarm may already have been disarmed at another node.
       afterBarrier(
           call,
           () -> {
-            var refusal = store.refusal(request);
+            var refusal = store.alarms().refusal(request);
             if (refusal == null) {
               propose(caller, command, call);
             } else {

@@ -23,7 +23,9 @@ import io.quorate.services.rpc.Rpc;
 import io.quorate.services.rpc.Scope;
 import io.quorate.services.rpc.SessionId;
 import io.quorate.store.etcd.command.Command;
+import io.quorate.store.etcd.command.CommandType;
 import io.quorate.store.etcd.request.Outcome;
+import io.quorate.store.etcd.session.SessionCommands;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -60,7 +62,7 @@ public final class SessionService {
   }
 
   /// The command for a request of a session.
-  public static Command command(Command.Type type, SessionId.Sequence sequence, Bytes request) {
+  public static Command command(CommandType type, SessionId.Sequence sequence, Bytes request) {
     return new Command(
         type, sequence.session().number(), sequence.number(), sequence.acknowledged(), request);
   }
@@ -113,7 +115,7 @@ public final class SessionService {
   private void open(Rpc.Metadata metadata, OpenSessionRequest request, Rpc.Reply reply) {
     var lease = new WireWriter(Long.BYTES);
     lease.u64(request.getLeaseId());
-    var command = Command.of(Command.Type.OPEN_SESSION, lease.toBytes());
+    var command = Command.of(SessionCommands.OPEN, lease.toBytes());
     var call = ServedGroup.replyTo(reply, outcome -> onOpened(outcome, reply));
     admit(call, () -> served.propose(metadata.caller(), command, call));
   }
@@ -145,7 +147,7 @@ public final class SessionService {
     if (sequence != null) {
       propose(
           metadata.caller(),
-          Command.Type.SETTLE,
+          SessionCommands.SETTLE,
           sequence,
           reply,
           outcome -> onSettled(outcome, reply));
@@ -182,7 +184,7 @@ public final class SessionService {
     if (sequence != null) {
       propose(
           metadata.caller(),
-          Command.Type.ACKNOWLEDGE,
+          SessionCommands.ACKNOWLEDGE,
           sequence,
           reply,
           outcome -> onAcknowledged(outcome, reply));
@@ -200,7 +202,7 @@ public final class SessionService {
   /// Neither the quota nor an alarm refuses these commands, because they free space.
   private void propose(
       Caller caller,
-      Command.Type type,
+      CommandType type,
       SessionId.Sequence sequence,
       Rpc.Reply reply,
       Consumer<Outcome> then) {
@@ -210,7 +212,7 @@ public final class SessionService {
         sequence.session(),
         call,
         () -> {
-          if (type == Command.Type.SETTLE) {
+          if (type == SessionCommands.SETTLE) {
             room.admit(
                 caller, sequence, true, call, counted -> served.propose(caller, command, counted));
           } else {

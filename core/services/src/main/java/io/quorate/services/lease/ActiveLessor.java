@@ -9,13 +9,14 @@ import io.quorate.node.Group;
 import io.quorate.node.LeaseState;
 import io.quorate.node.Scheduler;
 import io.quorate.services.contention.LockWaits;
-import io.quorate.store.KvStore;
-import io.quorate.store.auth.Authority;
+import io.quorate.store.LeaseView;
+import io.quorate.store.etcd.command.Authority;
 import io.quorate.store.etcd.command.Command;
-import io.quorate.store.etcd.command.LeaseExpiry;
-import io.quorate.store.etcd.command.LeaseTime;
+import io.quorate.store.etcd.lease.LeaseCommands;
+import io.quorate.store.etcd.lease.LeaseExpiry;
+import io.quorate.store.etcd.lease.LeaseTime;
+import io.quorate.store.etcd.lease.Lessorship;
 import io.quorate.store.etcd.request.Outcome;
-import io.quorate.store.storage.mvcc.Lessorship;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -79,7 +80,7 @@ final class ActiveLessor {
 
   private final Scheduler node;
   private final Group<Outcome> group;
-  private final KvStore store;
+  private final LeaseView store;
   private final LockWaits locks;
   private final Lessorship lessorship;
   private final LeaseCounters counters;
@@ -98,7 +99,7 @@ final class ActiveLessor {
   ActiveLessor(
       Scheduler node,
       Group<Outcome> group,
-      KvStore store,
+      LeaseView store,
       LockWaits locks,
       Lessorship lessorship,
       LeaseCounters counters) {
@@ -108,16 +109,16 @@ final class ActiveLessor {
     this.locks = locks;
     this.lessorship = lessorship;
     this.counters = counters;
-    store.leases().forEach(this::onGranted);
+    store.leases().ttls().forEach(this::onGranted);
   }
 
   /// Keeps ticks going while there are long leases.
   private void planTick() {
-    if (isTicking || hasEnded || store.leaseTimes().starts().isEmpty()) {
+    if (isTicking || hasEnded || store.leases().starts().isEmpty()) {
       return;
     }
     isTicking = true;
-    var next = new LeaseTime.Tick(store.leaseTimes().ticks() + 1);
+    var next = new LeaseTime.Tick(store.leases().ticks() + 1);
     Runnable again =
         () -> {
           isTicking = false;
@@ -142,7 +143,7 @@ final class ActiveLessor {
 
   /// Whether this is still the current lessorship, as far as this node knows.
   boolean isCurrent() {
-    return !hasEnded && lessorship.equals(store.lessorship());
+    return !hasEnded && lessorship.equals(store.leases().lessorship());
   }
 
   /// Ends the lessorship. Waiting requests have to go to the next lessor.
@@ -171,8 +172,8 @@ final class ActiveLessor {
     long now = node.now();
     return expiriesInFlight > 0
         || byDue.stream()
-            .filter(lease ->
-                lease.ttlSeconds < LeaseTime.LONG_SECONDS || store.leaseTimes().ticks() == 0)
+            .filter(
+                lease -> lease.ttlSeconds < LeaseTime.LONG_SECONDS || store.leases().ticks() == 0)
             .anyMatch(lease -> lease.deadline - now < lease.ttlSeconds * (NANOS_PER_SECOND / 2));
   }
 
@@ -182,8 +183,7 @@ final class ActiveLessor {
     var lease = new Lease(id, Math.max(ttlSeconds, minTtlSeconds(node.timing())), nextOrder++);
     leases.put(id, lease);
     // The holder may have waited for this lessor, and needs some time to renew.
-    long left =
-        Math.max(lease.ttlSeconds - store.leaseTimes().usedSeconds(id), LeaseTime.TICK_SECONDS);
+    long left = Math.max(lease.ttlSeconds - store.leases().usedSeconds(id), LeaseTime.TICK_SECONDS);
     expireIn(lease, Math.min(left, lease.ttlSeconds));
     sleep();
     planTick();
@@ -266,7 +266,7 @@ final class ActiveLessor {
       answer.accept(new LeaseState(lease.ttlSeconds, lease.deadline - node.now()));
     } else if (lease.isExpiring) {
       lease.waiting.add(answer);
-    } else if (store.leaseTimes().isOlderThanTick(id)) {
+    } else if (store.leases().isOlderThanTick(id)) {
       recordRenewal(lease, answer);
     } else {
       renew(lease, answer);
@@ -367,7 +367,7 @@ final class ActiveLessor {
     expiriesInFlight++;
     var expiry = LeaseExpiry.CODEC.encode(new LeaseExpiry(lessorship.number(), List.of(lease.id)));
     locks.propose(
-        Command.of(Command.Type.LEASE_EXPIRE, expiry).encode(),
+        Command.of(LeaseCommands.EXPIRE, expiry).encode(),
         () -> isCurrent() && isPresent(lease),
         Callback.of(
             outcome -> onExpiryEnd(lease, REFUSED_RETRY_NANOS),

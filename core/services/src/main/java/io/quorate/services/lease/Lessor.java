@@ -9,12 +9,13 @@ import io.quorate.node.Group;
 import io.quorate.node.LeaseState;
 import io.quorate.node.Node;
 import io.quorate.services.contention.LockWaits;
-import io.quorate.store.KvStore;
-import io.quorate.store.auth.Authority;
+import io.quorate.store.LeaseView;
+import io.quorate.store.etcd.command.Authority;
 import io.quorate.store.etcd.command.Command;
+import io.quorate.store.etcd.lease.LeaseCommands;
 import io.quorate.store.etcd.lease.LeaseObserver;
+import io.quorate.store.etcd.lease.Lessorship;
 import io.quorate.store.etcd.request.Outcome;
-import io.quorate.store.storage.mvcc.Lessorship;
 import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -32,7 +33,7 @@ public final class Lessor implements Group.LeaseHandler, LeaseObserver {
 
   private final Node<Outcome> node;
   private final Group<Outcome> group;
-  private final KvStore store;
+  private final LeaseView store;
   private final LockWaits locks;
   private final LeaseCounters counters = new LeaseCounters();
 
@@ -48,7 +49,7 @@ public final class Lessor implements Group.LeaseHandler, LeaseObserver {
   private boolean isAcquiring;
   private long attempts;
 
-  public Lessor(Node<Outcome> node, Group<Outcome> group, KvStore store, LockWaits locks) {
+  public Lessor(Node<Outcome> node, Group<Outcome> group, LeaseView store, LockWaits locks) {
     this.node = node;
     this.group = group;
     this.store = store;
@@ -72,7 +73,7 @@ public final class Lessor implements Group.LeaseHandler, LeaseObserver {
   /// All leases that this node knows: ordered by remaining time at the lessor, by id elsewhere
   /// (etcd-168).
   public List<Long> leases() {
-    return active == null ? List.copyOf(store.leases().keySet()) : active.byRemainingTime();
+    return active == null ? List.copyOf(store.leases().ttls().keySet()) : active.byRemainingTime();
   }
 
   // Changes of the lessor
@@ -103,7 +104,7 @@ public final class Lessor implements Group.LeaseHandler, LeaseObserver {
     if (ownLeadership == null || (active != null && active.isCurrent())) {
       return;
     }
-    var present = store.lessorship();
+    var present = store.leases().lessorship();
     if (present.equals(proposed)) {
       begin(present);
     } else if (active != null) {
@@ -137,9 +138,9 @@ public final class Lessor implements Group.LeaseHandler, LeaseObserver {
 
   private void propose() {
     long attempt = ++attempts;
-    var next = store.lessorship().next(node.id(), node.incarnation());
+    var next = store.leases().lessorship().next(node.id(), node.incarnation());
     proposed = next;
-    var command = Command.of(Command.Type.BECOME_LESSOR, Lessorship.CODEC.encode(next));
+    var command = Command.of(LeaseCommands.BECOME_LESSOR, Lessorship.CODEC.encode(next));
     group.propose(
         command.encode(),
         Callback.of(

@@ -18,7 +18,7 @@
 /// So a client can rely on a lease until its TTL has passed since the client *sent* its last
 /// successful renewal. There is no promise how soon after that the lease ends. Usually it takes
 /// less than a second, but a new lessor gives each short lease its whole TTL again. A long one
-/// keeps its remaining time, to within two ticks: see [io.quorate.store.etcd.command.LeaseTime].
+/// keeps its remaining time, to within two ticks: see [io.quorate.store.etcd.lease.LeaseTime].
 @NullMarked
 package io.quorate.services.lease;
 

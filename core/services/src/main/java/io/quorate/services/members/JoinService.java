@@ -9,11 +9,11 @@ import io.quorate.node.peers.Join;
 import io.quorate.node.peers.Members;
 import io.quorate.services.rpc.Caller;
 import io.quorate.services.rpc.RpcError;
-import io.quorate.store.KvStore;
+import io.quorate.store.ClusterView;
 import io.quorate.store.cluster.directory.ClusterPlan;
 import io.quorate.store.cluster.directory.NodeEntry;
+import io.quorate.store.cluster.directory.PlanChange;
 import io.quorate.store.cluster.directory.Roles;
-import io.quorate.store.etcd.command.PlanChange;
 import io.quorate.store.etcd.request.Outcome;
 import java.util.Collections;
 import java.util.Set;
@@ -34,7 +34,7 @@ final class JoinService implements Join.Handler {
   private static final int MAX_NAMED = 9;
 
   private final Node<Outcome> node;
-  private final KvStore store;
+  private final ClusterView store;
   private final Planner planner;
   private final boolean isAutomatic;
 
@@ -49,7 +49,7 @@ final class JoinService implements Join.Handler {
   private record Setback(DiskId disk, String reason) {}
 
   /// @param isAutomatic whether a node needs no command of an operator to join
-  JoinService(Node<Outcome> node, KvStore store, Planner planner, boolean isAutomatic) {
+  JoinService(Node<Outcome> node, ClusterView store, Planner planner, boolean isAutomatic) {
     this.node = node;
     this.store = store;
     this.planner = planner;

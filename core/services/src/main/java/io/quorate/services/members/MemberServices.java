@@ -12,7 +12,7 @@ import io.quorate.services.etcd.EtcdServices;
 import io.quorate.services.groups.ServedGroup;
 import io.quorate.services.placement.PlacerTask;
 import io.quorate.services.rpc.MethodTable;
-import io.quorate.store.KvStore;
+import io.quorate.store.ClusterView;
 import io.quorate.store.cluster.directory.ClusterPlan;
 import io.quorate.store.cluster.directory.GroupEntry;
 import io.quorate.store.cluster.directory.NodeEntry;
@@ -39,7 +39,7 @@ public final class MemberServices {
 
   private final Node<Outcome> node;
   private final ServedGroup ofDefault;
-  private final KvStore store;
+  private final ClusterView store;
   private final EtcdServices.Settings settings;
   private final Consumer<String> info;
   private final Planner planner;

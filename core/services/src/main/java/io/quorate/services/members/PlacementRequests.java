@@ -4,8 +4,8 @@ import io.quorate.base.FeatureLevel;
 import io.quorate.node.Node;
 import io.quorate.services.rpc.Caller;
 import io.quorate.services.rpc.RpcError;
-import io.quorate.store.KvStore;
-import io.quorate.store.etcd.command.PlanChange;
+import io.quorate.store.ClusterView;
+import io.quorate.store.cluster.directory.PlanChange;
 import io.quorate.store.etcd.request.Outcome;
 import java.util.function.Consumer;
 
@@ -15,7 +15,7 @@ final class PlacementRequests implements Planner.Result {
   private static final long PAUSE_NANOS = 1_000_000_000;
 
   private final Node<Outcome> node;
-  private final KvStore store;
+  private final ClusterView store;
   private final Planner planner;
   private final String zone;
   private final Consumer<String> info;
@@ -24,7 +24,7 @@ final class PlacementRequests implements Planner.Result {
   /// @param store that of the group `default`
   /// @param zone empty for none
   PlacementRequests(
-      Node<Outcome> node, KvStore store, Planner planner, String zone, Consumer<String> info) {
+      Node<Outcome> node, ClusterView store, Planner planner, String zone, Consumer<String> info) {
     this.info = info;
     this.node = node;
     this.store = store;

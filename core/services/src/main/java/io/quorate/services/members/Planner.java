@@ -9,12 +9,13 @@ import io.quorate.services.groups.ServedGroup;
 import io.quorate.services.rpc.Caller;
 import io.quorate.services.rpc.Rpc;
 import io.quorate.services.rpc.RpcError;
-import io.quorate.store.KvStore;
+import io.quorate.store.ClusterView;
 import io.quorate.store.cluster.directory.ClusterPlan;
+import io.quorate.store.cluster.directory.DirectoryCommands;
 import io.quorate.store.cluster.directory.NodeEntry;
+import io.quorate.store.cluster.directory.PlanChange;
+import io.quorate.store.cluster.directory.Publication;
 import io.quorate.store.etcd.command.Command;
-import io.quorate.store.etcd.command.PlanChange;
-import io.quorate.store.etcd.command.Publication;
 import io.quorate.store.etcd.request.Outcome;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
@@ -54,7 +55,7 @@ final class Planner {
 
   private final Node<Outcome> node;
   private final ServedGroup served;
-  private final KvStore store;
+  private final ClusterView store;
   private final Reports reports;
   private final Set<Waiter> waiters = new LinkedHashSet<>();
 
@@ -145,7 +146,7 @@ final class Planner {
     Runnable proposing =
         () -> {
           var call = step(result, result::onPlanned);
-          var command = Command.of(Command.Type.CHANGE_PLAN, PlanChange.CODEC.encode(change));
+          var command = Command.of(DirectoryCommands.CHANGE_PLAN, PlanChange.CODEC.encode(change));
           served.authorize(
               result.caller(), command, call, encoded -> served.group().propose(encoded, call));
         };
@@ -204,7 +205,8 @@ final class Planner {
       served
           .group()
           .propose(
-              Command.ofNumber(Command.Type.RAISE_LEVEL, FeatureLevel.CHANGES.number()).encode(),
+              Command.ofNumber(DirectoryCommands.RAISE_LEVEL, FeatureLevel.CHANGES.number())
+                  .encode(),
               step(result, then));
     } else {
       result.onFailure(RpcError.of(Failure.NO_CHANGES_YET));

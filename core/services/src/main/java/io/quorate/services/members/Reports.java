@@ -52,8 +52,8 @@ final class Reports {
     long stored = 0;
     var sizes = new TreeMap<Integer, Long>();
     for (var group : groups.get()) {
-      stored += group.store().bytesOnDisk();
-      sizes.put(group.number(), group.store().bytesInUse());
+      stored += group.store().disk().bytesOnDisk();
+      sizes.put(group.number(), group.store().disk().bytesInUse());
     }
     var disk = node.diskStates().space();
     var space =

@@ -8,10 +8,10 @@ import io.quorate.node.Group;
 import io.quorate.node.GroupTasks;
 import io.quorate.node.Node;
 import io.quorate.services.groups.ServedGroup;
-import io.quorate.store.KvStore;
+import io.quorate.store.ClusterView;
 import io.quorate.store.cluster.directory.GroupPlan;
 import io.quorate.store.cluster.directory.Placement;
-import io.quorate.store.etcd.command.PlanChange;
+import io.quorate.store.cluster.directory.PlanChange;
 import io.quorate.store.etcd.request.Outcome;
 import java.util.List;
 import java.util.Map;
@@ -54,7 +54,7 @@ final class Steering {
   private record Rejoin(ReplicaId member, long at) {}
 
   private final Node<Outcome> node;
-  private final KvStore store;
+  private final ClusterView store;
   private final long deadAfterNanos;
   private final GroupTasks.Timer nextLook;
 

@@ -5,7 +5,7 @@ import io.quorate.base.Codec;
 import io.quorate.base.MalformedException;
 import io.quorate.base.WireReader;
 import io.quorate.base.WireWriter;
-import io.quorate.store.etcd.command.Notice;
+import io.quorate.store.etcd.notice.Notice;
 import io.quorate.store.etcd.request.Footprint;
 import io.quorate.store.etcd.request.SeenRange;
 import io.quorate.store.etcd.request.TransactionId;

@@ -2,7 +2,7 @@ package io.quorate.services.placement;
 
 import io.quorate.api.quorate.ReplicaMove;
 import io.quorate.node.peers.Members;
-import io.quorate.store.etcd.command.PlanChange;
+import io.quorate.store.cluster.directory.PlanChange;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;

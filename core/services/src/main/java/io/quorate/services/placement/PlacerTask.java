@@ -6,11 +6,11 @@ import io.quorate.node.GroupTasks;
 import io.quorate.node.Node;
 import io.quorate.node.NodeReport;
 import io.quorate.services.groups.ServedGroup;
-import io.quorate.store.KvStore;
+import io.quorate.store.ClusterView;
 import io.quorate.store.cluster.directory.ClusterPlan;
 import io.quorate.store.cluster.directory.GroupDirectory;
+import io.quorate.store.cluster.directory.PlanChange;
 import io.quorate.store.cluster.directory.Seat;
-import io.quorate.store.etcd.command.PlanChange;
 import io.quorate.store.etcd.request.Outcome;
 import java.util.ArrayList;
 import java.util.EnumMap;
@@ -56,7 +56,7 @@ public final class PlacerTask {
   private static final int ZONE_TIMEOUTS = 30;
 
   private final Node<Outcome> node;
-  private final KvStore store;
+  private final ClusterView store;
   private final long deadAfterNanos;
   private final Consumer<String> info;
   private final GroupTasks.Timer nextRun;

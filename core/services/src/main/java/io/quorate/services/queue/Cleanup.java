@@ -9,6 +9,8 @@ import io.quorate.services.groups.ServedGroup;
 import io.quorate.services.rpc.Caller;
 import io.quorate.services.rpc.RpcError;
 import io.quorate.store.etcd.command.Command;
+import io.quorate.store.etcd.keys.KeyCommands;
+import io.quorate.store.etcd.lease.LeaseCommands;
 import io.quorate.store.etcd.request.Outcome;
 import java.util.function.Consumer;
 
@@ -34,12 +36,12 @@ final class Cleanup {
 
   /// @param tried runs after each attempt
   void revoke(LeaseRevokeRequest request, Runnable tried) {
-    write(Command.of(Command.Type.LEASE_REVOKE, Bytes.of(request.toByteArray())), tried);
+    write(Command.of(LeaseCommands.REVOKE, Bytes.of(request.toByteArray())), tried);
   }
 
   /// @param tried runs after each attempt
   void txn(TxnRequest request, Runnable tried) {
-    write(Command.of(Command.Type.TXN, Bytes.of(request.toByteArray())), tried);
+    write(Command.of(KeyCommands.TXN, Bytes.of(request.toByteArray())), tried);
   }
 
   private void write(Command command, Runnable tried) {

@@ -14,8 +14,8 @@ import io.quorate.services.rpc.StreamRpc;
 import io.quorate.services.watch.EventSink;
 import io.quorate.services.watch.WatchHub;
 import io.quorate.services.watch.Watcher;
-import io.quorate.store.etcd.request.KeyRange;
 import io.quorate.store.etcd.watch.Event;
+import io.quorate.store.storage.mvcc.KeyRange;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 

@@ -2,7 +2,7 @@ package io.quorate.services.queue;
 
 import io.quorate.node.Node;
 import io.quorate.services.watch.WatchHub;
-import io.quorate.store.etcd.request.KeyRange;
+import io.quorate.store.storage.mvcc.KeyRange;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;

@@ -25,7 +25,7 @@ import io.quorate.services.rpc.KeyUses;
 import io.quorate.services.rpc.Rpc;
 import io.quorate.services.rpc.RpcError;
 import io.quorate.services.watch.WatchHub;
-import io.quorate.store.etcd.request.KeyRange;
+import io.quorate.store.storage.mvcc.KeyRange;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;

@@ -23,7 +23,7 @@ import io.quorate.services.rpc.Rpc;
 import io.quorate.services.rpc.RpcError;
 import io.quorate.services.rpc.Scope;
 import io.quorate.services.watch.WatchHub;
-import io.quorate.store.etcd.request.KeyRange;
+import io.quorate.store.storage.mvcc.KeyRange;
 import org.jspecify.annotations.Nullable;
 
 /// Queues whose clients create and delete their own keys, and wait here instead of watching the

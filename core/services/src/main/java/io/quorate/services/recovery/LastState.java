@@ -7,8 +7,9 @@ import io.quorate.consensus.Era;
 import io.quorate.replica.TailReplay;
 import io.quorate.services.groups.ServedGroup;
 import io.quorate.store.KvStore;
-import io.quorate.store.etcd.command.Command;
-import io.quorate.store.etcd.command.TransactionCommands.Decide;
+import io.quorate.store.etcd.commit.TransactionCommands;
+import io.quorate.store.etcd.commit.TransactionCommands.Decide;
+import io.quorate.store.state.apply.CommandTable;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
@@ -86,8 +87,8 @@ final class LastState {
   /// Other groups must not follow a decision that the group may still replace with an abort.
   private static boolean decidesForOthers(Bytes encoded) {
     try {
-      var command = Command.decode(encoded);
-      return command.type() == Command.Type.TXN_DECIDE
+      var command = CommandTable.decode(encoded);
+      return command.type() == TransactionCommands.DECIDE
           && !Decide.CODEC.decode(command.request()).participants().isEmpty();
     } catch (MalformedException e) {
       return false; // such a command has no effect

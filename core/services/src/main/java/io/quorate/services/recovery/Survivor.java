@@ -27,8 +27,9 @@ import io.quorate.store.KvStore;
 import io.quorate.store.cluster.directory.GroupDirectory;
 import io.quorate.store.cluster.directory.GroupEntry;
 import io.quorate.store.etcd.command.Command;
-import io.quorate.store.etcd.command.TransactionCommands.Finish;
 import io.quorate.store.etcd.commit.SurvivingDecisions;
+import io.quorate.store.etcd.commit.TransactionCommands;
+import io.quorate.store.etcd.commit.TransactionCommands.Finish;
 import io.quorate.store.etcd.commit.Transactions;
 import io.quorate.store.state.snapshot.SnapshotFormat;
 import io.quorate.store.state.snapshot.SnapshotReader;
@@ -157,7 +158,7 @@ public final class Survivor {
     groups.forEach((number, group) -> {
       for (var finish : SurvivingDecisions.finishes(number, all)) {
         group.replay.append(
-            Command.of(Command.Type.TXN_FINISH, Finish.CODEC.encode(finish)).encode());
+            Command.of(TransactionCommands.FINISH, Finish.CODEC.encode(finish)).encode());
         committed += finish.position() == 0 ? 0 : 1;
         dropped += finish.position() == 0 ? 1 : 0;
       }

@@ -1,10 +1,10 @@
 package io.quorate.services.rpc;
 
 import io.quorate.api.errors.Failure;
-import io.quorate.store.auth.Rights;
-import io.quorate.store.auth.User;
-import io.quorate.store.etcd.request.KeyRange;
-import io.quorate.store.etcd.request.KeySet;
+import io.quorate.store.cluster.users.Rights;
+import io.quorate.store.cluster.users.User;
+import io.quorate.store.storage.mvcc.KeyRange;
+import io.quorate.store.storage.mvcc.KeySet;
 import java.util.List;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;

@@ -1,9 +1,9 @@
 package io.quorate.services.rpc;
 
 import io.quorate.api.errors.Failure;
-import io.quorate.store.auth.Authority;
-import io.quorate.store.auth.User;
 import io.quorate.store.cluster.users.Permit;
+import io.quorate.store.cluster.users.User;
+import io.quorate.store.etcd.command.Authority;
 import io.quorate.store.etcd.command.Command;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;

@@ -2,7 +2,7 @@ package io.quorate.services.rpc;
 
 import io.quorate.api.errors.Failure;
 import io.quorate.base.Bytes;
-import io.quorate.store.etcd.request.KeyRange;
+import io.quorate.store.storage.mvcc.KeyRange;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 

@@ -2,7 +2,7 @@ package io.quorate.services.rpc;
 
 import static io.quorate.base.InvariantException.require;
 
-import io.quorate.store.auth.User;
+import io.quorate.store.cluster.users.User;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.TreeMap;

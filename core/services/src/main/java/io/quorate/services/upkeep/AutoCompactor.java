@@ -4,9 +4,10 @@ import io.quorate.api.errors.Failure;
 import io.quorate.node.Callback;
 import io.quorate.node.Group;
 import io.quorate.node.GroupTasks;
-import io.quorate.store.KvStore;
+import io.quorate.store.KeyView;
 import io.quorate.store.cluster.directory.Retention;
 import io.quorate.store.etcd.command.Command;
+import io.quorate.store.etcd.compaction.CompactionCommands;
 import io.quorate.store.etcd.request.Outcome;
 import io.quorate.store.etcd.request.Request;
 import java.util.ArrayDeque;
@@ -23,7 +24,7 @@ public final class AutoCompactor {
 
   private final GroupTasks.Timer nextCheck;
   private final Group<Outcome> group;
-  private final KvStore store;
+  private final KeyView store;
   private Retention retention = Retention.EVERYTHING;
   private long tick;
 
@@ -36,7 +37,7 @@ public final class AutoCompactor {
   private boolean underWay;
 
   /// It keeps all history until [#retain] is called.
-  public AutoCompactor(GroupTasks tasks, Group<Outcome> group, KvStore store) {
+  public AutoCompactor(GroupTasks tasks, Group<Outcome> group, KeyView store) {
     this.nextCheck = tasks.timer(this::check);
     this.group = group;
     this.store = store;
@@ -95,7 +96,7 @@ public final class AutoCompactor {
     underWay = true;
     var request = new Request.Compact(revision, false).encode();
     group.propose(
-        Command.ofNode(Command.Type.COMPACT, request).encode(),
+        Command.ofNode(CompactionCommands.COMPACT, request).encode(),
         Callback.of(
             outcome -> {
               underWay = false;

@@ -7,11 +7,12 @@ import io.quorate.node.Scheduler;
 import io.quorate.node.StateHash;
 import io.quorate.store.KvStore;
 import io.quorate.store.cluster.directory.GroupEntry;
+import io.quorate.store.etcd.alarm.Alarm;
+import io.quorate.store.etcd.alarm.Alarms;
 import io.quorate.store.etcd.command.Command;
 import io.quorate.store.etcd.hash.StoreHash;
 import io.quorate.store.etcd.request.Outcome;
 import io.quorate.store.etcd.request.Request;
-import io.quorate.store.storage.mvcc.Alarm;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -49,7 +50,7 @@ public final class CorruptionCheck {
 
   private void check(long timeoutNanos) {
     if (group.isLeader()) {
-      long compaction = store.lastHashedCompaction();
+      long compaction = store.reads().lastHashedCompaction();
       long revision = compaction > lastCompaction ? compaction : store.revision();
       lastCompaction = Math.max(compaction, lastCompaction);
       group.hashes().ask(node, revision, group.replica().voters(), timeoutNanos, 1, this::compare);
@@ -59,13 +60,15 @@ public final class CorruptionCheck {
   /// Computes the hash up to a revision. If this replica has a lower revision although it has
   /// applied the same entries, its data differ, so any hash will do.
   private void hash(long upTo, Consumer<StateHash> then) {
-    store.hash(
-        Math.min(upTo, store.revision()),
-        outcome -> {
-          if (outcome instanceof StoreHash hash) {
-            then.accept(new StateHash(upTo, hash.compacted(), hash.hash()));
-          }
-        });
+    store
+        .reads()
+        .hash(
+            Math.min(upTo, store.revision()),
+            outcome -> {
+              if (outcome instanceof StoreHash hash) {
+                then.accept(new StateHash(upTo, hash.compacted(), hash.hash()));
+              }
+            });
   }
 
   /// Waits for a barrier, because the leader may have applied more entries than this replica.
@@ -97,7 +100,7 @@ public final class CorruptionCheck {
   }
 
   private void raiseAlarm(long corrupt, long revision) {
-    if (store.alarms().contains(new Alarm(corrupt, Alarm.CORRUPT))) {
+    if (store.alarms().raised().contains(new Alarm(corrupt, Alarm.CORRUPT))) {
       return;
     }
     var who =
@@ -111,6 +114,6 @@ public final class CorruptionCheck {
                 .formatted(who, revision)));
     var raise =
         new Request.ChangeAlarm(Request.ChangeAlarm.Action.ACTIVATE, corrupt, Alarm.CORRUPT);
-    group.propose(Command.ofNode(Command.Type.ALARM, raise.encode()).encode(), Callback.ignored());
+    group.propose(Command.ofNode(Alarms.CHANGE, raise.encode()).encode(), Callback.ignored());
   }
 }

@@ -4,6 +4,7 @@ import io.quorate.base.FeatureLevel;
 import io.quorate.node.Callback;
 import io.quorate.services.groups.ServedGroup;
 import io.quorate.store.etcd.command.Command;
+import io.quorate.store.etcd.compaction.CompactionCommands;
 import io.quorate.store.etcd.request.Outcome;
 import java.util.Set;
 import java.util.TreeSet;
@@ -34,7 +35,11 @@ final class DeleteCompactor {
 
   private static boolean isWaitingHere(ServedGroup services) {
     var store = services.store();
-    return store.waitingDelete().filter(wait -> wait.revision() == store.compacted()).isPresent();
+    return store
+        .disk()
+        .waitingDelete()
+        .filter(wait -> wait.revision() == store.compacted())
+        .isPresent();
   }
 
   private static boolean isNeededByMember(ServedGroup services) {
@@ -47,14 +52,15 @@ final class DeleteCompactor {
                 && group.replica().era().members().stream()
                     .anyMatch(member -> disks.isFull(member.node())));
     return isShort
-        && store.keptDeletionBytes() > Math.max(MIN_KEPT_BYTES, store.bytesInUse() / KEPT_PART);
+        && store.disk().keptDeletionBytes()
+            > Math.max(MIN_KEPT_BYTES, store.disk().bytesInUse() / KEPT_PART);
   }
 
   private void propose(ServedGroup services, long revision) {
     services
         .group()
         .propose(
-            Command.ofNumber(Command.Type.COMPACT_DELETE, revision).encode(),
+            Command.ofNumber(CompactionCommands.COMPACT_DELETE, revision).encode(),
             Callback.of(
                 outcome -> {
                   proposing.remove(services.number());

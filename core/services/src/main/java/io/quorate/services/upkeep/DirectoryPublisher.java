@@ -5,11 +5,12 @@ import io.quorate.node.Callback;
 import io.quorate.node.Group;
 import io.quorate.node.GroupTasks;
 import io.quorate.node.Node;
-import io.quorate.store.KvStore;
+import io.quorate.store.ClusterView;
+import io.quorate.store.cluster.directory.DirectoryCommands;
 import io.quorate.store.cluster.directory.NodeEntry;
+import io.quorate.store.cluster.directory.PlanChange;
+import io.quorate.store.cluster.directory.Publication;
 import io.quorate.store.etcd.command.Command;
-import io.quorate.store.etcd.command.PlanChange;
-import io.quorate.store.etcd.command.Publication;
 import io.quorate.store.etcd.request.Outcome;
 import java.util.ArrayList;
 import java.util.List;
@@ -21,12 +22,12 @@ import org.jspecify.annotations.Nullable;
 public final class DirectoryPublisher {
   private final Node<Outcome> node;
   private final Group<Outcome> group;
-  private final KvStore store;
+  private final ClusterView store;
   private final Publication own;
 
   /// @param own the entry of this node
   public DirectoryPublisher(
-      Node<Outcome> node, Group<Outcome> group, KvStore store, Publication own) {
+      Node<Outcome> node, Group<Outcome> group, ClusterView store, Publication own) {
     this.node = node;
     this.group = group;
     this.store = store;
@@ -48,18 +49,18 @@ public final class DirectoryPublisher {
       return null;
     } else if (store.directory().isEmpty()) {
       return group.isLeader()
-          ? Command.ofNode(Command.Type.DIRECTORY, NodeEntry.LIST_CODEC.encode(initialNodes()))
+          ? Command.ofNode(DirectoryCommands.CREATE, NodeEntry.LIST_CODEC.encode(initialNodes()))
           : null;
     }
     var entry = entry();
     if (entry != null && !isPublished(entry)) {
-      return Command.ofNode(Command.Type.PUBLISH, Publication.CODEC.encode(own));
+      return Command.ofNode(DirectoryCommands.PUBLISH, Publication.CODEC.encode(own));
     } else if (entry != null
         && !entry.hasDisk()
         && group.number() == Node.DEFAULT_GROUP
         && FeatureLevel.CHANGES.isReachedAt(store.featureLevel())) {
       var disk = new PlanChange.PublishDisk(own.node(), node.disk().bytes());
-      return Command.ofNode(Command.Type.CHANGE_PLAN, PlanChange.CODEC.encode(disk));
+      return Command.ofNode(DirectoryCommands.CHANGE_PLAN, PlanChange.CODEC.encode(disk));
     }
     return null;
   }

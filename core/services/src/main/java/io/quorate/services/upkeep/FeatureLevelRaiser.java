@@ -5,10 +5,11 @@ import io.quorate.node.Callback;
 import io.quorate.node.Group;
 import io.quorate.node.GroupTasks;
 import io.quorate.node.Node;
-import io.quorate.store.KvStore;
+import io.quorate.store.ClusterView;
+import io.quorate.store.cluster.directory.DirectoryCommands;
 import io.quorate.store.cluster.directory.NodeEntry;
+import io.quorate.store.cluster.directory.Publication;
 import io.quorate.store.etcd.command.Command;
-import io.quorate.store.etcd.command.Publication;
 import io.quorate.store.etcd.request.Outcome;
 import java.util.function.Consumer;
 
@@ -20,12 +21,12 @@ import java.util.function.Consumer;
 public final class FeatureLevelRaiser {
   private final Node<Outcome> node;
   private final Group<Outcome> group;
-  private final KvStore store;
+  private final ClusterView store;
   private final Consumer<String> log;
 
   /// @param log takes a line when this node has raised the level
   public FeatureLevelRaiser(
-      Node<Outcome> node, Group<Outcome> group, KvStore store, Consumer<String> log) {
+      Node<Outcome> node, Group<Outcome> group, ClusterView store, Consumer<String> log) {
     this.node = node;
     this.group = group;
     this.store = store;
@@ -80,7 +81,7 @@ public final class FeatureLevelRaiser {
 
   private void propose(long level, GroupTasks.Done done) {
     group.propose(
-        Command.ofNumber(Command.Type.RAISE_LEVEL, level).encode(),
+        Command.ofNumber(DirectoryCommands.RAISE_LEVEL, level).encode(),
         Callback.of(
             _ -> {
               if (store.featureLevel() >= level) {

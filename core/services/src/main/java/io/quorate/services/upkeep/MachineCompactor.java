@@ -7,13 +7,13 @@ import io.quorate.base.FeatureLevel;
 import io.quorate.node.Callback;
 import io.quorate.node.Group;
 import io.quorate.node.GroupTasks;
-import io.quorate.store.KvStore;
+import io.quorate.store.KeyView;
 import io.quorate.store.etcd.command.Command;
+import io.quorate.store.etcd.command.MachineHead;
+import io.quorate.store.etcd.compaction.CompactionCommands;
 import io.quorate.store.etcd.request.Outcome;
 import io.quorate.store.etcd.request.Request;
-import io.quorate.store.storage.mvcc.MachineHead;
 import java.util.Optional;
-import java.util.function.Consumer;
 
 /// Compacts the log of a user's state machine as far as its [MachineHead] allows. The copies of the
 /// machine cannot do that, because only `root` may compact.
@@ -37,17 +37,14 @@ public final class MachineCompactor {
           0);
 
   private final Group<Outcome> group;
-  private final KvStore store;
-  private final Consumer<Boolean> onChecked;
+  private final KeyView store;
 
   /// The log needs no compaction up to this revision of the store.
   private long checked = 1;
 
-  /// @param onChecked learns whether the group has a machine, while this node leads it
-  public MachineCompactor(Group<Outcome> group, KvStore store, Consumer<Boolean> onChecked) {
+  public MachineCompactor(Group<Outcome> group, KeyView store) {
     this.group = group;
     this.store = store;
-    this.onChecked = onChecked;
   }
 
   public void addTo(GroupTasks tasks) {
@@ -61,23 +58,24 @@ public final class MachineCompactor {
   }
 
   private void check(GroupTasks.Done done) {
-    store.range(
-        HEAD,
-        outcome -> {
-          if (!(outcome instanceof Outcome.Done(long revision, Bytes response))) {
-            done.after(INTERVAL_NANOS);
-            return;
-          }
-          var head = valueIn(response);
-          onChecked.accept(head.isPresent());
-          long compactable = head.map(MachineHead::compactable).orElse(0L);
-          if (compactable > Math.max(store.compacted(), 0)) {
-            compact(compactable, revision, done);
-          } else {
-            checked = revision;
-            done.after(INTERVAL_NANOS);
-          }
-        });
+    store
+        .reads()
+        .range(
+            HEAD,
+            outcome -> {
+              if (!(outcome instanceof Outcome.Done(long revision, Bytes response))) {
+                done.after(INTERVAL_NANOS);
+                return;
+              }
+              var head = valueIn(response);
+              long compactable = head.map(MachineHead::compactable).orElse(0L);
+              if (compactable > Math.max(store.compacted(), 0)) {
+                compact(compactable, revision, done);
+              } else {
+                checked = revision;
+                done.after(INTERVAL_NANOS);
+              }
+            });
   }
 
   private static Optional<Bytes> valueIn(Bytes response) {
@@ -93,7 +91,7 @@ public final class MachineCompactor {
   private void compact(long upTo, long revision, GroupTasks.Done done) {
     var request = new Request.Compact(upTo, false).encode();
     group.propose(
-        Command.ofNode(Command.Type.COMPACT, request).encode(),
+        Command.ofNode(CompactionCommands.COMPACT, request).encode(),
         Callback.of(
             _ -> {
               checked = revision;

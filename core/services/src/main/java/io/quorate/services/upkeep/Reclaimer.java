@@ -43,7 +43,7 @@ public final class Reclaimer {
   private void run() {
     var open = groups.get().stream().filter(each -> !each.group().isStopped()).toList();
     for (var each : open) {
-      each.store().retryWaitingWork();
+      each.store().disk().retryWaitingWork();
       deletes.check(each);
     }
     if (measuring == 0) {
@@ -61,7 +61,7 @@ public final class Reclaimer {
     for (int i = 0; i < Math.min(MEASURED_AT_ONCE, open.size()); i++) {
       nextToMeasure = (nextToMeasure + 1) % open.size();
       measuring++;
-      open.get(nextToMeasure).store().space().measure(() -> measuring--);
+      open.get(nextToMeasure).store().disk().space().measure(() -> measuring--);
     }
   }
 
@@ -70,13 +70,13 @@ public final class Reclaimer {
   private long deadBytes(ServedGroup group) {
     var store = group.store();
     if (group.group().replica().isInstalling()
-        || (store.isPurging() && store.waitingDelete().isPresent())) {
+        || (store.disk().isPurging() && store.disk().waitingDelete().isPresent())) {
       return 0;
     } else if (node.diskStates().space().roomBytes() > 0) {
-      return store.space().deadBytes(store.slackBytes());
+      return store.disk().space().deadBytes(store.disk().slackBytes());
     }
-    long slack = store.slackBytes() / CROWDED_PART;
-    return Math.max(store.space().deadBytes(slack), store.space().purgedBytes(slack));
+    long slack = store.disk().slackBytes() / CROWDED_PART;
+    return Math.max(store.disk().space().deadBytes(slack), store.disk().space().purgedBytes(slack));
   }
 
   private void reclaim(ServedGroup group) {

@@ -8,7 +8,7 @@ import io.quorate.replica.ImageEvent;
 import io.quorate.services.groups.GroupRegistry;
 import io.quorate.services.groups.ServedGroup;
 import io.quorate.store.cluster.directory.GroupEntry;
-import io.quorate.store.state.apply.DeleteWait;
+import io.quorate.store.storage.DeleteWait;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -158,6 +158,7 @@ public final class SpaceReport {
     var store = group.store();
     boolean endsByItself = FeatureLevel.FULL_DISKS.isReachedAt(store.featureLevel());
     return store
+        .disk()
         .waitingDelete()
         .filter(wait -> !endsByItself || wait.revision() > store.compacted());
   }
@@ -168,7 +169,7 @@ public final class SpaceReport {
     if (wait != null && (logged == null || logged != wait.revision())) {
       loggedDeletes.put(group.number(), wait.revision());
       node.log(describe(group, wait));
-    } else if (logged != null && !group.store().hasPendingDeletes()) {
+    } else if (logged != null && !group.store().disk().hasPendingDeletes()) {
       loggedDeletes.remove(group.number());
       info.accept(
           GroupEntry.logLine(group.name(), "the delete that has waited for space is complete"));

@@ -1,6 +1,6 @@
 package io.quorate.services.watch;
 
-import io.quorate.store.KvStore;
+import io.quorate.store.KeyView;
 import io.quorate.store.etcd.watch.HeldHistory;
 import java.util.ArrayDeque;
 import java.util.LinkedHashMap;
@@ -26,7 +26,7 @@ final class HistoryKeeper {
   /// @param since the value of `seconds` at the compaction
   private record Hold(HeldHistory history, long since) {}
 
-  private final KvStore store;
+  private final KeyView store;
   private final Timers timers;
 
   /// The watchers for which history is kept, with the seconds that their clients were not ready.
@@ -40,7 +40,7 @@ final class HistoryKeeper {
 
   private boolean isTicking;
 
-  HistoryKeeper(KvStore store, Timers timers) {
+  HistoryKeeper(KeyView store, Timers timers) {
     this.store = store;
     this.timers = timers;
   }
@@ -67,7 +67,7 @@ final class HistoryKeeper {
   /// A watcher at the compacted revision itself would lose its previous values.
   void beforeCompaction(long revision) {
     boolean isHeld = !holds.isEmpty() && revision <= holds.getLast().history.newest();
-    var history = isHeld || revision < lowestNeeded() ? null : store.holdHistory();
+    var history = isHeld || revision < lowestNeeded() ? null : store.reads().holdHistory();
     if (history != null) {
       if (holds.size() == MAX_HOLDS) {
         holds.removeFirst().history.release();

@@ -1,7 +1,7 @@
 package io.quorate.services.watch;
 
 import io.quorate.base.Bytes;
-import io.quorate.store.etcd.request.KeyRange;
+import io.quorate.store.storage.mvcc.KeyRange;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.Map;

@@ -4,11 +4,11 @@ import static io.quorate.base.InvariantException.require;
 import static java.util.Objects.requireNonNull;
 
 import io.quorate.base.Bytes;
-import io.quorate.store.KvStore;
-import io.quorate.store.etcd.request.KeyRange;
+import io.quorate.store.KeyView;
 import io.quorate.store.etcd.watch.Event;
 import io.quorate.store.etcd.watch.WriteEvent;
 import io.quorate.store.etcd.watch.WriteObserver;
+import io.quorate.store.storage.mvcc.KeyRange;
 import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.LinkedHashSet;
@@ -45,7 +45,7 @@ public final class WatchHub {
   /// A write that gives all its watchers together more events is read from the history too.
   private static final int MAX_EVENTS_PER_WRITE = 200_000;
 
-  private final KvStore store;
+  private final KeyView store;
   private final long maxRevisionBytes;
 
   private final KeyIndex<Watcher> synced = new KeyIndex<>();
@@ -71,12 +71,12 @@ public final class WatchHub {
 
   /// @param store the store to observe
   /// @param turns shared by all hubs of the node
-  public WatchHub(KvStore store, ReplayTurns turns) {
-    this(store, turns, Math.max(MIN_REVISION_BYTES, store.responseBytes()));
+  public WatchHub(KeyView store, ReplayTurns turns) {
+    this(store, turns, Math.max(MIN_REVISION_BYTES, store.reads().responseBytes()));
   }
 
   /// @param maxRevisionBytes a watch ends at a revision with more bytes of events for it
-  WatchHub(KvStore store, ReplayTurns turns, long maxRevisionBytes) {
+  WatchHub(KeyView store, ReplayTurns turns, long maxRevisionBytes) {
     this.maxRevisionBytes = maxRevisionBytes;
     this.store = store;
     this.complete = store.revision();
@@ -371,7 +371,7 @@ public final class WatchHub {
       return;
     }
     var held = keeper.historyOf(watchers.getFirst());
-    var history = held != null ? held : store.holdHistory();
+    var history = held != null ? held : store.reads().holdHistory();
     if (history == null) {
       keeper.clear(); // the store is gone, and its watches end with its services
       queue.end();

@@ -1,7 +1,7 @@
 package io.quorate.services.watch;
 
-import io.quorate.store.etcd.request.KeyRange;
 import io.quorate.store.etcd.watch.Event;
+import io.quorate.store.storage.mvcc.KeyRange;
 import java.util.ArrayList;
 import java.util.List;
 

@@ -5,8 +5,8 @@ import io.quorate.node.Callback;
 import io.quorate.services.groups.ServedGroup;
 import io.quorate.services.rpc.Caller;
 import io.quorate.services.rpc.RpcError;
-import io.quorate.store.etcd.command.TreeCommand;
 import io.quorate.store.etcd.request.Outcome;
+import io.quorate.store.zookeeper.TreeCommand;
 import java.util.function.Consumer;
 
 /// Proposes the commands of one connection, with the authority of its caller.

@@ -11,9 +11,9 @@ import io.quorate.services.rpc.Caller;
 import io.quorate.services.rpc.Rpc;
 import io.quorate.services.rpc.RpcError;
 import io.quorate.services.rpc.StreamRpc;
-import io.quorate.store.etcd.command.TreeCommand;
 import io.quorate.store.etcd.request.Outcome;
 import io.quorate.store.zookeeper.TreeChange;
+import io.quorate.store.zookeeper.TreeCommand;
 import io.quorate.store.zookeeper.TreeKeys;
 import io.quorate.store.zookeeper.TreeRead;
 import io.quorate.store.zookeeper.TreeSession;
@@ -289,26 +289,28 @@ final class Connection implements StreamRpc.Requests, Watches.Client {
     var store = served.store();
     int room = outbox.roomBytes();
     watches.pause();
-    store.query(
-        new TreeRead(
-            session,
-            identities.access(),
-            lastZxid,
-            packets,
-            tree.childLists().askedFor(packets),
-            room,
-            store.responseBytes() / REPLY_PART),
-        () -> isClosed,
-        result -> {
-          if (result == null || isClosed) {
-            close(Closing.READ_REFUSED);
-          } else if (!outbox.admits(result.frames(), room)) {
-            close(Closing.TOO_MUCH_UNREAD);
-          } else {
-            inbox.putBack(packets.subList(result.answered(), packets.size()));
-            onRead(result);
-          }
-        });
+    store
+        .reads()
+        .query(
+            new TreeRead(
+                session,
+                identities.access(),
+                lastZxid,
+                packets,
+                tree.childLists().askedFor(packets),
+                room,
+                store.reads().responseBytes() / REPLY_PART),
+            () -> isClosed,
+            result -> {
+              if (result == null || isClosed) {
+                close(Closing.READ_REFUSED);
+              } else if (!outbox.admits(result.frames(), room)) {
+                close(Closing.TOO_MUCH_UNREAD);
+              } else {
+                inbox.putBack(packets.subList(result.answered(), packets.size()));
+                onRead(result);
+              }
+            });
   }
 
   /// Clients drop an event that precedes the reply which sets its watch.

@@ -4,9 +4,9 @@ import io.quorate.base.Bytes;
 import io.quorate.base.MalformedException;
 import io.quorate.base.WireWriter;
 import io.quorate.services.groups.ServedGroup;
-import io.quorate.store.etcd.command.TreeCommand;
 import io.quorate.store.etcd.request.Outcome;
 import io.quorate.store.state.snapshot.SnapshotFormat;
+import io.quorate.store.zookeeper.TreeCommand;
 import io.quorate.store.zookeeper.TreeSession;
 import io.quorate.store.zookeeper.wire.ConnectRequest;
 
@@ -46,7 +46,7 @@ final class Handshake {
   }
 
   boolean exceedsLimit() {
-    return isNew() && served.store().leases().size() >= MAX_SESSIONS;
+    return isNew() && served.store().leases().ttls().size() >= MAX_SESSIONS;
   }
 
   TreeCommand command(TreeService.Settings settings) {

@@ -4,9 +4,11 @@ import io.quorate.node.Callback;
 import io.quorate.node.GroupTasks;
 import io.quorate.services.groups.Quota;
 import io.quorate.services.groups.ServedGroup;
+import io.quorate.store.etcd.alarm.Alarm;
+import io.quorate.store.etcd.alarm.Alarms;
 import io.quorate.store.etcd.command.Command;
+import io.quorate.store.etcd.command.GroupKind;
 import io.quorate.store.etcd.request.Request;
-import io.quorate.store.storage.mvcc.Alarm;
 
 /// Disarms the alarm `NOSPACE` of a tree that has shrunk below three quarters of its quota, because
 /// ZooKeeper's clients cannot.
@@ -27,14 +29,15 @@ final class SpaceAlarms {
   void addTo(GroupTasks tasks) {
     tasks.every(
         INTERVAL_NANOS,
-        () -> served.store().isTree() && !served.store().alarms().isEmpty(),
+        () ->
+            served.store().kind() == GroupKind.TREE && !served.store().alarms().raised().isEmpty(),
         this::check);
   }
 
   private void check() {
     long limit = quota.limitBytes();
-    if (limit < 0 || served.store().bytesInUse() < limit / 4 * 3) {
-      served.store().alarms().stream().filter(this::isToDisarm).forEach(this::disarm);
+    if (limit < 0 || served.store().disk().bytesInUse() < limit / 4 * 3) {
+      served.store().alarms().raised().stream().filter(this::isToDisarm).forEach(this::disarm);
     }
   }
 
@@ -54,7 +57,7 @@ final class SpaceAlarms {
     served
         .group()
         .propose(
-            Command.ofNode(Command.Type.ALARM, request.encode()).encode(),
+            Command.ofNode(Alarms.CHANGE, request.encode()).encode(),
             Callback.of(
                 _ ->
                     served.log(

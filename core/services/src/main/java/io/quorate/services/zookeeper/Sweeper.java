@@ -4,6 +4,7 @@ import io.quorate.base.Bytes;
 import io.quorate.node.Callback;
 import io.quorate.node.GroupTasks;
 import io.quorate.services.groups.ServedGroup;
+import io.quorate.store.etcd.command.GroupKind;
 import io.quorate.store.zookeeper.DueZnodes;
 import io.quorate.store.zookeeper.ZnodePaths;
 import org.jspecify.annotations.Nullable;
@@ -27,7 +28,7 @@ final class Sweeper {
   }
 
   private boolean isNeeded() {
-    return served.store().isTree() && served.group().isLeader();
+    return served.store().kind() == GroupKind.TREE && served.group().isLeader();
   }
 
   /// @param path null after the last page
@@ -38,6 +39,7 @@ final class Sweeper {
     }
     served
         .store()
+        .reads()
         .query(
             new DueZnodes(path, served.node().wallMillis()),
             () -> false,

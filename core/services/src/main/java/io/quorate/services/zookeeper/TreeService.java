@@ -17,7 +17,7 @@ import io.quorate.services.rpc.Scope;
 import io.quorate.services.rpc.Shares;
 import io.quorate.services.rpc.StreamRpc;
 import io.quorate.services.rpc.Unread;
-import io.quorate.store.etcd.request.KeyRange;
+import io.quorate.store.storage.mvcc.KeyRange;
 import io.quorate.store.zookeeper.TreeChange;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
@@ -84,7 +84,7 @@ public final class TreeService {
       ServedGroup services, Unread unread, Shares watchMemory, Settings settings) {
     var service = new TreeService(services, unread, watchMemory, settings);
     services.offer(METHODS, service);
-    services.store().observeTree(service::onChange);
+    services.store().observe(TreeChange.Observer.class, service::onChange);
     services.group().onProgress(service::onProgress);
     service.znodes.addTo(services.tasks());
     new Sweeper(services).addTo(services.tasks(), settings.sweepNanos);

@@ -2,7 +2,8 @@ package io.quorate.services.zookeeper;
 
 import io.quorate.node.GroupTasks;
 import io.quorate.services.groups.TreeCounts;
-import io.quorate.store.KvStore;
+import io.quorate.store.KeyView;
+import io.quorate.store.etcd.command.GroupKind;
 import io.quorate.store.zookeeper.TreeChange;
 import io.quorate.store.zookeeper.ZnodeCount;
 import java.util.TreeMap;
@@ -10,20 +11,20 @@ import org.jspecify.annotations.Nullable;
 
 /// Counts the znodes of a tree once, and then follows their creates and deletes.
 final class ZnodeCounter {
-  private final KvStore store;
+  private final KeyView store;
   private final TreeCounts counts;
   private boolean isCounted;
 
   /// While a worker counts: how each revision has changed the number. Otherwise null.
   private @Nullable TreeMap<Long, Long> meanwhile;
 
-  ZnodeCounter(KvStore store, TreeCounts counts) {
+  ZnodeCounter(KeyView store, TreeCounts counts) {
     this.store = store;
     this.counts = counts;
   }
 
   void addTo(GroupTasks tasks) {
-    tasks.whenever(() -> !isCounted && store.isTree(), this::count);
+    tasks.whenever(() -> !isCounted && store.kind() == GroupKind.TREE, this::count);
   }
 
   void countAgain() {
@@ -33,18 +34,20 @@ final class ZnodeCounter {
 
   private void count(GroupTasks.Done done) {
     meanwhile = new TreeMap<>();
-    store.query(
-        new ZnodeCount(),
-        () -> false,
-        result -> {
-          if (result != null && meanwhile != null) {
-            var later = meanwhile.tailMap(result.revision(), false).values();
-            counts.setZnodes(result.znodes() + later.stream().mapToLong(Long::longValue).sum());
-            isCounted = true;
-          }
-          meanwhile = null;
-          done.after(isCounted ? 0 : GroupTasks.RETRY_NANOS);
-        });
+    store
+        .reads()
+        .query(
+            new ZnodeCount(),
+            () -> false,
+            result -> {
+              if (result != null && meanwhile != null) {
+                var later = meanwhile.tailMap(result.revision(), false).values();
+                counts.setZnodes(result.znodes() + later.stream().mapToLong(Long::longValue).sum());
+                isCounted = true;
+              }
+              meanwhile = null;
+              done.after(isCounted ? 0 : GroupTasks.RETRY_NANOS);
+            });
   }
 
   void onEvent(TreeChange.Event event) {

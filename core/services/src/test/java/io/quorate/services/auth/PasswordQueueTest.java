@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.quorate.base.Bytes;
 import io.quorate.services.rpc.Rpc;
 import io.quorate.services.rpc.RpcError;
-import io.quorate.store.auth.User;
+import io.quorate.store.cluster.users.User;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;

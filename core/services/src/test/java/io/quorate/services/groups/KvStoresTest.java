@@ -10,6 +10,9 @@ import io.quorate.replica.DiskRoom;
 import io.quorate.replica.Worker;
 import io.quorate.store.KvStore;
 import io.quorate.store.etcd.command.Command;
+import io.quorate.store.etcd.keys.KeyCommands;
+import io.quorate.store.storage.StoreLimits;
+import io.quorate.store.storage.StorePorts;
 import io.quorate.store.storage.engine.GroupEngines;
 import io.quorate.store.storage.engine.HeapEngines;
 import java.util.ArrayDeque;
@@ -28,9 +31,9 @@ class KvStoresTest {
   private final Worker worker = (task, then) -> tasks.addAll(List.of(task, then));
   private final KvStores opener =
       new KvStores(
-          new KvStore.Ports(new HeapEngines(), worker, worker),
+          new StorePorts(new HeapEngines(), worker, worker),
           new GroupEngines(new HeapEngines()),
-          new KvStore.Limits(LIMIT, LIMIT, 0, 1024, 1 << 20, 1 << 20, 1000),
+          new StoreLimits(LIMIT, LIMIT, 0, 1024, 1 << 20, 1 << 20, 1000),
           (group, store) -> {});
   private final List<KvStore> stores =
       IntStream.range(2, 2 + GROUPS)
@@ -46,7 +49,7 @@ class KvStoresTest {
 
   private static Bytes put(int key) {
     var request = PutRequest.newBuilder().setKey(ByteString.copyFromUtf8(key + "k".repeat(400)));
-    return Command.of(Command.Type.PUT, Bytes.of(request.build().toByteArray())).encode();
+    return Command.of(KeyCommands.PUT, Bytes.of(request.build().toByteArray())).encode();
   }
 
   private static boolean isCached(KvStore store) {

@@ -2,7 +2,7 @@ package io.quorate.services.rpc;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.store.auth.User;
+import io.quorate.store.cluster.users.User;
 import java.util.ArrayList;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;

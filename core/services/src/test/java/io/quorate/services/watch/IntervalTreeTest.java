@@ -3,7 +3,7 @@ package io.quorate.services.watch;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.base.Bytes;
-import io.quorate.store.etcd.request.KeyRange;
+import io.quorate.store.storage.mvcc.KeyRange;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;

@@ -48,7 +48,7 @@ class WatchCompactionTest {
     assertThat(first.seen).isEqualTo(ofFirst);
     assertThat(all.seen).isEqualTo(ofAll);
     assertThat(group.hub.unsyncedWatchers()).isZero();
-    assertThat(group.store.heldHistories()).isZero();
+    assertThat(group.store.reads().heldHistories()).isZero();
   }
 
   @Test
@@ -78,7 +78,7 @@ class WatchCompactionTest {
     assertThat(client.seen.getFirst()).isEqualTo("put k");
     assertThat(client.seen.subList(1, client.seen.size()))
         .isEqualTo(Collections.nCopies(5, "put k again"));
-    assertThat(group.store.heldHistories()).isZero();
+    assertThat(group.store.reads().heldHistories()).isZero();
   }
 
   @Test
@@ -97,11 +97,11 @@ class WatchCompactionTest {
   @Test
   void stalledClientLosesItsHistory() {
     var client = pausedBehindACompaction();
-    assertThat(group.store.heldHistories()).isOne();
+    assertThat(group.store.reads().heldHistories()).isOne();
 
     host.passSeconds(MAX_STALLED_SECONDS);
     putAndCompact("k");
-    assertThat(group.store.heldHistories()).isZero();
+    assertThat(group.store.reads().heldHistories()).isZero();
     client.resume();
     host.settle();
 
@@ -129,7 +129,7 @@ class WatchCompactionTest {
 
     host.passSeconds(MAX_HELD_SECONDS);
 
-    assertThat(group.store.heldHistories()).isZero();
+    assertThat(group.store.reads().heldHistories()).isZero();
     host.settle();
     assertThat(client.seen).as("the replay that had started").hasSize(2);
   }
@@ -140,24 +140,24 @@ class WatchCompactionTest {
     for (int i = 0; i < MAX_HOLDS; i++) {
       putAndCompact("k");
     }
-    assertThat(group.store.heldHistories()).isEqualTo(MAX_HOLDS);
+    assertThat(group.store.reads().heldHistories()).isEqualTo(MAX_HOLDS);
 
     client.resume();
     host.settle();
 
     assertThat(client.compacted).isEqualTo(group.store.compacted());
-    assertThat(group.store.heldHistories()).isZero();
+    assertThat(group.store.reads().heldHistories()).isZero();
   }
 
   @Test
   void syncedAndClosedWatchersHoldNoHistory() {
     var synced = group.watch("k");
     group.hub.close(pausedBehindACompaction().watcher);
-    assertThat(group.store.heldHistories()).isZero();
+    assertThat(group.store.reads().heldHistories()).isZero();
 
     putAndCompact("k");
 
-    assertThat(group.store.heldHistories()).isZero();
+    assertThat(group.store.reads().heldHistories()).isZero();
     assertThat(synced.seen).isEqualTo(List.of("put k", "put k again", "put k again"));
   }
 
@@ -167,6 +167,6 @@ class WatchCompactionTest {
 
     group.store.delete();
 
-    assertThat(group.store.heldHistories()).isZero();
+    assertThat(group.store.reads().heldHistories()).isZero();
   }
 }

@@ -15,11 +15,17 @@ import io.quorate.base.FeatureLevel;
 import io.quorate.consensus.Point;
 import io.quorate.replica.Worker;
 import io.quorate.store.KvStore;
+import io.quorate.store.cluster.directory.DirectoryCommands;
 import io.quorate.store.cluster.directory.NodeEntry;
 import io.quorate.store.etcd.command.Command;
-import io.quorate.store.etcd.request.KeyRange;
+import io.quorate.store.etcd.command.CommandType;
+import io.quorate.store.etcd.compaction.CompactionCommands;
+import io.quorate.store.etcd.keys.KeyCommands;
 import io.quorate.store.etcd.watch.Event;
+import io.quorate.store.storage.StoreLimits;
+import io.quorate.store.storage.StorePorts;
 import io.quorate.store.storage.engine.HeapEngines;
+import io.quorate.store.storage.mvcc.KeyRange;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -120,8 +126,7 @@ class WatchHubTest {
   private final Queue storage = new Queue();
   private final Queue reader = new Queue();
   private final KvStore store =
-      KvStore.open(
-          new KvStore.Ports(new HeapEngines(), storage, reader), KvStore.Limits.DEFAULT, "1");
+      KvStore.open(new StorePorts(new HeapEngines(), storage, reader), StoreLimits.DEFAULT, "1");
   private final ReplayTurns turns = new ReplayTurns((_, _) -> {});
   private final WatchHub hub = new WatchHub(store, turns);
   private long index;
@@ -144,7 +149,7 @@ class WatchHubTest {
     }
   }
 
-  private void apply(Command.Type type, MessageLite request) {
+  private void apply(CommandType type, MessageLite request) {
     var command = Command.of(type, Bytes.of(request.toByteArray())).encode();
     while (!store.isReady(List.of(command), true, () -> {})) {
       settle();
@@ -177,13 +182,13 @@ class WatchHubTest {
   }
 
   private void put(String key, String value) {
-    apply(Command.Type.PUT, putOf(key, value).build());
+    apply(KeyCommands.PUT, putOf(key, value).build());
     changed(store.revision(), key, value);
   }
 
   private void delete(String key) {
     apply(
-        Command.Type.DELETE_RANGE,
+        KeyCommands.DELETE_RANGE,
         DeleteRangeRequest.newBuilder().setKey(ByteString.copyFromUtf8(key)).build());
     if (values.containsKey(key)) {
       changed(store.revision(), key, null);
@@ -198,12 +203,12 @@ class WatchHubTest {
 
   /// Puts keys in one revision.
   private void putTogether(List<String> keys, String value) {
-    apply(Command.Type.TXN, together(keys, value));
+    apply(KeyCommands.TXN, together(keys, value));
     keys.forEach(key -> changed(store.revision(), key, value));
   }
 
   private void compact(long revision) {
-    apply(Command.Type.COMPACT, CompactionRequest.newBuilder().setRevision(revision).build());
+    apply(CompactionCommands.COMPACT, CompactionRequest.newBuilder().setRevision(revision).build());
   }
 
   private static Watcher.Filter everything() {
@@ -236,7 +241,7 @@ class WatchHubTest {
     var fromA = DeleteRangeRequest.newBuilder().setKey(ByteString.copyFromUtf8("a"));
     fromA.setRangeEnd(ByteString.copyFrom(new byte[1]));
     apply(
-        Command.Type.TXN,
+        KeyCommands.TXN,
         TxnRequest.newBuilder()
             .addSuccess(RequestOp.newBuilder().setRequestDeleteRange(fromA))
             .addSuccess(RequestOp.newBuilder().setRequestPut(putOf("a", "2")))
@@ -360,15 +365,16 @@ class WatchHubTest {
   private void deleteInSlices(String from, String to) {
     var node =
         new NodeEntry(1, NodeEntry.NO_DISK, "", List.of(), List.of(), "", FeatureLevel.UNDERSTOOD);
-    apply(Command.of(Command.Type.DIRECTORY, NodeEntry.LIST_CODEC.encode(List.of(node))).encode());
-    apply(Command.ofNumber(Command.Type.RAISE_LEVEL, FeatureLevel.UNDERSTOOD).encode());
     apply(
-        Command.Type.DELETE_RANGE,
+        Command.of(DirectoryCommands.CREATE, NodeEntry.LIST_CODEC.encode(List.of(node))).encode());
+    apply(Command.ofNumber(DirectoryCommands.RAISE_LEVEL, FeatureLevel.UNDERSTOOD).encode());
+    apply(
+        KeyCommands.DELETE_RANGE,
         DeleteRangeRequest.newBuilder()
             .setKey(ByteString.copyFromUtf8(from))
             .setRangeEnd(ByteString.copyFromUtf8(to))
             .build());
-    assertThat(store.hasPendingDeletes()).isTrue();
+    assertThat(store.disk().hasPendingDeletes()).isTrue();
     List.copyOf(values.subMap(from, to).keySet())
         .forEach(key -> changed(store.revision(), key, null));
   }
@@ -438,7 +444,7 @@ class WatchHubTest {
     settleStorage();
     assertThat(reader.step()).as("it has been read").isTrue();
     var request = Bytes.of(together(many("k"), "x").toByteArray());
-    apply(Command.of(Command.Type.TXN, request).encode());
+    apply(Command.of(KeyCommands.TXN, request).encode());
     assertThat(reader.step()).as("it is handed over").isTrue();
     assertThat(hub.unsyncedWatchers()).isZero();
     assertThat(client.seen()).containsExactly("2 PUT a");
@@ -485,7 +491,7 @@ class WatchHubTest {
     var client = new Client();
     hub.watch(keys("k", "l"), 0, client);
     apply(
-        Command.Type.DELETE_RANGE,
+        KeyCommands.DELETE_RANGE,
         DeleteRangeRequest.newBuilder()
             .setKey(ByteString.copyFromUtf8("k"))
             .setRangeEnd(ByteString.copyFromUtf8("l"))
@@ -501,7 +507,7 @@ class WatchHubTest {
 
   private void deleteAll(String from, String to) {
     apply(
-        Command.Type.DELETE_RANGE,
+        KeyCommands.DELETE_RANGE,
         DeleteRangeRequest.newBuilder()
             .setKey(ByteString.copyFromUtf8(from))
             .setRangeEnd(ByteString.copyFromUtf8(to))

@@ -12,11 +12,17 @@ import io.quorate.base.FeatureLevel;
 import io.quorate.consensus.Point;
 import io.quorate.replica.Worker;
 import io.quorate.store.KvStore;
+import io.quorate.store.cluster.directory.DirectoryCommands;
 import io.quorate.store.cluster.directory.NodeEntry;
 import io.quorate.store.etcd.command.Command;
-import io.quorate.store.etcd.request.KeyRange;
+import io.quorate.store.etcd.command.CommandType;
+import io.quorate.store.etcd.compaction.CompactionCommands;
+import io.quorate.store.etcd.keys.KeyCommands;
 import io.quorate.store.etcd.watch.Event;
+import io.quorate.store.storage.StoreLimits;
+import io.quorate.store.storage.StorePorts;
 import io.quorate.store.storage.engine.HeapEngines;
+import io.quorate.store.storage.mvcc.KeyRange;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
@@ -147,14 +153,14 @@ final class WatchedStore {
   /// @param maxRevisionBytes the room for the events of one revision
   WatchedStore(Host host, long maxRevisionBytes) {
     this.host = host;
-    var ports = new KvStore.Ports(new HeapEngines(), host.storage, host.reader);
-    store = KvStore.open(ports, KvStore.Limits.DEFAULT, "1");
+    var ports = new StorePorts(new HeapEngines(), host.storage, host.reader);
+    store = KvStore.open(ports, StoreLimits.DEFAULT, "1");
     hub = new WatchHub(store, host.turns, maxRevisionBytes);
     // Large deletes are written in slices only at a recent feature level.
     var node =
         new NodeEntry(1, NodeEntry.NO_DISK, "", List.of(), List.of(), "", FeatureLevel.UNDERSTOOD);
-    apply(Command.of(Command.Type.DIRECTORY, NodeEntry.LIST_CODEC.encode(List.of(node))));
-    apply(Command.ofNumber(Command.Type.RAISE_LEVEL, FeatureLevel.UNDERSTOOD));
+    apply(Command.of(DirectoryCommands.CREATE, NodeEntry.LIST_CODEC.encode(List.of(node))));
+    apply(Command.ofNumber(DirectoryCommands.RAISE_LEVEL, FeatureLevel.UNDERSTOOD));
   }
 
   Client watch(String prefix) {
@@ -175,7 +181,7 @@ final class WatchedStore {
     store.onEntryApplied(new Point(++index, 1), () -> Bytes.EMPTY);
   }
 
-  private void apply(Command.Type type, MessageLite request) {
+  private void apply(CommandType type, MessageLite request) {
     apply(Command.of(type, Bytes.of(request.toByteArray())));
   }
 
@@ -188,7 +194,7 @@ final class WatchedStore {
 
   /// The turn does not end, so synced watchers have not got the event yet.
   void put(String key) {
-    apply(Command.Type.PUT, putOf(key));
+    apply(KeyCommands.PUT, putOf(key));
   }
 
   /// Puts keys with a prefix.
@@ -204,7 +210,7 @@ final class WatchedStore {
         txn.addSuccess(RequestOp.newBuilder().setRequestPut(putOf(key)));
         deletes.add("delete " + key + " again");
       }
-      apply(Command.Type.TXN, txn.build());
+      apply(KeyCommands.TXN, txn.build());
     }
     host.settle();
     return deletes;
@@ -212,7 +218,7 @@ final class WatchedStore {
 
   void delete(String prefix) {
     apply(
-        Command.Type.DELETE_RANGE,
+        KeyCommands.DELETE_RANGE,
         DeleteRangeRequest.newBuilder()
             .setKey(ByteString.copyFromUtf8(prefix))
             .setRangeEnd(ByteString.copyFromUtf8(endOf(prefix)))
@@ -222,7 +228,8 @@ final class WatchedStore {
   /// Compacts up to the newest revision.
   void compact() {
     apply(
-        Command.Type.COMPACT, CompactionRequest.newBuilder().setRevision(store.revision()).build());
+        CompactionCommands.COMPACT,
+        CompactionRequest.newBuilder().setRevision(store.revision()).build());
   }
 
   private static String endOf(String prefix) {

@@ -1,7 +1,6 @@
 package io.quorate.store.zookeeper;
 
 import io.quorate.base.Bytes;
-import io.quorate.store.etcd.command.TreeCommand;
 import io.quorate.store.etcd.query.Query;
 import io.quorate.store.storage.mvcc.Keys;
 import java.util.ArrayList;

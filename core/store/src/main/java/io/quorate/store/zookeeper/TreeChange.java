@@ -3,6 +3,7 @@ package io.quorate.store.zookeeper;
 import io.quorate.base.Bytes;
 import io.quorate.store.zookeeper.wire.Acl;
 import io.quorate.store.zookeeper.wire.EventType;
+import java.util.function.Consumer;
 
 /// What a command has done in a tree. The changed keys would not tell: they hide a znode that one
 /// multi creates and deletes.
@@ -17,4 +18,7 @@ public sealed interface TreeChange {
 
   /// An image was installed. The changes before it were not reported.
   record Replacement() implements TreeChange {}
+
+  /// Takes the changes of each revision, after it is written.
+  interface Observer extends Consumer<TreeChange> {}
 }

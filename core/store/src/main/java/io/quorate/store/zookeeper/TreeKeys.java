@@ -2,7 +2,7 @@ package io.quorate.store.zookeeper;
 
 import io.quorate.base.Bytes;
 import io.quorate.base.WireWriter;
-import io.quorate.store.etcd.request.KeyRange;
+import io.quorate.store.storage.mvcc.KeyRange;
 import java.util.HexFormat;
 
 /// The keys of a tree.
@@ -18,8 +18,6 @@ import java.util.HexFormat;
 /// No path has two slashes in a row. So the children of `/a` are the keys with the prefix
 /// `stat/a//`, and its descendants those with `stat/a/`.
 public final class TreeKeys {
-  public static final Bytes MARK = Bytes.utf8("quorate/zookeeper");
-  public static final Bytes MARK_VALUE = Bytes.utf8("a tree of znodes, format 1");
 
   /// The data keys of all znodes.
   static final KeyRange DATA = withPrefix(ZnodePaths.ROOT);

@@ -6,7 +6,6 @@ import static java.util.Objects.requireNonNull;
 import io.quorate.base.Bytes;
 import io.quorate.base.WireWriter;
 import io.quorate.store.etcd.command.Action;
-import io.quorate.store.etcd.command.TreeCommand;
 import io.quorate.store.etcd.keys.KvWrites;
 import io.quorate.store.zookeeper.wire.Acl;
 import io.quorate.store.zookeeper.wire.ErrorCode;

@@ -10,10 +10,12 @@ import io.quorate.base.FeatureLevel;
 import io.quorate.base.MalformedException;
 import io.quorate.base.WireWriter;
 import io.quorate.store.StoreHarness;
+import io.quorate.store.cluster.directory.Publication;
+import io.quorate.store.cluster.restore.GroupLoader;
+import io.quorate.store.cluster.restore.LoadPart;
 import io.quorate.store.etcd.command.Command;
-import io.quorate.store.etcd.command.LoadPart;
-import io.quorate.store.etcd.command.Publication;
-import io.quorate.store.etcd.command.TreeCommand;
+import io.quorate.store.etcd.command.GroupKind;
+import io.quorate.store.etcd.lease.LeaseCommands;
 import io.quorate.store.storage.mvcc.Meta;
 import io.quorate.store.storage.mvcc.Version;
 import io.quorate.store.zookeeper.wire.Acl;
@@ -118,10 +120,13 @@ class TreeStoreTest {
             });
     var packets = List.of(Packet.decode(request));
     var results = new ArrayList<TreeRead.Result>();
-    harness.store.query(
-        new TreeRead(SESSION, new Access(List.of()), 0, packets, known, 1 << 10, 1 << 20),
-        () -> false,
-        results::add);
+    harness
+        .store
+        .reads()
+        .query(
+            new TreeRead(SESSION, new Access(List.of()), 0, packets, known, 1 << 10, 1 << 20),
+            () -> false,
+            results::add);
     return results;
   }
 
@@ -161,7 +166,7 @@ class TreeStoreTest {
 
     assertThat(harness.put("quorate/zookeeper", "mine").failure()).isEqualTo(Failure.MARK_OF_TREE);
     assertThat(open(harness).failure()).isNull();
-    assertThat(harness.store.isTree()).isTrue();
+    assertThat(harness.store.kind()).isEqualTo(GroupKind.TREE);
   }
 
   @Test
@@ -176,8 +181,7 @@ class TreeStoreTest {
     assertThat(
             harness
                 .apply(
-                    Command.Type.LEASE_GRANT,
-                    LeaseGrantRequest.newBuilder().setID(1).setTTL(9).build())
+                    LeaseCommands.GRANT, LeaseGrantRequest.newBuilder().setID(1).setTTL(9).build())
                 .failure())
         .isEqualTo(Failure.WRITE_IN_TREE);
   }
@@ -209,14 +213,14 @@ class TreeStoreTest {
     assertThat(write(create("/b", Operation.Create.EPHEMERAL)))
         .isEqualTo(ErrorCode.QUOTA_EXCEEDED.number());
     var changes = new ArrayList<TreeChange>();
-    harness.store.observeTree(changes::add);
+    harness.store.observe(TreeChange.Observer.class, changes::add);
     long before = harness.store.revision();
 
     apply(harness, new TreeCommand.Close(SESSION, 1));
 
     assertThat(harness.store.revision()).isEqualTo(before + 1);
-    assertThat(harness.store.hasPendingDeletes()).isFalse();
-    assertThat(harness.store.leases()).isEmpty();
+    assertThat(harness.store.disk().hasPendingDeletes()).isFalse();
+    assertThat(harness.store.leases().ttls()).isEmpty();
     assertThat(stat("/a").children())
         .isEqualTo(new Znode.Children(before + 1, TreeSession.MAX_EPHEMERALS, 0));
     assertThat(changes).hasSize(1 + 2 * TreeSession.MAX_EPHEMERALS);
@@ -253,7 +257,8 @@ class TreeStoreTest {
   void forgedKeysGiveAnError() throws Exception {
     var changes = new ArrayList<LoadPart.KeyChange>();
     changes.add(
-        new LoadPart.KeyChange(new Version(2, 0, 2, 1, 0), TreeKeys.MARK, TreeKeys.MARK_VALUE));
+        new LoadPart.KeyChange(
+            new Version(2, 0, 2, 1, 0), GroupKind.TREE_MARK, GroupKind.TREE_MARK_VALUE));
     for (var key : List.of("stat", "/e", "stat//e", "session/0000000000000009")) {
       changes.add(
           new LoadPart.KeyChange(
@@ -267,14 +272,13 @@ class TreeStoreTest {
             List.of(new LoadPart.Lease(9, 6)),
             changes,
             new LoadPart.End(new Meta.Revisions(2, -1), false));
-    harness.entry(
-        List.of(Command.of(Command.Type.LOAD_PART, LoadPart.CODEC.encode(part)).encode()));
+    harness.entry(List.of(Command.of(GroupLoader.LOAD_PART, LoadPart.CODEC.encode(part)).encode()));
     open(harness);
 
     assertThat(write(create("/a", 0))).isEqualTo(ErrorCode.DATA_INCONSISTENCY.number());
     assertThat(
             harness
-                .apply(Command.Type.LEASE_REVOKE, LeaseRevokeRequest.newBuilder().setID(9).build())
+                .apply(LeaseCommands.REVOKE, LeaseRevokeRequest.newBuilder().setID(9).build())
                 .failure())
         .isNull();
     assertThat(harness.range(StoreHarness.rangeOf("/e", "")).range().getCount()).isZero();
@@ -312,11 +316,14 @@ class TreeStoreTest {
         written++;
       } else if (packet.operation() instanceof Operation.Read) {
         var results = new ArrayList<TreeRead.Result>();
-        harness.store.query(
-            new TreeRead(
-                SESSION, new Access(List.of()), 0, List.of(packet), Map.of(), 1 << 10, 1 << 20),
-            () -> false,
-            results::add);
+        harness
+            .store
+            .reads()
+            .query(
+                new TreeRead(
+                    SESSION, new Access(List.of()), 0, List.of(packet), Map.of(), 1 << 10, 1 << 20),
+                () -> false,
+                results::add);
         harness.settle();
         assertThat(Frames.split(results.getFirst().frames())).isNotEmpty();
       }
@@ -347,6 +354,6 @@ class TreeStoreTest {
     write(create("/a", 0));
     harness.compact(2);
     assertThat(harness.store.compacted()).isEqualTo(2);
-    assertThat(harness.store.lastHashedCompaction()).isEqualTo(-1);
+    assertThat(harness.store.reads().lastHashedCompaction()).isEqualTo(-1);
   }
 }

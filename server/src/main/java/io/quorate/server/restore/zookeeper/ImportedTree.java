@@ -3,6 +3,7 @@ package io.quorate.server.restore.zookeeper;
 import io.quorate.base.Bytes;
 import io.quorate.base.MalformedException;
 import io.quorate.server.restore.Progress;
+import io.quorate.store.etcd.command.GroupKind;
 import io.quorate.store.state.snapshot.StoreImport;
 import io.quorate.store.storage.mvcc.Version;
 import io.quorate.store.zookeeper.Access;
@@ -114,7 +115,7 @@ final class ImportedTree {
   /// @param after the revision before the first one
   void writeTo(StoreImport.Sink sink, long after, Progress progress) {
     long revision = after + 1;
-    sink.change(created(revision, 0), TreeKeys.MARK, TreeKeys.MARK_VALUE);
+    sink.change(created(revision, 0), GroupKind.TREE_MARK, GroupKind.TREE_MARK_VALUE);
     for (var each : znodes.entrySet()) {
       revision++;
       var znode = each.getValue().znode;

@@ -7,7 +7,7 @@ import io.quorate.base.MalformedException;
 import io.quorate.server.config.UsageException;
 import io.quorate.server.disk.FileDisk;
 import io.quorate.server.restore.Progress;
-import io.quorate.store.etcd.command.LoadPart;
+import io.quorate.store.cluster.restore.LoadPart;
 import io.quorate.store.state.snapshot.SnapshotFormat;
 import io.quorate.store.state.snapshot.StoreImport;
 import java.io.IOException;

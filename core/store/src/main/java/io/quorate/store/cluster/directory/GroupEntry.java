@@ -8,7 +8,7 @@ import java.util.regex.Pattern;
 /// A group of the cluster in the directory of groups, which the group `default` holds.
 ///
 /// @param number identifies the group in journals and messages, and is never used again; 0 in the
-///   request of [Command.Type#CREATE_GROUP]
+///   request of [GroupChanges#CREATE]
 /// @param firstEra the members and the protocol with which the group begins
 public record GroupEntry(int number, String name, Era firstEra) {
   /// The name of the group that every cluster has.

@@ -67,6 +67,6 @@ public record NodeEntry(
                   in.string(),
                   in.count()));
 
-  /// The request of [Command.Type#DIRECTORY].
+  /// The request of [DirectoryCommands#CREATE].
   public static final Codec<List<NodeEntry>> LIST_CODEC = CODEC.list(1);
 }

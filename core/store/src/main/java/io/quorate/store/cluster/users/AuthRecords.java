@@ -1,15 +1,18 @@
 package io.quorate.store.cluster.users;
 
 import io.quorate.base.Bytes;
+import io.quorate.base.Codec;
 import io.quorate.base.MalformedException;
 import io.quorate.base.WireReader;
 import io.quorate.base.WireWriter;
 import io.quorate.store.storage.engine.EngineException;
 import io.quorate.store.storage.engine.EngineView;
-import io.quorate.store.storage.mvcc.StoredAuth;
+import io.quorate.store.storage.memtable.Memtable;
+import io.quorate.store.storage.memtable.RecordType;
+import io.quorate.store.storage.mvcc.MetaKey;
 import org.jspecify.annotations.Nullable;
 
-/// The keys of this package's records in [StoredAuth].
+/// The records of this package. Their keys follow [MetaKey#AUTH].
 ///
 /// | key | value |
 /// | --- | --- |
@@ -19,7 +22,11 @@ import org.jspecify.annotations.Nullable;
 /// | 03, hash | a [Token] |
 /// | 04 | the minimum version |
 /// | 05, session id | the id of the session's owner |
-final class AuthRecords {
+public final class AuthRecords {
+  public static final RecordType<Bytes> RECORDS =
+      RecordType.of(
+          MetaKey.AUTH, Codec.of((value, out) -> out.raw(value), in -> in.raw(in.remaining())));
+
   static final int STATE = 0;
   static final int USER = 1;
   static final int ROLE = 2;
@@ -41,6 +48,12 @@ final class AuthRecords {
 
   private AuthRecords() {}
 
+  /// @param value null to delete the record
+  public static void put(Memtable memtable, Bytes key, @Nullable Bytes value) {
+    int bytes = key.length() + (value == null ? 0 : value.length());
+    RECORDS.put(memtable, MetaKey.AUTH.with(key), value, bytes);
+  }
+
   static Bytes key(int kind, Bytes name) {
     var out = new WireWriter(1 + name.length());
     out.u8(kind);
@@ -56,9 +69,10 @@ final class AuthRecords {
 
   /// Passes on all stored records of a kind.
   static void read(EngineView view, int kind, Reader reader) {
-    try (var stored = new StoredAuth(view, kind)) {
+    var from = MetaKey.AUTH.with(key(kind, Bytes.EMPTY));
+    try (var stored = RECORDS.scan(view, from, MetaKey.AUTH.with(key(kind + 1, Bytes.EMPTY)))) {
       while (stored.next()) {
-        reader.read(stored.key().from(1), new WireReader(stored.value()));
+        reader.read(stored.key().from(2), new WireReader(stored.value()));
       }
     } catch (MalformedException e) {
       throw new EngineException("corrupt users or roles in the store: " + e.getMessage(), e);

@@ -4,49 +4,48 @@ import io.quorate.api.errors.Failure;
 import io.quorate.base.Bytes;
 import io.quorate.base.WireReader;
 import io.quorate.base.WireWriter;
-import io.quorate.store.auth.Authority;
-import io.quorate.store.auth.MinPolicyVersion;
 import io.quorate.store.etcd.command.Action;
+import io.quorate.store.etcd.command.ApplyContext;
+import io.quorate.store.etcd.command.Authority;
 import io.quorate.store.etcd.command.Command;
-import io.quorate.store.etcd.request.KeyRange;
-import io.quorate.store.etcd.request.KeySet;
+import io.quorate.store.etcd.command.Subject;
 import io.quorate.store.etcd.session.Sessions;
-import io.quorate.store.storage.engine.EngineView;
-import io.quorate.store.storage.memtable.LayeredKeys;
-import io.quorate.store.storage.memtable.Memtable;
+import io.quorate.store.storage.mvcc.KeyRange;
+import io.quorate.store.storage.mvcc.KeySet;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// Checks the [Authority] of commands and lease renewals against the state of one group.
-public final class CommandAuthorizer {
+public final class CommandAuthorizer implements Sessions.Owners, Subject.Digested {
+  /// Is told when the minimum version may have risen. In `default`, it rises with the policy.
+  public interface Observer {
+    void onMinVersion();
+  }
+
+  /// The groups of the cluster.
+  public interface Groups {
+    boolean exists(int group);
+  }
+
+  private final ApplyContext context;
   private final Policy policy;
   private final Sessions sessions;
-  private final LayeredKeys keys;
-  private final Supplier<Memtable> memtable;
 
   /// The id of each session's owner. A session that was opened without authentication has none.
   private final Map<Long, Long> owners = new TreeMap<>();
 
   private long minVersion;
 
-  /// Loads the minimum version and the owners from an engine.
-  ///
-  /// @param keys the newest state
-  /// @param memtable gives the memtable that receives the changes
-  public CommandAuthorizer(
-      EngineView stored,
-      Policy policy,
-      Sessions sessions,
-      LayeredKeys keys,
-      Supplier<Memtable> memtable) {
-    this.policy = policy;
-    this.sessions = sessions;
-    this.keys = keys;
-    this.memtable = memtable;
+  CommandAuthorizer(ApplyContext context) {
+    var stored = context.stored();
+    this.context = context;
+    this.policy = new Policy(stored, context::memtable);
+    this.sessions = context.get(Sessions.class);
+    context.provide(Policy.class, policy);
+    context.provide(Sessions.Owners.class, this);
     AuthRecords.read(stored, AuthRecords.MIN_VERSION, (_, value) -> minVersion = value.u64());
     AuthRecords.read(
         stored,
@@ -63,14 +62,14 @@ public final class CommandAuthorizer {
 
   /// Why a command must have no effect; null if it may be applied.
   ///
-  /// @param action the decoded request of the command
+  /// @param action the keys and leases that the command names
   public @Nullable Failure refusal(Command command, Action action) {
     var authority = command.authority();
     if (!command.type().mayComeFromClients() || authority.isOfNode()) {
       return null;
     } else if (authority.version() < minVersion()) {
       boolean isAllowed =
-          command.type() == Command.Type.CHANGE_POLICY && policy.stillAllowsChanges(authority);
+          command.type() == UserCommands.CHANGE_POLICY && policy.stillAllowsChanges(authority);
       return isAllowed ? null : Failure.POLICY_CHANGED;
     } else if (!authority.isRestricted()) {
       return null;
@@ -115,20 +114,22 @@ public final class CommandAuthorizer {
     if (!its.isEmpty() && its.stream().allMatch(session -> belongsToAnother(session, user))) {
       return false;
     }
-    return forbidden.stream().noneMatch(gap -> keys.hasAttached(lease, gap));
+    return forbidden.stream().noneMatch(gap -> context.keys().hasAttached(lease, gap));
   }
 
+  @Override
   public void onSessionOpen(long session, Authority authority) {
     if (authority.user() != 0) {
       owners.put(session, authority.user());
       sessions.setOwner(session, authority.user());
-      memtable.get().putAuth(ownerKey(session), AuthRecords.number(authority.user()));
+      AuthRecords.put(context.memtable(), ownerKey(session), AuthRecords.number(authority.user()));
     }
   }
 
+  @Override
   public void onSessionEnd(long session) {
     if (owners.remove(session) != null) {
-      memtable.get().putAuth(ownerKey(session), null);
+      AuthRecords.put(context.memtable(), ownerKey(session), null);
     }
   }
 
@@ -136,14 +137,25 @@ public final class CommandAuthorizer {
     return AuthRecords.key(AuthRecords.OWNER, AuthRecords.number(session));
   }
 
-  public void raise(MinPolicyVersion next) {
+  @Nullable Failure change(PolicyChange change) {
+    var failure = policy.change(change, context.get(Groups.class)::exists);
+    if (policy.isEnabled()) {
+      endSessionsWithoutOwner();
+    }
+    return failure;
+  }
+
+  Policy policy() {
+    return policy;
+  }
+
+  void raise(MinPolicyVersion next) {
     if (next.version() > minVersion) {
       minVersion = next.version();
-      memtable
-          .get()
-          .putAuth(
-              AuthRecords.key(AuthRecords.MIN_VERSION, Bytes.EMPTY),
-              AuthRecords.number(minVersion));
+      AuthRecords.put(
+          context.memtable(),
+          AuthRecords.key(AuthRecords.MIN_VERSION, Bytes.EMPTY),
+          AuthRecords.number(minVersion));
       if (next.isEnabled()) {
         endSessionsWithoutOwner();
       }
@@ -151,11 +163,11 @@ public final class CommandAuthorizer {
   }
 
   /// Anybody could read the stored answers of these sessions, because their ids are easy to guess.
-  public void endSessionsWithoutOwner() {
+  private void endSessionsWithoutOwner() {
     sessions.endAll(session -> !owners.containsKey(session));
   }
 
-  /// Writes everything, also the policy, to compare replicas.
+  @Override
   public void write(WireWriter out) {
     out.varint(minVersion);
     owners.forEach((session, owner) -> {

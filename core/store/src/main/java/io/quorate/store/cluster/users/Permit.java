@@ -1,10 +1,8 @@
 package io.quorate.store.cluster.users;
 
-import io.quorate.store.auth.Authority;
-import io.quorate.store.auth.Rights;
-import io.quorate.store.auth.User;
+import io.quorate.store.etcd.command.Authority;
 import io.quorate.store.etcd.command.Command;
-import io.quorate.store.etcd.request.KeyRange;
+import io.quorate.store.storage.mvcc.KeyRange;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 

@@ -4,24 +4,18 @@ import io.quorate.api.errors.Failure;
 import io.quorate.base.Bytes;
 import io.quorate.base.Codec;
 import io.quorate.base.WireWriter;
-import io.quorate.store.auth.Authority;
-import io.quorate.store.auth.Permission;
-import io.quorate.store.auth.Rights;
-import io.quorate.store.auth.Role;
-import io.quorate.store.auth.Token;
-import io.quorate.store.auth.User;
-import io.quorate.store.etcd.command.PolicyChange;
-import io.quorate.store.etcd.command.PolicyChange.AddRole;
-import io.quorate.store.etcd.command.PolicyChange.AddUser;
-import io.quorate.store.etcd.command.PolicyChange.ChangePassword;
-import io.quorate.store.etcd.command.PolicyChange.DeleteRole;
-import io.quorate.store.etcd.command.PolicyChange.DeleteUser;
-import io.quorate.store.etcd.command.PolicyChange.Disable;
-import io.quorate.store.etcd.command.PolicyChange.Enable;
-import io.quorate.store.etcd.command.PolicyChange.GrantPermission;
-import io.quorate.store.etcd.command.PolicyChange.GrantRole;
-import io.quorate.store.etcd.command.PolicyChange.RevokePermission;
-import io.quorate.store.etcd.command.PolicyChange.RevokeRole;
+import io.quorate.store.cluster.users.PolicyChange.AddRole;
+import io.quorate.store.cluster.users.PolicyChange.AddUser;
+import io.quorate.store.cluster.users.PolicyChange.ChangePassword;
+import io.quorate.store.cluster.users.PolicyChange.DeleteRole;
+import io.quorate.store.cluster.users.PolicyChange.DeleteUser;
+import io.quorate.store.cluster.users.PolicyChange.Disable;
+import io.quorate.store.cluster.users.PolicyChange.Enable;
+import io.quorate.store.cluster.users.PolicyChange.GrantPermission;
+import io.quorate.store.cluster.users.PolicyChange.GrantRole;
+import io.quorate.store.cluster.users.PolicyChange.RevokePermission;
+import io.quorate.store.cluster.users.PolicyChange.RevokeRole;
+import io.quorate.store.etcd.command.Authority;
 import io.quorate.store.storage.engine.EngineView;
 import io.quorate.store.storage.memtable.Memtable;
 import java.util.ArrayList;
@@ -63,7 +57,7 @@ public final class Policy {
   ///
   /// @param memtable gives the memtable that receives the changes
   public Policy(EngineView stored, Supplier<Memtable> memtable) {
-    this.records = (key, value) -> memtable.get().putAuth(key, value);
+    this.records = (key, value) -> AuthRecords.put(memtable.get(), key, value);
     this.tokens = new Tokens(stored, records);
     AuthRecords.read(
         stored,

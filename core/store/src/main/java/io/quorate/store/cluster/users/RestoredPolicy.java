@@ -1,7 +1,5 @@
 package io.quorate.store.cluster.users;
 
-import io.quorate.store.auth.Role;
-import io.quorate.store.auth.User;
 import io.quorate.store.storage.engine.Batch;
 import io.quorate.store.storage.engine.Engine;
 import io.quorate.store.storage.memtable.Memtable;
@@ -29,7 +27,7 @@ public final class RestoredPolicy {
       AuthRecords.read(
           engine,
           kind,
-          (name, _) -> restored.memtable().putAuth(AuthRecords.key(kind, name), null));
+          (name, _) -> AuthRecords.put(restored.memtable(), AuthRecords.key(kind, name), null));
     }
     restored.write();
     var policy = new Policy(engine, restored::memtable);

@@ -4,7 +4,6 @@ import static java.util.Objects.requireNonNull;
 
 import io.quorate.base.Bytes;
 import io.quorate.base.WireWriter;
-import io.quorate.store.auth.Token;
 import io.quorate.store.storage.engine.EngineView;
 import java.util.Comparator;
 import java.util.List;

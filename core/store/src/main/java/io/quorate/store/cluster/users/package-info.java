@@ -1,8 +1,8 @@
-/// The stored users and roles, and what a group checks when it applies a client's command.
+/// The users, roles and tokens, and what a group checks when it applies a client's command.
 ///
 /// The group `default` stores the [Policy]: users, roles, and whether authentication is on. Each
 /// change raises its *version*. A node checks a call against its own copy of the policy, and notes
-/// the version in the command's [io.quorate.store.auth.Authority].
+/// the version in the command's [io.quorate.store.etcd.command.Authority].
 ///
 /// Another group cannot read `default` while it applies a command, because its replicas would
 /// diverge. It stores one number instead, its *minimum version*. A command with a version below the

@@ -1,15 +1,15 @@
 package io.quorate.store.etcd.commit;
 
 import io.quorate.base.Bytes;
-import io.quorate.store.etcd.request.KeyRange;
-import io.quorate.store.etcd.request.KeySet;
+import io.quorate.store.etcd.commit.TransactionRecord.Holding;
+import io.quorate.store.etcd.commit.TransactionRecord.Prepared;
+import io.quorate.store.etcd.commit.TransactionRecord.Reserved;
 import io.quorate.store.etcd.request.Request;
 import io.quorate.store.etcd.request.SeenRange;
 import io.quorate.store.etcd.request.TransactionId;
 import io.quorate.store.etcd.request.TransactionPart;
-import io.quorate.store.storage.mvcc.TransactionRecord.Holding;
-import io.quorate.store.storage.mvcc.TransactionRecord.Prepared;
-import io.quorate.store.storage.mvcc.TransactionRecord.Reserved;
+import io.quorate.store.storage.mvcc.KeyRange;
+import io.quorate.store.storage.mvcc.KeySet;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

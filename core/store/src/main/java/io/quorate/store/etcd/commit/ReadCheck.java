@@ -2,9 +2,9 @@ package io.quorate.store.etcd.commit;
 
 import io.quorate.api.errors.WriteLimits;
 import io.quorate.base.Bytes;
-import io.quorate.store.etcd.request.KeyRange;
-import io.quorate.store.etcd.request.KeySet;
 import io.quorate.store.etcd.request.SeenRange;
+import io.quorate.store.storage.mvcc.KeyRange;
+import io.quorate.store.storage.mvcc.KeySet;
 import io.quorate.store.storage.mvcc.Keys;
 import io.quorate.store.storage.mvcc.StoreView;
 import io.quorate.store.storage.mvcc.Version;

@@ -1,7 +1,7 @@
 package io.quorate.store.etcd.commit;
 
-import io.quorate.store.etcd.request.KeyRange;
 import io.quorate.store.etcd.request.TransactionId;
+import io.quorate.store.storage.mvcc.KeyRange;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 

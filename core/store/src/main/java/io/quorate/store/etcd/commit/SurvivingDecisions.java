@@ -2,8 +2,8 @@ package io.quorate.store.etcd.commit;
 
 import static java.util.Objects.requireNonNull;
 
-import io.quorate.store.etcd.command.TransactionCommands.Finish;
-import io.quorate.store.storage.mvcc.TransactionRecord.Prepared;
+import io.quorate.store.etcd.commit.TransactionCommands.Finish;
+import io.quorate.store.etcd.commit.TransactionRecord.Prepared;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

@@ -5,45 +5,42 @@ import static io.quorate.base.InvariantException.require;
 import io.quorate.api.errors.Failure;
 import io.quorate.api.errors.WriteLimits;
 import io.quorate.base.Bytes;
+import io.quorate.base.FeatureLevel;
 import io.quorate.base.WireWriter;
-import io.quorate.store.etcd.command.TransactionCommands.Decide;
-import io.quorate.store.etcd.command.TransactionCommands.Finish;
-import io.quorate.store.etcd.command.TransactionCommands.Prepare;
-import io.quorate.store.etcd.command.TransactionCommands.Reserve;
+import io.quorate.store.etcd.alarm.Alarms;
+import io.quorate.store.etcd.command.ApplyContext;
+import io.quorate.store.etcd.command.Subject;
+import io.quorate.store.etcd.commit.TransactionCommands.Decide;
+import io.quorate.store.etcd.commit.TransactionCommands.Finish;
+import io.quorate.store.etcd.commit.TransactionCommands.Prepare;
+import io.quorate.store.etcd.commit.TransactionCommands.Reserve;
+import io.quorate.store.etcd.commit.TransactionRecord.Closed;
+import io.quorate.store.etcd.commit.TransactionRecord.Committed;
+import io.quorate.store.etcd.commit.TransactionRecord.Holding;
+import io.quorate.store.etcd.commit.TransactionRecord.Prepared;
+import io.quorate.store.etcd.commit.TransactionRecord.Reserved;
 import io.quorate.store.etcd.keys.KvWrites;
+import io.quorate.store.etcd.lease.Leases;
 import io.quorate.store.etcd.query.ResponseBudget;
-import io.quorate.store.etcd.request.KeyRange;
-import io.quorate.store.etcd.request.KeySet;
 import io.quorate.store.etcd.request.Outcome;
 import io.quorate.store.etcd.request.Request;
 import io.quorate.store.etcd.request.SeenRange;
 import io.quorate.store.etcd.request.TransactionId;
 import io.quorate.store.etcd.request.TransactionPart;
-import io.quorate.store.storage.engine.EngineView;
-import io.quorate.store.storage.memtable.Memtable;
+import io.quorate.store.storage.mvcc.KeyRange;
+import io.quorate.store.storage.mvcc.KeySet;
 import io.quorate.store.storage.mvcc.Keys;
-import io.quorate.store.storage.mvcc.StoredTransactions;
-import io.quorate.store.storage.mvcc.TransactionRecord;
-import io.quorate.store.storage.mvcc.TransactionRecord.Closed;
-import io.quorate.store.storage.mvcc.TransactionRecord.Committed;
-import io.quorate.store.storage.mvcc.TransactionRecord.Holding;
-import io.quorate.store.storage.mvcc.TransactionRecord.Prepared;
-import io.quorate.store.storage.mvcc.TransactionRecord.Reserved;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.function.Function;
 import java.util.function.LongConsumer;
-import java.util.function.LongPredicate;
-import java.util.function.LongSupplier;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// The transactions across groups in which this group takes part now.
-public final class Transactions {
+public final class Transactions implements ApplyContext.Locks, Subject.Digested {
   /// Estimated heap use of a transaction in addition to its writes, rounded up. All replicas count
   /// alike.
   private static final long OVERHEAD = 1_000;
@@ -51,31 +48,7 @@ public final class Transactions {
   /// Estimated heap use of a locked key or range in addition to its bytes.
   private static final long LOCK_OVERHEAD = 300;
 
-  /// What the transactions of a group work with.
-  ///
-  /// @param keys the newest state
-  /// @param check compares the reads of the current command with the newest state
-  /// @param leases tells whether a lease exists
-  /// @param memtable gives the memtable that receives the changes
-  /// @param refusal the failure with which alarms reject a request; null if they allow it
-  /// @param revision gives the newest revision
-  /// @param position gives the position of the current command in the log
-  public record Ports(
-      Keys keys,
-      Function<List<SeenRange>, ReadCheck> check,
-      KvWrites writes,
-      LongPredicate leases,
-      Supplier<Memtable> memtable,
-      Refusal refusal,
-      LongSupplier revision,
-      LongSupplier position) {}
-
-  /// See [Ports#refusal].
-  public interface Refusal {
-    @Nullable Failure of(Request request);
-  }
-
-  private final Ports ports;
+  private final ApplyContext context;
 
   /// The transactions that have locked keys here.
   private final TreeMap<TransactionId, Holding> holding = new TreeMap<>();
@@ -87,12 +60,12 @@ public final class Transactions {
   private long heapBytes;
   private @Nullable Closed closed;
 
-  /// Loads the transactions from an engine.
-  public Transactions(EngineView stored, Ports ports) {
-    this.ports = ports;
-    StoredTransactions.read(
-        stored,
-        record -> {
+  Transactions(ApplyContext context) {
+    this.context = context;
+    context.provide(ApplyContext.Locks.class, this);
+    TransactionRecord.RECORDS.forEach(
+        context.stored(),
+        (_, record) -> {
           switch (record) {
             case Holding held -> hold(held);
             case Committed decision -> decisions.put(decision.id(), decision);
@@ -202,11 +175,13 @@ public final class Transactions {
   }
 
   /// The transaction that has locked a key of a request; null if there is none.
+  @Override
   public @Nullable TransactionId lockOn(Request.Op request) {
     return holding.isEmpty() ? null : locks.against(request, null);
   }
 
   /// The transaction because of which a lease must not end yet; null if there is none.
+  @Override
   public @Nullable TransactionId lockOnLease(long id) {
     return locks.onLease(id);
   }
@@ -215,7 +190,10 @@ public final class Transactions {
 
   /// The response is the position of the prepare (8 bytes). A transaction that is prepared already
   /// keeps its position.
-  public Outcome prepare(Prepare asked) {
+  Outcome prepare(Prepare asked) {
+    if (isLate(asked.id())) {
+      return new Outcome.Failed(Failure.TRANSACTION_CONFLICT);
+    }
     var held = holding.get(asked.id());
     if (held instanceof Prepared already) {
       return position(already);
@@ -239,29 +217,32 @@ public final class Transactions {
     leases.remove(0L);
     var now =
         new Prepared(
-            asked.id(),
-            ports.position.getAsLong(),
-            asked.acknowledged(),
-            List.copyOf(leases),
-            part);
+            asked.id(), context.position(), asked.acknowledged(), List.copyOf(leases), part);
     if (held != null) {
       release(held);
     }
     hold(now);
-    ports.memtable.get().putTransaction(now.id(), now);
+    TransactionRecord.put(context.memtable(), now.id(), now);
     var written =
         new KeySet(
             KeyLocks.writtenKeys(part).stream().map(key -> KeyRange.of(key, Bytes.EMPTY)).toList());
     for (var read : reads) {
       if (read.keys.stream().anyMatch(written::overlaps)) {
-        read.onLock(now.id(), ports.revision.getAsLong());
+        read.onLock(now.id(), context.revision());
       }
     }
     return position(now);
   }
 
+  /// Whether a lock is requested for a transaction that this group has committed. A transaction has
+  /// one stored record, so the lock would replace the decision there. Earlier versions take the
+  /// lock, and replicas must apply alike.
+  private boolean isLate(TransactionId id) {
+    return context.hasLevel(FeatureLevel.CHANGES) && hasDecision(id);
+  }
+
   private Outcome position(Prepared held) {
-    return Outcome.Done.ofPosition(ports.revision.getAsLong(), held.position());
+    return Outcome.Done.ofPosition(context.revision(), held.position());
   }
 
   private @Nullable Failure refusal(TransactionPart part) {
@@ -269,28 +250,34 @@ public final class Transactions {
       return Failure.GROUP_NOT_FOUND;
     }
     var invalid = part.check(Integer.MAX_VALUE);
-    return invalid != null || part.isReadOnly() ? invalid : ports.refusal.of(part.writes());
+    return invalid != null || part.isReadOnly()
+        ? invalid
+        : context.get(Alarms.class).refusal(part.writes());
   }
 
   /// Whether a part can be committed now: the failure, or null if it can.
   ///
   /// @param leases takes the leases that it depends on, and 0
   private @Nullable Failure check(TransactionPart part, LongConsumer leases) {
-    var checked = ports.check.apply(part.reads());
+    var prepared = context.prepared(ReadCheck.class);
+    var checked =
+        prepared == null
+            ? ReadCheck.of(part.reads(), context.keys(), context.revision())
+            : prepared;
     if (!checked.isUnchanged()) {
       return Failure.TRANSACTION_CONFLICT;
     }
     checked.leases().forEach(leases::accept);
     for (var op : part.writes().success()) {
       if (op instanceof Request.Put put) {
-        if (put.lease() != 0 && !ports.leases.test(put.lease())) {
+        if (put.lease() != 0 && !context.get(Leases.class).contains(put.lease())) {
           return Failure.LEASE_NOT_FOUND;
         }
         leases.accept(put.lease());
       }
     }
     for (var key : KeyLocks.writtenKeys(part)) {
-      var version = ports.keys.live(key, Keys.NEWEST);
+      var version = context.keys().live(key, Keys.NEWEST);
       leases.accept(version == null ? 0 : version.lease());
     }
     return null;
@@ -300,10 +287,13 @@ public final class Transactions {
   ///
   /// The lock stops later transactions immediately. While earlier ones still hold locks, the
   /// command has to be repeated after them. So later transactions cannot delay a reservation.
-  public Outcome reserve(Reserve asked) {
+  Outcome reserve(Reserve asked) {
+    if (isLate(asked.id())) {
+      return new Outcome.Failed(Failure.TRANSACTION_CONFLICT);
+    }
     var held = holding.get(asked.id());
     if (held instanceof Prepared) {
-      return done();
+      return context.done();
     } else if (held == null) {
       var refused = refusal(asked);
       if (refused != null) {
@@ -311,7 +301,7 @@ public final class Transactions {
       }
       var reserved = new Reserved(asked.id(), asked.acknowledged(), asked.ranges());
       hold(reserved);
-      ports.memtable.get().putTransaction(reserved.id(), reserved);
+      TransactionRecord.put(context.memtable(), reserved.id(), reserved);
     }
     for (var range : asked.ranges()) {
       var by = locks.againstRead(range, asked.id());
@@ -319,7 +309,7 @@ public final class Transactions {
         return new Outcome.Locked(by);
       }
     }
-    return done();
+    return context.done();
   }
 
   private @Nullable Outcome refusal(Reserve asked) {
@@ -341,7 +331,9 @@ public final class Transactions {
   ///
   /// @param session the client's session
   /// @param number that of the command in the session
-  public Outcome decide(long session, long number, Decide asked) {
+  Outcome decide(Decide asked) {
+    long session = context.command().session();
+    long number = context.command().sequence();
     var part = asked.part();
     var id = new TransactionId(asked.coordinator(), session, number);
     var failure = session == 0 ? Failure.MALFORMED_REQUEST : refusal(part);
@@ -357,14 +349,14 @@ public final class Transactions {
     if (!asked.participants().isEmpty()) {
       var decision = new Committed(id, asked.participants());
       decisions.put(id, decision);
-      ports.memtable.get().putTransaction(id, decision);
+      TransactionRecord.put(context.memtable(), id, decision);
     }
-    return done();
+    return context.done();
   }
 
   private void write(TransactionPart part) {
     if (!part.isReadOnly()) {
-      var outcome = ports.writes.apply(part.writes(), new ResponseBudget(0), false);
+      var outcome = context.get(KvWrites.class).apply(part.writes(), new ResponseBudget(0), false);
       require(outcome instanceof Outcome.Done, "a checked transaction has failed: %s", outcome);
     }
   }
@@ -374,38 +366,38 @@ public final class Transactions {
     var held = holding.get(id);
     if (held != null) {
       release(held);
-      ports.memtable.get().putTransaction(id, null);
+      TransactionRecord.put(context.memtable(), id, null);
     }
     return held;
   }
 
   /// The response has the revision of the writes, or the newest one if they were applied before.
-  public Outcome finish(Finish asked) {
+  Outcome finish(Finish asked) {
     if (end(asked.id()) instanceof Prepared held && held.position() == asked.position()) {
       write(held.part());
     }
-    return done();
+    return context.done();
   }
 
-  public Outcome forget(List<TransactionId> ids) {
+  Outcome forget(List<TransactionId> ids) {
     for (var id : ids) {
       if (decisions.remove(id) != null) {
-        ports.memtable.get().putTransaction(id, null);
+        TransactionRecord.put(context.memtable(), id, null);
       }
     }
-    return done();
+    return context.done();
   }
 
   /// Refuses all further transactions, unless some are not finished.
   ///
   /// @param isFinal see [Closed]
-  public Outcome close(boolean isFinal) {
+  Outcome close() {
     if (!isIdle()) {
       return new Outcome.Failed(Failure.TRANSACTIONS_LEFT);
     }
-    closed = new Closed(isFinal);
-    ports.memtable.get().putTransaction(closed.id(), closed);
-    return done();
+    closed = new Closed(context.hasLevel(FeatureLevel.NUMBERED_DELETIONS));
+    TransactionRecord.put(context.memtable(), closed.id(), closed);
+    return context.done();
   }
 
   /// Whether the deletion of the group has begun, and any node may finish it.
@@ -413,11 +405,8 @@ public final class Transactions {
     return closed != null && closed.isFinal();
   }
 
-  private Outcome done() {
-    return new Outcome.Done(ports.revision.getAsLong(), Bytes.EMPTY);
-  }
-
   /// Writes everything, to compare replicas.
+  @Override
   public void write(WireWriter out) {
     holding.values().forEach(each -> TransactionRecord.CODEC.write(each, out));
     decisions.values().forEach(each -> TransactionRecord.CODEC.write(each, out));

@@ -1,8 +1,8 @@
 package io.quorate.store.etcd.keys;
 
 import io.quorate.base.Bytes;
-import io.quorate.store.etcd.request.KeyRange;
 import io.quorate.store.etcd.request.Request;
+import io.quorate.store.storage.mvcc.KeyRange;
 import java.util.BitSet;
 import java.util.List;
 import java.util.TreeMap;

@@ -6,6 +6,7 @@ import io.quorate.store.etcd.request.Outcome;
 import io.quorate.store.etcd.request.Request;
 import io.quorate.store.state.apply.PreparedCommand;
 import io.quorate.store.storage.memtable.Memtables;
+import io.quorate.store.storage.mvcc.DeleteRules;
 import io.quorate.store.storage.mvcc.Keys;
 import io.quorate.store.storage.mvcc.Meta.Revisions;
 import java.util.List;

@@ -9,6 +9,7 @@ import io.quorate.store.etcd.query.Responses.OpResponse;
 import io.quorate.store.etcd.request.Outcome;
 import io.quorate.store.etcd.request.Request;
 import io.quorate.store.storage.memtable.Memtable;
+import io.quorate.store.storage.mvcc.DeleteRules;
 import io.quorate.store.storage.mvcc.Keys;
 import io.quorate.store.storage.mvcc.Meta;
 import java.util.ArrayList;

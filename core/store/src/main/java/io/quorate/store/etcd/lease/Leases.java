@@ -3,13 +3,13 @@ package io.quorate.store.etcd.lease;
 import static java.util.Objects.requireNonNull;
 
 import io.quorate.api.errors.Failure;
-import io.quorate.store.etcd.command.LeaseTime;
+import io.quorate.base.WireWriter;
+import io.quorate.store.etcd.command.ApplyContext;
+import io.quorate.store.etcd.request.QuotaCost;
 import io.quorate.store.etcd.request.Request;
-import io.quorate.store.storage.engine.EngineView;
-import io.quorate.store.storage.memtable.Memtable;
-import io.quorate.store.storage.mvcc.Lessorship;
+import io.quorate.store.storage.memtable.RecordType;
 import io.quorate.store.storage.mvcc.Meta;
-import io.quorate.store.storage.mvcc.StoredLeases;
+import io.quorate.store.storage.mvcc.MetaKey;
 import java.util.Collections;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -17,6 +17,12 @@ import org.jspecify.annotations.Nullable;
 
 /// The current leases and lessor. The keys attached to a lease are stored with the keys.
 public final class Leases {
+  public static final RecordType<Lessorship> LESSORSHIP =
+      RecordType.of(MetaKey.LESSORSHIP, Lessorship.CODEC);
+  public static final RecordType<Long> TICKS =
+      RecordType.of(MetaKey.LEASE_TICKS, Meta.NUMBER_CODEC);
+
+  private final ApplyContext context;
   private final TreeMap<Long, Long> ttls = new TreeMap<>();
 
   /// The count of ticks at the grant or last renewal of each long lease, see [LeaseTime].
@@ -24,30 +30,27 @@ public final class Leases {
 
   private long ticks;
   private Lessorship lessorship;
-  private @Nullable LeaseObserver observer;
 
-  /// Loads the leases from an engine.
-  public Leases(EngineView stored) {
-    try (var leases = new StoredLeases(stored)) {
-      while (leases.next()) {
-        put(leases.id(), leases.lease());
-      }
-    }
-    lessorship = Meta.lessorship(stored);
-    ticks = Meta.leaseTicks(stored);
+  Leases(ApplyContext context) {
+    this.context = context;
+    var stored = context.stored();
+    Lease.RECORDS.forEach(stored, (key, lease) -> put(MetaKey.numberIn(key, 0), lease));
+    lessorship = LESSORSHIP.get(stored, Lessorship.NONE);
+    ticks = TICKS.get(stored, 0L);
+    context.storage().disk().countRecords(() -> QuotaCost.LEASE_GRANT * ttls.size());
   }
 
-  private void put(long id, Meta.Lease lease) {
+  private void put(long id, Lease lease) {
     ttls.put(id, lease.ttlSeconds());
     if (lease.ttlSeconds() >= LeaseTime.LONG_SECONDS) {
       starts.put(id, lease.start());
     }
   }
 
-  private void begin(long id, long ttlSeconds, Memtable memtable) {
-    var lease = new Meta.Lease(ttlSeconds, ttlSeconds >= LeaseTime.LONG_SECONDS ? ticks : 0);
+  private void begin(long id, long ttlSeconds) {
+    var lease = new Lease(ttlSeconds, ttlSeconds >= LeaseTime.LONG_SECONDS ? ticks : 0);
     put(id, lease);
-    memtable.putLease(id, lease);
+    Lease.put(context.memtable(), id, lease);
   }
 
   public long ticks() {
@@ -70,21 +73,17 @@ public final class Leases {
     return starts.getOrDefault(id, ticks) < ticks;
   }
 
-  public void apply(LeaseTime request, Memtable memtable) {
+  void apply(LeaseTime request) {
     switch (request) {
       case LeaseTime.Tick(long number) when number == ticks + 1 -> {
         ticks = number;
-        memtable.putLeaseTicks(number);
+        TICKS.set(context.memtable(), number);
       }
       case LeaseTime.Renewal(long lessor, long id)
           when lessor == lessorship.number() && contains(id) ->
-          begin(id, requireNonNull(ttls.get(id)), memtable);
+          begin(id, requireNonNull(ttls.get(id)));
       case LeaseTime.Tick _, LeaseTime.Renewal _ -> {}
     }
-  }
-
-  public void observe(LeaseObserver by) {
-    observer = by;
   }
 
   public boolean contains(long id) {
@@ -101,7 +100,7 @@ public final class Leases {
   }
 
   /// @return the failure; null if the lease was granted
-  public @Nullable Failure grant(Request.LeaseGrant grant, Memtable memtable) {
+  public @Nullable Failure grant(Request.LeaseGrant grant) {
     if (grant.ttlSeconds() > Request.LeaseGrant.MAX_TTL) {
       return Failure.LEASE_TTL_TOO_LARGE;
     } else if (grant.id() == 0 || grant.ttlSeconds() <= 0) {
@@ -109,45 +108,46 @@ public final class Leases {
     } else if (contains(grant.id())) {
       return Failure.LEASE_EXISTS;
     }
-    begin(grant.id(), grant.ttlSeconds(), memtable);
-    if (observer != null) {
-      observer.onGrant(grant.id(), grant.ttlSeconds());
-    }
+    begin(grant.id(), grant.ttlSeconds());
+    context
+        .observers()
+        .tell(LeaseObserver.class, observer -> observer.onGrant(grant.id(), grant.ttlSeconds()));
     return null;
   }
 
   /// Sets a lease of a snapshot. A store has no observer while it is loaded.
   ///
   /// @param ttlSeconds 0 deletes the lease
-  public void load(long id, long ttlSeconds, Memtable memtable) {
+  public void load(long id, long ttlSeconds) {
     if (ttlSeconds == 0) {
-      remove(id, false, memtable);
+      remove(id, false);
     } else {
-      begin(id, ttlSeconds, memtable);
+      begin(id, ttlSeconds);
     }
   }
 
   /// Deletes a lease, but not its keys.
-  public void remove(long id, boolean expired, Memtable memtable) {
+  void remove(long id, boolean expired) {
     ttls.remove(id);
     starts.remove(id);
-    memtable.putLease(id, null);
-    if (observer == null) {
-      return;
-    }
-    if (expired) {
-      observer.onExpire(id);
-    } else {
-      observer.onRevoke(id);
-    }
+    Lease.put(context.memtable(), id, null);
+    context
+        .observers()
+        .tell(LeaseObserver.class, expired ? by -> by.onExpire(id) : by -> by.onRevoke(id));
   }
 
   /// Changes the lessor if the number is the next one. So of two concurrent proposals only one
   /// takes effect.
-  public void become(Lessorship next, Memtable memtable) {
+  void become(Lessorship next) {
     if (next.number() == lessorship.number() + 1) {
       lessorship = next;
-      memtable.putLessorship(next);
+      LESSORSHIP.set(context.memtable(), next);
     }
+  }
+
+  void write(WireWriter out) {
+    Lessorship.CODEC.write(lessorship, out);
+    out.varint(ticks);
+    starts.values().forEach(out::varint);
   }
 }

@@ -1,8 +1,8 @@
 package io.quorate.store.etcd.query;
 
 import io.quorate.base.Bytes;
-import io.quorate.store.etcd.request.KeyRange;
 import io.quorate.store.etcd.request.Request;
+import io.quorate.store.storage.mvcc.KeyRange;
 import io.quorate.store.storage.mvcc.Keys;
 import io.quorate.store.storage.mvcc.Keys.Found;
 import io.quorate.store.storage.mvcc.StoreView;

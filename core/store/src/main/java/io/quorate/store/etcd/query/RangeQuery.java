@@ -2,10 +2,10 @@ package io.quorate.store.etcd.query;
 
 import io.quorate.api.errors.Failure;
 import io.quorate.base.Bytes;
-import io.quorate.store.etcd.request.KeyRange;
 import io.quorate.store.etcd.request.Request;
 import io.quorate.store.etcd.request.Request.SortOrder;
 import io.quorate.store.etcd.request.Request.SortTarget;
+import io.quorate.store.storage.mvcc.KeyRange;
 import io.quorate.store.storage.mvcc.KeyValues;
 import io.quorate.store.storage.mvcc.Keys;
 import io.quorate.store.storage.mvcc.Keys.Found;

@@ -1,6 +1,7 @@
 package io.quorate.store.etcd.request;
 
 import io.quorate.base.Bytes;
+import io.quorate.store.storage.mvcc.KeyRange;
 
 /// A condition of a transaction: compares a stored property of a key with a given operand.
 ///

@@ -1,6 +1,8 @@
 package io.quorate.store.etcd.request;
 
 import io.quorate.base.Bytes;
+import io.quorate.store.storage.mvcc.KeyRange;
+import io.quorate.store.storage.mvcc.KeySet;
 import java.util.ArrayList;
 import java.util.List;
 

@@ -2,6 +2,7 @@ package io.quorate.store.etcd.request;
 
 import io.quorate.api.errors.Failure;
 import io.quorate.base.Bytes;
+import io.quorate.store.storage.mvcc.KeyRange;
 import java.util.List;
 import java.util.TreeMap;
 import java.util.TreeSet;

@@ -3,6 +3,7 @@ package io.quorate.store.etcd.request;
 import io.quorate.base.Bytes;
 import io.quorate.base.MalformedException;
 import io.quorate.base.proto.ProtoWriter;
+import io.quorate.store.storage.mvcc.KeyRange;
 import java.util.List;
 
 /// Requests of the etcd API. Keys and values are views of the received bytes.

@@ -2,6 +2,7 @@ package io.quorate.store.etcd.request;
 
 import io.quorate.base.Bytes;
 import io.quorate.base.Codec;
+import io.quorate.store.storage.mvcc.KeyRange;
 import java.util.List;
 
 /// What a transaction has read: a range of keys, as it was at a revision.

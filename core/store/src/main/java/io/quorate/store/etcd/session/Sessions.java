@@ -7,14 +7,19 @@ import io.quorate.api.errors.Failure;
 import io.quorate.api.errors.WriteLimits;
 import io.quorate.base.Bytes;
 import io.quorate.base.WireWriter;
+import io.quorate.store.etcd.alarm.Alarms;
+import io.quorate.store.etcd.command.ApplyContext;
+import io.quorate.store.etcd.command.Authority;
 import io.quorate.store.etcd.command.Command;
+import io.quorate.store.etcd.command.Subject;
+import io.quorate.store.etcd.keys.KeyCommands;
+import io.quorate.store.etcd.lease.LeaseCommands;
+import io.quorate.store.etcd.lease.Leases;
 import io.quorate.store.etcd.request.Outcome;
 import io.quorate.store.etcd.request.Outcome.Settled;
-import io.quorate.store.storage.engine.EngineView;
+import io.quorate.store.etcd.request.Request;
 import io.quorate.store.storage.memtable.Memtable;
-import io.quorate.store.storage.mvcc.SessionState;
-import io.quorate.store.storage.mvcc.StoredAnswer;
-import io.quorate.store.storage.mvcc.StoredSessions;
+import io.quorate.store.storage.mvcc.MetaKey;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -22,19 +27,26 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.LongPredicate;
 import java.util.function.Supplier;
-import org.jspecify.annotations.Nullable;
 
 /// The live sessions with their stored answers.
 ///
 /// Most answers are acknowledged soon. So they are added to a memtable only before its flush, with
 /// [#flush], and most never are.
-public final class Sessions {
+public final class Sessions implements Subject.Digested {
   /// Estimated heap use of an answer in addition to its bytes, rounded up. All replicas count
   /// alike.
   public static final long ANSWER_OVERHEAD = 200;
 
   /// The most that one stored answer counts for.
   public static final long LARGEST_ANSWER = ANSWER_OVERHEAD + StoredAnswer.MAX_BYTES;
+
+  /// Knows the users who have opened the sessions.
+  public interface Owners {
+    void onSessionOpen(long session, Authority authority);
+
+    /// The lease of a session has ended.
+    void onSessionEnd(long session);
+  }
 
   private static final class Session {
     final long id;
@@ -60,35 +72,29 @@ public final class Sessions {
     }
   }
 
-  private final Supplier<Memtable> memtable;
+  private final ApplyContext context;
   private final TreeMap<Long, Session> sessions = new TreeMap<>();
   private final TreeMap<Long, TreeSet<Long>> byLease = new TreeMap<>();
   private final List<Session> changed = new ArrayList<>();
   private final TreeMap<Long, Long> bytesByOwner = new TreeMap<>();
   private long answerBytes;
 
-  /// Loads the sessions from an engine.
-  ///
-  /// @param memtable gives the memtable that receives the changes
-  public Sessions(EngineView stored, Supplier<Memtable> memtable) {
-    this.memtable = memtable;
-    StoredSessions.read(
+  Sessions(ApplyContext context) {
+    this.context = context;
+    var stored = context.stored();
+    SessionState.RECORDS.forEach(
+        stored, (key, state) -> add(new Session(MetaKey.numberIn(key, 0), state)));
+    StoredAnswer.RECORDS.forEach(
         stored,
-        new StoredSessions.Sink() {
-          @Override
-          public void session(long id, SessionState state) {
-            add(new Session(id, state));
-          }
-
-          @Override
-          public void answer(long session, long number, Settled answer) {
-            var found = sessions.get(session);
-            if (found != null) {
-              keep(found, number, answer);
-            }
+        (key, answer) -> {
+          var found = sessions.get(MetaKey.numberIn(key, 0));
+          if (found != null) {
+            keep(found, MetaKey.numberIn(key, 1), answer);
           }
         });
     sessions.values().forEach(session -> session.answers.flush((number, answer) -> {}));
+    context.storage().beforeFlush(this::flush);
+    context.provide(LeaseCommands.Dependents.class, this::onLeaseEnd);
   }
 
   private void add(Session session) {
@@ -160,18 +166,30 @@ public final class Sessions {
         + (settled.answer() instanceof Outcome.Done(_, Bytes body) ? body.length() : 0);
   }
 
-  /// Opens a session.
-  ///
-  /// @param lease an existing lease
-  /// @return the failure; null if the session is open
-  public @Nullable Failure open(long id, long lease) {
-    if (byLease.getOrDefault(lease, new TreeSet<>()).size() >= WriteLimits.MAX_SESSIONS) {
-      return Failure.TOO_MANY_SESSIONS;
+  /// Opens a session. The response is its id (8 bytes).
+  Outcome open(SessionCommands.Open request) {
+    long lease = request.lease();
+    // A session takes up space, like a lease.
+    var failure = context.get(Alarms.class).refusal(new Request.LeaseGrant(1, lease));
+    if (failure != null) {
+      return new Outcome.Failed(failure);
+    } else if (!context.get(Leases.class).contains(lease)) {
+      return new Outcome.Failed(Failure.LEASE_NOT_FOUND);
+    } else if (byLease.getOrDefault(lease, new TreeSet<>()).size() >= WriteLimits.MAX_SESSIONS) {
+      return new Outcome.Failed(Failure.TOO_MANY_SESSIONS);
     }
-    var session = new Session(id, new SessionState(lease, 0));
+    var session = new Session(context.position(), new SessionState(lease, 0));
     add(session);
     onChange(session);
-    return null;
+    context.get(Owners.class).onSessionOpen(session.id, context.command().authority());
+    return Outcome.Done.ofPosition(context.revision(), session.id);
+  }
+
+  private void onLeaseEnd(long lease) {
+    for (long session : ofLease(lease)) {
+      end(session);
+      context.get(Owners.class).onSessionEnd(session);
+    }
   }
 
   private void onChange(Session session) {
@@ -182,12 +200,12 @@ public final class Sessions {
   }
 
   /// Adds the changed sessions to a memtable that is about to be flushed.
-  public void flush(Memtable to) {
+  private void flush(Memtable to) {
     for (var session : changed) {
       session.isChanged = false;
       if (sessions.containsKey(session.id)) {
-        to.putSession(session.id, session.state());
-        session.answers.flush((number, answer) -> to.putAnswer(session.id, number, answer));
+        SessionState.put(to, session.id, session.state());
+        session.answers.flush((number, answer) -> StoredAnswer.put(to, session.id, number, answer));
       }
     }
     changed.clear();
@@ -209,7 +227,7 @@ public final class Sessions {
   }
 
   /// Ends an open session.
-  public void end(long id) {
+  private void end(long id) {
     var session = requireNonNull(sessions.remove(id));
     var ofLease = requireNonNull(byLease.get(session.lease));
     ofLease.remove(id);
@@ -217,18 +235,18 @@ public final class Sessions {
       byLease.remove(session.lease);
     }
     delete(session, Long.MAX_VALUE);
-    memtable.get().putSession(id, null);
+    SessionState.put(context.memtable(), id, null);
   }
 
   /// Deletes the answers up to a number.
   private void delete(Session session, long upTo) {
-    var changes = memtable.get();
+    var changes = context.memtable();
     session.answers.acknowledge(
         upTo,
         (number, answer) -> {
           count(session, -sizeOf(answer));
           if (session.answers.isFlushed(number)) {
-            changes.putAnswer(session.id, number, null);
+            StoredAnswer.put(changes, session.id, number, null);
           }
         });
   }
@@ -256,7 +274,7 @@ public final class Sessions {
     }
     long acknowledged = Math.max(session.answers.acknowledged(), command.acknowledged());
     var outcome =
-        command.type() == Command.Type.ACKNOWLEDGE
+        command.type() == SessionCommands.ACKNOWLEDGE
             ? new Outcome.Done(revision, Bytes.EMPTY)
             : answer(session, acknowledged, command, maxReply, write);
     acknowledge(session, acknowledged);
@@ -274,7 +292,7 @@ public final class Sessions {
       return stored;
     } else if (number - acknowledged > WriteLimits.MAX_UNACKNOWLEDGED) {
       return new Outcome.Failed(Failure.TOO_MANY_UNACKNOWLEDGED);
-    } else if (command.type() == Command.Type.SETTLE) {
+    } else if (command.type() == SessionCommands.SETTLE) {
       return store(
           session, acknowledged, number, new Settled(new Outcome.Failed(Failure.GIVEN_UP), false));
     } else if (answerBytes >= WriteLimits.MAX_ANSWER_BYTES) {
@@ -290,7 +308,7 @@ public final class Sessions {
             session,
             acknowledged,
             number,
-            StoredAnswer.of(command.type() == Command.Type.TXN, answer));
+            StoredAnswer.of(command.type() == KeyCommands.TXN, answer));
     return answer instanceof Outcome.Done(_, Bytes body) && body.length() <= maxReply
         ? new Settled(answer, false)
         : kept;
@@ -311,7 +329,7 @@ public final class Sessions {
     return answer;
   }
 
-  /// Writes everything, to compare replicas.
+  @Override
   public void write(WireWriter out) {
     for (var session : List.copyOf(sessions.values())) {
       out.u64(session.id);

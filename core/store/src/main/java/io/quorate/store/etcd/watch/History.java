@@ -1,7 +1,7 @@
 package io.quorate.store.etcd.watch;
 
 import io.quorate.base.Bytes;
-import io.quorate.store.etcd.request.KeyRange;
+import io.quorate.store.storage.mvcc.KeyRange;
 import io.quorate.store.storage.mvcc.KeyValues;
 import io.quorate.store.storage.mvcc.Keys;
 import io.quorate.store.storage.mvcc.Meta;

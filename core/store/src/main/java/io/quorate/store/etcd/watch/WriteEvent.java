@@ -1,9 +1,9 @@
 package io.quorate.store.etcd.watch;
 
 import io.quorate.base.Bytes;
-import io.quorate.store.etcd.request.KeyRange;
 import io.quorate.store.storage.memtable.Memtable;
 import io.quorate.store.storage.mvcc.Change;
+import io.quorate.store.storage.mvcc.KeyRange;
 import io.quorate.store.storage.mvcc.Keys;
 import io.quorate.store.storage.mvcc.PendingDelete;
 import java.util.List;

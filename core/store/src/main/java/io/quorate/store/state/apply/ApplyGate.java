@@ -1,18 +1,21 @@
 package io.quorate.store.state.apply;
 
 import static io.quorate.base.InvariantException.require;
-import static java.util.Objects.requireNonNull;
 
 import io.quorate.base.Bytes;
+import io.quorate.store.etcd.command.ApplyContext;
 import io.quorate.store.etcd.command.Command;
 import io.quorate.store.etcd.commit.ReadCheck;
-import io.quorate.store.etcd.query.ResponseBudget;
+import io.quorate.store.etcd.keys.KeyCommands;
+import io.quorate.store.etcd.lease.LeaseCommands;
+import io.quorate.store.etcd.request.Request;
 import io.quorate.store.etcd.watch.WriteObserver;
+import io.quorate.store.storage.DeleteWriter;
+import io.quorate.store.storage.Layers;
+import io.quorate.store.storage.StoreLimits;
 import io.quorate.store.storage.mvcc.StoreView;
 import java.util.List;
-import java.util.function.Consumer;
 import java.util.function.Function;
-import org.jspecify.annotations.Nullable;
 
 /// Decides when the next commands can be applied. It delays them while there is too little memory,
 /// while data they need is being fetched from the engine, while the reader prepares a command that
@@ -24,15 +27,7 @@ public final class ApplyGate {
   /// Whether a command of the batch scans ranges or the keys of leases.
   private boolean scansKeys;
 
-  /// The prepared changes of the next command; null if it is applied directly.
-  private @Nullable PreparedCommand prepared;
-
-  /// The same for a command that checks the reads of a transaction across groups.
-  private @Nullable ReadCheck checkedReads;
-
   private boolean isPreparing;
-
-  private @Nullable WriteObserver observer;
 
   private enum Fetching {
     NOTHING,
@@ -42,58 +37,32 @@ public final class ApplyGate {
     FETCHED
   }
 
+  private final ApplyContext context;
   private final Layers layers;
+  private final Fetcher fetcher;
   private final DeleteWriter deletes;
-  private final long maxMemtableBytes;
-  private final int maxLoopKeys;
-  private final Function<Boolean, ResponseBudget> responseBudget;
+  private final StoreLimits limits;
 
-  /// @param maxMemtableBytes above this size of the memtables, no further command is applied
-  /// @param maxLoopKeys how many keys a command may scan on the loop
-  /// @param responseBudget gives the budget for the response to the next command. Its parameter
-  ///   says whether the command belongs to a session
-  public ApplyGate(
-      Layers layers,
-      DeleteWriter deletes,
-      long maxMemtableBytes,
-      int maxLoopKeys,
-      Function<Boolean, ResponseBudget> responseBudget) {
-    this.layers = layers;
-    this.deletes = deletes;
-    this.maxMemtableBytes = maxMemtableBytes;
-    this.maxLoopKeys = maxLoopKeys;
-    this.responseBudget = responseBudget;
+  public ApplyGate(ApplyContext context, Fetcher fetcher) {
+    this.context = context;
+    this.layers = context.storage().layers();
+    this.fetcher = fetcher;
+    this.deletes = context.storage().deletes();
+    this.limits = context.storage().limits();
   }
 
-  public void setObserver(WriteObserver by) {
-    observer = by;
+  private boolean isPrepared() {
+    return context.prepared(Object.class) != null;
   }
 
-  /// Whether the next command is prepared.
-  public boolean isPrepared() {
-    return prepared != null || checkedReads != null;
-  }
-
-  /// The next command in its prepared form.
-  public PreparedCommand prepared() {
-    return requireNonNull(prepared);
-  }
-
-  /// The result of the check that the next command needs, if the command is prepared.
-  public ReadCheck checkedReads() {
-    return requireNonNull(checkedReads);
-  }
-
-  /// The command was applied or rejected.
-  public void onCommandEnd() {
-    prepared = null;
-    checkedReads = null;
+  private ReadSet readSetOf(Iterable<Bytes> commands) {
+    return ReadSet.of(commands, layers.keys(), context.observers().find(WriteObserver.class));
   }
 
   public void expect(Iterable<Bytes> commands) {
-    var readSet = ReadSet.of(commands, layers.keys(), observer);
+    var readSet = readSetOf(commands);
     if (!readSet.isEmpty()) {
-      layers.fetcher().fetch(readSet, () -> {});
+      fetcher.fetch(readSet, () -> {});
     }
   }
 
@@ -112,18 +81,18 @@ public final class ApplyGate {
       fetching = Fetching.NOTHING;
       return canBeApplied(first, responseNeeded, ready);
     }
-    var missing = ReadSet.of(commands, layers.keys(), observer);
+    var missing = readSetOf(commands);
     scansKeys = missing.hasScans();
     if (missing.isEmpty()) {
       fetching = Fetching.NOTHING;
       return true;
     }
-    if (fetching == Fetching.NOTHING && layers.fetcher().isBusy()) {
+    if (fetching == Fetching.NOTHING && fetcher.isBusy()) {
       fetching = Fetching.IN_PROGRESS;
-      layers.fetcher().whenFetched(ready);
+      fetcher.whenFetched(ready);
     } else {
       fetching = Fetching.FETCHED;
-      layers.fetcher().fetch(missing, ready);
+      fetcher.fetch(missing, ready);
     }
     return false;
   }
@@ -144,30 +113,27 @@ public final class ApplyGate {
     if (isPrepared() || !scansKeys) {
       return true;
     }
-    var scans = ReadSet.of(List.of(next), layers.keys(), observer);
-    if (!new ScanBudget(layers, maxLoopKeys).isExceededBy(scans)) {
+    var scans = readSetOf(List.of(next));
+    if (!new ScanBudget(layers, limits.loopKeys()).isExceededBy(scans)) {
       return true;
     }
     if (scans.seen().isEmpty()) {
       boolean isInSession = Command.isInSession(next);
-      var budget = responseBudget.apply(isInSession);
+      var budget = context.get(KeyCommands.class).responseBudget(isInSession);
       prepare(
           state ->
               PreparedCommand.of(
-                  next, state, deletes.sliceSize(), budget, responseNeeded || isInSession),
-          done -> prepared = done,
+                      next, state, deletes.sliceSize(), budget, responseNeeded || isInSession)
+                  .in(context),
           ready);
     } else {
-      prepare(
-          state -> ReadCheck.of(scans.seen(), state.keys(), state.revisions().newest()),
-          done -> checkedReads = done,
-          ready);
+      prepare(state -> ReadCheck.of(scans.seen(), state.keys(), state.revisions().newest()), ready);
     }
     return false;
   }
 
   /// No command is applied until the preparation is done.
-  private <T> void prepare(Function<StoreView, T> work, Consumer<T> keep, Runnable ready) {
+  private void prepare(Function<StoreView, Object> work, Runnable ready) {
     require(!isPreparing, "another command is being prepared");
     isPreparing = true;
     layers
@@ -183,7 +149,7 @@ public final class ApplyGate {
                       }
                     },
                     done -> {
-                      keep.accept(done);
+                      context.setPrepared(done);
                       isPreparing = false;
                       ready.run();
                     }));
@@ -191,12 +157,19 @@ public final class ApplyGate {
 
   private boolean hasRoom(Bytes next, Runnable ready) {
     layers.flusher().flushIfDue();
-    if (!deletes.admits(next, ready)) {
+    if (!deletes.admits(() -> grantedLease(next), ready)) {
       return false;
-    } else if (layers.memtables().hasRoom(maxMemtableBytes)) {
+    } else if (layers.memtables().hasRoom(limits.memtableBytes())) {
       return true;
     }
     layers.flusher().whenMemoryFreed(ready);
     return false;
+  }
+
+  private static long grantedLease(Bytes command) {
+    return CommandTable.typeOf(command).orElse(null) == LeaseCommands.GRANT
+            && CommandTable.requestOf(command) instanceof Request.LeaseGrant grant
+        ? grant.id()
+        : 0;
   }
 }

@@ -1,13 +1,13 @@
 package io.quorate.store.state.apply;
 
 import io.quorate.base.Bytes;
-import io.quorate.store.etcd.command.Action;
-import io.quorate.store.etcd.command.Command;
-import io.quorate.store.etcd.command.LeaseExpiry;
-import io.quorate.store.etcd.command.TreeCommand;
-import io.quorate.store.etcd.keys.DeleteRules;
+import io.quorate.store.etcd.command.ApplyContext;
+import io.quorate.store.etcd.command.GroupKind;
+import io.quorate.store.etcd.keys.KeyCommands;
 import io.quorate.store.etcd.keys.KvWrites;
 import io.quorate.store.etcd.keys.Write;
+import io.quorate.store.etcd.lease.LeaseCommands;
+import io.quorate.store.etcd.lease.LeaseExpiry;
 import io.quorate.store.etcd.query.ResponseBudget;
 import io.quorate.store.etcd.request.Outcome;
 import io.quorate.store.storage.cache.LiveKeyCache;
@@ -16,15 +16,17 @@ import io.quorate.store.storage.memtable.LayeredKeys;
 import io.quorate.store.storage.memtable.Memtable;
 import io.quorate.store.storage.memtable.Memtables;
 import io.quorate.store.storage.mvcc.Change;
-import io.quorate.store.storage.mvcc.Layout;
+import io.quorate.store.storage.mvcc.DeleteRules;
 import io.quorate.store.storage.mvcc.Meta;
 import io.quorate.store.storage.mvcc.Meta.Revisions;
+import io.quorate.store.storage.mvcc.MetaKey;
 import io.quorate.store.storage.mvcc.PendingDelete;
 import io.quorate.store.storage.mvcc.StoreView;
-import io.quorate.store.zookeeper.Tree;
 import io.quorate.store.zookeeper.TreeChange;
+import io.quorate.store.zookeeper.TreeCommand;
 import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /// The effect of a command that scans many keys, computed by the reader before the command is
 /// applied. So the loop is not blocked, and heartbeats are not delayed.
@@ -32,7 +34,7 @@ import java.util.List;
 /// No other command is applied meanwhile, and the reader uses an engine that contains everything
 /// applied before. So the result is the same as on the loop, on every replica and in every replay.
 ///
-/// The keys of a large delete are only counted here. [DeleteWriter] writes their changes later.
+/// The keys of a large delete are only counted here. `DeleteWriter` writes their changes later.
 ///
 /// @param changes the changes of all its writes
 /// @param writes one for each revision
@@ -68,13 +70,20 @@ public record PreparedCommand(
         new KvWrites(
             new LayeredKeys(changed, new LiveKeyCache(0, 0), state.keys()),
             changed,
-            lease -> state.engine().get(Family.META, Layout.lease(lease)) != null,
+            lease -> state.engine().get(Family.META, MetaKey.LEASE.with(lease)) != null,
             () -> after(parts, state.revisions()),
             () -> rules,
             write -> parts.add(AppliedWrite.of(write)));
     var inTree = new ArrayList<TreeChange>();
-    var tree = new Tree(writes, featureLevel, inTree::add);
-    var outcome = outcome(command, writes, tree, budget, responseNeeded);
+    var request = CommandTable.requestOf(command);
+    var outcome =
+        request instanceof KeyCommands.KeyWrite(var op)
+            ? writes.apply(op, budget, responseNeeded)
+            : KindRules.endLeases(
+                GroupKind.of(writes.keys(), featureLevel),
+                writes,
+                endedLeases(request),
+                inTree::add);
     return new PreparedCommand(changed.active(), parts, inTree, outcome);
   }
 
@@ -84,16 +93,24 @@ public record PreparedCommand(
         : new Revisions(writes.getLast().revision(), before.compacted());
   }
 
-  private static Outcome outcome(
-      Bytes encoded, KvWrites writes, Tree tree, ResponseBudget budget, boolean responseNeeded) {
-    return switch (Action.of(encoded)) {
-      case Action.Write write -> writes.apply(write.op(), budget, responseNeeded);
-      case Action.Revoke revoke -> tree.revoke(List.of(revoke.request().id()));
-      case LeaseExpiry expiry -> tree.revoke(expiry.leases());
-      case TreeCommand.Close close -> tree.revoke(List.of(close.session()));
-      default ->
-          throw new IllegalArgumentException(
-              "not a command that scans keys: " + Command.typeOf(encoded));
+  private static List<Long> endedLeases(@Nullable Object request) {
+    return switch (request) {
+      case LeaseCommands.Revoke revoke -> List.of(revoke.request().id());
+      case LeaseExpiry expiry -> expiry.leases();
+      case TreeCommand.Close close -> List.of(close.session());
+      case null, default ->
+          throw new IllegalArgumentException("not a command that scans keys: " + request);
+    };
+  }
+
+  /// Lets the command's handler add these changes to a state, on the loop.
+  ApplyContext.PreparedWrite in(ApplyContext context) {
+    return () -> {
+      context.storage().layers().memtables().adopt(changes);
+      var keys = context.get(KeyCommands.class);
+      writes.forEach(write -> keys.onWrite(write.revision(), write.changes(), write.pending()));
+      inTree.forEach(context.get(TreeChange.Observer.class));
+      return outcome;
     };
   }
 }

@@ -3,18 +3,15 @@ package io.quorate.store.state.apply;
 import io.quorate.base.Bytes;
 import io.quorate.base.MalformedException;
 import io.quorate.store.etcd.command.Action;
-import io.quorate.store.etcd.command.Command;
-import io.quorate.store.etcd.command.TreeCommand;
 import io.quorate.store.etcd.commit.ReadCheck;
 import io.quorate.store.etcd.keys.Transaction;
 import io.quorate.store.etcd.request.Compare;
-import io.quorate.store.etcd.request.KeyRange;
 import io.quorate.store.etcd.request.Request;
 import io.quorate.store.etcd.request.SeenRange;
 import io.quorate.store.etcd.request.TransactionPart;
 import io.quorate.store.etcd.watch.WriteObserver;
 import io.quorate.store.storage.memtable.LayeredKeys;
-import io.quorate.store.zookeeper.Tree;
+import io.quorate.store.storage.mvcc.KeyRange;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -61,7 +58,7 @@ public final class ReadSet implements Action.Reads {
     var readSet = new ReadSet(inMemory, observer);
     for (var encoded : commands) {
       try {
-        var command = Command.decode(encoded);
+        var command = CommandTable.decode(encoded);
         if (!command.type().is(Action.Naming.class)) {
           command.action().declareReads(readSet);
         }
@@ -111,11 +108,6 @@ public final class ReadSet implements Action.Reads {
   @Override
   public void valueOf(Bytes key) {
     key(key, true);
-  }
-
-  @Override
-  public void tree(TreeCommand command) {
-    Tree.declareReads(command, this);
   }
 
   @Override

@@ -1,5 +1,6 @@
 package io.quorate.store.state.apply;
 
+import io.quorate.store.storage.Layers;
 import io.quorate.store.storage.mvcc.EngineKeys;
 
 /// How many keys a command may scan on the loop. This is checked before the command is applied,

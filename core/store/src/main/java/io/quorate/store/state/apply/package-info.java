@@ -1,4 +1,5 @@
-/// Prepares commands so that the loop can apply them without waiting for storage.
+/// Applies commands. [Dispatcher] passes each one to its subject in the [CommandTable]. The other
+/// classes prepare it, so that the loop need not wait for storage.
 ///
 /// - A put needs the previous version of its key. It comes from a memtable or from the cache of
 ///   live versions. If it is in neither, [Fetcher] reads it while the batch is still being decided.
@@ -7,9 +8,6 @@
 ///   changes as a [PreparedCommand]. No other command is applied meanwhile, and the loop then
 ///   applies the changes in one step. The reader checks the reads of a transaction across groups in
 ///   the same way.
-/// - A delete of more than 1,000 keys is applied without its changes: the command only stores a
-///   *pending delete*, which hides the keys. [DeleteWriter] then writes the changes in slices,
-///   while later commands are applied.
 /// - [ApplyGate] also delays commands while the memtables are full. It checks this before each
 ///   command, so an entry may pause between two commands.
 @NullMarked

@@ -10,8 +10,9 @@ import io.quorate.replica.StateMachine.Durable;
 import io.quorate.store.cluster.directory.ClusterPlan;
 import io.quorate.store.cluster.directory.GroupDirectory;
 import io.quorate.store.cluster.directory.NodeEntry;
-import io.quorate.store.storage.mvcc.Alarm;
-import io.quorate.store.storage.mvcc.Lessorship;
+import io.quorate.store.cluster.restore.LoadProgress;
+import io.quorate.store.etcd.alarm.Alarm;
+import io.quorate.store.etcd.lease.Lessorship;
 import io.quorate.store.storage.mvcc.Meta;
 import java.util.List;
 
@@ -53,7 +54,7 @@ final class ImageFormat {
       long featureLevel,
       GroupDirectory groups,
       ClusterPlan plan,
-      Meta.LoadProgress loadProgress,
+      LoadProgress loadProgress,
       long leaseTicks) {
     static final Codec<Head> CODEC =
         new Codec<>() {
@@ -76,7 +77,7 @@ final class ImageFormat {
               ClusterPlan.CODEC.write(head.plan, out);
             }
             if (FeatureLevel.HOMES.isReachedAt(head.featureLevel)) {
-              Meta.LoadProgress.CODEC.write(head.loadProgress, out);
+              LoadProgress.CODEC.write(head.loadProgress, out);
             }
             if (FeatureLevel.LEASE_TICKS.isReachedAt(head.featureLevel)) {
               out.varint(head.leaseTicks);
@@ -107,8 +108,8 @@ final class ImageFormat {
                     ? ClusterPlan.CODEC.read(in)
                     : ClusterPlan.NONE,
                 FeatureLevel.HOMES.isReachedAt(level)
-                    ? Meta.LoadProgress.CODEC.read(in)
-                    : Meta.LoadProgress.NOTHING,
+                    ? LoadProgress.CODEC.read(in)
+                    : LoadProgress.NOTHING,
                 FeatureLevel.LEASE_TICKS.isReachedAt(level) ? in.count() : 0);
           }
         };

@@ -3,25 +3,29 @@ package io.quorate.store.state.snapshot;
 import io.quorate.base.Bytes;
 import io.quorate.base.MalformedException;
 import io.quorate.base.WireReader;
+import io.quorate.store.etcd.commit.TransactionRecord;
+import io.quorate.store.etcd.lease.Lease;
+import io.quorate.store.etcd.request.Outcome.Settled;
+import io.quorate.store.etcd.session.SessionState;
+import io.quorate.store.etcd.session.StoredAnswer;
 import io.quorate.store.storage.mvcc.KeyValues;
-import io.quorate.store.storage.mvcc.Meta;
-import io.quorate.store.storage.mvcc.SessionState;
-import io.quorate.store.storage.mvcc.StoredAnswer;
-import io.quorate.store.storage.mvcc.StoredSessions;
-import io.quorate.store.storage.mvcc.TransactionRecord;
 import io.quorate.store.storage.mvcc.Version;
 import org.jspecify.annotations.Nullable;
 
 /// Reads and validates the pieces of an image.
 final class ImageReader {
   /// Receives the content of an image.
-  interface Sink extends StoredSessions.Sink {
+  interface Sink {
     void lease(long id, long ttlSeconds);
 
     /// Receives a lease that has a start.
-    default void lease(long id, Meta.Lease lease) {
+    default void lease(long id, Lease lease) {
       lease(id, lease.ttlSeconds());
     }
+
+    void session(long id, SessionState state);
+
+    void answer(long session, long number, Settled answer);
 
     void transaction(TransactionRecord record);
 
@@ -96,8 +100,7 @@ final class ImageReader {
     switch (kind) {
       case ImageFormat.CHANGE -> change(in, newest);
       case ImageFormat.LEASE -> content.lease(in.u64(), in.count());
-      case ImageFormat.STARTED_LEASE ->
-          content.lease(in.u64(), new Meta.Lease(in.count(), in.count()));
+      case ImageFormat.STARTED_LEASE -> content.lease(in.u64(), new Lease(in.count(), in.count()));
       case ImageFormat.SESSION -> content.session(in.u64(), SessionState.CODEC.read(in));
       case ImageFormat.ANSWER -> content.answer(in.u64(), in.count(), StoredAnswer.CODEC.read(in));
       case ImageFormat.TRANSACTION -> content.transaction(TransactionRecord.CODEC.read(in));

@@ -1,12 +1,12 @@
 package io.quorate.store.state.snapshot;
 
 import io.quorate.base.Bytes;
-import io.quorate.store.etcd.command.LoadPart;
+import io.quorate.store.cluster.restore.LoadPart;
+import io.quorate.store.etcd.commit.TransactionRecord;
 import io.quorate.store.etcd.request.Outcome;
+import io.quorate.store.etcd.session.SessionState;
 import io.quorate.store.storage.mvcc.KeyValues;
 import io.quorate.store.storage.mvcc.Meta;
-import io.quorate.store.storage.mvcc.SessionState;
-import io.quorate.store.storage.mvcc.TransactionRecord;
 import io.quorate.store.storage.mvcc.Version;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,16 +1,14 @@
 package io.quorate.store.state.snapshot;
 
-import io.quorate.base.Bytes;
-import io.quorate.store.etcd.request.Outcome.Settled;
+import io.quorate.store.etcd.commit.TransactionRecord;
+import io.quorate.store.etcd.lease.Lease;
+import io.quorate.store.etcd.session.SessionState;
+import io.quorate.store.etcd.session.StoredAnswer;
 import io.quorate.store.storage.engine.Batch;
 import io.quorate.store.storage.engine.Engine;
 import io.quorate.store.storage.memtable.Memtable;
 import io.quorate.store.storage.mvcc.EngineKeys;
-import io.quorate.store.storage.mvcc.KeyValues;
-import io.quorate.store.storage.mvcc.SessionState;
-import io.quorate.store.storage.mvcc.StoredSessions;
-import io.quorate.store.storage.mvcc.StoredTransactions;
-import io.quorate.store.storage.mvcc.Version;
+import io.quorate.store.storage.mvcc.MetaKey;
 import java.util.TreeSet;
 
 /// Removes the sessions from restored data, together with their leases and the keys attached to
@@ -35,7 +33,8 @@ final class SessionRemoval {
   static long from(Engine engine, long newest) {
     var removal = new SessionRemoval(engine);
     removal.removeSessions();
-    StoredTransactions.read(engine, record -> removal.changes.putTransaction(record.id(), null));
+    TransactionRecord.RECORDS.forEach(
+        engine, (_, record) -> TransactionRecord.put(removal.changes, record.id(), null));
     long last = newest;
     for (long lease : removal.leases) {
       last = removal.revoke(lease, last);
@@ -45,21 +44,18 @@ final class SessionRemoval {
   }
 
   private void removeSessions() {
-    StoredSessions.read(
+    SessionState.RECORDS.forEach(
         engine,
-        new StoredSessions.Sink() {
-          @Override
-          public void session(long id, SessionState state) {
-            leases.add(state.lease());
-            changes.putSession(id, null);
-            writeIfLarge();
-          }
-
-          @Override
-          public void answer(long session, long number, Settled answer) {
-            changes.putAnswer(session, number, null);
-            writeIfLarge();
-          }
+        (key, state) -> {
+          leases.add(state.lease());
+          SessionState.put(changes, MetaKey.numberIn(key, 0), null);
+          writeIfLarge();
+        });
+    StoredAnswer.RECORDS.forEach(
+        engine,
+        (key, _) -> {
+          StoredAnswer.RECORDS.put(changes, key, null, 0);
+          writeIfLarge();
         });
   }
 
@@ -68,13 +64,11 @@ final class SessionRemoval {
     int deleted = 0;
     try (var attached = new EngineKeys(engine).attached(lease)) {
       while (attached.next()) {
-        var version = Version.deleted(newest + 1, deleted++);
-        var keyValue = KeyValues.encode(attached.key(), version, Bytes.EMPTY);
-        changes.add(version.ofSize(keyValue.length()), keyValue, attached.version());
+        changes.addDelete(attached.key(), newest + 1, deleted++, attached.version());
         writeIfLarge();
       }
     }
-    changes.putLease(lease, null);
+    Lease.put(changes, lease, null);
     return deleted == 0 ? newest : newest + 1;
   }
 

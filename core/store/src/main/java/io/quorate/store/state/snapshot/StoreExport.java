@@ -2,15 +2,16 @@ package io.quorate.store.state.snapshot;
 
 import io.quorate.base.Bytes;
 import io.quorate.base.MalformedException;
+import io.quorate.store.cluster.users.AuthRecords;
 import io.quorate.store.cluster.users.Policy;
+import io.quorate.store.etcd.commit.TransactionRecord;
 import io.quorate.store.etcd.request.Outcome.Settled;
+import io.quorate.store.etcd.session.SessionState;
 import io.quorate.store.storage.engine.Batch;
 import io.quorate.store.storage.engine.HeapEngines;
 import io.quorate.store.storage.memtable.Memtable;
 import io.quorate.store.storage.mvcc.KeyValues;
 import io.quorate.store.storage.mvcc.Meta;
-import io.quorate.store.storage.mvcc.SessionState;
-import io.quorate.store.storage.mvcc.TransactionRecord;
 import io.quorate.store.storage.mvcc.Version;
 import java.util.List;
 
@@ -81,7 +82,7 @@ public final class StoreExport {
 
     @Override
     public void auth(Bytes key, Bytes value) {
-      authRecords.putAuth(key.compact(), value.compact());
+      AuthRecords.put(authRecords, key.compact(), value.compact());
     }
 
     @Override

@@ -6,30 +6,34 @@ import io.quorate.base.Bytes;
 import io.quorate.base.WireWriter;
 import io.quorate.replica.StateMachine.Durable;
 import io.quorate.replica.StateMachine.Image;
+import io.quorate.store.cluster.directory.ClusterPlan;
+import io.quorate.store.cluster.directory.Directory;
+import io.quorate.store.cluster.directory.GroupDirectory;
+import io.quorate.store.cluster.restore.LoadProgress;
+import io.quorate.store.cluster.users.AuthRecords;
+import io.quorate.store.etcd.alarm.Alarms;
+import io.quorate.store.etcd.commit.TransactionRecord;
+import io.quorate.store.etcd.lease.Lease;
+import io.quorate.store.etcd.lease.Leases;
+import io.quorate.store.etcd.lease.Lessorship;
 import io.quorate.store.etcd.request.Outcome.Settled;
+import io.quorate.store.etcd.session.SessionState;
+import io.quorate.store.etcd.session.StoredAnswer;
 import io.quorate.store.storage.engine.Engine;
+import io.quorate.store.storage.engine.EngineView;
 import io.quorate.store.storage.engine.SharedEngine;
+import io.quorate.store.storage.memtable.RecordType;
 import io.quorate.store.storage.mvcc.Keys;
 import io.quorate.store.storage.mvcc.Meta;
 import io.quorate.store.storage.mvcc.RetainedChanges;
-import io.quorate.store.storage.mvcc.SessionState;
 import io.quorate.store.storage.mvcc.StoreView;
-import io.quorate.store.storage.mvcc.StoredAnswer;
-import io.quorate.store.storage.mvcc.StoredAuth;
-import io.quorate.store.storage.mvcc.StoredLeases;
-import io.quorate.store.storage.mvcc.StoredSessions;
-import io.quorate.store.storage.mvcc.StoredTransactions;
-import io.quorate.store.storage.mvcc.TransactionRecord;
 import org.jspecify.annotations.Nullable;
 
 /// An image in the [ImageFormat], read from an engine snapshot.
 public final class StoreImage implements Image {
   private final Engine.Snapshot snapshot;
   private final ImageFormat.Head head;
-  private StoredLeases leases;
-  private StoredSessions sessions;
-  private StoredTransactions transactions;
-  private StoredAuth auth;
+  private Records records;
   private RetainedChanges content;
 
   private @Nullable SharedEngine user;
@@ -46,21 +50,18 @@ public final class StoreImage implements Image {
         new ImageFormat.Head(
             Meta.applied(snapshot),
             state.revisions(),
-            Meta.nodes(snapshot),
-            Meta.lessorship(snapshot),
-            Meta.alarms(snapshot),
+            Directory.storedNodes(snapshot),
+            Leases.LESSORSHIP.get(snapshot, Lessorship.NONE),
+            Alarms.stored(snapshot),
             Meta.origin(snapshot),
             Meta.featureLevel(snapshot),
-            Meta.groups(snapshot),
-            Meta.plan(snapshot),
-            Meta.loadProgress(snapshot),
-            Meta.leaseTicks(snapshot));
+            Directory.GROUPS.get(snapshot, GroupDirectory.EMPTY),
+            Directory.PLAN.get(snapshot, ClusterPlan.NONE),
+            LoadProgress.RECORD.get(snapshot, LoadProgress.NOTHING),
+            Leases.TICKS.get(snapshot, 0L));
     require(
         head.at().appliedCommands() == 0, "the engine contains a part of an entry: %s", head.at());
-    this.leases = new StoredLeases(snapshot);
-    this.sessions = new StoredSessions(snapshot);
-    this.transactions = new StoredTransactions(snapshot);
-    this.auth = new StoredAuth(snapshot);
+    this.records = new Records(snapshot);
     this.content = content(state);
   }
 
@@ -78,15 +79,9 @@ public final class StoreImage implements Image {
     if (closed) {
       return;
     }
-    leases.close();
-    sessions.close();
-    transactions.close();
-    auth.close();
+    records.close();
     content.close();
-    leases = new StoredLeases(snapshot);
-    sessions = new StoredSessions(snapshot);
-    transactions = new StoredTransactions(snapshot);
-    auth = new StoredAuth(snapshot);
+    records = new Records(snapshot);
     content = content(StoreView.of(snapshot));
     begun = false;
     ended = false;
@@ -125,24 +120,10 @@ public final class StoreImage implements Image {
   }
 
   private void addItem(WireWriter out) {
-    if (leases.next()) {
-      var lease = leases.lease();
-      out.u8(lease.start() == 0 ? ImageFormat.LEASE : ImageFormat.STARTED_LEASE);
-      out.u64(leases.id());
-      out.varint(lease.ttlSeconds());
-      if (lease.start() > 0) {
-        out.varint(lease.start());
-      }
-    } else if (sessions.next()) {
-      sessions.pass(new SessionWriter(out));
-    } else if (transactions.next()) {
-      out.u8(ImageFormat.TRANSACTION);
-      TransactionRecord.CODEC.write(transactions.record(), out);
-    } else if (auth.next()) {
-      out.u8(ImageFormat.AUTH);
-      out.bytes(auth.key());
-      out.bytes(auth.value());
-    } else if (content.next()) {
+    if (records.writeNext(out)) {
+      return;
+    }
+    if (content.next()) {
       count++;
       out.u8(ImageFormat.CHANGE);
       out.varint(content.mod());
@@ -155,20 +136,60 @@ public final class StoreImage implements Image {
     }
   }
 
-  private record SessionWriter(WireWriter out) implements StoredSessions.Sink {
-    @Override
-    public void session(long id, SessionState state) {
-      out.u8(ImageFormat.SESSION);
-      out.u64(id);
-      SessionState.CODEC.write(state, out);
+  /// The records of the subjects, in the order of an image.
+  private static final class Records {
+    private final RecordType<Lease>.Scan leases;
+    private final RecordType<SessionState>.Scan sessions;
+    private final RecordType<Settled>.Scan answers;
+    private final RecordType<TransactionRecord>.Scan transactions;
+    private final RecordType<Bytes>.Scan auth;
+
+    Records(EngineView view) {
+      leases = Lease.RECORDS.scan(view);
+      sessions = SessionState.RECORDS.scan(view);
+      answers = StoredAnswer.RECORDS.scan(view);
+      transactions = TransactionRecord.RECORDS.scan(view);
+      auth = AuthRecords.RECORDS.scan(view);
     }
 
-    @Override
-    public void answer(long session, long number, Settled answer) {
-      out.u8(ImageFormat.ANSWER);
-      out.u64(session);
-      out.varint(number);
-      StoredAnswer.CODEC.write(answer, out);
+    /// @return false if no record is left
+    boolean writeNext(WireWriter out) {
+      if (leases.next()) {
+        var lease = leases.value();
+        out.u8(lease.start() == 0 ? ImageFormat.LEASE : ImageFormat.STARTED_LEASE);
+        out.u64(leases.number(0));
+        out.varint(lease.ttlSeconds());
+        if (lease.start() > 0) {
+          out.varint(lease.start());
+        }
+      } else if (sessions.next()) {
+        out.u8(ImageFormat.SESSION);
+        out.u64(sessions.number(0));
+        SessionState.CODEC.write(sessions.value(), out);
+      } else if (answers.next()) {
+        out.u8(ImageFormat.ANSWER);
+        out.u64(answers.number(0));
+        out.varint(answers.number(1));
+        StoredAnswer.CODEC.write(answers.value(), out);
+      } else if (transactions.next()) {
+        out.u8(ImageFormat.TRANSACTION);
+        TransactionRecord.CODEC.write(transactions.value(), out);
+      } else if (auth.next()) {
+        out.u8(ImageFormat.AUTH);
+        out.bytes(auth.key().from(1));
+        out.bytes(auth.value());
+      } else {
+        return false;
+      }
+      return true;
+    }
+
+    void close() {
+      leases.close();
+      sessions.close();
+      answers.close();
+      transactions.close();
+      auth.close();
     }
   }
 
@@ -176,10 +197,7 @@ public final class StoreImage implements Image {
   public synchronized void close() {
     if (!closed) {
       closed = true;
-      leases.close();
-      sessions.close();
-      transactions.close();
-      auth.close();
+      records.close();
       content.close();
       snapshot.close();
       if (user != null) {

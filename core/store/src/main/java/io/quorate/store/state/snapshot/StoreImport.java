@@ -2,10 +2,11 @@ package io.quorate.store.state.snapshot;
 
 import io.quorate.base.Bytes;
 import io.quorate.base.FeatureLevel;
-import io.quorate.store.auth.Role;
-import io.quorate.store.auth.User;
 import io.quorate.store.cluster.directory.GroupDirectory;
 import io.quorate.store.cluster.users.RestoredPolicy;
+import io.quorate.store.cluster.users.Role;
+import io.quorate.store.cluster.users.User;
+import io.quorate.store.etcd.lease.Lease;
 import io.quorate.store.state.snapshot.SnapshotReader.Restored;
 import io.quorate.store.storage.engine.Batch;
 import io.quorate.store.storage.engine.Engine;
@@ -56,7 +57,7 @@ public final class StoreImport {
     return new Sink() {
       @Override
       public void lease(long id, long ttlSeconds) {
-        changes.putLease(id, new Meta.Lease(ttlSeconds, 0));
+        Lease.put(changes, id, new Lease(ttlSeconds, 0));
         writeIfLarge();
       }
 

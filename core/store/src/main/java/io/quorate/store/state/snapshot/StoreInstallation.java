@@ -6,9 +6,19 @@ import io.quorate.base.MalformedException;
 import io.quorate.replica.StateMachine.Durable;
 import io.quorate.replica.StateMachine.Installation;
 import io.quorate.replica.Worker;
+import io.quorate.store.cluster.directory.Directory;
 import io.quorate.store.cluster.directory.GroupDirectory;
+import io.quorate.store.cluster.restore.LoadProgress;
+import io.quorate.store.cluster.users.AuthRecords;
 import io.quorate.store.cluster.users.RestoredPolicy;
+import io.quorate.store.etcd.alarm.Alarms;
+import io.quorate.store.etcd.command.MachineHead;
+import io.quorate.store.etcd.commit.TransactionRecord;
+import io.quorate.store.etcd.lease.Lease;
+import io.quorate.store.etcd.lease.Leases;
 import io.quorate.store.etcd.request.Outcome.Settled;
+import io.quorate.store.etcd.session.SessionState;
+import io.quorate.store.etcd.session.StoredAnswer;
 import io.quorate.store.storage.engine.Batch;
 import io.quorate.store.storage.engine.Engine;
 import io.quorate.store.storage.engine.Engines;
@@ -16,11 +26,8 @@ import io.quorate.store.storage.engine.SharedEngine;
 import io.quorate.store.storage.memtable.Memtable;
 import io.quorate.store.storage.mvcc.EngineKeys;
 import io.quorate.store.storage.mvcc.Keys;
-import io.quorate.store.storage.mvcc.MachineHead;
 import io.quorate.store.storage.mvcc.Meta;
-import io.quorate.store.storage.mvcc.SessionState;
-import io.quorate.store.storage.mvcc.StoredLeases;
-import io.quorate.store.storage.mvcc.TransactionRecord;
+import io.quorate.store.storage.mvcc.MetaKey;
 import io.quorate.store.storage.mvcc.Version;
 import io.quorate.store.storage.values.PointerCache;
 import io.quorate.store.storage.values.ValueLog;
@@ -117,32 +124,32 @@ public final class StoreInstallation implements Installation, ImageReader.Sink {
 
   @Override
   public void lease(long id, long ttlSeconds) {
-    lease(id, new Meta.Lease(ttlSeconds, 0));
+    lease(id, new Lease(ttlSeconds, 0));
   }
 
   @Override
-  public void lease(long id, Meta.Lease lease) {
-    changes.putLease(id, lease);
+  public void lease(long id, Lease lease) {
+    Lease.put(changes, id, lease);
   }
 
   @Override
   public void session(long id, SessionState state) {
-    changes.putSession(id, state);
+    SessionState.put(changes, id, state);
   }
 
   @Override
   public void answer(long session, long number, Settled answer) {
-    changes.putAnswer(session, number, answer);
+    StoredAnswer.put(changes, session, number, answer);
   }
 
   @Override
   public void transaction(TransactionRecord record) {
-    changes.putTransaction(record.id(), record);
+    TransactionRecord.put(changes, record.id(), record);
   }
 
   @Override
   public void auth(Bytes key, Bytes value) {
-    changes.putAuth(key, value);
+    AuthRecords.put(changes, key, value);
   }
 
   @Override
@@ -168,15 +175,21 @@ public final class StoreInstallation implements Installation, ImageReader.Sink {
     var head = pieces.end();
     var batch = new Batch();
     Meta.putApplied(batch, head.at());
-    Meta.putLessorship(batch, head.lessorship());
-    Meta.putLeaseTicks(batch, head.leaseTicks());
+    Leases.LESSORSHIP.set(changes, head.lessorship());
+    if (head.leaseTicks() > 0) {
+      Leases.TICKS.set(changes, head.leaseTicks());
+    }
     Meta.putOrigin(batch, head.origin());
     Meta.putFeatureLevel(batch, head.featureLevel());
-    putGroups(batch, head.groups());
-    head.alarms().forEach(alarm -> Meta.putAlarm(batch, alarm, true));
-    head.nodes().forEach(node -> Meta.putNode(batch, node.id(), node));
-    Meta.putPlan(batch, head.plan());
-    Meta.putLoadProgress(batch, head.loadProgress());
+    putGroups(head.groups());
+    head.alarms().forEach(alarm -> Alarms.put(changes, alarm, true));
+    head.nodes().forEach(node -> Directory.put(changes, node.id(), node));
+    if (head.plan().hasBegun()) {
+      Directory.PLAN.set(changes, head.plan());
+    }
+    if (!head.loadProgress().equals(LoadProgress.NOTHING)) {
+      LoadProgress.RECORD.set(changes, head.loadProgress());
+    }
     if (FeatureLevel.ACCOUNTS.isReachedAt(head.featureLevel())) {
       Meta.putCountedBytes(batch, countedBytes);
     }
@@ -207,33 +220,34 @@ public final class StoreInstallation implements Installation, ImageReader.Sink {
     var head = pieces.end();
     var batch = new Batch();
     Meta.putOrigin(batch, origin);
-    restartLeases(batch);
+    restartLeases();
     boolean hasPolicy = RestoredPolicy.fromSnapshot(engine(), groups::exists);
     // Earlier versions must not open a store with users, value files, or a directory of groups.
     boolean needsLevel = hasPolicy || usesValueFiles() || !groups.equals(GroupDirectory.EMPTY);
     Meta.putFeatureLevel(batch, needsLevel ? head.featureLevel() : 0);
-    putGroups(batch, groups);
+    putGroups(groups);
     finish(head, revisions, batch);
   }
 
   /// Renewals after the snapshot are lost, so each lease gets its full TTL.
-  private void restartLeases(Batch batch) {
-    try (var leases = new StoredLeases(engine())) {
-      while (leases.next()) {
-        if (leases.lease().start() > 0) {
-          Meta.putLease(batch, leases.id(), new Meta.Lease(leases.ttlSeconds(), 0));
-        }
-      }
-    }
+  private void restartLeases() {
+    Lease.RECORDS.forEach(
+        engine(),
+        (key, lease) -> {
+          if (lease.start() > 0) {
+            lease(MetaKey.numberIn(key, 0), lease.ttlSeconds());
+          }
+        });
   }
 
-  private static void putGroups(Batch batch, GroupDirectory groups) {
+  private void putGroups(GroupDirectory groups) {
     if (!groups.equals(GroupDirectory.EMPTY)) {
-      Meta.putGroups(batch, groups);
+      Directory.GROUPS.set(changes, groups);
     }
   }
 
   private void finish(ImageFormat.Head head, Meta.Revisions revisions, Batch batch) {
+    changes.addTo(batch);
     Meta.putRevisions(batch, revisions);
     Meta.putPurgeProgress(batch, Meta.PurgeProgress.upTo(head.revisions().compacted()));
     engine().write(batch);

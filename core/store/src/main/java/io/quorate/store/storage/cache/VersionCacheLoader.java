@@ -2,10 +2,11 @@ package io.quorate.store.storage.cache;
 
 import io.quorate.base.Bytes;
 import io.quorate.replica.Worker;
-import io.quorate.store.etcd.request.KeyRange;
+import io.quorate.store.storage.engine.BackgroundJob;
 import io.quorate.store.storage.engine.Engine;
 import io.quorate.store.storage.engine.SharedEngine;
 import io.quorate.store.storage.mvcc.EngineKeys;
+import io.quorate.store.storage.mvcc.KeyRange;
 import io.quorate.store.storage.mvcc.Keys.Found;
 import java.util.ArrayList;
 import java.util.List;
@@ -16,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Runs when the store is opened, and again after the cache was cleared. Stops if there is not
 /// enough space.
-public final class VersionCacheLoader {
+public final class VersionCacheLoader extends BackgroundJob {
   /// Keys per step, including deleted ones. Steps are short so that other reads do not wait long.
   private static final int STEP = 1000;
 
@@ -31,8 +32,6 @@ public final class VersionCacheLoader {
   private final SharedEngine engine;
   private final Worker reader;
   private final LiveKeyCache cache;
-  private boolean loading;
-  private boolean stopped;
 
   public VersionCacheLoader(SharedEngine engine, Worker reader, LiveKeyCache cache) {
     this.engine = engine;
@@ -40,17 +39,15 @@ public final class VersionCacheLoader {
     this.cache = cache;
   }
 
-  /// Starts loading if the cache needs it and no loading is in progress.
-  public void loadIfNeeded() {
-    if (!loading && !stopped && cache.needsLoading()) {
-      loading = true;
-      cache.onLoadStart();
-      loadFrom(Bytes.EMPTY);
-    }
+  @Override
+  protected boolean isNeeded() {
+    return cache.needsLoading();
   }
 
-  public void stop() {
-    stopped = true;
+  @Override
+  protected void begin() {
+    cache.onLoadStart();
+    loadFrom(Bytes.EMPTY);
   }
 
   private void loadFrom(Bytes from) {
@@ -81,14 +78,13 @@ public final class VersionCacheLoader {
       cache.onLoaded(each.key(), each.version());
     }
     cache.onUse();
-    if (step.next != null && cache.isLoading() && !stopped) {
+    if (step.next != null && cache.isLoading() && !isStopped()) {
       loadFrom(step.next);
       return;
     }
-    loading = false;
     if (step.next == null) {
       cache.onLoadEnd();
     }
-    loadIfNeeded();
+    end();
   }
 }

@@ -1,11 +1,11 @@
 package io.quorate.store.storage.memtable;
 
 import io.quorate.base.Bytes;
-import io.quorate.store.etcd.request.KeyRange;
 import io.quorate.store.storage.engine.Batch;
 import io.quorate.store.storage.engine.EngineView;
 import io.quorate.store.storage.mvcc.Change;
 import io.quorate.store.storage.mvcc.EngineKeys;
+import io.quorate.store.storage.mvcc.KeyRange;
 import io.quorate.store.storage.mvcc.Keys;
 import io.quorate.store.storage.mvcc.Layout;
 import io.quorate.store.storage.mvcc.PendingDeletes;

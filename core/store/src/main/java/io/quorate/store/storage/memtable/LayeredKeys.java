@@ -3,10 +3,10 @@ package io.quorate.store.storage.memtable;
 import static io.quorate.base.InvariantException.require;
 
 import io.quorate.base.Bytes;
-import io.quorate.store.etcd.request.KeyRange;
 import io.quorate.store.storage.cache.LiveKeyCache;
 import io.quorate.store.storage.mvcc.Change;
 import io.quorate.store.storage.mvcc.EngineKeys;
+import io.quorate.store.storage.mvcc.KeyRange;
 import io.quorate.store.storage.mvcc.Keys;
 import io.quorate.store.storage.mvcc.Version;
 import io.quorate.store.storage.spans.SpannedKeys;

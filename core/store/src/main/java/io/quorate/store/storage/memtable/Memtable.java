@@ -1,27 +1,20 @@
 package io.quorate.store.storage.memtable;
 
 import io.quorate.base.Bytes;
-import io.quorate.store.cluster.directory.ClusterPlan;
-import io.quorate.store.cluster.directory.GroupDirectory;
-import io.quorate.store.cluster.directory.NodeEntry;
-import io.quorate.store.etcd.request.Outcome;
-import io.quorate.store.etcd.request.Outcome.Settled;
-import io.quorate.store.etcd.request.TransactionId;
+import io.quorate.base.Codec;
 import io.quorate.store.storage.engine.Batch;
 import io.quorate.store.storage.engine.Engine.Family;
-import io.quorate.store.storage.mvcc.Alarm;
 import io.quorate.store.storage.mvcc.Change;
 import io.quorate.store.storage.mvcc.KeyValues;
 import io.quorate.store.storage.mvcc.Layout;
-import io.quorate.store.storage.mvcc.Lessorship;
 import io.quorate.store.storage.mvcc.Meta;
 import io.quorate.store.storage.mvcc.PendingDelete;
-import io.quorate.store.storage.mvcc.SessionState;
-import io.quorate.store.storage.mvcc.TransactionRecord;
 import io.quorate.store.storage.mvcc.Version;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Set;
 import java.util.TreeMap;
@@ -32,48 +25,29 @@ import org.jspecify.annotations.Nullable;
 /// Immutable once it is sealed.
 public final class Memtable {
   /// Estimated heap use of a change in addition to its bytes, rounded up.
-  private static final int CHANGE_OVERHEAD = 200;
+  static final int CHANGE_OVERHEAD = 200;
+
+  /// @param value null for a deleted record
+  private record ChangedRecord<V>(Codec<V> codec, @Nullable V value) {
+    @Nullable Bytes encoded() {
+      return value == null ? null : codec.encode(value);
+    }
+  }
 
   private final TreeMap<Bytes, Change> newest = new TreeMap<>();
   private final List<Change> changes = new ArrayList<>();
 
-  /// Changed nodes; null for a removed one.
-  private final TreeMap<Long, @Nullable NodeEntry> nodes = new TreeMap<>();
-
-  /// Changed leases; null for a revoked one.
-  private final TreeMap<Long, Meta.@Nullable Lease> leases = new TreeMap<>();
-
-  /// Changed alarms: true if raised, false if disarmed.
-  private final TreeMap<Alarm, Boolean> alarms = new TreeMap<>();
-
   /// For each lease, the keys whose last change here attached them to it.
   private final TreeMap<Long, TreeMap<Bytes, Change>> attached = new TreeMap<>();
 
-  /// Changed sessions; null for one that has ended.
-  private final TreeMap<Long, @Nullable SessionState> sessions = new TreeMap<>();
-
-  /// Changed answers by session and number; null for a deleted one.
-  private final TreeMap<Long, TreeMap<Long, @Nullable Settled>> answers = new TreeMap<>();
-
-  /// Changed transactions across groups; null for one that has ended here.
-  private final TreeMap<TransactionId, @Nullable TransactionRecord> transactions = new TreeMap<>();
-
-  /// Changed records about users and roles; null for a deleted one.
-  private final TreeMap<Bytes, @Nullable Bytes> auth = new TreeMap<>();
+  /// See [RecordType].
+  private final Map<Bytes, ChangedRecord<?>> records = new LinkedHashMap<>();
 
   /// The deletes that have become pending.
   private final List<PendingDelete> pendingDeletes = new ArrayList<>();
 
   /// The ids that new leases have got while the keys of an ended one were being deleted.
   private final Set<Long> reusedLeases = new TreeSet<>();
-
-  private @Nullable Lessorship lessorship;
-  private @Nullable GroupDirectory groups;
-  private @Nullable ClusterPlan plan;
-  private Meta.@Nullable LoadProgress loadProgress;
-
-  /// The count of ticks if it has risen; otherwise 0.
-  private long leaseTicks;
 
   /// The feature level if it was raised; otherwise 0.
   private long featureLevel;
@@ -128,50 +102,9 @@ public final class Memtable {
     return keys == null ? Collections.emptyNavigableMap() : keys;
   }
 
-  /// @param lease null to delete it
-  public void putLease(long id, Meta.@Nullable Lease lease) {
-    leases.put(id, lease);
-    bytes += CHANGE_OVERHEAD;
-  }
-
-  public void putLeaseTicks(long ticks) {
-    leaseTicks = ticks;
-  }
-
-  public void putLessorship(Lessorship now) {
-    lessorship = now;
-  }
-
-  /// @param state null if the session has ended
-  public void putSession(long id, @Nullable SessionState state) {
-    bytes += sessions.put(id, state) == null ? CHANGE_OVERHEAD : 0;
-  }
-
-  /// @param answer null to delete the answer
-  public void putAnswer(long session, long number, @Nullable Settled answer) {
-    answers.computeIfAbsent(session, id -> new TreeMap<>()).put(number, answer);
-    bytes += sizeOf(answer);
-  }
-
-  private static long sizeOf(@Nullable Settled answer) {
-    return answer != null && answer.answer() instanceof Outcome.Done(_, Bytes body)
-        ? CHANGE_OVERHEAD + body.length()
-        : CHANGE_OVERHEAD;
-  }
-
-  /// @param record null if the transaction has ended here
-  public void putTransaction(TransactionId id, @Nullable TransactionRecord record) {
-    transactions.put(id, record);
-    bytes += CHANGE_OVERHEAD;
-    if (record instanceof TransactionRecord.Prepared prepared) {
-      bytes += prepared.part().encodedWrites().length();
-    }
-  }
-
-  /// @param value null to delete the record
-  public void putAuth(Bytes key, @Nullable Bytes value) {
-    auth.put(key, value);
-    bytes += CHANGE_OVERHEAD + key.length() + (value == null ? 0 : value.length());
+  <V> void putRecord(Bytes key, Codec<V> codec, @Nullable V value, long heapBytes) {
+    records.put(key, new ChangedRecord<>(codec, value));
+    bytes += heapBytes;
   }
 
   void addPendingDeletes(List<PendingDelete> deletes) {
@@ -193,30 +126,6 @@ public final class Memtable {
 
   public void putFeatureLevel(long level) {
     featureLevel = level;
-  }
-
-  /// @param raised false if it was disarmed
-  public void putAlarm(Alarm alarm, boolean raised) {
-    alarms.put(alarm, raised);
-    bytes += CHANGE_OVERHEAD;
-  }
-
-  /// @param node null if it was removed
-  public void putNode(long id, @Nullable NodeEntry node) {
-    nodes.put(id, node);
-    bytes += CHANGE_OVERHEAD;
-  }
-
-  public void putGroups(GroupDirectory now) {
-    groups = now;
-  }
-
-  public void putPlan(ClusterPlan now) {
-    plan = now;
-  }
-
-  public void putLoadProgress(Meta.LoadProgress now) {
-    loadProgress = now;
   }
 
   /// The number of changes.
@@ -271,30 +180,7 @@ public final class Memtable {
       batch.put(Family.REV, Layout.revision(version.mod(), version.sub()), change.keyValue());
     }
     newest.forEach((key, change) -> index(key, change, batch));
-    nodes.forEach((id, node) -> Meta.putNode(batch, id, node));
-    leases.forEach((id, lease) -> Meta.putLease(batch, id, lease));
-    sessions.forEach((id, state) -> Meta.putSession(batch, id, state));
-    answers.forEach((session, changed) ->
-        changed.forEach((number, answer) -> Meta.putAnswer(batch, session, number, answer)));
-    transactions.forEach((id, record) -> Meta.putTransaction(batch, id, record));
-    auth.forEach((key, value) -> Meta.putAuth(batch, key, value));
-    alarms.forEach((alarm, raised) -> Meta.putAlarm(batch, alarm, raised));
-
-    if (lessorship != null) {
-      Meta.putLessorship(batch, lessorship);
-    }
-    if (groups != null) {
-      Meta.putGroups(batch, groups);
-    }
-    if (plan != null) {
-      Meta.putPlan(batch, plan);
-    }
-    if (loadProgress != null) {
-      Meta.putLoadProgress(batch, loadProgress);
-    }
-    if (leaseTicks > 0) {
-      Meta.putLeaseTicks(batch, leaseTicks);
-    }
+    records.forEach((key, record) -> Meta.put(batch, key, record.encoded()));
     if (featureLevel > 0) {
       Meta.putFeatureLevel(batch, featureLevel);
     }

@@ -4,8 +4,8 @@ import static io.quorate.base.InvariantException.require;
 
 import io.quorate.base.Bytes;
 import io.quorate.replica.SharedBudget;
-import io.quorate.store.etcd.request.KeyRange;
 import io.quorate.store.storage.mvcc.Change;
+import io.quorate.store.storage.mvcc.KeyRange;
 import io.quorate.store.storage.mvcc.Keys;
 import io.quorate.store.storage.mvcc.PendingDelete;
 import io.quorate.store.storage.mvcc.PendingDeletes;

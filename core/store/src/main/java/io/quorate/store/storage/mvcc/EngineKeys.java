@@ -1,7 +1,6 @@
 package io.quorate.store.storage.mvcc;
 
 import io.quorate.base.Bytes;
-import io.quorate.store.etcd.request.KeyRange;
 import io.quorate.store.storage.engine.Engine.Family;
 import io.quorate.store.storage.engine.EngineException;
 import io.quorate.store.storage.engine.EngineView;
@@ -140,7 +139,7 @@ public class EngineKeys implements Keys {
 
   /// Iterates over the keys of all leases.
   public Walk attachedToAny() {
-    return attached(Layout.META_ATTACHED, Layout.META_ATTACHED_END);
+    return attached(MetaKey.ATTACHED.key(), MetaKey.ATTACHED.end());
   }
 
   private Walk attached(Bytes from, Bytes to) {

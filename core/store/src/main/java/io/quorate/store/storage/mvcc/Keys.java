@@ -1,7 +1,6 @@
 package io.quorate.store.storage.mvcc;
 
 import io.quorate.base.Bytes;
-import io.quorate.store.etcd.request.KeyRange;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 

@@ -4,41 +4,17 @@ import io.quorate.base.Bytes;
 import io.quorate.base.MalformedException;
 import io.quorate.base.WireReader;
 import io.quorate.base.WireWriter;
-import io.quorate.store.cluster.directory.GroupDirectory;
-import io.quorate.store.cluster.directory.NodeEntry;
-import io.quorate.store.etcd.request.TransactionId;
 import io.quorate.store.storage.engine.Engine;
 import io.quorate.store.storage.engine.EngineException;
 
-/// The layout of the data in an [Engine]. No other class knows it.
+/// The layout of the data in an [Engine].
 ///
 /// | family | key | value |
 /// | --- | --- | --- |
 /// | `REV` | revision (8 bytes), position within it (4 bytes) | encoded `mvccpb.KeyValue`, or a pointer to it: see [io.quorate.store.storage.values] |
 /// | `IDX` | escaped key, 00 00 | the live [Version] |
 /// | `IDX` | escaped key, 00 01, inverted revision and position | a superseded [Version] or a delete |
-/// | `META` | 00 | format version: 1, or 2 with a feature level |
-/// | `META` | 01 | last applied entry, the replica's own data, and how many commands of the next entry are applied |
-/// | `META` | 02 | newest and compacted revision |
-/// | `META` | 03 | progress of deleting compacted versions |
-/// | `META` | 04, node id | a [NodeEntry] |
-/// | `META` | 05, lease id | a [Meta.Lease] |
-/// | `META` | 06 | the [Lessorship] |
-/// | `META` | 07, lease id, key | the live [Version] of a key attached to the lease |
-/// | `META` | 08, type, node id | an active [Alarm] |
-/// | `META` | 09 | number of the snapshot from which the store was restored; absent if it began empty |
-/// | `META` | 0A | the feature level; absent if it is 0 |
-/// | `META` | 0B, session id | a [SessionState] |
-/// | `META` | 0C, session id, number | the answer to a command of the session |
-/// | `META` | 0D | the [GroupDirectory]; absent if there was never a group beside `default` |
-/// | `META` | 0E, transaction id | a [TransactionRecord] |
-/// | `META` | 0F | the `ClusterPlan`; absent before the first change of members or of a protocol |
-/// | `META` | 10, key | a record about users and roles, see [StoredAuth] |
-/// | `META` | 11, number | a [PendingDelete]; the numbers begin at 0 and have no gap |
-/// | `META` | 12, number | a [Meta.ValueFile] |
-/// | `META` | 13 | the [Meta.LoadProgress] of a restored group |
-/// | `META` | 14 | the counted size of all versions; absent if they have to be counted |
-/// | `META` | 15 | the count of ticks for long leases; absent if it is 0 |
+/// | `META` | see [MetaKey] | metadata, and the records of the subjects |
 ///
 /// Numbers are big-endian, so that they sort as bytes. Revision and position in the history are
 /// bitwise inverted, so that the newest superseded version comes first. Escaping puts FF after each
@@ -53,37 +29,6 @@ public final class Layout {
   /// The format of a store with a feature level. Versions without feature levels refuse it.
   static final int FORMAT_WITH_LEVEL = 2;
 
-  static final Bytes META_FORMAT = Bytes.of(new byte[] {0});
-  static final Bytes META_APPLIED = Bytes.of(new byte[] {1});
-  static final Bytes META_REVISIONS = Bytes.of(new byte[] {2});
-  static final Bytes META_PURGE_PROGRESS = Bytes.of(new byte[] {3});
-  static final Bytes META_NODES = Bytes.of(new byte[] {4});
-  static final Bytes META_NODES_END = Bytes.of(new byte[] {5});
-  static final Bytes META_LEASES = META_NODES_END;
-  static final Bytes META_LEASES_END = Bytes.of(new byte[] {6});
-  static final Bytes META_LESSORSHIP = META_LEASES_END;
-  static final Bytes META_ATTACHED = Bytes.of(new byte[] {7});
-  static final Bytes META_ATTACHED_END = Bytes.of(new byte[] {8});
-  static final Bytes META_ALARMS = META_ATTACHED_END;
-  static final Bytes META_ALARMS_END = Bytes.of(new byte[] {9});
-  static final Bytes META_ORIGIN = META_ALARMS_END;
-  static final Bytes META_FEATURE_LEVEL = Bytes.of(new byte[] {10});
-  static final Bytes META_SESSIONS = Bytes.of(new byte[] {11});
-  private static final Bytes META_ANSWERS = Bytes.of(new byte[] {12});
-  static final Bytes META_ANSWERS_END = Bytes.of(new byte[] {13});
-  static final Bytes META_GROUPS = META_ANSWERS_END;
-  static final Bytes META_TRANSACTIONS = Bytes.of(new byte[] {14});
-  static final Bytes META_TRANSACTIONS_END = Bytes.of(new byte[] {15});
-  static final Bytes META_PLAN = META_TRANSACTIONS_END;
-  static final Bytes META_AUTH = Bytes.of(new byte[] {16});
-  static final Bytes META_AUTH_END = Bytes.of(new byte[] {17});
-  private static final Bytes META_PENDING_DELETES = META_AUTH_END;
-  static final Bytes META_VALUE_FILES = Bytes.of(new byte[] {18});
-  static final Bytes META_VALUE_FILES_END = Bytes.of(new byte[] {19});
-  static final Bytes META_LOAD_PROGRESS = META_VALUE_FILES_END;
-  static final Bytes META_COUNTED_BYTES = Bytes.of(new byte[] {20});
-  static final Bytes META_LEASE_TICKS = Bytes.of(new byte[] {21});
-
   private static final int NEWEST = 0;
   private static final int HISTORY = 1;
   private static final int BEHIND = 2;
@@ -92,118 +37,19 @@ public final class Layout {
 
   private Layout() {}
 
-  static Bytes node(long id) {
-    return numbered(META_NODES, id);
-  }
-
-  private static Bytes numbered(Bytes kind, long id) {
-    var out = new WireWriter(NUMBERED_LENGTH);
-    out.raw(kind);
-    out.u64(id);
-    return Bytes.of(out.array());
-  }
-
-  static Bytes pendingDelete(int number) {
-    return numbered(META_PENDING_DELETES, number);
-  }
-
-  static Bytes valueFile(long number) {
-    return numbered(META_VALUE_FILES, number);
-  }
-
-  /// The number in the entry of a value file.
-  static long valueFile(Bytes entry) {
-    return readLong(entry, 1);
-  }
-
-  // Leases
-
-  public static Bytes lease(long id) {
-    return numbered(META_LEASES, id);
-  }
-
-  /// The lease id in an entry.
-  public static long lease(Bytes entry) {
-    return readLong(entry, 1);
-  }
-
   /// The entry that attaches a key to a lease.
   public static Bytes attached(long lease, Bytes key) {
-    var out = new WireWriter(NUMBERED_LENGTH + key.length());
-    out.raw(META_ATTACHED);
-    out.u64(lease);
-    out.raw(key);
-    return Bytes.of(out.array());
+    return MetaKey.ATTACHED.with(lease).concat(key);
   }
 
   /// The end of a lease's attached keys, exclusive.
   static Bytes attachedEnd(long lease) {
-    return lease == -1 ? META_ATTACHED_END : numbered(META_ATTACHED, lease + 1);
+    return lease == -1 ? MetaKey.ATTACHED.end() : MetaKey.ATTACHED.with(lease + 1);
   }
 
   /// The key in an entry that attaches it.
   static Bytes attachedKey(Bytes entry) {
     return entry.from(NUMBERED_LENGTH);
-  }
-
-  // Alarms
-
-  static Bytes alarm(Alarm alarm) {
-    var out = new WireWriter(NUMBERED_LENGTH + 8);
-    out.raw(META_ALARMS);
-    out.u64(alarm.type());
-    out.u64(alarm.node());
-    return Bytes.of(out.array());
-  }
-
-  static Alarm alarm(Bytes entry) {
-    return new Alarm(readLong(entry, NUMBERED_LENGTH), readLong(entry, 1));
-  }
-
-  // Sessions
-
-  static Bytes session(long id) {
-    return numbered(META_SESSIONS, id);
-  }
-
-  static Bytes answer(long session, long number) {
-    var out = new WireWriter(NUMBERED_LENGTH + 8);
-    out.raw(META_ANSWERS);
-    out.u64(session);
-    out.u64(number);
-    return Bytes.of(out.array());
-  }
-
-  static boolean isAnswer(Bytes entry) {
-    return entry.at(0) == META_ANSWERS.at(0);
-  }
-
-  /// The session id in the entry of a session or an answer.
-  static long session(Bytes entry) {
-    return readLong(entry, 1);
-  }
-
-  /// The number of the command in the entry of an answer.
-  static long sequence(Bytes entry) {
-    return readLong(entry, NUMBERED_LENGTH);
-  }
-
-  // Transactions
-
-  static Bytes transaction(TransactionId id) {
-    var out = new WireWriter();
-    out.raw(META_TRANSACTIONS);
-    TransactionId.CODEC.write(id, out);
-    return out.toBytes();
-  }
-
-  // Users and roles
-
-  static Bytes auth(Bytes key) {
-    var out = new WireWriter(1 + key.length());
-    out.raw(META_AUTH);
-    out.raw(key);
-    return Bytes.of(out.array());
   }
 
   // REV
@@ -223,7 +69,7 @@ public final class Layout {
     return readSub(revision, 0);
   }
 
-  private static long readLong(Bytes bytes, int at) {
+  static long readLong(Bytes bytes, int at) {
     try {
       return new WireReader(bytes.from(at)).u64();
     } catch (MalformedException e) {

@@ -3,7 +3,6 @@ package io.quorate.store.storage.mvcc;
 import io.quorate.base.Bytes;
 import io.quorate.base.Codec;
 import io.quorate.base.MalformedException;
-import io.quorate.store.etcd.request.KeyRange;
 import java.util.List;
 
 /// Keys that an applied write has deleted, and whose changes are not written yet. The engine still

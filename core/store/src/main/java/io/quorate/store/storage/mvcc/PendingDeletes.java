@@ -1,7 +1,6 @@
 package io.quorate.store.storage.mvcc;
 
 import io.quorate.base.Bytes;
-import io.quorate.store.etcd.request.KeyRange;
 import io.quorate.store.storage.engine.Batch;
 import io.quorate.store.storage.engine.EngineView;
 import java.util.Comparator;

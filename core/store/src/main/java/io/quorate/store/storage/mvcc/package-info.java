@@ -1,5 +1,4 @@
-/// The multi-version key index, and the records beside it: how they are stored in an engine and
-/// read from it.
+/// The multi-version key index: how it is stored in an engine and read from it.
 @NullMarked
 package io.quorate.store.storage.mvcc;
 

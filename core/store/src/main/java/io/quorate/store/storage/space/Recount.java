@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNull;
 
 import io.quorate.base.Bytes;
 import io.quorate.replica.Worker;
+import io.quorate.store.storage.engine.BackgroundJob;
 import io.quorate.store.storage.engine.Engine;
 import io.quorate.store.storage.engine.SharedEngine;
 import io.quorate.store.storage.mvcc.Version;
@@ -11,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 
 /// Counts the versions of a store that an earlier release or an import has written. It reads the
 /// index of a snapshot in steps, while the account counts all later changes.
-public final class Recount {
+public final class Recount extends BackgroundJob {
   /// Entries of the index per step.
   private static final int STEP = 4_096;
 
@@ -27,26 +28,28 @@ public final class Recount {
   /// The counted size so far, without what the account had counted at the time of the snapshot.
   private long missingBytes;
 
-  private boolean isStopped;
-
   public Recount(SharedEngine engine, Worker storage, SpaceAccount account) {
     this.engine = engine;
     this.storage = storage;
     this.account = account;
   }
 
-  public void countIfNeeded() {
-    if (!isStopped && !account.sizes().isCounted()) {
-      engine.run(storage, this::step, _ -> afterStep());
-    }
+  @Override
+  protected boolean isNeeded() {
+    return !account.sizes().isCounted();
+  }
+
+  @Override
+  protected void begin() {
+    engine.run(storage, this::step, _ -> afterStep());
   }
 
   private void afterStep() {
-    if (snapshot != null && (isStopped || next == null)) {
+    if (snapshot != null && (isStopped() || next == null)) {
       snapshot.close();
       snapshot = null;
     }
-    countIfNeeded();
+    end();
   }
 
   private Engine step(Engine in) {
@@ -64,10 +67,5 @@ public final class Recount {
       account.onCounted(missingBytes);
     }
     return in;
-  }
-
-  /// Ends the work, because this state is about to be replaced or closed.
-  public void stop() {
-    isStopped = true;
   }
 }

@@ -1,6 +1,6 @@
 package io.quorate.store.storage.spans;
 
-import io.quorate.store.etcd.request.KeyRange;
+import io.quorate.store.storage.mvcc.KeyRange;
 
 /// What can be said about some live keys without reading them.
 ///

@@ -1,6 +1,6 @@
 package io.quorate.store.storage.spans;
 
-import io.quorate.store.etcd.request.KeyRange;
+import io.quorate.store.storage.mvcc.KeyRange;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;

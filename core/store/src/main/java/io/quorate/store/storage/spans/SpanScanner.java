@@ -4,10 +4,11 @@ import static io.quorate.base.InvariantException.require;
 
 import io.quorate.base.Bytes;
 import io.quorate.replica.Worker;
-import io.quorate.store.etcd.request.KeyRange;
+import io.quorate.store.storage.engine.BackgroundJob;
 import io.quorate.store.storage.engine.Engine;
 import io.quorate.store.storage.engine.SharedEngine;
 import io.quorate.store.storage.mvcc.EngineKeys;
+import io.quorate.store.storage.mvcc.KeyRange;
 import io.quorate.store.storage.mvcc.Meta;
 import io.quorate.store.storage.spans.SpanTree.Span;
 import java.util.ArrayList;
@@ -21,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 /// - A span that is unknown or has grown to twice its size is split.
 /// - Loose bounds are tightened once they have slowed a read.
 /// - After a compaction, small neighbours are merged.
-public final class SpanScanner {
+public final class SpanScanner extends BackgroundJob {
   /// How many full spans a step scans.
   private static final int STEP_SPANS = 16;
 
@@ -40,9 +41,6 @@ public final class SpanScanner {
   /// Where loose bounds remain to be tightened; null for nowhere.
   private @Nullable KeyRange loose;
 
-  private boolean isWorking;
-  private boolean isStopped;
-
   /// @param spanKeys the number of keys in a new span
   /// @param purged the last compaction whose discarded versions have left the engine
   public SpanScanner(
@@ -55,21 +53,22 @@ public final class SpanScanner {
     this.merged = purged.getAsLong();
   }
 
-  /// Starts work if there is some, and none is in progress.
-  public void scanIfNeeded() {
-    if (isWorking || isStopped) {
-      return;
-    }
+  @Override
+  protected boolean isNeeded() {
+    return purged.getAsLong() > merged
+        || loose != null
+        || spans.loose() != null
+        || isHeavy(spans.tree().summary());
+  }
+
+  @Override
+  protected void begin() {
     if (loose == null && spans.loose() != null) {
       loose = spans.loose();
       spans.forgetLoose();
     }
     long compaction = purged.getAsLong();
     boolean mustMerge = compaction > merged;
-    if (!mustMerge && loose == null && !isHeavy(spans.tree().summary())) {
-      return;
-    }
-    isWorking = true;
     merged = compaction;
     var toTighten = Optional.ofNullable(loose);
     engine.run(
@@ -82,13 +81,8 @@ public final class SpanScanner {
         },
         rest -> {
           loose = rest.orElse(null);
-          isWorking = false;
-          scanIfNeeded();
+          end();
         });
-  }
-
-  public void stop() {
-    isStopped = true;
   }
 
   private boolean isHeavy(Summary summary) {

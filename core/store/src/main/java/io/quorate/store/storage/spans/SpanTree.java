@@ -1,8 +1,8 @@
 package io.quorate.store.storage.spans;
 
 import io.quorate.base.Bytes;
-import io.quorate.store.etcd.request.KeyRange;
 import io.quorate.store.storage.mvcc.Change;
+import io.quorate.store.storage.mvcc.KeyRange;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Predicate;

@@ -1,9 +1,9 @@
 package io.quorate.store.storage.spans;
 
-import io.quorate.store.etcd.request.KeyRange;
 import io.quorate.store.storage.engine.EngineView;
 import io.quorate.store.storage.engine.LimitedView;
 import io.quorate.store.storage.mvcc.EngineKeys;
+import io.quorate.store.storage.mvcc.KeyRange;
 import io.quorate.store.storage.mvcc.Keys;
 import io.quorate.store.storage.mvcc.PendingDelete;
 import io.quorate.store.storage.mvcc.PendingDeletes;

@@ -1,8 +1,8 @@
 package io.quorate.store.storage.spans;
 
-import io.quorate.store.etcd.request.KeyRange;
 import io.quorate.store.storage.engine.EngineView;
 import io.quorate.store.storage.mvcc.Change;
+import io.quorate.store.storage.mvcc.KeyRange;
 import io.quorate.store.storage.mvcc.Meta;
 import io.quorate.store.storage.mvcc.PendingDeletes;
 import io.quorate.store.storage.mvcc.StoreView;

@@ -11,8 +11,6 @@ import io.quorate.consensus.ReplicaId;
 import io.quorate.journal.DiskId;
 import io.quorate.store.StoreHarness;
 import io.quorate.store.etcd.command.Command;
-import io.quorate.store.etcd.command.GroupDeletion;
-import io.quorate.store.etcd.command.PlanChange;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -60,17 +58,16 @@ class PlanTest {
               "",
               FeatureLevel.UNDERSTOOD));
     }
-    apply(Command.of(Command.Type.DIRECTORY, NodeEntry.LIST_CODEC.encode(founders)));
+    apply(Command.of(DirectoryCommands.CREATE, NodeEntry.LIST_CODEC.encode(founders)));
     assertThat(change(new PlanChange.Begin(FIRST, List.of()))).isEqualTo(Failure.NO_CHANGES_YET);
-    apply(Command.ofNumber(Command.Type.RAISE_LEVEL, FeatureLevel.UNDERSTOOD));
+    apply(Command.ofNumber(DirectoryCommands.RAISE_LEVEL, FeatureLevel.UNDERSTOOD));
     assertThat(create("orders", FIRST)).isNull();
     assertThat(change(new PlanChange.Begin(FIRST, List.of()))).isNull();
   }
 
   private @Nullable Failure create(String name, Era era) {
     return apply(
-        Command.of(
-            Command.Type.CREATE_GROUP, GroupEntry.CODEC.encode(new GroupEntry(0, name, era))));
+        Command.of(GroupChanges.CREATE, GroupEntry.CODEC.encode(new GroupEntry(0, name, era))));
   }
 
   private @Nullable Failure add(long node, boolean isLearner) {
@@ -176,7 +173,7 @@ class PlanTest {
     assertThat(plan().removed()).isEmpty();
     apply(
         Command.of(
-            Command.Type.DELETE_GROUP,
+            GroupChanges.DELETE,
             GroupDeletion.CODEC.encode(new GroupDeletion("orders", OTHER_GROUP))));
     assertThat(plan().removed()).containsExactly(3L);
   }

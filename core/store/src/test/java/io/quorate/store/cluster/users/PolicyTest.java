@@ -7,13 +7,12 @@ import io.quorate.api.errors.Failure;
 import io.quorate.base.Bytes;
 import io.quorate.base.MalformedException;
 import io.quorate.store.StoreHarness;
-import io.quorate.store.auth.Authority;
-import io.quorate.store.auth.MinPolicyVersion;
-import io.quorate.store.auth.Permission;
-import io.quorate.store.auth.Token;
+import io.quorate.store.etcd.command.Authority;
 import io.quorate.store.etcd.command.Command;
-import io.quorate.store.etcd.command.PolicyChange;
+import io.quorate.store.etcd.keys.KeyCommands;
+import io.quorate.store.etcd.lease.LeaseCommands;
 import io.quorate.store.etcd.request.Request;
+import io.quorate.store.etcd.session.SessionCommands;
 import java.util.List;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -68,13 +67,12 @@ class PolicyTest {
 
   private static Command put(String key, long lease) {
     return Command.of(
-        Command.Type.PUT,
+        KeyCommands.PUT,
         Bytes.of(StoreHarness.putOf(key, "").setLease(lease).build().toByteArray()));
   }
 
   private void grantLease() {
-    assertThat(
-            by("ann", Command.of(Command.Type.LEASE_GRANT, new Request.LeaseGrant(60, 5).encode())))
+    assertThat(by("ann", Command.of(LeaseCommands.GRANT, new Request.LeaseGrant(60, 5).encode())))
         .isNull();
   }
 
@@ -84,7 +82,7 @@ class PolicyTest {
             new Token(Bytes.utf8(token), "ann", expires),
             requireNonNull(policy().user("ann")).passwordVersion(),
             now);
-    return Command.of(Command.Type.ISSUE_TOKEN, Token.Issue.CODEC.encode(issue));
+    return Command.of(UserCommands.ISSUE_TOKEN, Token.Issue.CODEC.encode(issue));
   }
 
   private boolean has(String token) {
@@ -94,10 +92,10 @@ class PolicyTest {
   private long fill() {
     apply(issue("token", 100, 0));
     grantLease();
-    assertThat(by("ann", Command.of(Command.Type.OPEN_SESSION, AuthRecords.number(5)))).isNull();
+    assertThat(by("ann", Command.of(SessionCommands.OPEN, AuthRecords.number(5)))).isNull();
     apply(
         Command.of(
-            Command.Type.RAISE_MIN_VERSION,
+            UserCommands.RAISE_MIN_VERSION,
             MinPolicyVersion.CODEC.encode(new MinPolicyVersion(99, true))));
     return store.store.digest();
   }

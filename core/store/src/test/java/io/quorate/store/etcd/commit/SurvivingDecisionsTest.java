@@ -11,12 +11,13 @@ import io.quorate.base.WireReader;
 import io.quorate.base.WireWriter;
 import io.quorate.store.StoreHarness;
 import io.quorate.store.etcd.command.Command;
-import io.quorate.store.etcd.command.TransactionCommands.Decide;
-import io.quorate.store.etcd.command.TransactionCommands.Finish;
-import io.quorate.store.etcd.command.TransactionCommands.Prepare;
+import io.quorate.store.etcd.commit.TransactionCommands.Decide;
+import io.quorate.store.etcd.commit.TransactionCommands.Finish;
+import io.quorate.store.etcd.commit.TransactionCommands.Prepare;
+import io.quorate.store.etcd.commit.TransactionRecord.PreparedGroup;
 import io.quorate.store.etcd.request.TransactionId;
 import io.quorate.store.etcd.request.TransactionPart;
-import io.quorate.store.storage.mvcc.TransactionRecord.PreparedGroup;
+import io.quorate.store.etcd.session.SessionCommands;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
@@ -33,7 +34,7 @@ class SurvivingDecisionsTest {
     coordinator.grant(1, 60);
     var lease = new WireWriter();
     lease.u64(1);
-    session = position(coordinator, Command.of(Command.Type.OPEN_SESSION, lease.toBytes()));
+    session = position(coordinator, Command.of(SessionCommands.OPEN, lease.toBytes()));
   }
 
   private static long position(StoreHarness store, Command command) throws MalformedException {
@@ -49,7 +50,7 @@ class SurvivingDecisionsTest {
   private long prepare(long number, String key) throws MalformedException {
     var prepare = new Prepare(new TransactionId(COORDINATOR, session, number), 0, writing(key));
     return position(
-        participant, Command.of(Command.Type.TXN_PREPARE, Prepare.CODEC.encode(prepare)));
+        participant, Command.of(TransactionCommands.PREPARE, Prepare.CODEC.encode(prepare)));
   }
 
   private void decide(long number, int group, long position) throws MalformedException {
@@ -57,7 +58,7 @@ class SurvivingDecisionsTest {
         new Decide(COORDINATOR, writing("own"), List.of(new PreparedGroup(group, position)));
     var request = Decide.CODEC.encode(decide);
     coordinator.entry(
-        List.of(new Command(Command.Type.TXN_DECIDE, session, number, 0, request).encode()));
+        List.of(new Command(TransactionCommands.DECIDE, session, number, 0, request).encode()));
     assertThat(coordinator.store.transactions().decisions()).isNotEmpty();
   }
 
@@ -65,7 +66,7 @@ class SurvivingDecisionsTest {
   private List<String> finish(Map<Integer, Transactions> all) throws Exception {
     for (var finish : SurvivingDecisions.finishes(PARTICIPANT, all)) {
       participant.entry(
-          List.of(Command.of(Command.Type.TXN_FINISH, Finish.CODEC.encode(finish)).encode()));
+          List.of(Command.of(TransactionCommands.FINISH, Finish.CODEC.encode(finish)).encode()));
     }
     assertThat(participant.store.transactions().isIdle()).isTrue();
     return participant.range("a", "z").range().getKvsList().stream()

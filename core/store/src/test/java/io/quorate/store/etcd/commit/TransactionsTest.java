@@ -19,21 +19,24 @@ import io.quorate.base.WireReader;
 import io.quorate.base.WireWriter;
 import io.quorate.consensus.Point;
 import io.quorate.store.StoreHarness;
+import io.quorate.store.cluster.directory.DirectoryCommands;
 import io.quorate.store.cluster.directory.NodeEntry;
+import io.quorate.store.etcd.alarm.Alarms;
 import io.quorate.store.etcd.command.Command;
-import io.quorate.store.etcd.command.Notice;
-import io.quorate.store.etcd.command.TransactionCommands;
-import io.quorate.store.etcd.command.TransactionCommands.Decide;
-import io.quorate.store.etcd.command.TransactionCommands.Finish;
-import io.quorate.store.etcd.command.TransactionCommands.Prepare;
-import io.quorate.store.etcd.command.TransactionCommands.Reserve;
+import io.quorate.store.etcd.commit.TransactionCommands.Decide;
+import io.quorate.store.etcd.commit.TransactionCommands.Finish;
+import io.quorate.store.etcd.commit.TransactionCommands.Prepare;
+import io.quorate.store.etcd.commit.TransactionCommands.Reserve;
+import io.quorate.store.etcd.commit.TransactionRecord.PreparedGroup;
+import io.quorate.store.etcd.notice.Notice;
+import io.quorate.store.etcd.notice.NoticeCommands;
 import io.quorate.store.etcd.request.Footprint;
-import io.quorate.store.etcd.request.KeyRange;
 import io.quorate.store.etcd.request.Outcome;
 import io.quorate.store.etcd.request.SeenRange;
 import io.quorate.store.etcd.request.TransactionId;
 import io.quorate.store.etcd.request.TransactionPart;
-import io.quorate.store.storage.mvcc.TransactionRecord.PreparedGroup;
+import io.quorate.store.etcd.session.SessionCommands;
+import io.quorate.store.storage.mvcc.KeyRange;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -81,7 +84,7 @@ class TransactionsTest {
 
   private Outcome prepare(TransactionId id, TransactionPart part) {
     var request = Prepare.CODEC.encode(new Prepare(id, 0, part));
-    return apply(Command.of(Command.Type.TXN_PREPARE, request).encode());
+    return apply(Command.of(TransactionCommands.PREPARE, request).encode());
   }
 
   private long prepared(TransactionId id, TransactionPart part) throws MalformedException {
@@ -92,7 +95,7 @@ class TransactionsTest {
 
   private long finish(TransactionId id, long position) {
     var request = Finish.CODEC.encode(new Finish(id, position));
-    var outcome = apply(Command.of(Command.Type.TXN_FINISH, request).encode());
+    var outcome = apply(Command.of(TransactionCommands.FINISH, request).encode());
     return ((Outcome.Done) outcome).revision();
   }
 
@@ -196,7 +199,7 @@ class TransactionsTest {
   private Outcome reserve(TransactionId id, String key) {
     var ranges = List.of(KeyRange.of(Bytes.utf8(key), Bytes.EMPTY));
     var request = Reserve.CODEC.encode(new Reserve(id, 0, ranges));
-    return apply(Command.of(Command.Type.TXN_RESERVE, request).encode());
+    return apply(Command.of(TransactionCommands.RESERVE, request).encode());
   }
 
   @Test
@@ -258,11 +261,11 @@ class TransactionsTest {
     long position = prepared(ONE, part);
     assertThat(store.revoke(7).failure()).isEqualTo(Failure.LOCKED);
     assertThat(store.expire(1, 7L, 8L, 9L).failure()).isNull();
-    assertThat(store.store.leases().keySet()).containsExactly(7L, 9L);
+    assertThat(store.store.leases().ttls().keySet()).containsExactly(7L, 9L);
     finish(ONE, position);
     assertThat(store.leaseKeys(9)).containsExactly("a");
     assertThat(store.expire(1, 7L, 9L).failure()).isNull();
-    assertThat(store.store.leases()).isEmpty();
+    assertThat(store.store.leases().ttls()).isEmpty();
   }
 
   @Test
@@ -273,7 +276,7 @@ class TransactionsTest {
             .setAction(AlarmRequest.AlarmAction.ACTIVATE)
             .setMemberID(1)
             .setAlarm(AlarmType.NOSPACE);
-    store.apply(Command.Type.ALARM, alarm.build());
+    store.apply(Alarms.CHANGE, alarm.build());
     assertThat(prepare(TWO, part(List.of(), put("b"))))
         .isEqualTo(new Outcome.Failed(Failure.NO_SPACE));
     finish(ONE, position);
@@ -285,7 +288,7 @@ class TransactionsTest {
   void noticeChangesNoState() throws Exception {
     long digest = store.store.digest();
     var claim = new Notice.Claim(Footprint.writing(List.of(KeyRange.ALL)));
-    assertThat(apply(Command.of(Command.Type.NOTICE, Notice.CODEC.encode(claim)).encode()))
+    assertThat(apply(Command.of(NoticeCommands.ANNOUNCE, Notice.CODEC.encode(claim)).encode()))
         .isInstanceOf(Outcome.Done.class);
     assertThat(store.store.digest()).isEqualTo(digest);
     prepared(ONE, part(List.of(), put("a")));
@@ -297,14 +300,14 @@ class TransactionsTest {
     store.grant(1, 60);
     var lease = new WireWriter();
     lease.u64(1);
-    var opened = apply(Command.of(Command.Type.OPEN_SESSION, lease.toBytes()).encode());
+    var opened = apply(Command.of(SessionCommands.OPEN, lease.toBytes()).encode());
     return new WireReader(((Outcome.Done) opened).body()).u64();
   }
 
   private Outcome decide(long session, long number, TransactionPart part) {
     var request = Decide.CODEC.encode(new Decide(1, part, List.of(new PreparedGroup(2, 300))));
     return apply(
-        new Command(Command.Type.TXN_DECIDE, session, number, number - 1, request).encode());
+        new Command(TransactionCommands.DECIDE, session, number, number - 1, request).encode());
   }
 
   @Test
@@ -327,7 +330,7 @@ class TransactionsTest {
         .as("participants may still need it")
         .isEqualTo(300);
     var forget = TransactionCommands.FORGET_CODEC.encode(List.of(id));
-    apply(Command.of(Command.Type.TXN_FORGET, forget).encode());
+    apply(Command.of(TransactionCommands.FORGET, forget).encode());
     assertThat(store.store.transactions().isIdle()).isTrue();
   }
 
@@ -341,7 +344,7 @@ class TransactionsTest {
 
   @Test
   void closedGroupTakesPartInNoTransaction() throws Exception {
-    var close = Command.of(Command.Type.TXN_CLOSE, Bytes.EMPTY).encode();
+    var close = Command.of(TransactionCommands.CLOSE, Bytes.EMPTY).encode();
     prepared(ONE, part(List.of(), put("a")));
     assertThat(apply(close)).isEqualTo(new Outcome.Failed(Failure.TRANSACTIONS_LEFT));
     finish(ONE, 0);
@@ -421,8 +424,9 @@ class TransactionsTest {
   void lateLockDoesNotReplaceTheStoredDecision() throws Exception {
     var node =
         new NodeEntry(1, NodeEntry.NO_DISK, "", List.of(), List.of(), "", FeatureLevel.UNDERSTOOD);
-    apply(Command.of(Command.Type.DIRECTORY, NodeEntry.LIST_CODEC.encode(List.of(node))).encode());
-    apply(Command.ofNumber(Command.Type.RAISE_LEVEL, FeatureLevel.UNDERSTOOD).encode());
+    apply(
+        Command.of(DirectoryCommands.CREATE, NodeEntry.LIST_CODEC.encode(List.of(node))).encode());
+    apply(Command.ofNumber(DirectoryCommands.RAISE_LEVEL, FeatureLevel.UNDERSTOOD).encode());
     long session = openSession();
     var id = new TransactionId(1, session, 1);
     decide(session, 1, part(List.of(), put("a")));

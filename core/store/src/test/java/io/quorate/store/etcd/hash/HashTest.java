@@ -7,7 +7,7 @@ import io.quorate.api.HashKVResponse;
 import io.quorate.api.errors.Failure;
 import io.quorate.base.Bytes;
 import io.quorate.store.StoreHarness;
-import io.quorate.store.etcd.command.Command;
+import io.quorate.store.etcd.compaction.CompactionCommands;
 import io.quorate.store.etcd.request.Outcome;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -99,7 +99,7 @@ class HashTest {
 
   private static Bytes compaction(long revision) {
     return StoreHarness.command(
-        Command.Type.COMPACT, CompactionRequest.newBuilder().setRevision(revision).build());
+        CompactionCommands.COMPACT, CompactionRequest.newBuilder().setRevision(revision).build());
   }
 
   @Test
@@ -157,7 +157,7 @@ class HashTest {
     var hashes = new ArrayList<HashOutcome>();
     while (!store.storage.isIdle()) {
       int before = hashes.size();
-      store.store.hash(0, hashes::add);
+      store.store.reads().hash(0, hashes::add);
       while (hashes.size() == before) {
         store.reader.work();
         store.reader.handOver();
@@ -175,8 +175,8 @@ class HashTest {
     harness.fill("key", 100);
     var outcomes = new ArrayList<Object>();
 
-    harness.store.hash(0, () -> true, outcomes::add);
-    harness.store.hashAll(() -> true, outcomes::add);
+    harness.store.reads().hash(0, () -> true, outcomes::add);
+    harness.store.reads().hashAll(() -> true, outcomes::add);
     harness.settle();
 
     assertThat(outcomes).hasExactlyElementsOfTypes(HashOutcome.Failed.class, Outcome.Failed.class);

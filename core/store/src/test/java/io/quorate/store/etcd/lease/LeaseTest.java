@@ -13,11 +13,10 @@ import io.quorate.api.errors.WriteLimits;
 import io.quorate.api.mvcc.KeyValue;
 import io.quorate.base.Bytes;
 import io.quorate.store.StoreHarness;
-import io.quorate.store.etcd.command.Command;
+import io.quorate.store.etcd.keys.KeyCommands;
 import io.quorate.store.etcd.request.Request;
 import io.quorate.store.storage.mvcc.EngineKeys;
 import io.quorate.store.storage.mvcc.KeyValues;
-import io.quorate.store.storage.mvcc.Lessorship;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
@@ -42,7 +41,7 @@ class LeaseTest {
     assertThat(LeaseGrantResponse.parseFrom(answer.body().toArray()))
         .isEqualTo(LeaseGrantResponse.newBuilder().setID(-7).setTTL(60).build());
     assertThat(answer.revision()).isEqualTo(1);
-    assertThat(store.store.leases()).containsOnlyKeys(-7L).containsValue(60L);
+    assertThat(store.store.leases().ttls()).containsOnlyKeys(-7L).containsValue(60L);
   }
 
   @Test
@@ -51,13 +50,13 @@ class LeaseTest {
     assertThat(store.grant(3, 60).failure()).isEqualTo(Failure.LEASE_EXISTS);
     store.revoke(3);
     assertThat(store.grant(3, 90).failure()).isNull();
-    assertThat(store.store.leases()).containsEntry(3L, 90L);
+    assertThat(store.store.leases().ttls()).containsEntry(3L, 90L);
   }
 
   @Test
   void excessiveTtlIsRefusedFirst() { // etcd-154
     store.grant(3, Request.LeaseGrant.MAX_TTL);
-    assertThat(store.store.leases()).containsEntry(3L, 9_000_000_000L);
+    assertThat(store.store.leases().ttls()).containsEntry(3L, 9_000_000_000L);
     assertThat(store.grant(3, Request.LeaseGrant.MAX_TTL + 1).failure())
         .isEqualTo(Failure.LEASE_TTL_TOO_LARGE);
   }
@@ -66,7 +65,7 @@ class LeaseTest {
   void grantWithZeroIdOrTtlIsMalformed() {
     assertThat(store.grant(0, 60).failure()).isEqualTo(Failure.MALFORMED_REQUEST);
     assertThat(store.grant(3, 0).failure()).isEqualTo(Failure.MALFORMED_REQUEST);
-    assertThat(store.store.leases()).isEmpty();
+    assertThat(store.store.leases().ttls()).isEmpty();
   }
 
   // Attached keys
@@ -186,7 +185,7 @@ class LeaseTest {
   void revokeWithoutKeysTakesNoRevision() { // etcd-157
     store.grant(3, 60);
     assertThat(store.revoke(3).revision()).isEqualTo(1);
-    assertThat(store.store.leases()).isEmpty();
+    assertThat(store.store.leases().ttls()).isEmpty();
   }
 
   @Test
@@ -216,7 +215,7 @@ class LeaseTest {
     for (int i = 0; i <= WriteLimits.MAX_CHANGES; i++) {
       puts.add(
           StoreHarness.command(
-              Command.Type.PUT, putOf("k%06d".formatted(i), "").setLease(3).build()));
+              KeyCommands.PUT, putOf("k%06d".formatted(i), "").setLease(3).build()));
     }
     store.entry(puts);
     assertThat(store.delete(deleteOf("k", "l")).failure()).isEqualTo(Failure.TOO_MANY_CHANGES);
@@ -241,7 +240,7 @@ class LeaseTest {
     store.flush();
     assertThat(changesOf(before + 1)).containsExactly("a3", "b3");
     assertThat(changesOf(before + 2)).containsExactly("a4", "b4");
-    assertThat(store.store.leases()).containsOnlyKeys(5L);
+    assertThat(store.store.leases().ttls()).containsOnlyKeys(5L);
   }
 
   @Test
@@ -253,17 +252,17 @@ class LeaseTest {
     long before = store.store.revision();
     assertThat(store.expire(1, 3L).revision()).isEqualTo(before);
     assertThat(store.expire(3, 3L).revision()).isEqualTo(before);
-    assertThat(store.store.leases()).containsOnlyKeys(3L);
+    assertThat(store.store.leases().ttls()).containsOnlyKeys(3L);
   }
 
   @Test
   void lessorNumbersIncreaseByOne() {
     store.becomeLessor(2);
-    assertThat(store.store.lessorship()).isEqualTo(Lessorship.NONE);
+    assertThat(store.store.leases().lessorship()).isEqualTo(Lessorship.NONE);
     store.becomeLessor(1);
     store.becomeLessor(1);
     store.becomeLessor(3);
-    assertThat(store.store.lessorship().number()).isEqualTo(1);
+    assertThat(store.store.leases().lessorship().number()).isEqualTo(1);
   }
 
   // Durability
@@ -279,8 +278,8 @@ class LeaseTest {
     store.revoke(4);
     store.flush();
     store.crash("1");
-    assertThat(store.store.leases()).containsOnlyKeys(3L);
-    assertThat(store.store.lessorship().number()).isEqualTo(1);
+    assertThat(store.store.leases().ttls()).containsOnlyKeys(3L);
+    assertThat(store.store.leases().lessorship().number()).isEqualTo(1);
     assertThat(store.leaseKeys(3)).containsExactly("a");
     store.revoke(3);
     assertThat(store.all(store.store.revision())).containsExactly("b=y");
@@ -299,8 +298,8 @@ class LeaseTest {
     long digest = store.store.digest();
     store.install(store.image(1), "2");
     assertThat(store.store.digest()).isEqualTo(digest);
-    assertThat(store.store.leases()).containsEntry(3L, 60L).containsEntry(-4L, 70L);
-    assertThat(store.store.lessorship().number()).isEqualTo(1);
+    assertThat(store.store.leases().ttls()).containsEntry(3L, 60L).containsEntry(-4L, 70L);
+    assertThat(store.store.leases().lessorship().number()).isEqualTo(1);
     assertThat(store.leaseKeys(3)).containsExactly("a");
     assertThat(store.leaseKeys(-4)).containsExactly("b");
   }

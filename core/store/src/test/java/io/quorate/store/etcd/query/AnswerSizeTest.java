@@ -17,11 +17,11 @@ import io.quorate.api.TxnRequest;
 import io.quorate.api.errors.Code;
 import io.quorate.api.errors.Failure;
 import io.quorate.base.Bytes;
-import io.quorate.store.KvStore;
 import io.quorate.store.StoreHarness;
-import io.quorate.store.etcd.command.Command;
 import io.quorate.store.etcd.hash.HashOutcome;
+import io.quorate.store.etcd.keys.KeyCommands;
 import io.quorate.store.etcd.request.Outcome;
+import io.quorate.store.storage.StoreLimits;
 import io.quorate.store.storage.engine.HeapEngines;
 import java.util.ArrayList;
 import java.util.List;
@@ -38,7 +38,7 @@ class AnswerSizeTest {
   private final StoreHarness store =
       new StoreHarness(
           new HeapEngines(),
-          new KvStore.Limits(16 << 20, 4 << 20, 16 << 20, 256, 1 << 20, ANSWER, 1000));
+          new StoreLimits(16 << 20, 4 << 20, 16 << 20, 256, 1 << 20, ANSWER, 1000));
 
   private static String key(int i) {
     return "%06d".formatted(i);
@@ -61,7 +61,7 @@ class AnswerSizeTest {
   }
 
   private static Bytes put(PutRequest.Builder request) {
-    return StoreHarness.command(Command.Type.PUT, request.build());
+    return StoreHarness.command(KeyCommands.PUT, request.build());
   }
 
   private static TxnRequest.Builder txn(Object... ops) {
@@ -207,10 +207,10 @@ class AnswerSizeTest {
         List.of(
             put(putOf(key(3), "").setIgnoreValue(true).setPrevKv(true)),
             StoreHarness.command(
-                Command.Type.TXN,
+                KeyCommands.TXN,
                 txn(first(2_000), putOf(key(4), "").setIgnoreValue(true).setPrevKv(true)).build()),
             StoreHarness.command(
-                Command.Type.DELETE_RANGE, deleteOf(key(5), key(2_000)).setPrevKv(true).build()));
+                KeyCommands.DELETE_RANGE, deleteOf(key(5), key(2_000)).setPrevKv(true).build()));
     store.entry(commands);
     commands.forEach(command -> other.store.apply(command, false));
 
@@ -233,22 +233,22 @@ class AnswerSizeTest {
     store.settle();
     var outcomes = new ArrayList<Outcome>();
     for (int i = 0; i < 9_998; i++) {
-      store.store.range(StoreHarness.parsed(first(1)), outcomes::add);
+      store.store.reads().range(StoreHarness.parsed(first(1)), outcomes::add);
     }
-    store.store.range(StoreHarness.parsed(rangeOf(key(1), "")), outcomes::add);
+    store.store.reads().range(StoreHarness.parsed(rangeOf(key(1), "")), outcomes::add);
     var hashes = new ArrayList<HashOutcome>();
-    store.store.hash(0, hashes::add);
+    store.store.reads().hash(0, hashes::add);
     assertThat(outcomes).isEmpty();
     assertThat(hashes).isEmpty();
 
-    store.store.range(StoreHarness.parsed(first(1)), outcomes::add);
-    store.store.range(StoreHarness.parsed(rangeOf(key(2), "")), outcomes::add);
-    store.store.hash(0, hashes::add);
+    store.store.reads().range(StoreHarness.parsed(first(1)), outcomes::add);
+    store.store.reads().range(StoreHarness.parsed(rangeOf(key(2), "")), outcomes::add);
+    store.store.reads().hash(0, hashes::add);
     var refused = new Outcome.Failed(Failure.TOO_MANY_REQUESTS);
     assertThat(outcomes).containsExactly(refused, refused);
     assertThat(hashes).containsExactly(new HashOutcome.Failed(Failure.TOO_MANY_REQUESTS));
     store.put("at hand", "");
-    store.store.range(StoreHarness.parsed(rangeOf("at hand", "")), outcomes::add);
+    store.store.reads().range(StoreHarness.parsed(rangeOf("at hand", "")), outcomes::add);
     assertThat(outcomes.getLast()).isInstanceOf(Outcome.Done.class);
     store.settle();
 
@@ -267,9 +267,13 @@ class AnswerSizeTest {
     var answered = new ArrayList<Integer>();
     for (int i = 0; i < 8; i++) {
       int number = i;
-      store.store.range(
-          StoreHarness.parsed(rangeOf("large-" + i, "").setRevision(store.store.revision() - 1)),
-          outcome -> answered.add(number));
+      store
+          .store
+          .reads()
+          .range(
+              StoreHarness.parsed(
+                  rangeOf("large-" + i, "").setRevision(store.store.revision() - 1)),
+              outcome -> answered.add(number));
     }
     store.reader.work();
     store.reader.handOver();
@@ -284,10 +288,10 @@ class AnswerSizeTest {
 
   @Test
   void limitDependsOnTheHeap() {
-    assertThat(KvStore.Limits.forHeap(1L << 20).responseBytes()).isEqualTo(16 << 20);
-    assertThat(KvStore.Limits.forHeap(1L << 30).responseBytes()).isEqualTo(128 << 20);
-    assertThat(KvStore.Limits.forHeap(1L << 40).responseBytes()).isEqualTo(1 << 30);
-    assertThatThrownBy(() -> new KvStore.Limits(1, 1, 1, 1, 1, (1L << 30) + 1, 1))
+    assertThat(StoreLimits.forHeap(1L << 20).responseBytes()).isEqualTo(16 << 20);
+    assertThat(StoreLimits.forHeap(1L << 30).responseBytes()).isEqualTo(128 << 20);
+    assertThat(StoreLimits.forHeap(1L << 40).responseBytes()).isEqualTo(1 << 30);
+    assertThatThrownBy(() -> new StoreLimits(1, 1, 1, 1, 1, (1L << 30) + 1, 1))
         .isInstanceOf(IllegalArgumentException.class);
   }
 }

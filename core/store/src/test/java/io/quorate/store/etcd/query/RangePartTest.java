@@ -21,7 +21,10 @@ class RangePartTest {
   private PartOutcome part(
       RangeRequest.Builder range, RangePart.@Nullable Place place, RangePart.Size size) {
     var answers = new ArrayList<PartOutcome>();
-    store.store.rangePart(StoreHarness.parsed(range), place, size, () -> false, answers::add);
+    store
+        .store
+        .reads()
+        .rangePart(StoreHarness.parsed(range), place, size, () -> false, answers::add);
     store.settle();
     return answers.getFirst();
   }

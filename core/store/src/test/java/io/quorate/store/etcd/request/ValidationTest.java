@@ -17,6 +17,7 @@ import io.quorate.base.Bytes;
 import io.quorate.base.MalformedException;
 import io.quorate.store.StoreHarness;
 import io.quorate.store.etcd.command.Command;
+import io.quorate.store.etcd.keys.KeyCommands;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
@@ -205,13 +206,13 @@ class ValidationTest {
     var value = new byte[limit - 50];
     var fits = PutRequest.newBuilder(putOf("abcd", "").build());
     fits.setValue(com.google.protobuf.ByteString.copyFrom(value));
-    int size = Command.of(Command.Type.PUT, encoded(fits)).encode().length();
+    int size = Command.of(KeyCommands.PUT, encoded(fits)).encode().length();
 
     assertThat(Validation.checkSize(size, limit)).isNull();
     assertThat(Validation.checkSize(limit, limit)).isNull();
     assertThat(Validation.checkSize(limit + 1, limit)).isEqualTo(Failure.REQUEST_TOO_LARGE);
     fits.setValue(com.google.protobuf.ByteString.copyFrom(new byte[limit]));
-    int tooMuch = Command.of(Command.Type.PUT, encoded(fits)).encode().length();
+    int tooMuch = Command.of(KeyCommands.PUT, encoded(fits)).encode().length();
     assertThat(Validation.checkSize(tooMuch, limit)).isEqualTo(Failure.REQUEST_TOO_LARGE);
   }
 }

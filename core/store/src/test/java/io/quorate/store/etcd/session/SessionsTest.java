@@ -24,15 +24,18 @@ import io.quorate.base.MalformedException;
 import io.quorate.base.WireReader;
 import io.quorate.base.WireWriter;
 import io.quorate.consensus.Point;
-import io.quorate.store.KvStore;
 import io.quorate.store.StoreHarness;
+import io.quorate.store.etcd.alarm.Alarms;
 import io.quorate.store.etcd.command.Command;
+import io.quorate.store.etcd.command.CommandType;
+import io.quorate.store.etcd.keys.KeyCommands;
+import io.quorate.store.etcd.lease.LeaseCommands;
 import io.quorate.store.etcd.request.Outcome;
 import io.quorate.store.etcd.request.Outcome.Done;
 import io.quorate.store.etcd.request.Outcome.Failed;
 import io.quorate.store.etcd.request.Outcome.Settled;
+import io.quorate.store.storage.StoreLimits;
 import io.quorate.store.storage.engine.HeapEngines;
-import io.quorate.store.storage.mvcc.StoredAnswer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -46,13 +49,13 @@ class SessionsTest {
   private static final long LEASE = 7;
 
   /// At most 2 keys are scanned on the loop, so that larger commands are prepared by the reader.
-  private static final KvStore.Limits SMALL =
-      new KvStore.Limits(16 << 20, 4 << 20, 16 << 20, 256, 1 << 20, 16 << 20, 2);
+  private static final StoreLimits SMALL =
+      new StoreLimits(16 << 20, 4 << 20, 16 << 20, 256, 1 << 20, 16 << 20, 2);
 
   private final StoreHarness store = new StoreHarness(new HeapEngines(), SMALL);
 
   /// Another replica, on which no caller waits for answers.
-  private final StoreHarness other = new StoreHarness(new HeapEngines(), KvStore.Limits.DEFAULT);
+  private final StoreHarness other = new StoreHarness(new HeapEngines(), StoreLimits.DEFAULT);
 
   private long session;
 
@@ -66,7 +69,7 @@ class SessionsTest {
   private static Bytes openSession() {
     var lease = new WireWriter();
     lease.u64(LEASE);
-    return Command.of(Command.Type.OPEN_SESSION, lease.toBytes()).encode();
+    return Command.of(SessionCommands.OPEN, lease.toBytes()).encode();
   }
 
   private static long id(Outcome opened) throws MalformedException {
@@ -92,22 +95,22 @@ class SessionsTest {
     return outcome;
   }
 
-  private Bytes command(Command.Type type, long number, long acknowledged, MessageLite request) {
+  private Bytes command(CommandType type, long number, long acknowledged, MessageLite request) {
     return new Command(type, session, number, acknowledged, Bytes.of(request.toByteArray()))
         .encode();
   }
 
   private Outcome put(long number, long acknowledged, String key) {
     var request = putOf(key, "value").setPrevKv(true).build();
-    return apply(command(Command.Type.PUT, number, acknowledged, request));
+    return apply(command(KeyCommands.PUT, number, acknowledged, request));
   }
 
   private Outcome settle(long number) {
-    return apply(new Command(Command.Type.SETTLE, session, number, 0, Bytes.EMPTY).encode());
+    return apply(new Command(SessionCommands.SETTLE, session, number, 0, Bytes.EMPTY).encode());
   }
 
   private Outcome acknowledge(long upTo) {
-    return apply(new Command(Command.Type.ACKNOWLEDGE, session, 0, upTo, Bytes.EMPTY).encode());
+    return apply(new Command(SessionCommands.ACKNOWLEDGE, session, 0, upTo, Bytes.EMPTY).encode());
   }
 
   private static Settled settled(Failure why) {
@@ -138,12 +141,12 @@ class SessionsTest {
   @Test
   void failureIsFinal() {
     var request = putOf("a", "x").setLease(99).build();
-    var first = apply(command(Command.Type.PUT, 1, 0, request));
+    var first = apply(command(KeyCommands.PUT, 1, 0, request));
     store.grant(99, 60);
     other.grant(99, 60);
 
     assertThat(first).isEqualTo(settled(Failure.LEASE_NOT_FOUND));
-    assertThat(apply(command(Command.Type.PUT, 1, 0, request))).isEqualTo(first);
+    assertThat(apply(command(KeyCommands.PUT, 1, 0, request))).isEqualTo(first);
     assertThat(store.store.revision()).isEqualTo(1);
     assertReplicasAreEqual();
   }
@@ -151,7 +154,7 @@ class SessionsTest {
   @Test
   void malformedRequestIsFinal() {
     var bytes = Bytes.of(new byte[] {8});
-    var command = new Command(Command.Type.PUT, session, 1, 0, bytes).encode();
+    var command = new Command(KeyCommands.PUT, session, 1, 0, bytes).encode();
     assertThat(apply(command)).isEqualTo(settled(Failure.MALFORMED_REQUEST));
     assertThat(put(1, 0, "a")).isEqualTo(settled(Failure.MALFORMED_REQUEST));
   }
@@ -210,8 +213,8 @@ class SessionsTest {
             .addSuccess(RequestOp.newBuilder().setRequestRange(rangeOf("a", "b")))
             .addSuccess(RequestOp.newBuilder().setRequestPut(putOf("b", "x")))
             .build();
-    var first = (Settled) apply(command(Command.Type.TXN, 1, 0, txn));
-    var again = (Settled) apply(command(Command.Type.TXN, 1, 0, txn));
+    var first = (Settled) apply(command(KeyCommands.TXN, 1, 0, txn));
+    var again = (Settled) apply(command(KeyCommands.TXN, 1, 0, txn));
 
     assertThat(first.isCut()).isFalse();
     assertThat(txn(first).getResponses(0).getResponseRange().getKvsCount()).isEqualTo(1);
@@ -231,11 +234,11 @@ class SessionsTest {
       other.put("a" + i, value);
     }
     txn.addSuccess(RequestOp.newBuilder().setRequestRange(rangeOf("a", "b")));
-    var first = (Settled) apply(command(Command.Type.TXN, 1, 0, txn.build()));
+    var first = (Settled) apply(command(KeyCommands.TXN, 1, 0, txn.build()));
 
     assertThat(first.isCut()).isTrue();
     assertThat(txn(first)).isEqualTo(TxnResponse.newBuilder().setSucceeded(true).build());
-    assertThat(apply(command(Command.Type.TXN, 1, 0, txn.build()))).isEqualTo(first);
+    assertThat(apply(command(KeyCommands.TXN, 1, 0, txn.build()))).isEqualTo(first);
     assertThat(store.range("b", "").range().getCount()).isEqualTo(1);
     assertReplicasAreEqual();
   }
@@ -249,7 +252,7 @@ class SessionsTest {
     for (int i = 0; i < 20; i++) {
       put(i + 1, i, "k" + i);
     }
-    var delete = command(Command.Type.DELETE_RANGE, 21, 20, deleteOf("k", "l").build());
+    var delete = command(KeyCommands.DELETE_RANGE, 21, 20, deleteOf("k", "l").build());
     var first = (Settled) apply(delete);
     put(22, 20, "k1");
 
@@ -296,8 +299,8 @@ class SessionsTest {
   @Test
   void sessionMayRevokeItsOwnLease() {
     var revoke = LeaseRevokeRequest.newBuilder().setID(LEASE).build();
-    assertThat(apply(command(Command.Type.LEASE_REVOKE, 1, 0, revoke))).isInstanceOf(Settled.class);
-    assertThat(apply(command(Command.Type.LEASE_REVOKE, 1, 0, revoke)))
+    assertThat(apply(command(LeaseCommands.REVOKE, 1, 0, revoke))).isInstanceOf(Settled.class);
+    assertThat(apply(command(LeaseCommands.REVOKE, 1, 0, revoke)))
         .isEqualTo(new Failed(Failure.SESSION_ENDED));
     store.flush();
     store.crash("1");
@@ -324,7 +327,7 @@ class SessionsTest {
   private void alarm(AlarmAction action) {
     var request =
         AlarmRequest.newBuilder().setAction(action).setMemberID(1).setAlarm(AlarmType.NOSPACE);
-    apply(StoreHarness.command(Command.Type.ALARM, request.build()));
+    apply(StoreHarness.command(Alarms.CHANGE, request.build()));
   }
 
   @Test
@@ -394,14 +397,14 @@ class SessionsTest {
         other.grant(lease, 60);
         var open = new WireWriter();
         open.u64(lease);
-        session = id(apply(Command.of(Command.Type.OPEN_SESSION, open.toBytes()).encode()));
+        session = id(apply(Command.of(SessionCommands.OPEN, open.toBytes()).encode()));
       }
-      last = apply(command(Command.Type.PUT, ++number, 0, request));
+      last = apply(command(KeyCommands.PUT, ++number, 0, request));
     } while (last instanceof Settled);
     assertThat(last).isEqualTo(new Failed(Failure.TOO_MANY_ANSWERS));
     assertThat(settle(number)).isEqualTo(settled(Failure.GIVEN_UP));
     acknowledge(number);
-    assertThat(apply(command(Command.Type.PUT, ++number, 0, request))).isInstanceOf(Settled.class);
+    assertThat(apply(command(KeyCommands.PUT, ++number, 0, request))).isInstanceOf(Settled.class);
     assertReplicasAreEqual();
   }
 
@@ -419,7 +422,7 @@ class SessionsTest {
     assertThat(put(Long.MAX_VALUE, 0, "a")).isInstanceOf(Settled.class).isEqualTo(first);
     assertReplicasAreEqual();
     var revoke = LeaseRevokeRequest.newBuilder().setID(LEASE).build();
-    apply(StoreHarness.command(Command.Type.LEASE_REVOKE, revoke));
+    apply(StoreHarness.command(LeaseCommands.REVOKE, revoke));
     assertThat(put(Long.MAX_VALUE, 0, "a")).isEqualTo(new Failed(Failure.SESSION_ENDED));
   }
 }

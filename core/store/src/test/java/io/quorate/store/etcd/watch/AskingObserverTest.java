@@ -6,7 +6,8 @@ import io.quorate.api.LeaseRevokeRequest;
 import io.quorate.base.Bytes;
 import io.quorate.store.KvStore;
 import io.quorate.store.StoreHarness;
-import io.quorate.store.etcd.command.Command;
+import io.quorate.store.etcd.lease.LeaseCommands;
+import io.quorate.store.storage.StoreLimits;
 import io.quorate.store.storage.engine.HeapEngines;
 import java.util.ArrayList;
 import java.util.List;
@@ -18,8 +19,8 @@ import org.junit.jupiter.api.Test;
 class AskingObserverTest {
   private static final int AT_ONCE = 3;
   private static final int KEYS = 5;
-  private static final KvStore.Limits LIMITS =
-      new KvStore.Limits(16 << 20, 4 << 20, 16 << 20, 256, 1 << 20, 16 << 20, AT_ONCE);
+  private static final StoreLimits LIMITS =
+      new StoreLimits(16 << 20, 4 << 20, 16 << 20, 256, 1 << 20, 16 << 20, AT_ONCE);
 
   /// Reads the history after each write.
   private static final class Asking implements WriteObserver {
@@ -42,7 +43,7 @@ class AskingObserverTest {
 
     @Override
     public void onWrite(WriteEvent write) {
-      store.history(write.revision(), History::newest, newest::add);
+      store.reads().history(write.revision(), History::newest, newest::add);
     }
 
     @Override
@@ -69,13 +70,13 @@ class AskingObserverTest {
 
   private static Bytes revoke(long lease) {
     return StoreHarness.command(
-        Command.Type.LEASE_REVOKE, LeaseRevokeRequest.newBuilder().setID(lease).build());
+        LeaseCommands.REVOKE, LeaseRevokeRequest.newBuilder().setID(lease).build());
   }
 
   private void isTheSame() {
     observed.settle();
     unobserved.settle();
-    assertThat(observed.store.leases()).isEqualTo(unobserved.store.leases());
+    assertThat(observed.store.leases().ttls()).isEqualTo(unobserved.store.leases().ttls());
     assertThat(observed.store.revision()).isEqualTo(unobserved.store.revision());
     assertThat(observed.store.digest()).isEqualTo(unobserved.store.digest());
   }
@@ -104,7 +105,9 @@ class AskingObserverTest {
     observed.crash("1");
     unobserved.entry(entry);
     assertThat(observed.begun).isEqualTo(2);
-    assertThat(observed.store.leases()).isEqualTo(unobserved.store.leases()).isEmpty();
+    assertThat(observed.store.leases().ttls())
+        .isEqualTo(unobserved.store.leases().ttls())
+        .isEmpty();
     assertThat(observed.all(0)).isEmpty();
   }
 

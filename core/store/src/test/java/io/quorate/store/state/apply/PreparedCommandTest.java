@@ -12,13 +12,15 @@ import io.quorate.api.LeaseRevokeRequest;
 import io.quorate.api.RequestOp;
 import io.quorate.api.TxnRequest;
 import io.quorate.base.Bytes;
-import io.quorate.store.KvStore;
 import io.quorate.store.StoreHarness;
 import io.quorate.store.etcd.command.Command;
-import io.quorate.store.etcd.command.LeaseExpiry;
+import io.quorate.store.etcd.keys.KeyCommands;
+import io.quorate.store.etcd.lease.LeaseCommands;
+import io.quorate.store.etcd.lease.LeaseExpiry;
 import io.quorate.store.etcd.request.DrawnRequests;
 import io.quorate.store.etcd.watch.WriteEvent;
 import io.quorate.store.etcd.watch.WriteObserver;
+import io.quorate.store.storage.StoreLimits;
 import io.quorate.store.storage.engine.HeapEngines;
 import java.util.ArrayList;
 import java.util.List;
@@ -38,8 +40,8 @@ class PreparedCommandTest {
 
   private static final int PREPARED = 3;
 
-  private static KvStore.Limits limits(int atOnce) {
-    return new KvStore.Limits(16 << 20, 4 << 20, 16 << 20, 256, 1 << 20, 16 << 20, atOnce);
+  private static StoreLimits limits(int atOnce) {
+    return new StoreLimits(16 << 20, 4 << 20, 16 << 20, 256, 1 << 20, 16 << 20, atOnce);
   }
 
   /// Records all observed writes.
@@ -94,24 +96,23 @@ class PreparedCommandTest {
     return switch (random.nextInt(10)) {
       case 0, 1 ->
           command(
-              Command.Type.PUT,
+              KeyCommands.PUT,
               draw.put().toBuilder().setIgnoreLease(false).setLease(draw.lease()).build());
-      case 2 -> command(Command.Type.DELETE_RANGE, draw.delete());
+      case 2 -> command(KeyCommands.DELETE_RANGE, draw.delete());
       case 3 ->
           command(
-              Command.Type.LEASE_GRANT,
+              LeaseCommands.GRANT,
               LeaseGrantRequest.newBuilder().setID(draw.lease()).setTTL(60).build());
       case 4 ->
           random.nextBoolean()
               ? command(
-                  Command.Type.LEASE_REVOKE,
-                  LeaseRevokeRequest.newBuilder().setID(draw.lease()).build())
+                  LeaseCommands.REVOKE, LeaseRevokeRequest.newBuilder().setID(draw.lease()).build())
               : Command.of(
-                      Command.Type.LEASE_EXPIRE,
+                      LeaseCommands.EXPIRE,
                       LeaseExpiry.CODEC.encode(
                           new LeaseExpiry(0, List.of(draw.lease(), draw.lease()))))
                   .encode();
-      default -> command(Command.Type.TXN, draw.txn(revision));
+      default -> command(KeyCommands.TXN, draw.txn(revision));
     };
   }
 
@@ -131,7 +132,7 @@ class PreparedCommandTest {
   }
 
   private int asked(TxnRequest.Builder txn) {
-    return asked(command(Command.Type.TXN, txn.build()));
+    return asked(command(KeyCommands.TXN, txn.build()));
   }
 
   private static RequestOp.Builder op() {
@@ -184,7 +185,7 @@ class PreparedCommandTest {
   @Test
   void deletedKeysCountUntilCompacted() {
     store.fill("k", AT_ONCE);
-    var delete = command(Command.Type.DELETE_RANGE, deleteOf("k", "l").build());
+    var delete = command(KeyCommands.DELETE_RANGE, deleteOf("k", "l").build());
     assertThat(asked(delete)).isEqualTo(PREPARED);
     assertThat(asked(delete)).isEqualTo(PREPARED);
     store.put("a", "1");
@@ -209,9 +210,9 @@ class PreparedCommandTest {
   void keysWrittenByTheSameEntryCount() {
     var entry = new ArrayList<Bytes>();
     for (int i = 0; i < AT_ONCE; i++) {
-      entry.add(command(Command.Type.PUT, putOf("k" + i, "x").build()));
+      entry.add(command(KeyCommands.PUT, putOf("k" + i, "x").build()));
     }
-    var delete = command(Command.Type.DELETE_RANGE, deleteOf("k", "l").build());
+    var delete = command(KeyCommands.DELETE_RANGE, deleteOf("k", "l").build());
     entry.add(delete);
     assertThat(store.store.isReady(entry, true, () -> {})).isFalse();
     store.settle();
@@ -234,7 +235,7 @@ class PreparedCommandTest {
       store.put(putOf("leased" + i, "x").setLease(1));
     }
     long before = store.store.revision();
-    assertThat(asked(Command.of(Command.Type.LEASE_EXPIRE, stale).encode())).isEqualTo(PREPARED);
+    assertThat(asked(Command.of(LeaseCommands.EXPIRE, stale).encode())).isEqualTo(PREPARED);
     assertThat(store.store.revision()).isEqualTo(before);
     store.put("a", "1");
     assertThat(store.store.revision()).isEqualTo(before + 1);

@@ -10,11 +10,12 @@ import io.quorate.base.WireWriter;
 import io.quorate.consensus.Point;
 import io.quorate.replica.StateMachine.Durable;
 import io.quorate.replica.StateMachine.Image;
-import io.quorate.store.KvStore;
 import io.quorate.store.StoreHarness;
+import io.quorate.store.cluster.directory.DirectoryCommands;
 import io.quorate.store.cluster.directory.NodeEntry;
 import io.quorate.store.etcd.command.Command;
 import io.quorate.store.etcd.request.Outcome;
+import io.quorate.store.storage.StoreLimits;
 import io.quorate.store.storage.engine.HeapEngines;
 import io.quorate.store.storage.values.ValueLog;
 import java.util.ArrayList;
@@ -30,9 +31,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 @ValueSource(booleans = {false, true})
 class ImageTest {
   /// Most values are in files, and each family of the engine is loaded as a sorted file.
-  static final KvStore.Limits SMALL =
-      new KvStore.Limits(
-          4_000, 2_000, 3_000, 5, 2_000, 1 << 20, 2, new ValueLog.Sizes(14, 60, 400));
+  static final StoreLimits SMALL =
+      new StoreLimits(4_000, 2_000, 3_000, 5, 2_000, 1 << 20, 2, new ValueLog.Sizes(14, 60, 400));
 
   private final StoreHarness store = newStore();
 
@@ -51,7 +51,7 @@ class ImageTest {
         isBulk
             ? StoreHarness.raiseLevel(FeatureLevel.UNDERSTOOD)
             : List.of(
-                Command.of(Command.Type.DIRECTORY, NodeEntry.LIST_CODEC.encode(nodes)).encode()));
+                Command.of(DirectoryCommands.CREATE, NodeEntry.LIST_CODEC.encode(nodes)).encode()));
     for (int i = 0; i < 50; i++) {
       store.put("k" + i % 9, "value " + i);
       if (i % 10 == 9) {
@@ -240,7 +240,7 @@ class ImageTest {
     var other = newStore();
     other.put("a", "1");
     var answered = new ArrayList<Outcome>();
-    other.store.range(StoreHarness.parsed(StoreHarness.rangeOf("a", "z")), answered::add);
+    other.store.reads().range(StoreHarness.parsed(StoreHarness.rangeOf("a", "z")), answered::add);
     other.install(store.imageForReplica(200), "2");
 
     assertThat(answered).hasSize(1);

@@ -14,18 +14,22 @@ import io.quorate.base.MalformedException;
 import io.quorate.base.WireReader;
 import io.quorate.base.WireWriter;
 import io.quorate.consensus.Point;
-import io.quorate.store.KvStore;
 import io.quorate.store.StoreHarness;
-import io.quorate.store.auth.Permission;
-import io.quorate.store.auth.Token;
 import io.quorate.store.cluster.directory.GroupDirectory;
+import io.quorate.store.cluster.users.Permission;
+import io.quorate.store.cluster.users.PolicyChange;
+import io.quorate.store.cluster.users.Token;
+import io.quorate.store.etcd.alarm.Alarms;
 import io.quorate.store.etcd.command.Command;
-import io.quorate.store.etcd.command.PolicyChange;
-import io.quorate.store.etcd.command.TransactionCommands.Prepare;
+import io.quorate.store.etcd.commit.TransactionCommands;
+import io.quorate.store.etcd.commit.TransactionCommands.Prepare;
+import io.quorate.store.etcd.keys.KeyCommands;
+import io.quorate.store.etcd.lease.Lessorship;
 import io.quorate.store.etcd.request.TransactionId;
 import io.quorate.store.etcd.request.TransactionPart;
+import io.quorate.store.etcd.session.SessionCommands;
+import io.quorate.store.storage.StoreLimits;
 import io.quorate.store.storage.engine.HeapEngines;
-import io.quorate.store.storage.mvcc.Lessorship;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
@@ -79,7 +83,7 @@ class SnapshotTest {
     store.compact(500);
     store.becomeLessor(1);
     store.apply(
-        Command.Type.ALARM,
+        Alarms.CHANGE,
         AlarmRequest.newBuilder()
             .setAction(AlarmAction.ACTIVATE)
             .setMemberID(3)
@@ -148,16 +152,16 @@ class SnapshotTest {
         .isEqualTo(new SnapshotFormat.Head(77, store.store.revision(), 500));
     reader.finish(trailer, 0, false, GroupDirectory.EMPTY);
 
-    var restored = new StoreHarness(engines, KvStore.Limits.DEFAULT);
+    var restored = new StoreHarness(engines, StoreLimits.DEFAULT);
     assertThat(restored.store.durableState().applied()).isEqualTo(Point.ORIGIN);
     assertThat(restored.store.revision()).isEqualTo(store.store.revision());
     assertThat(restored.all(0)).isEqualTo(store.all(0));
     assertThat(restored.all(700)).isEqualTo(store.all(700));
     assertThat(restored.hash(0)).isEqualTo(store.hash(0));
-    assertThat(restored.store.leases()).isEqualTo(store.store.leases());
+    assertThat(restored.store.leases().ttls()).isEqualTo(store.store.leases().ttls());
     assertThat(restored.leaseKeys(5)).containsExactly("leased");
-    assertThat(restored.store.lessorship()).isEqualTo(Lessorship.NONE);
-    assertThat(restored.store.alarms()).isEmpty();
+    assertThat(restored.store.leases().lessorship()).isEqualTo(Lessorship.NONE);
+    assertThat(restored.store.alarms().raised()).isEmpty();
     assertThat(restored.store.directory()).isEmpty();
     assertThat(store.store.origin()).isZero();
     assertThat(restored.store.origin()).isPositive();
@@ -173,8 +177,7 @@ class SnapshotTest {
     store.grant(lease, 60);
     var request = new WireWriter();
     request.u64(lease);
-    var opened =
-        store.entry(List.of(Command.of(Command.Type.OPEN_SESSION, request.toBytes()).encode()));
+    var opened = store.entry(List.of(Command.of(SessionCommands.OPEN, request.toBytes()).encode()));
     return new WireReader(opened.getFirst().body()).u64();
   }
 
@@ -182,13 +185,13 @@ class SnapshotTest {
   void restoredClusterHasNoSessions() throws Exception {
     long session = open(5);
     var put = Bytes.of(StoreHarness.putOf("a", "1").build().toByteArray());
-    var write = new Command(Command.Type.PUT, session, 1, 0, put).encode();
+    var write = new Command(KeyCommands.PUT, session, 1, 0, put).encode();
     assertThat(store.entry(List.of(write)).getFirst().failure()).isNull();
     var engines = new HeapEngines();
     var reader = new SnapshotReader(engines, "1");
     reader.finish(read(file(parts()), reader), 0, false, GroupDirectory.EMPTY);
 
-    var restored = new StoreHarness(engines, KvStore.Limits.DEFAULT);
+    var restored = new StoreHarness(engines, StoreLimits.DEFAULT);
     assertThat(restored.entry(List.of(write)).getFirst().failure())
         .isEqualTo(Failure.SESSION_ENDED);
     assertThat(restored.store.featureLevel()).isZero();
@@ -221,7 +224,7 @@ class SnapshotTest {
     var reader = new SnapshotReader(engines, "1");
     reader.finish(read(file(parts()), reader), 0, false, GroupDirectory.EMPTY);
 
-    var restored = new StoreHarness(engines, KvStore.Limits.DEFAULT).store.policy();
+    var restored = new StoreHarness(engines, StoreLimits.DEFAULT).store.policy();
     assertThat(restored.isEnabled()).isTrue();
     assertThat(restored.users()).isEqualTo(policy.users());
     assertThat(requireNonNull(restored.roles().get("app")).permissions()).containsExactly(own);
@@ -236,14 +239,14 @@ class SnapshotTest {
     writes.addSuccessBuilder().setRequestPut(StoreHarness.putOf("a", "1"));
     var part = TransactionPart.of(List.of(), Bytes.of(writes.build().toByteArray()));
     var prepare = new Prepare(new TransactionId(2, 3, 4), 0, part);
-    var command = Command.of(Command.Type.TXN_PREPARE, Prepare.CODEC.encode(prepare));
+    var command = Command.of(TransactionCommands.PREPARE, Prepare.CODEC.encode(prepare));
     store.entry(List.of(command.encode()));
     assertThat(store.store.transactions().holding()).hasSize(1);
     var engines = new HeapEngines();
     var reader = new SnapshotReader(engines, "1");
     reader.finish(read(file(parts()), reader), 0, false, GroupDirectory.EMPTY);
 
-    var restored = new StoreHarness(engines, KvStore.Limits.DEFAULT);
+    var restored = new StoreHarness(engines, StoreLimits.DEFAULT);
     assertThat(restored.store.transactions().isIdle()).isTrue();
     assertThat(restored.put("a", "2").failure()).isNull();
   }
@@ -268,12 +271,12 @@ class SnapshotTest {
       var reader = new SnapshotReader(engines, "1");
       var revisions = reader.finish(read(file, reader), 0, false, GroupDirectory.EMPTY).revisions();
       assertThat(revisions.newest()).isEqualTo(revision + 2);
-      restored.add(new StoreHarness(engines, KvStore.Limits.DEFAULT));
+      restored.add(new StoreHarness(engines, StoreLimits.DEFAULT));
     }
 
     var first = restored.getFirst();
     assertThat(first.all(0)).containsExactly("eight=x", "none=x");
-    assertThat(first.store.leases()).containsOnlyKeys(8L);
+    assertThat(first.store.leases().ttls()).containsOnlyKeys(8L);
     assertThat(first.leaseKeys(8)).containsExactly("eight");
     assertThat(first.leaseKeys(5)).isEmpty();
     assertThat(first.store.revision()).isEqualTo(revision + 2);
@@ -300,7 +303,7 @@ class SnapshotTest {
     plain.finish(read(file, plain), 0, false, GroupDirectory.EMPTY);
     var reader = new SnapshotReader(engines, "1");
     reader.finish(read(file, reader), 1_000, true, GroupDirectory.EMPTY);
-    var restored = new StoreHarness(engines, KvStore.Limits.DEFAULT);
+    var restored = new StoreHarness(engines, StoreLimits.DEFAULT);
     restored.settle();
     assertThat(restored.store.revision()).isEqualTo(store.store.revision() + 1_000);
     assertThat(restored.store.compacted()).isEqualTo(restored.store.revision());

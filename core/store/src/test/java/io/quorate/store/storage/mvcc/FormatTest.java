@@ -19,20 +19,20 @@ class FormatTest {
   void claimingAnEngineIsIdempotent() {
     Meta.claim(engine);
     Meta.claim(engine);
-    assertThat(engine.get(Family.META, Layout.META_FORMAT)).isEqualTo(Bytes.utf8("1"));
+    assertThat(engine.get(Family.META, MetaKey.FORMAT.key())).isEqualTo(Bytes.utf8("1"));
   }
 
   @Test
   void storeOfANewerFormatIsRefusedUnchanged() {
     var batch = new Batch();
-    batch.put(Family.META, Layout.META_FORMAT, Bytes.utf8("3"));
+    batch.put(Family.META, MetaKey.FORMAT.key(), Bytes.utf8("3"));
     engine.write(batch);
     assertThatThrownBy(() -> Meta.claim(engine))
         .isInstanceOf(FormatException.class)
         .hasMessage(
             "the store has format 3, and this version of Quorate reads format 1 or 2: run the"
                 + " version that wrote it, or a newer one");
-    assertThat(engine.get(Family.META, Layout.META_FORMAT)).isEqualTo(Bytes.utf8("3"));
+    assertThat(engine.get(Family.META, MetaKey.FORMAT.key())).isEqualTo(Bytes.utf8("3"));
   }
 
   @Test
@@ -54,6 +54,6 @@ class FormatTest {
     Meta.putFeatureLevel(batch, 1);
     engine.write(batch);
     Meta.claim(engine);
-    assertThat(engine.get(Family.META, Layout.META_FORMAT)).isNotEqualTo(Bytes.utf8("1"));
+    assertThat(engine.get(Family.META, MetaKey.FORMAT.key())).isNotEqualTo(Bytes.utf8("1"));
   }
 }

@@ -16,20 +16,20 @@ class SpaceAccountTest {
 
   private void assertCounted() {
     makeDurable();
-    assertThat(in.store.space().isCounted()).isTrue();
-    assertThat(in.store.space().countedBytes()).isEqualTo(in.store.recountedBytes());
+    assertThat(in.store.disk().space().isCounted()).isTrue();
+    assertThat(in.store.disk().space().countedBytes()).isEqualTo(in.store.disk().recountedBytes());
   }
 
   @Test
   void countFollowsWritesAndPurges() {
     in.put("a", "x".repeat(1_000));
-    assertThat(in.store.space().countedBytes()).isBetween(1_001L + 64, 1_001L + 100);
+    assertThat(in.store.disk().space().countedBytes()).isBetween(1_001L + 64, 1_001L + 100);
     in.delete("a");
     in.put("a", "y");
     in.compact(4);
 
     assertCounted();
-    assertThat(in.store.space().countedBytes()).isLessThan(100);
+    assertThat(in.store.disk().space().countedBytes()).isLessThan(100);
   }
 
   @Test
@@ -37,8 +37,8 @@ class SpaceAccountTest {
     in.fill("key", 10_000);
     makeDurable();
     in.crash("1");
-    assertThat(in.store.space().isCounted()).isFalse();
-    assertThat(in.store.bytesInUse()).isEqualTo(in.store.bytesOnDisk());
+    assertThat(in.store.disk().space().isCounted()).isFalse();
+    assertThat(in.store.disk().bytesInUse()).isEqualTo(in.store.disk().bytesOnDisk());
 
     in.storage.work();
     in.storage.handOver();
@@ -57,7 +57,7 @@ class SpaceAccountTest {
 
     in.crash("1");
 
-    assertThat(in.store.space().isCounted()).isTrue();
+    assertThat(in.store.disk().space().isCounted()).isTrue();
     assertCounted();
   }
 

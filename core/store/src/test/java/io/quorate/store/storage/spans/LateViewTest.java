@@ -3,8 +3,8 @@ package io.quorate.store.storage.spans;
 import static io.quorate.store.StoreHarness.rangeOf;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.store.KvStore;
 import io.quorate.store.StoreHarness;
+import io.quorate.store.storage.StoreLimits;
 import io.quorate.store.storage.engine.HeapEngines;
 import io.quorate.store.storage.engine.SharedEngine;
 import io.quorate.store.storage.mvcc.Keys;
@@ -15,7 +15,7 @@ class LateViewTest {
   private static final int KEYS = 100;
 
   private final HeapEngines engines = new HeapEngines();
-  private final StoreHarness store = new StoreHarness(engines, KvStore.Limits.DEFAULT);
+  private final StoreHarness store = new StoreHarness(engines, StoreLimits.DEFAULT);
 
   @Test
   void countIsThatOfTheSnapshotAfterItsKeysWerePurged() {
@@ -32,7 +32,7 @@ class LateViewTest {
 
     var engine = new SharedEngine(engines, store.storage, "1", engines.open("1"));
     var spans = new Spans(store.store.revision());
-    new SpanScanner(engine, store.storage, spans, 4, () -> 0).scanIfNeeded();
+    new SpanScanner(engine, store.storage, spans, 4, () -> 0).startIfNeeded();
     store.settle();
 
     var all = StoreHarness.parsed(rangeOf("k", "l")).keys();

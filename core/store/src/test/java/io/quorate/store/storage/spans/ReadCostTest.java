@@ -10,9 +10,9 @@ import io.quorate.api.RangeRequest.SortOrder;
 import io.quorate.api.RangeRequest.SortTarget;
 import io.quorate.api.RequestOp;
 import io.quorate.api.TxnRequest;
-import io.quorate.store.KvStore;
 import io.quorate.store.ReadCounter;
 import io.quorate.store.StoreHarness;
+import io.quorate.store.storage.StoreLimits;
 import io.quorate.store.storage.engine.HeapEngines;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -30,8 +30,8 @@ class ReadCostTest {
   private static final int MANY = 10 * FEW;
 
   /// Spans have 16 keys.
-  private static final KvStore.Limits LIMITS =
-      new KvStore.Limits(16 << 20, 4 << 20, 16 << 20, 256, 1 << 20, 16 << 20, 128);
+  private static final StoreLimits LIMITS =
+      new StoreLimits(16 << 20, 4 << 20, 16 << 20, 256, 1 << 20, 16 << 20, 128);
 
   /// The steps for six spans of the largest size, in which each key has two entries.
   private static final int FEW_SPANS = 6 * 32 * 2;

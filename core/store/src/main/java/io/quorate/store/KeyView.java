@@ -1,0 +1,24 @@
+package io.quorate.store;
+
+import io.quorate.store.etcd.command.GroupKind;
+import io.quorate.store.etcd.watch.WriteObserver;
+import io.quorate.store.state.KvReads;
+
+/// The keys of a store, as it has applied them. An image may replace what the methods return, so do
+/// not keep it.
+public interface KeyView {
+  /// The revision of the last write that changed something; 1 if there was none.
+  long revision();
+
+  /// The compacted revision: older versions cannot be read any more. -1 if nothing was compacted.
+  long compacted();
+
+  GroupKind kind();
+
+  long featureLevel();
+
+  KvReads reads();
+
+  /// Adds an observer of writes. It is notified after those added before.
+  void observe(WriteObserver by);
+}

@@ -1,0 +1,25 @@
+package io.quorate.store.cluster.directory;
+
+import io.quorate.store.etcd.command.Command;
+import io.quorate.store.etcd.command.CommandType;
+import io.quorate.store.etcd.command.Subject;
+
+/// The commands about the nodes of the cluster, its plan and its feature level.
+public final class DirectoryCommands {
+  public static final Subject<Directory> SUBJECT = new Subject<>(Directory.class, Directory::new);
+
+  /// Names the initial nodes of the cluster. Takes effect once.
+  public static final CommandType CREATE =
+      SUBJECT
+          .ofNodes(16, "ClusterMemberAttrSet", NodeEntry.LIST_CODEC::decode)
+          .changes(Directory::create);
+
+  public static final CommandType PUBLISH =
+      SUBJECT.ofNodes(17, "Publish", Publication.CODEC::decode).changes(Directory::publish);
+  public static final CommandType RAISE_LEVEL =
+      SUBJECT.ofNodes(18, "ClusterVersionSet", Command::number).runs(Directory::raiseLevel);
+  public static final CommandType CHANGE_PLAN =
+      SUBJECT.ofClients(28, "ChangePlan", PlanChange.CODEC::decode).changes(Directory::change);
+
+  private DirectoryCommands() {}
+}

@@ -1,0 +1,196 @@
+package io.quorate.store.cluster.directory;
+
+import io.quorate.api.errors.Failure;
+import io.quorate.base.Codec;
+import io.quorate.base.FeatureLevel;
+import io.quorate.store.cluster.users.Policy;
+import io.quorate.store.etcd.command.ApplyContext;
+import io.quorate.store.etcd.command.Command;
+import io.quorate.store.etcd.command.CommandType;
+import io.quorate.store.etcd.command.Subject;
+import io.quorate.store.etcd.request.Outcome;
+import org.jspecify.annotations.Nullable;
+
+/// Applies the commands that change the directory of groups and the users together. A method
+/// returns the failure of its command, or null if the command took effect.
+public final class GroupChanges {
+  public static final Subject<GroupChanges> SUBJECT =
+      new Subject<>(GroupChanges.class, GroupChanges::new);
+
+  public static final CommandType CREATE =
+      SUBJECT
+          .ofClients(19, "CreateGroup", CreateGroup.CODEC::decode)
+          .changes((own, asked) -> own.create(asked.group, asked.setup));
+  public static final CommandType DELETE =
+      SUBJECT
+          .ofClients(20, "DeleteGroup", GroupDeletion.CODEC::decode)
+          .changes(GroupChanges::delete);
+  public static final CommandType SET_UP =
+      SUBJECT
+          .ofClients(29, "SetUpGroup", SetUpGroup.CODEC::decode)
+          .changes((own, asked) -> own.setUp(asked.name, asked.setup));
+  public static final CommandType RESTORE =
+      SUBJECT
+          .ofClients(30, "RestoreGroup", RestoreStep.CODEC::decode)
+          .answers(GroupChanges::restore);
+
+  public record CreateGroup(GroupEntry group, GroupSetup setup) {
+    public static final Codec<CreateGroup> CODEC =
+        Codec.of(
+            (request, out) -> {
+              GroupEntry.CODEC.write(request.group, out);
+              GroupSetup.CODEC.write(request.setup, out);
+            },
+            in -> new CreateGroup(GroupEntry.CODEC.read(in), GroupSetup.CODEC.read(in)));
+  }
+
+  public record SetUpGroup(String name, GroupSetup setup) {
+    public static final Codec<SetUpGroup> CODEC =
+        Codec.of(
+            (request, out) -> {
+              out.string(request.name);
+              GroupSetup.CODEC.write(request.setup, out);
+            },
+            in -> new SetUpGroup(in.string(), GroupSetup.CODEC.read(in)));
+  }
+
+  private final ApplyContext context;
+  private final Directory cluster;
+  private final Policy policy;
+
+  private GroupChanges(ApplyContext context) {
+    this.context = context;
+    this.cluster = context.get(Directory.class);
+    this.policy = context.get(Policy.class);
+  }
+
+  public static Command command(RestoreStep step) {
+    return Command.of(RESTORE, RestoreStep.CODEC.encode(step));
+  }
+
+  /// The group and its setup take effect together.
+  private @Nullable Failure create(GroupEntry group, GroupSetup setup) {
+    var failure = refusalToCreate(group, setup, false);
+    if (failure != null) {
+      return failure;
+    }
+    cluster.createGroup(group);
+    return setUp(group.name(), setup);
+  }
+
+  private @Nullable Failure refusalToCreate(GroupEntry group, GroupSetup setup, boolean replaces) {
+    var failure = cluster.refusalToCreate(group, replaces);
+    return failure == null ? refusalToOwn(group.name(), setup) : failure;
+  }
+
+  /// The owner of the group that has the name now may also own its successor.
+  private @Nullable Failure refusalToOwn(String name, GroupSetup setup) {
+    var groups = cluster.groups();
+    var owner = setup.owner();
+    return owner == null
+        ? null
+        : policy.refusalToOwn(owner, groups.numberOf(name).orElse(groups.lastNumber() + 1));
+  }
+
+  private @Nullable Failure setUp(String name, GroupSetup setup) {
+    var number = cluster.groups().numberOf(name);
+    if (number.isEmpty()) {
+      return Failure.GROUP_NOT_FOUND;
+    }
+    var owner = setup.owner();
+    var failure = owner == null ? null : policy.setOwner(owner, number.getAsInt());
+    if (failure == null) {
+      cluster.limit(number.getAsInt(), setup);
+    }
+    return failure;
+  }
+
+  private @Nullable Failure delete(GroupDeletion deletion) {
+    var failure = cluster.deleteGroup(deletion);
+    policy.keepGroups(cluster.groups()::exists);
+    return failure;
+  }
+
+  /// The response is the number of the newest group (8 bytes).
+  private Outcome restore(RestoreStep step) {
+    var failure =
+        switch (step) {
+          case RestoreStep.Begin asked -> beginRestore(asked);
+          case RestoreStep.Finish(int group) -> finishRestore(group);
+          case RestoreStep.Cancel(int group) -> cancelRestore(group);
+        };
+    return failure == null
+        ? Outcome.Done.ofPosition(context.revision(), cluster.groups().lastNumber())
+        : new Outcome.Failed(failure);
+  }
+
+  private @Nullable Failure beginRestore(RestoreStep.Begin asked) {
+    var failure = refusalToCreate(asked.group(), asked.setup(), asked.replaces());
+    if (failure == null) {
+      cluster.beginRestore(asked);
+    }
+    return failure;
+  }
+
+  /// Checks name and owner again, because both may have been taken during the upload.
+  private @Nullable Failure finishRestore(int group) {
+    var restores = cluster.groups().restores();
+    var begun = restores.pending().get(group);
+    if (begun == null) {
+      return restores.finished().contains(group) ? null : Failure.RESTORE_NOT_FOUND;
+    }
+    var name = begun.group().name();
+    var replaced = cluster.groups().named(name);
+    boolean isRecovery = begun.recovered() != 0;
+    if (isRecovery && (replaced == null || replaced.number() != begun.recovered())) {
+      return Failure.REPLACED_MEANWHILE;
+    }
+    var failure =
+        replaced != null && !begun.replaces()
+            ? Failure.GROUP_EXISTS
+            : refusalToOwn(name, begun.setup());
+    if (failure != null) {
+      return failure;
+    }
+    var setup = replaced == null ? begun.setup() : inherited(replaced.number(), begun.setup());
+    if (isRecovery) {
+      policy.movePermissions(begun.recovered(), group);
+      cluster.copyTarget(begun.recovered(), group);
+    }
+    boolean continuesTerms = context.hasLevel(FeatureLevel.CONTINUED_TERMS);
+    int erasBefore = replaced != null && continuesTerms ? erasUpTo(replaced) : 0;
+    if (replaced != null) {
+      cluster.delete(replaced);
+    }
+    cluster.finishRestore(begun.group(), erasBefore);
+    policy.keepGroups(cluster.groups()::exists);
+    return setUp(name, setup);
+  }
+
+  /// A group is at most one era ahead of the one that it has confirmed.
+  private int erasUpTo(GroupEntry group) {
+    long own = cluster.plan().confirmed(group).number() + 1;
+    return Math.clamp(
+        cluster.groups().restores().erasBefore(group.number()) + own, 0, Integer.MAX_VALUE / 2);
+  }
+
+  /// Completes a setup with the owner and the limits of a group.
+  private GroupSetup inherited(int group, GroupSetup setup) {
+    var limits = setup.appliedTo(cluster.groups().limitsOf(group));
+    var owner = setup.owner() == null ? policy.owners().get(group) : setup.owner();
+    return new GroupSetup(
+        owner,
+        limits.quotaBytes(),
+        limits.retention(),
+        limits.replicas(),
+        Zoning.Change.to(limits.zoning()));
+  }
+
+  private @Nullable Failure cancelRestore(int group) {
+    var begun = cluster.groups().restores().pending().get(group);
+    if (begun != null) {
+      cluster.delete(begun.group());
+    }
+    return null;
+  }
+}

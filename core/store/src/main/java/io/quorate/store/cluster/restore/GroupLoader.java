@@ -1,0 +1,116 @@
+package io.quorate.store.cluster.restore;
+
+import static io.quorate.base.InvariantException.require;
+
+import io.quorate.api.errors.Failure;
+import io.quorate.base.FeatureLevel;
+import io.quorate.store.etcd.command.ApplyContext;
+import io.quorate.store.etcd.command.CommandType;
+import io.quorate.store.etcd.command.MachineHead;
+import io.quorate.store.etcd.command.Subject;
+import io.quorate.store.etcd.lease.Leases;
+import io.quorate.store.storage.mvcc.KeyValues;
+import io.quorate.store.storage.mvcc.Keys;
+import io.quorate.store.storage.mvcc.Meta;
+import org.jspecify.annotations.Nullable;
+
+/// Fills the store of a restored group with [LoadPart]s. Each part takes effect once, and none
+/// after the last.
+public final class GroupLoader {
+  public static final Subject<GroupLoader> SUBJECT =
+      new Subject<>(GroupLoader.class, GroupLoader::new);
+
+  /// Needs no authority, because no client sees its effect before the restore is finished.
+  public static final CommandType LOAD_PART =
+      SUBJECT
+          .ofNodes(31, "LoadPart", LoadPart.CODEC::decode)
+          .withKeys(LoadPart.class)
+          .changes(GroupLoader::apply);
+
+  private final ApplyContext context;
+  private final Keys keys;
+  private final Leases leases;
+  private LoadProgress progress;
+
+  private GroupLoader(ApplyContext context) {
+    this.context = context;
+    this.keys = context.keys();
+    this.leases = context.get(Leases.class);
+    this.progress = LoadProgress.RECORD.get(context.stored(), LoadProgress.NOTHING);
+  }
+
+  /// The group cannot raise its feature level in the usual way before it is served. All nodes
+  /// support this level, or `default` would not have begun the restore.
+  private @Nullable Failure apply(LoadPart part) {
+    var storage = context.storage();
+    var before = storage.revisions();
+    if (has(part)) {
+      return null;
+    } else if (!isNext(part, before.newest())) {
+      return Failure.PART_OUT_OF_ORDER;
+    }
+    if (!context.hasLevel(FeatureLevel.HOMES)) {
+      storage.setFeatureLevel(FeatureLevel.HOMES.number());
+    }
+    var loaded = load(part, before);
+    require(loaded.newest() >= before.newest(), "a restore went from %s to %s", before, loaded);
+    storage.setRevisions(loaded);
+    context.updateKind();
+    return null;
+  }
+
+  public LoadProgress progress() {
+    return progress;
+  }
+
+  /// Whether a part is a repetition.
+  private boolean has(LoadPart part) {
+    return progress.isComplete() || part.index() < progress.parts();
+  }
+
+  /// Whether a part continues the history of a store with this newest revision.
+  private boolean isNext(LoadPart part, long newest) {
+    long mod = newest;
+    int sub = progress.lastSub();
+    for (var change : part.changes()) {
+      var version = change.version();
+      if (version.mod() < mod || (version.mod() == mod && version.sub() <= sub)) {
+        return false;
+      }
+      mod = version.mod();
+      sub = version.sub();
+    }
+    var end = part.end();
+    return part.index() == progress.parts() && (end == null || end.revisions().newest() >= mod);
+  }
+
+  /// @param part has passed [#isNext]
+  /// @return the revisions afterwards
+  private Meta.Revisions load(LoadPart part, Meta.Revisions before) {
+    var memtable = context.memtable();
+    for (var lease : part.leases()) {
+      leases.load(lease.id(), lease.ttlSeconds());
+    }
+    long newest = before.newest();
+    int lastSub = progress.lastSub();
+    for (var change : part.changes()) {
+      var version = change.version();
+      var keyValue = KeyValues.encode(change.key(), version, change.value());
+      memtable.add(
+          version.ofSize(keyValue.length()), keyValue, keys.live(change.key(), Keys.NEWEST));
+      newest = version.mod();
+      lastSub = version.sub();
+    }
+    var end = part.end();
+    progress = new LoadProgress(part.index() + 1, lastSub, end != null);
+    LoadProgress.RECORD.set(memtable, progress);
+    return end == null ? new Meta.Revisions(newest, before.compacted()) : revisionsAt(end);
+  }
+
+  private Meta.Revisions revisionsAt(LoadPart.End end) {
+    long newest = end.revisions().newest();
+    return end.markCompacted() && keys.live(MachineHead.KEY, Keys.NEWEST) == null
+        ? new Meta.Revisions(newest, newest)
+        : end.revisions();
+  }
+}

@@ -1,0 +1,105 @@
+package io.quorate.store.cluster.restore;
+
+import io.quorate.base.Bytes;
+import io.quorate.base.Codec;
+import io.quorate.base.MalformedException;
+import io.quorate.base.WireReader;
+import io.quorate.base.WireWriter;
+import io.quorate.store.etcd.command.Action;
+import io.quorate.store.etcd.request.Request;
+import io.quorate.store.storage.mvcc.Meta;
+import io.quorate.store.storage.mvcc.Version;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// A part of the data with which a restored group begins. The command needs
+/// [io.quorate.base.FeatureLevel#HOMES] in the group `default`.
+///
+/// @param index counts the parts from 0
+/// @param changes in the order of their revisions. A revision may continue in the next part
+/// @param end null unless this is the last part
+public record LoadPart(long index, List<Lease> leases, List<KeyChange> changes, @Nullable End end)
+    implements Action.Loading {
+  /// The highest revision with which a store may begin: half of all possible ones.
+  public static final long MAX_REVISION = Long.MAX_VALUE / 2;
+
+  /// @param ttlSeconds 0 takes back a lease of an earlier item
+  public record Lease(long id, long ttlSeconds) {
+    private static Lease read(WireReader in) throws MalformedException {
+      var lease = new Lease(in.u64(), in.count());
+      if (lease.id == 0 || lease.ttlSeconds > Request.LeaseGrant.MAX_TTL) {
+        throw new MalformedException("invalid lease: " + lease);
+      }
+      return lease;
+    }
+
+    private void write(WireWriter out) {
+      out.u64(id);
+      out.varint(ttlSeconds);
+    }
+  }
+
+  /// A put or a delete with its original revisions.
+  public record KeyChange(Version version, Bytes key, Bytes value) {
+    private static KeyChange read(WireReader in) throws MalformedException {
+      var change = new KeyChange(Version.CODEC.read(in), in.bytes(), in.bytes());
+      if (!change.isValid()) {
+        throw new MalformedException("invalid change: " + change.version);
+      }
+      return change;
+    }
+
+    private boolean isValid() {
+      boolean fitsItsKind =
+          version.isDelete()
+              ? version.create() == 0 && version.lease() == 0 && value.isEmpty()
+              : version.create() > 0 && version.create() <= version.mod();
+      return fitsItsKind && !key.isEmpty() && version.sub() >= 0 && version.mod() <= MAX_REVISION;
+    }
+
+    private void write(WireWriter out) {
+      Version.CODEC.write(version, out);
+      out.bytes(key);
+      out.bytes(value);
+    }
+  }
+
+  /// @param revisions those of the complete store
+  /// @param markCompacted whether to compact up to the newest revision. The log of a machine is
+  ///   kept
+  public record End(Meta.Revisions revisions, boolean markCompacted) {
+    private static End read(WireReader in) throws MalformedException {
+      var revisions = Meta.Revisions.CODEC.read(in);
+      if (revisions.newest() > MAX_REVISION
+          || revisions.compacted() < -1
+          || revisions.compacted() > revisions.newest()) {
+        throw new MalformedException("invalid revisions: " + revisions);
+      }
+      return new End(revisions, in.bool());
+    }
+  }
+
+  public static final Codec<LoadPart> CODEC =
+      Codec.of(
+          (part, out) -> {
+            out.varint(part.index);
+            out.list(part.leases, Lease::write);
+            out.list(part.changes, KeyChange::write);
+            out.bool(part.end != null);
+            if (part.end != null) {
+              Meta.Revisions.CODEC.write(part.end.revisions, out);
+              out.bool(part.end.markCompacted);
+            }
+          },
+          in ->
+              new LoadPart(
+                  in.count(),
+                  in.list(Long.BYTES, Lease::read),
+                  in.list(1, KeyChange::read),
+                  in.bool() ? End.read(in) : null));
+
+  @Override
+  public void declareReads(Reads reads) {
+    changes.forEach(change -> reads.versionOf(change.key()));
+  }
+}

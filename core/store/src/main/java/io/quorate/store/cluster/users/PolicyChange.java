@@ -1,0 +1,115 @@
+package io.quorate.store.cluster.users;
+
+import io.quorate.base.Codec;
+import io.quorate.base.MalformedException;
+import io.quorate.base.WireReader;
+import io.quorate.base.WireWriter;
+import io.quorate.store.etcd.command.Command;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// The request of [UserCommands#CHANGE_POLICY].
+public sealed interface PolicyChange {
+
+  record Enable() implements PolicyChange {}
+
+  record Disable() implements PolicyChange {}
+
+  /// @param password its bcrypt hash; null for none
+  record AddUser(String name, @Nullable String password) implements PolicyChange {}
+
+  record DeleteUser(String name) implements PolicyChange {}
+
+  /// @param password its bcrypt hash
+  record ChangePassword(String name, String password) implements PolicyChange {}
+
+  record GrantRole(String user, String role) implements PolicyChange {}
+
+  record RevokeRole(String user, String role) implements PolicyChange {}
+
+  record AddRole(String name) implements PolicyChange {}
+
+  record DeleteRole(String name) implements PolicyChange {}
+
+  record GrantPermission(String role, Permission permission) implements PolicyChange {}
+
+  /// @param permission its type does not matter
+  record RevokePermission(String role, Permission permission) implements PolicyChange {}
+
+  default Command command() {
+    return Command.of(UserCommands.CHANGE_POLICY, CODEC.encode(this));
+  }
+
+  Codec<PolicyChange> CODEC =
+      new Codec<>() {
+        @Override
+        public void write(PolicyChange change, WireWriter out) {
+          switch (change) {
+            case Enable _ -> out.u8(1);
+            case Disable _ -> out.u8(2);
+            case AddUser(var name, var password) -> {
+              out.u8(3);
+              out.string(name);
+              out.strings(password == null ? List.of() : List.of(password));
+            }
+            case DeleteUser(var name) -> {
+              out.u8(4);
+              out.string(name);
+            }
+            case ChangePassword(var name, var password) -> {
+              out.u8(5);
+              out.string(name);
+              out.string(password);
+            }
+            case GrantRole(var user, var role) -> {
+              out.u8(6);
+              out.string(user);
+              out.string(role);
+            }
+            case RevokeRole(var user, var role) -> {
+              out.u8(7);
+              out.string(user);
+              out.string(role);
+            }
+            case AddRole(var name) -> {
+              out.u8(8);
+              out.string(name);
+            }
+            case DeleteRole(var name) -> {
+              out.u8(9);
+              out.string(name);
+            }
+            case GrantPermission(var role, var permission) -> {
+              out.u8(10);
+              out.string(role);
+              Permission.CODEC.write(permission, out);
+            }
+            case RevokePermission(var role, var permission) -> {
+              out.u8(11);
+              out.string(role);
+              Permission.CODEC.write(permission, out);
+            }
+          }
+        }
+
+        @Override
+        public PolicyChange read(WireReader in) throws MalformedException {
+          int kind = in.u8();
+          return switch (kind) {
+            case 1 -> new Enable();
+            case 2 -> new Disable();
+            case 3 -> new AddUser(in.string(), in.strings().stream().findFirst().orElse(null));
+            case 4 -> new DeleteUser(in.string());
+            case 5 -> new ChangePassword(in.string(), in.string());
+            case 6 -> new GrantRole(in.string(), in.string());
+            case 7 -> new RevokeRole(in.string(), in.string());
+            case 8 -> new AddRole(in.string());
+            case 9 -> new DeleteRole(in.string());
+            case 10 -> new GrantPermission(in.string(), Permission.CODEC.read(in));
+            case 11 -> new RevokePermission(in.string(), Permission.CODEC.read(in));
+
+            default -> throw new MalformedException("unknown change of the policy " + kind);
+          };
+        }
+      };
+}

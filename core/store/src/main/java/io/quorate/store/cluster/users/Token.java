@@ -1,0 +1,34 @@
+package io.quorate.store.cluster.users;
+
+import io.quorate.base.Bytes;
+import io.quorate.base.Codec;
+
+/// A login. The token itself is not stored, so the data of a cluster do not reveal it.
+///
+/// @param hash the token's SHA-256
+/// @param expiresMillis by the wall clock of the node that issued or last extended it
+public record Token(Bytes hash, String user, long expiresMillis) {
+  public static final Codec<Token> CODEC =
+      Codec.of(
+          (token, out) -> {
+            out.bytes(token.hash);
+            out.string(token.user);
+            out.varint(token.expiresMillis);
+          },
+          in -> new Token(in.bytes().compact(), in.string(), in.varint()));
+
+  /// The request of [UserCommands#ISSUE_TOKEN].
+  ///
+  /// @param passwordVersion that of the password which the node has checked
+  /// @param nowMillis tokens that have expired by this time are deleted
+  public record Issue(Token token, long passwordVersion, long nowMillis) {
+    public static final Codec<Issue> CODEC =
+        Codec.of(
+            (issue, out) -> {
+              Token.CODEC.write(issue.token, out);
+              out.varint(issue.passwordVersion);
+              out.varint(issue.nowMillis);
+            },
+            in -> new Issue(Token.CODEC.read(in), in.count(), in.varint()));
+  }
+}

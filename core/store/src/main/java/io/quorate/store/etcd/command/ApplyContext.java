@@ -1,0 +1,163 @@
+package io.quorate.store.etcd.command;
+
+import static java.util.Objects.requireNonNull;
+
+import io.quorate.api.errors.Failure;
+import io.quorate.base.Bytes;
+import io.quorate.base.FeatureLevel;
+import io.quorate.store.etcd.request.Outcome;
+import io.quorate.store.etcd.request.Request;
+import io.quorate.store.etcd.request.TransactionId;
+import io.quorate.store.storage.Storage;
+import io.quorate.store.storage.engine.EngineView;
+import io.quorate.store.storage.memtable.LayeredKeys;
+import io.quorate.store.storage.memtable.Memtable;
+import org.jspecify.annotations.Nullable;
+
+/// What a [Subject] works with: the storage, the other subjects, and the command that is applied.
+///
+/// A subject may get those that are opened before it. If it needs a later one, it declares an
+/// interface, which the later one provides.
+public final class ApplyContext {
+  /// The locks of transactions across groups. Each method gives the holder; null if there is none.
+  public interface Locks {
+    @Nullable TransactionId lockOn(Request.Op request);
+
+    @Nullable TransactionId lockOnLease(long id);
+  }
+
+  /// The changes of a command that scans many keys, which a reader has computed before.
+  public interface PreparedWrite {
+    Outcome apply();
+  }
+
+  private final Storage storage;
+  private final Registry observers;
+  private final Registry parts = new Registry();
+  private GroupKind kind;
+  private @Nullable Command command;
+  private boolean isResponseNeeded;
+  private @Nullable Object prepared;
+
+  /// Size of the responses to the commands of the current entry. All of them stay on the heap until
+  /// the whole entry is applied.
+  private long entryResponseBytes;
+
+  /// @param observers outlive this state, which an image may replace
+  public ApplyContext(Storage storage, Registry observers) {
+    this.storage = storage;
+    this.observers = observers;
+    this.kind = GroupKind.of(keys(), storage.featureLevel());
+  }
+
+  /// A subject, or a part that a subject provides.
+  public <T> T get(Class<T> type) {
+    var part = parts.find(type);
+    if (part == null) {
+      throw new IllegalStateException(type.getName() + " is used before it is opened");
+    }
+    return part;
+  }
+
+  public <T> void provide(Class<T> type, T part) {
+    parts.put(type, part);
+  }
+
+  public Registry observers() {
+    return observers;
+  }
+
+  // The state
+
+  public Storage storage() {
+    return storage;
+  }
+
+  /// The engine, from which a subject loads its records when it is opened.
+  public EngineView stored() {
+    return storage.layers().engine().engine();
+  }
+
+  /// Receives the changes of the command. Do not keep it, because a write may replace it.
+  public Memtable memtable() {
+    return storage.layers().memtables().active();
+  }
+
+  /// The newest state of the keys.
+  public LayeredKeys keys() {
+    return storage.layers().keys();
+  }
+
+  public long revision() {
+    return storage.revisions().newest();
+  }
+
+  public boolean hasLevel(FeatureLevel level) {
+    return level.isReachedAt(storage.featureLevel());
+  }
+
+  public GroupKind kind() {
+    return kind;
+  }
+
+  /// Is called when a marker key or the feature level may have changed.
+  public void updateKind() {
+    kind = GroupKind.of(keys(), storage.featureLevel());
+  }
+
+  // The command
+
+  public void onCommandStart(Command next, boolean responseNeeded) {
+    command = next;
+    isResponseNeeded = responseNeeded;
+  }
+
+  public void onCommandEnd(Outcome outcome) {
+    command = null;
+    prepared = null;
+    var answer = outcome instanceof Outcome.Settled(var settled, _) ? settled : outcome;
+    if (answer instanceof Outcome.Done(_, Bytes body)) {
+      entryResponseBytes += body.length();
+    }
+  }
+
+  public void onEntryApplied() {
+    entryResponseBytes = 0;
+  }
+
+  public Command command() {
+    return requireNonNull(command);
+  }
+
+  /// The position of the command in the log. It is the same on all replicas.
+  public long position() {
+    return storage.layers().flusher().commandPosition();
+  }
+
+  /// Whether a local caller waits for the response, or a session stores it.
+  public boolean isResponseNeeded() {
+    return isResponseNeeded;
+  }
+
+  /// The size that the response to the next command may have.
+  public long responseBytesLeft() {
+    return storage.limits().responseBytes() - entryResponseBytes;
+  }
+
+  /// What a reader has computed for the command; null if that is nothing of this class.
+  public <T> @Nullable T prepared(Class<T> type) {
+    return type.isInstance(prepared) ? type.cast(prepared) : null;
+  }
+
+  public void setPrepared(Object result) {
+    prepared = result;
+  }
+
+  public Outcome done() {
+    return new Outcome.Done(revision(), Bytes.EMPTY);
+  }
+
+  public Outcome doneUnless(@Nullable Failure failure) {
+    return failure == null ? done() : new Outcome.Failed(failure);
+  }
+}

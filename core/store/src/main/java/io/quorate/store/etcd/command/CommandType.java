@@ -1,0 +1,65 @@
+package io.quorate.store.etcd.command;
+
+import static io.quorate.base.InvariantException.require;
+
+import io.quorate.api.errors.Failure;
+import io.quorate.base.Bytes;
+import io.quorate.base.MalformedException;
+import io.quorate.store.etcd.request.Outcome;
+import org.jspecify.annotations.Nullable;
+
+/// The kind of a [Command]: how its request is decoded, and which code applies it. A [Subject]
+/// declares it.
+public final class CommandType {
+  private final Subject<?>.Row<?> row;
+
+  CommandType(Subject<?>.Row<?> row) {
+    this.row = row;
+  }
+
+  /// The first byte of its commands. It must never change.
+  public int number() {
+    return row.number;
+  }
+
+  /// Its name in metrics, which is the name in etcd if etcd has the command.
+  public String label() {
+    return row.label;
+  }
+
+  /// Whether a client's call can cause such a command. If so, its [Authority] is checked.
+  public boolean mayComeFromClients() {
+    return row.mayComeFromClients;
+  }
+
+  /// Whether its action is of a kind. This needs no decoding.
+  public boolean is(Class<? extends Action> kind) {
+    return kind.isAssignableFrom(row.actionClass);
+  }
+
+  /// @return null if the request is malformed
+  @Nullable Object decode(Bytes request) {
+    try {
+      var decoded = row.decoder.decode(request);
+      require(
+          !(decoded instanceof Action) || row.actionClass.isInstance(decoded),
+          "the command %s names keys, but was declared without them",
+          this);
+      return decoded;
+    } catch (MalformedException e) {
+      return null;
+    }
+  }
+
+  /// @param request comes from [Command#decodedRequest]
+  public Outcome apply(ApplyContext context, @Nullable Object request) {
+    return request == null
+        ? new Outcome.Failed(Failure.MALFORMED_REQUEST)
+        : row.apply(context, request);
+  }
+
+  @Override
+  public String toString() {
+    return row.label;
+  }
+}

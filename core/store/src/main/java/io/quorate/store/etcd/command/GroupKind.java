@@ -1,0 +1,45 @@
+package io.quorate.store.etcd.command;
+
+import io.quorate.base.Bytes;
+import io.quorate.base.FeatureLevel;
+import io.quorate.store.storage.mvcc.KeyValues;
+import io.quorate.store.storage.mvcc.Keys;
+
+/// What the keys of a group stand for. It follows from marker keys, so images and snapshots carry
+/// it.
+public enum GroupKind {
+  /// Keys as in etcd.
+  PLAIN,
+
+  /// The znodes of ZooKeeper's clients. A tree stays one.
+  TREE,
+
+  /// The log of a user's state machine, see [MachineHead].
+  MACHINE_LOG;
+
+  public static final Bytes TREE_MARK = Bytes.utf8("quorate/zookeeper");
+  public static final Bytes TREE_MARK_VALUE = Bytes.utf8("a tree of znodes, format 1");
+
+  /// Below its feature level, a marker is a key like any other.
+  public static GroupKind of(Keys keys, long featureLevel) {
+    var mark =
+        FeatureLevel.TREES.isReachedAt(featureLevel) ? keys.live(TREE_MARK, Keys.NEWEST) : null;
+    if (mark != null && KeyValues.value(keys.keyValue(TREE_MARK, mark)).equals(TREE_MARK_VALUE)) {
+      return TREE;
+    }
+    return FeatureLevel.MACHINES.isReachedAt(featureLevel)
+            && keys.live(MachineHead.KEY, Keys.NEWEST) != null
+        ? MACHINE_LOG
+        : PLAIN;
+  }
+
+  public static boolean isMarker(Bytes key) {
+    return key.equals(TREE_MARK) || key.equals(MachineHead.KEY);
+  }
+
+  /// Whether replicas keep a hash from before each compaction. A tree is compacted every few
+  /// seconds, and each hash would read all of it.
+  public boolean hashesCompactions() {
+    return this != TREE;
+  }
+}

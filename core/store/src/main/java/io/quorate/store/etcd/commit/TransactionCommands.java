@@ -1,0 +1,118 @@
+package io.quorate.store.etcd.commit;
+
+import io.quorate.base.Codec;
+import io.quorate.store.etcd.command.Action;
+import io.quorate.store.etcd.command.CommandType;
+import io.quorate.store.etcd.command.Subject;
+import io.quorate.store.etcd.commit.TransactionRecord.PreparedGroup;
+import io.quorate.store.etcd.request.Footprint;
+import io.quorate.store.etcd.request.TransactionId;
+import io.quorate.store.etcd.request.TransactionPart;
+import io.quorate.store.storage.mvcc.KeyRange;
+import java.util.List;
+
+/// The commands for transactions across groups, with their requests.
+public final class TransactionCommands {
+  /// The transactions whose decisions the coordinator can forget, because all participants have
+  /// committed them.
+  public static final Codec<List<TransactionId>> FORGET_CODEC = TransactionId.CODEC.list(20);
+
+  public static final Subject<Transactions> SUBJECT =
+      new Subject<>(Transactions.class, Transactions::new);
+
+  public static final CommandType PREPARE =
+      SUBJECT
+          .ofClients(21, "TxnPrepare", Prepare.CODEC::decode)
+          .withKeys(Prepare.class)
+          .answers(Transactions::prepare);
+  public static final CommandType DECIDE =
+      SUBJECT
+          .ofClients(22, "TxnDecide", Decide.CODEC::decode)
+          .withKeys(Decide.class)
+          .answers(Transactions::decide);
+  public static final CommandType FINISH =
+      SUBJECT.ofNodes(23, "TxnFinish", Finish.CODEC::decode).answers(Transactions::finish);
+  public static final CommandType FORGET =
+      SUBJECT.ofNodes(24, "TxnForget", FORGET_CODEC::decode).answers(Transactions::forget);
+  public static final CommandType CLOSE =
+      SUBJECT.ofClients(25, "TxnClose", bytes -> bytes).answers((all, _) -> all.close());
+  public static final CommandType RESERVE =
+      SUBJECT
+          .ofClients(26, "TxnReserve", Reserve.CODEC::decode)
+          .withKeys(Reserve.class)
+          .answers(Transactions::reserve);
+
+  private TransactionCommands() {}
+
+  /// Prepares a transaction in a participant.
+  ///
+  /// @param acknowledged the client needs no answers up to this number
+  public record Prepare(TransactionId id, long acknowledged, TransactionPart part)
+      implements Action.OfPart {
+    public static final Codec<Prepare> CODEC =
+        Codec.of(
+            (prepare, out) -> {
+              TransactionId.CODEC.write(prepare.id, out);
+              out.varint(prepare.acknowledged);
+              TransactionPart.CODEC.write(prepare.part, out);
+            },
+            in ->
+                new Prepare(
+                    TransactionId.CODEC.read(in), in.count(), TransactionPart.CODEC.read(in)));
+  }
+
+  /// Reserves keys for a transaction that has met conflicts.
+  ///
+  /// @param acknowledged the client needs no answers up to this number
+  public record Reserve(TransactionId id, long acknowledged, List<KeyRange> ranges)
+      implements Action.Naming {
+
+    @Override
+    public Footprint footprint() {
+      return Footprint.writing(ranges);
+    }
+
+    public static final Codec<Reserve> CODEC =
+        Codec.of(
+            (reserve, out) -> {
+              TransactionId.CODEC.write(reserve.id, out);
+              out.varint(reserve.acknowledged);
+              KeyRange.LIST_CODEC.write(reserve.ranges, out);
+            },
+            in ->
+                new Reserve(
+                    TransactionId.CODEC.read(in), in.count(), KeyRange.LIST_CODEC.read(in)));
+  }
+
+  /// Commits a transaction in its coordinator, unless it conflicts with others. The command belongs
+  /// to the client's session, which makes the first decision final.
+  ///
+  /// @param coordinator the number of this group
+  /// @param participants the other groups
+  public record Decide(int coordinator, TransactionPart part, List<PreparedGroup> participants)
+      implements Action.OfPart {
+    public static final Codec<Decide> CODEC =
+        Codec.of(
+            (decide, out) -> {
+              out.u32(decide.coordinator);
+              TransactionPart.CODEC.write(decide.part, out);
+              PreparedGroup.LIST_CODEC.write(decide.participants, out);
+            },
+            in ->
+                new Decide(
+                    in.u32(), TransactionPart.CODEC.read(in), PreparedGroup.LIST_CODEC.read(in)));
+  }
+
+  /// Ends a transaction in a participant.
+  ///
+  /// @param position the prepare that is committed; any other one is dropped. 0 drops all
+  public record Finish(TransactionId id, long position) {
+    public static final Codec<Finish> CODEC =
+        Codec.of(
+            (finish, out) -> {
+              TransactionId.CODEC.write(finish.id, out);
+              out.varint(finish.position);
+            },
+            in -> new Finish(TransactionId.CODEC.read(in), in.count()));
+  }
+}

@@ -1,0 +1,160 @@
+package io.quorate.store.etcd.commit;
+
+import io.quorate.base.Codec;
+import io.quorate.base.MalformedException;
+import io.quorate.base.WireReader;
+import io.quorate.base.WireWriter;
+import io.quorate.store.etcd.request.TransactionId;
+import io.quorate.store.etcd.request.TransactionPart;
+import io.quorate.store.storage.memtable.Memtable;
+import io.quorate.store.storage.memtable.RecordType;
+import io.quorate.store.storage.mvcc.KeyRange;
+import io.quorate.store.storage.mvcc.MetaKey;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// What a group stores about a transaction across groups.
+public sealed interface TransactionRecord {
+  TransactionId id();
+
+  /// The transaction has locked keys in this group.
+  sealed interface Holding extends TransactionRecord {
+    /// The client needs no answers up to this number.
+    long acknowledged();
+  }
+
+  /// The transaction is prepared in this group, which is not its coordinator.
+  ///
+  /// @param position that of the command which prepared it. A transaction may be prepared several
+  ///   times, and its decision names the prepares that count
+  /// @param leases those that must not end before the transaction, because of its keys
+  record Prepared(
+      TransactionId id, long position, long acknowledged, List<Long> leases, TransactionPart part)
+      implements Holding {
+    public Prepared {
+      leases = List.copyOf(leases);
+    }
+  }
+
+  /// The transaction has reserved keys before it reads them, because earlier attempts have met
+  /// conflicts.
+  record Reserved(TransactionId id, long acknowledged, List<KeyRange> ranges) implements Holding {
+    public Reserved {
+      ranges = List.copyOf(ranges);
+    }
+  }
+
+  /// This group has decided to commit the transaction, and not all participants are known to have
+  /// done so.
+  record Committed(TransactionId id, List<PreparedGroup> participants)
+      implements TransactionRecord {
+    public Committed {
+      participants = List.copyOf(participants);
+    }
+
+    /// The prepare that counts in a group; 0 if there is none.
+    public long positionIn(int group) {
+      for (var each : participants) {
+        if (each.group == group) {
+          return each.position;
+        }
+      }
+      return 0;
+    }
+  }
+
+  /// The group is about to be deleted, and takes part in no further transaction.
+  ///
+  /// @param isFinal whether the deletion finishes without its client. One that version 0.2.0 left
+  ///   unfinished does not, because clients may have used the group ever since
+  record Closed(boolean isFinal) implements TransactionRecord {
+    private static final TransactionId NONE = new TransactionId(0, 0, 0);
+
+    @Override
+    public TransactionId id() {
+      return NONE;
+    }
+  }
+
+  /// A group in which a transaction is prepared.
+  ///
+  /// @param position see [Prepared]
+  record PreparedGroup(int group, long position) {
+    public static final Codec<List<PreparedGroup>> LIST_CODEC =
+        Codec.<PreparedGroup>of(
+                (each, out) -> {
+                  out.u32(each.group);
+                  out.varint(each.position);
+                },
+                in -> new PreparedGroup(in.u32(), in.count()))
+            .list(5);
+  }
+
+  Codec<TransactionRecord> CODEC =
+      new Codec<>() {
+        private static final int PREPARED = 1;
+        private static final int COMMITTED = 2;
+        private static final int CLOSED = 3;
+        private static final int RESERVED = 4;
+        private static final int CLOSED_FINALLY = 5;
+
+        @Override
+        public void write(TransactionRecord record, WireWriter out) {
+          switch (record) {
+            case Prepared prepared -> {
+              out.u8(PREPARED);
+              TransactionId.CODEC.write(prepared.id, out);
+              out.varint(prepared.position);
+              out.varint(prepared.acknowledged);
+              out.list(prepared.leases, (lease, to) -> to.u64(lease));
+              TransactionPart.CODEC.write(prepared.part, out);
+            }
+            case Committed committed -> {
+              out.u8(COMMITTED);
+              TransactionId.CODEC.write(committed.id, out);
+              PreparedGroup.LIST_CODEC.write(committed.participants, out);
+            }
+            case Closed(boolean isFinal) -> out.u8(isFinal ? CLOSED_FINALLY : CLOSED);
+            case Reserved reserved -> {
+              out.u8(RESERVED);
+              TransactionId.CODEC.write(reserved.id, out);
+              out.varint(reserved.acknowledged);
+              KeyRange.LIST_CODEC.write(reserved.ranges, out);
+            }
+          }
+        }
+
+        @Override
+        public TransactionRecord read(WireReader in) throws MalformedException {
+          int kind = in.u8();
+          return switch (kind) {
+            case PREPARED ->
+                new Prepared(
+                    TransactionId.CODEC.read(in),
+                    in.count(),
+                    in.count(),
+                    leases(in),
+                    TransactionPart.CODEC.read(in));
+            case COMMITTED ->
+                new Committed(TransactionId.CODEC.read(in), PreparedGroup.LIST_CODEC.read(in));
+            case CLOSED, CLOSED_FINALLY -> new Closed(kind == CLOSED_FINALLY);
+            case RESERVED ->
+                new Reserved(
+                    TransactionId.CODEC.read(in), in.count(), KeyRange.LIST_CODEC.read(in));
+            default -> throw new MalformedException("unknown kind of transaction record: " + kind);
+          };
+        }
+
+        private static List<Long> leases(WireReader in) throws MalformedException {
+          return in.list(Long.BYTES, WireReader::u64);
+        }
+      };
+
+  RecordType<TransactionRecord> RECORDS = RecordType.of(MetaKey.TRANSACTION, CODEC);
+
+  /// @param record null if the transaction has ended here
+  static void put(Memtable memtable, TransactionId id, @Nullable TransactionRecord record) {
+    int bytes = record instanceof Prepared held ? held.part().encodedWrites().length() : 0;
+    RECORDS.put(memtable, MetaKey.TRANSACTION.with(TransactionId.CODEC.encode(id)), record, bytes);
+  }
+}

@@ -1,0 +1,27 @@
+package io.quorate.store.etcd.lease;
+
+import io.quorate.base.Codec;
+import io.quorate.store.storage.memtable.Memtable;
+import io.quorate.store.storage.memtable.RecordType;
+import io.quorate.store.storage.mvcc.MetaKey;
+import org.jspecify.annotations.Nullable;
+
+/// @param start see [LeaseTime]. It is stored only if it is not 0
+public record Lease(long ttlSeconds, long start) {
+  private static final Codec<Lease> CODEC =
+      Codec.of(
+          (lease, out) -> {
+            out.varint(lease.ttlSeconds);
+            if (lease.start > 0) {
+              out.varint(lease.start);
+            }
+          },
+          in -> new Lease(in.count(), in.remaining() == 0 ? 0 : in.count()));
+
+  public static final RecordType<Lease> RECORDS = RecordType.of(MetaKey.LEASE, CODEC);
+
+  /// @param lease null to delete it
+  public static void put(Memtable memtable, long id, @Nullable Lease lease) {
+    RECORDS.put(memtable, MetaKey.LEASE.with(id), lease, 0);
+  }
+}

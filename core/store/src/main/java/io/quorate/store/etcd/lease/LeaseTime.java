@@ -1,0 +1,56 @@
+package io.quorate.store.etcd.lease;
+
+import io.quorate.base.Bytes;
+import io.quorate.base.Codec;
+import io.quorate.base.MalformedException;
+import io.quorate.base.WireReader;
+import io.quorate.base.WireWriter;
+import io.quorate.store.etcd.command.Command;
+
+/// The requests of [LeaseCommands#KEEP_TIME], by which long leases keep their remaining time when
+/// the lessor changes. They need [io.quorate.base.FeatureLevel#LEASE_TICKS].
+///
+/// A group counts *ticks*, and each long lease records the count at its grant or last renewal. Two
+/// ticks are at least [#TICK_SECONDS] apart. So one write per tick serves any number of leases.
+public sealed interface LeaseTime {
+  long TICK_SECONDS = 10;
+
+  /// The shortest TTL of a long lease.
+  long LONG_SECONDS = 120;
+
+  /// The lessor has waited for [#TICK_SECONDS] since it saw the previous tick. It takes effect only
+  /// if it is the next one.
+  record Tick(long number) implements LeaseTime {}
+
+  /// A long lease begins again. It takes effect only if the lessor is still the current one.
+  record Renewal(long lessor, long lease) implements LeaseTime {}
+
+  Codec<LeaseTime> CODEC = Codec.of(LeaseTime::write, LeaseTime::read);
+
+  default Bytes command() {
+    return Command.of(LeaseCommands.KEEP_TIME, CODEC.encode(this)).encode();
+  }
+
+  private static void write(LeaseTime request, WireWriter out) {
+    switch (request) {
+      case Tick(long number) -> {
+        out.u8(1);
+        out.varint(number);
+      }
+      case Renewal(long lessor, long lease) -> {
+        out.u8(2);
+        out.varint(lessor);
+        out.u64(lease);
+      }
+    }
+  }
+
+  private static LeaseTime read(WireReader in) throws MalformedException {
+    int kind = in.u8();
+    return switch (kind) {
+      case 1 -> new Tick(in.count());
+      case 2 -> new Renewal(in.count(), in.u64());
+      default -> throw new MalformedException("unknown command about the time of leases: " + kind);
+    };
+  }
+}

@@ -1,0 +1,30 @@
+package io.quorate.store.etcd.lease;
+
+import io.quorate.base.Codec;
+
+/// The request of [LeaseCommands#BECOME_LESSOR]: makes a node the lessor, which keeps the time of
+/// leases. It takes effect only if its number is one more than the current one.
+///
+/// Log entries never contain clock values. Only the lessor measures time, and its number tells
+/// which measurement an expiry is based on.
+///
+/// @param number 0 if there was no lessor yet
+/// @param node the lessor's id
+/// @param incarnation which start of that node: after a restart it has measured nothing
+public record Lessorship(long number, long node, long incarnation) {
+  public static final Lessorship NONE = new Lessorship(0, 0, 0);
+
+  public static final Codec<Lessorship> CODEC =
+      Codec.of(
+          (lessorship, out) -> {
+            out.varint(lessorship.number);
+            out.u64(lessorship.node);
+            out.varint(lessorship.incarnation);
+          },
+          in -> new Lessorship(in.count(), in.u64(), in.count()));
+
+  /// The successor of this lessorship.
+  public Lessorship next(long byNode, long inIncarnation) {
+    return new Lessorship(number + 1, byNode, inIncarnation);
+  }
+}

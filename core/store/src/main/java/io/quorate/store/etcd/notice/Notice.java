@@ -1,0 +1,67 @@
+package io.quorate.store.etcd.notice;
+
+import io.quorate.base.Codec;
+import io.quorate.base.MalformedException;
+import io.quorate.base.WireReader;
+import io.quorate.base.WireWriter;
+import io.quorate.store.etcd.request.Footprint;
+import io.quorate.store.storage.mvcc.KeyRange;
+
+/// The request of `NoticeCommands.ANNOUNCE`: asks all nodes to delay some new requests. The
+/// response is the position of the command (8 bytes).
+///
+/// A notice changes no state, and no result depends on it. So it needs no feature level: an earlier
+/// version rejects the unknown command, and has the same state afterwards.
+public sealed interface Notice {
+  /// A request keeps meeting locks on these keys. New transactions wait before they lock them.
+  record Claim(Footprint keys) implements Notice {}
+
+  /// A backup needs a moment without writes. New writes wait in all groups, at most for this time.
+  record Pause(long nanos) implements Notice {}
+
+  /// Ends the notice at this position.
+  record Release(long position) implements Notice {}
+
+  /// Is called while a notice is applied, also when the log is replayed.
+  interface Observer {
+    void onNotice(long position, Notice notice);
+  }
+
+  Codec<Notice> CODEC =
+      new Codec<>() {
+        private static final int CLAIM = 1;
+        private static final int RELEASE = 2;
+        private static final int PAUSE = 3;
+
+        @Override
+        public void write(Notice notice, WireWriter out) {
+          switch (notice) {
+            case Claim(var keys) -> {
+              out.u8(CLAIM);
+              KeyRange.LIST_CODEC.write(keys.read().ranges(), out);
+              KeyRange.LIST_CODEC.write(keys.written().ranges(), out);
+            }
+            case Pause(long nanos) -> {
+              out.u8(PAUSE);
+              out.varint(nanos);
+            }
+            case Release(long position) -> {
+              out.u8(RELEASE);
+              out.u64(position);
+            }
+          }
+        }
+
+        @Override
+        public Notice read(WireReader in) throws MalformedException {
+          int kind = in.u8();
+          return switch (kind) {
+            case CLAIM ->
+                new Claim(Footprint.of(KeyRange.LIST_CODEC.read(in), KeyRange.LIST_CODEC.read(in)));
+            case PAUSE -> new Pause(in.count());
+            case RELEASE -> new Release(in.u64());
+            default -> throw new MalformedException("unknown kind of notice: " + kind);
+          };
+        }
+      };
+}

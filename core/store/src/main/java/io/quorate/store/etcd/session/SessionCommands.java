@@ -1,0 +1,42 @@
+package io.quorate.store.etcd.session;
+
+import io.quorate.api.errors.Failure;
+import io.quorate.base.WireReader;
+import io.quorate.store.etcd.command.Action;
+import io.quorate.store.etcd.command.CommandType;
+import io.quorate.store.etcd.command.Subject;
+import java.util.Set;
+
+/// The commands about sessions. [Sessions#apply] handles the numbers that any command may have.
+public final class SessionCommands {
+  public static final Subject<Sessions> SUBJECT = new Subject<>(Sessions.class, Sessions::new);
+
+  public static final CommandType OPEN =
+      SUBJECT
+          .ofClients(10, "OpenSession", bytes -> new Open(new WireReader(bytes).u64()))
+          .withKeys(Open.class)
+          .answers(Sessions::open);
+
+  /// Ensures that the command with this number in the session has taken effect or never does.
+  public static final CommandType SETTLE = withoutRequest(11, "Settle");
+
+  /// Only acknowledges answers of the session.
+  public static final CommandType ACKNOWLEDGE = withoutRequest(12, "Acknowledge");
+
+  /// Opens a session that ends with a lease. The request is the lease's id (8 bytes).
+  record Open(long lease) implements Action.Naming {
+    @Override
+    public void declareLeases(Set<Long> leases) {
+      leases.add(lease);
+    }
+  }
+
+  private SessionCommands() {}
+
+  /// Such a command reaches its handler only if it names no session.
+  private static CommandType withoutRequest(int number, String label) {
+    return SUBJECT
+        .ofClients(number, label, bytes -> bytes)
+        .changes((_, _) -> Failure.SESSION_ENDED);
+  }
+}

@@ -1,0 +1,28 @@
+package io.quorate.store.etcd.session;
+
+import io.quorate.base.Codec;
+import io.quorate.store.storage.memtable.Memtable;
+import io.quorate.store.storage.memtable.RecordType;
+import io.quorate.store.storage.mvcc.MetaKey;
+import org.jspecify.annotations.Nullable;
+
+/// What is stored for a session in addition to its answers.
+///
+/// @param lease the session ends with this lease
+/// @param acknowledged commands up to this number have no effect any more
+public record SessionState(long lease, long acknowledged) {
+  public static final Codec<SessionState> CODEC =
+      Codec.of(
+          (state, out) -> {
+            out.u64(state.lease);
+            out.varint(state.acknowledged);
+          },
+          in -> new SessionState(in.u64(), in.count()));
+
+  public static final RecordType<SessionState> RECORDS = RecordType.of(MetaKey.SESSION, CODEC);
+
+  /// @param state null if the session has ended
+  public static void put(Memtable memtable, long id, @Nullable SessionState state) {
+    RECORDS.put(memtable, MetaKey.SESSION.with(id), state, 0);
+  }
+}

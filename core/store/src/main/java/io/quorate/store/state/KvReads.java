@@ -1,0 +1,374 @@
+package io.quorate.store.state;
+
+import io.quorate.api.errors.Failure;
+import io.quorate.base.Bytes;
+import io.quorate.store.etcd.command.ApplyContext;
+import io.quorate.store.etcd.commit.ReadCheck;
+import io.quorate.store.etcd.hash.HashJobs;
+import io.quorate.store.etcd.hash.HashOutcome;
+import io.quorate.store.etcd.keys.Transaction;
+import io.quorate.store.etcd.query.PartOutcome;
+import io.quorate.store.etcd.query.Query;
+import io.quorate.store.etcd.query.RangePart;
+import io.quorate.store.etcd.query.RangeQuery;
+import io.quorate.store.etcd.query.ResponseBudget;
+import io.quorate.store.etcd.query.Responses;
+import io.quorate.store.etcd.request.Outcome;
+import io.quorate.store.etcd.request.Request;
+import io.quorate.store.etcd.request.SeenRange;
+import io.quorate.store.etcd.watch.HeldHistories;
+import io.quorate.store.etcd.watch.HeldHistory;
+import io.quorate.store.etcd.watch.History;
+import io.quorate.store.state.apply.Fetcher;
+import io.quorate.store.state.apply.ReadSet;
+import io.quorate.store.storage.Layers;
+import io.quorate.store.storage.mvcc.KeySet;
+import io.quorate.store.storage.mvcc.Keys;
+import io.quorate.store.storage.mvcc.Meta.Revisions;
+import io.quorate.store.storage.mvcc.StoreView;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/// Answers reads: at once if all is in memory, otherwise on a worker. A read sees what is applied
+/// on this node, so the caller ensures that this is recent enough.
+///
+/// Each `then` is called on the loop. Any thread may ask `isAbandoned`. Once that is true, the read
+/// stops and fails.
+public final class KvReads {
+  /// Limit of pending reads, because each holds its request in memory. Further reads are rejected.
+  private static final int MAX_PENDING_READS = 10_000;
+
+  private static final Outcome REFUSED = new Outcome.Failed(Failure.TOO_MANY_REQUESTS);
+  private static final Outcome DENIED = new Outcome.Failed(Failure.PERMISSION_DENIED);
+
+  private final Layers layers;
+  private final SnapshotReads reads;
+  private final HashJobs hashJobs;
+  private final long responseBytes;
+  private final Supplier<Revisions> revisions;
+  private final Fetcher fetcher;
+  private final HeldHistories heldHistories;
+  private final Supplier<@Nullable Failure> deletion;
+  private int pendingReads;
+
+  /// @param deletion gives the failure of all reads once the store is deleted, and null before
+  KvReads(ApplyContext context, Fetcher fetcher, Supplier<@Nullable Failure> deletion) {
+    var storage = context.storage();
+    this.layers = storage.layers();
+    this.hashJobs = context.get(HashJobs.class);
+    this.reads =
+        new SnapshotReads(layers, storage.limits().shortReadSteps(), storage::scanSpansIfNeeded);
+    this.responseBytes = storage.limits().responseBytes();
+    this.revisions = storage::revisions;
+    this.fetcher = fetcher;
+    this.heldHistories =
+        new HeldHistories(layers.engine(), layers.readers().background(), layers.flusher());
+    this.deletion = deletion;
+  }
+
+  /// Ends the work that no caller waits for.
+  void stop() {
+    hashJobs.stop();
+    heldHistories.stop();
+  }
+
+  /// Starts a read that is answered after this call.
+  ///
+  /// @param failed makes the answer if the store is deleted, or has too many pending reads
+  /// @param read receives the callback for the answer
+  private <T> void begin(
+      Consumer<T> then, Function<Failure, T> failed, Consumer<Consumer<T>> read) {
+    var deleted = deletion.get();
+    if (deleted != null || pendingReads >= MAX_PENDING_READS) {
+      then.accept(failed.apply(deleted == null ? Failure.TOO_MANY_REQUESTS : deleted));
+      return;
+    }
+    pendingReads++;
+    read.accept(answer -> {
+      pendingReads--;
+      then.accept(answer);
+    });
+  }
+
+  private void begin(Consumer<Outcome> then, Consumer<Consumer<Outcome>> read) {
+    begin(then, Outcome.Failed::new, read);
+  }
+
+  /// Starts a read of a snapshot.
+  private void submit(
+      Function<StoreView, Outcome> work, BooleanSupplier isAbandoned, Consumer<Outcome> then) {
+    begin(then, last -> reads.submit(work, isAbandoned, REFUSED, last));
+  }
+
+  /// Answers a range request. A read of the newest version of a single key is answered within this
+  /// call if the key is in memory.
+  public void range(Request.Range range, BooleanSupplier isAbandoned, Consumer<Outcome> then) {
+    var deleted = deletion.get();
+    if (deleted != null) {
+      then.accept(new Outcome.Failed(deleted));
+    } else if (range.revision() > revisions.get().newest()) {
+      then.accept(new Outcome.Failed(Failure.FUTURE_REVISION));
+    } else if (range.keys().isSingle() && isOfNewest(range)) {
+      newest(range, isAbandoned, then);
+    } else {
+      submit(state -> read(range, state), isAbandoned, then);
+    }
+  }
+
+  /// The same for a caller that never cancels.
+  public void range(Request.Range range, Consumer<Outcome> then) {
+    range(range, () -> false, then);
+  }
+
+  private boolean isOfNewest(Request.Range range) {
+    return range.revision() <= 0 || range.revision() == revisions.get().newest();
+  }
+
+  /// Reads the newest version of one key: at once if it is in memory, otherwise after fetching it.
+  private void newest(Request.Range range, BooleanSupplier isAbandoned, Consumer<Outcome> then) {
+    if (layers.keys().isInMemory(range.key(), true)) {
+      layers.cache().onRead(range.key(), layers.memtables().newest(range.key()));
+      then.accept(newest(range));
+    } else if (layers.cache().canHold(range.key())) {
+      begin(then, last -> fetchNewest(range, isAbandoned, last));
+    } else {
+      submit(state -> read(range, state), isAbandoned, then);
+    }
+  }
+
+  private void fetchNewest(
+      Request.Range range, BooleanSupplier isAbandoned, Consumer<Outcome> then) {
+    fetcher.fetch(
+        ReadSet.values(layers.keys(), List.of(range.key())),
+        () -> {
+          // A write may have been applied meanwhile.
+          if (isOfNewest(range) && layers.keys().isInMemory(range.key(), true)) {
+            then.accept(newest(range));
+          } else {
+            reads.submit(state -> read(range, state), isAbandoned, REFUSED, then);
+          }
+        });
+  }
+
+  private Outcome newest(Request.Range range) {
+    return answer(range, layers.keys(), Keys.NEWEST, revisions.get().newest());
+  }
+
+  private Outcome answer(Request.Range range, Keys from, long revision, long newest) {
+    var body = RangeQuery.body(range, from, revision, new ResponseBudget(responseBytes));
+    return body == null
+        ? new Outcome.Failed(Failure.RESPONSE_TOO_LARGE)
+        : new Outcome.Done(newest, body);
+  }
+
+  private Outcome read(Request.Range range, StoreView state) {
+    long revision = Keys.NEWEST;
+    if (range.revision() > 0) {
+      revision = range.revision();
+      var failure = RangeQuery.check(revision, state.revisions());
+      if (failure != null) {
+        return new Outcome.Failed(failure);
+      }
+    }
+    return answer(range, state.keys(), revision, state.revisions().newest());
+  }
+
+  /// Answers a query, within this call if its keys are in memory.
+  ///
+  /// @param answer gets null if the store is deleted or has too many reads, or if the query is
+  ///   abandoned
+  public <T> void query(Query<T> query, BooleanSupplier isAbandoned, Consumer<@Nullable T> answer) {
+    Consumer<Optional<T>> then = result -> answer.accept(result.orElse(null));
+    var keys = query.keys();
+    if (keys == null || deletion.get() != null) {
+      begin(then, _ -> Optional.empty(), last -> reads.submit(query, isAbandoned, last));
+    } else if (areInMemory(keys)) {
+      then.accept(fromMemory(query, keys));
+    } else {
+      begin(then, _ -> Optional.empty(), last -> fetchFor(query, keys, isAbandoned, last));
+    }
+  }
+
+  private boolean areInMemory(List<Bytes> keys) {
+    return keys.stream().allMatch(key -> layers.keys().isInMemory(key, true));
+  }
+
+  private <T> Optional<T> fromMemory(Query<T> query, List<Bytes> keys) {
+    keys.forEach(key -> layers.cache().onRead(key, layers.memtables().newest(key)));
+    return Optional.of(query.answer(layers.keys(), revisions.get().newest()));
+  }
+
+  private <T> void fetchFor(
+      Query<T> query, List<Bytes> keys, BooleanSupplier isAbandoned, Consumer<Optional<T>> then) {
+    fetcher.fetch(
+        ReadSet.values(layers.keys(), keys),
+        () -> {
+          if (areInMemory(keys)) {
+            then.accept(fromMemory(query, keys));
+          } else {
+            reads.submit(query, isAbandoned, then);
+          }
+        });
+  }
+
+  /// Reads one part of a range that is in key order and has no filters.
+  ///
+  /// @param place the end of the previous part; null for the first part
+  public void rangePart(
+      Request.Range range,
+      RangePart.@Nullable Place place,
+      RangePart.Size size,
+      BooleanSupplier isAbandoned,
+      Consumer<PartOutcome> then) {
+    PartOutcome refused = new PartOutcome.Failed(Failure.TOO_MANY_REQUESTS);
+    begin(
+        then,
+        PartOutcome.Failed::new,
+        last ->
+            reads.submit(
+                state -> RangePart.read(range, place, size, state), isAbandoned, refused, last));
+  }
+
+  /// Answers a read-only transaction at a single revision.
+  public void read(Request.Txn txn, BooleanSupplier isAbandoned, Consumer<Outcome> then) {
+    if (!txn.isReadOnly()) {
+      throw new IllegalArgumentException("a transaction that writes must be applied as a command");
+    }
+    submit(
+        state ->
+            Transaction.read(
+                txn, state.keys(), state.revisions(), new ResponseBudget(responseBytes)),
+        isAbandoned,
+        then);
+  }
+
+  /// Checks whether the keys that a transaction has read were unchanged ever since.
+  public void confirm(List<SeenRange> seen, BooleanSupplier isAbandoned, Consumer<Outcome> then) {
+    submit(
+        state ->
+            ReadCheck.wasNeverChanged(seen, state)
+                ? new Outcome.Done(state.revisions().newest(), Bytes.EMPTY)
+                : new Outcome.Failed(Failure.TRANSACTION_CONFLICT),
+        isAbandoned,
+        then);
+  }
+
+  /// Reads the keys attached to a lease, encoded as the end of a `LeaseTimeToLiveResponse`.
+  ///
+  /// @param readable the call is denied if the lease has another key
+  public void leaseKeys(
+      long id, KeySet readable, BooleanSupplier isAbandoned, Consumer<Outcome> then) {
+    submit(
+        state -> isWithin(state.keys().attached(id), readable) ? leaseKeys(id, state) : DENIED,
+        isAbandoned,
+        then);
+  }
+
+  /// Checks that the keys of all leases are readable.
+  ///
+  /// @param then gets a denial if they are not
+  public void checkLeasedKeys(
+      KeySet readable, BooleanSupplier isAbandoned, Consumer<Outcome> then) {
+    submit(
+        state ->
+            isWithin(state.keys().attachedToAny(), readable)
+                ? new Outcome.Done(state.revisions().newest(), Bytes.EMPTY)
+                : DENIED,
+        isAbandoned,
+        then);
+  }
+
+  /// Closes the walk.
+  private static boolean isWithin(Keys.Walk keys, KeySet readable) {
+    try (keys) {
+      boolean isAll = readable.gaps().isEmpty();
+      while (!isAll && keys.next()) {
+        if (!readable.contains(keys.key())) {
+          return false;
+        }
+      }
+      return true;
+    }
+  }
+
+  private Outcome leaseKeys(long id, StoreView state) {
+    try (var walk = state.keys().attached(id)) {
+      var body = Responses.leaseKeys(walk, new ResponseBudget(responseBytes));
+      return body == null
+          ? new Outcome.Failed(Failure.RESPONSE_TOO_LARGE)
+          : new Outcome.Done(state.revisions().newest(), body);
+    }
+  }
+
+  /// Computes the hash of all changes up to a revision. For the revision of a recent compaction,
+  /// returns the hash from before that compaction.
+  ///
+  /// @param revision 0 or less: the newest
+  public void hash(long revision, BooleanSupplier isAbandoned, Consumer<HashOutcome> then) {
+    begin(then, HashOutcome.Failed::new, last -> hashJobs.hash(revision, isAbandoned, last));
+  }
+
+  /// Computes the body of a `HashResponse`: a hash of the store's whole content.
+  public void hashAll(BooleanSupplier isAbandoned, Consumer<Outcome> then) {
+    begin(
+        then,
+        last ->
+            reads.submitInBackground(
+                state ->
+                    new Outcome.Done(
+                        state.revisions().newest(), Responses.hash(StateHashes.ofAll(state))),
+                isAbandoned,
+                REFUSED,
+                last));
+  }
+
+  /// Reads the changes since a revision, from a state that includes everything applied before this
+  /// call.
+  ///
+  /// @param read is called once by the reader, off the loop
+  /// @param then takes its result, on the loop, unless the store is deleted
+  public <T> void history(long from, Function<History, T> read, Consumer<T> then) {
+    if (deletion.get() != null) {
+      return;
+    }
+    reads.submitInBackground(
+        state -> {
+          try (var history = new History(state, from)) {
+            return read.apply(history);
+          }
+        },
+        then);
+  }
+
+  /// The same as [#hash] for a caller that never cancels.
+  public void hash(long revision, Consumer<HashOutcome> then) {
+    hash(revision, () -> false, then);
+  }
+
+  /// The revision of the latest compaction with a stored hash, see [#hash]; -1 if there is none.
+  public long lastHashedCompaction() {
+    return hashJobs.lastCompaction();
+  }
+
+  /// Holds the history as it is now. The caller has to release it.
+  ///
+  /// @return null if the store is deleted or closed
+  public @Nullable HeldHistory holdHistory() {
+    return heldHistories.isStopped() ? null : heldHistories.hold(revisions.get());
+  }
+
+  /// The number of held histories that are not released. For simulations and tests.
+  public int heldHistories() {
+    return heldHistories.size();
+  }
+
+  /// The maximum size of a response.
+  public long responseBytes() {
+    return responseBytes;
+  }
+}

@@ -1,0 +1,116 @@
+package io.quorate.store.state;
+
+import io.quorate.api.errors.Failure;
+import io.quorate.base.FeatureLevel;
+import io.quorate.replica.DiskRoom;
+import io.quorate.replica.StateMachine.Image;
+import io.quorate.store.cluster.users.CommandAuthorizer;
+import io.quorate.store.etcd.command.ApplyContext;
+import io.quorate.store.etcd.command.Registry;
+import io.quorate.store.etcd.keys.WriteCounts;
+import io.quorate.store.etcd.lease.LeaseObserver;
+import io.quorate.store.etcd.watch.WriteObserver;
+import io.quorate.store.state.apply.ApplyGate;
+import io.quorate.store.state.apply.Dispatcher;
+import io.quorate.store.state.apply.Fetcher;
+import io.quorate.store.state.snapshot.BulkImage;
+import io.quorate.store.state.snapshot.StoreImage;
+import io.quorate.store.storage.Storage;
+import io.quorate.store.storage.StoreLimits;
+import io.quorate.store.storage.StorePorts;
+import io.quorate.store.storage.engine.SharedEngine;
+import io.quorate.store.zookeeper.TreeChange;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/// The state on one engine: everything that is replaced when an image is installed.
+public final class KvState {
+  private final Storage storage;
+  private final ApplyContext context;
+  private final Dispatcher dispatcher;
+  private final ApplyGate gate;
+  private final KvReads reads;
+
+  /// What all states of a store share.
+  ///
+  /// @param observers are told of changes
+  /// @param deletion gives the failure of all reads once the store is deleted, and null before
+  public record Shared(
+      StorePorts ports,
+      StoreLimits limits,
+      DiskRoom disk,
+      WriteCounts counts,
+      Registry observers,
+      Supplier<@Nullable Failure> deletion) {}
+
+  public KvState(Shared shared, SharedEngine engine) {
+    var limits = shared.limits;
+    this.storage =
+        new Storage(shared.ports, limits, shared.disk, engine, shared.counts::addDeletes);
+    this.context = new ApplyContext(storage, shared.observers);
+    context.provide(WriteCounts.class, shared.counts);
+    this.dispatcher = new Dispatcher(context);
+    var reader = shared.ports.readers().lookups().getLast();
+    var fetcher = new Fetcher(engine, reader, storage.layers().cache(), limits.loopKeys());
+    this.gate = new ApplyGate(context, fetcher);
+    this.reads = new KvReads(context, fetcher, shared.deletion);
+    storage.start();
+  }
+
+  public Storage storage() {
+    return storage;
+  }
+
+  public ApplyContext context() {
+    return context;
+  }
+
+  public Dispatcher dispatcher() {
+    return dispatcher;
+  }
+
+  public ApplyGate gate() {
+    return gate;
+  }
+
+  public KvReads reads() {
+    return reads;
+  }
+
+  /// Tells the observers that this state has replaced another one.
+  public void announce() {
+    var observers = context.observers();
+    observers.tell(CommandAuthorizer.Observer.class, CommandAuthorizer.Observer::onMinVersion);
+    observers.tell(TreeChange.Observer.class, by -> by.accept(new TreeChange.Replacement()));
+    observers.tell(WriteObserver.class, WriteObserver::onReplace);
+    observers.tell(LeaseObserver.class, LeaseObserver::onReplace);
+  }
+
+  /// Takes an image in the format that all nodes can read.
+  public void image(Consumer<Image> taken) {
+    if (context.hasLevel(FeatureLevel.BULK_IMAGES)) {
+      storage.snapshot(
+          BulkImage::new, image -> taken.accept(image.using(storage.layers().engine())));
+    } else {
+      storeImage(taken::accept);
+    }
+  }
+
+  public void storeImage(Consumer<StoreImage> taken) {
+    storage.snapshot(
+        StoreImage::new, image -> taken.accept(image.using(storage.layers().engine())));
+  }
+
+  public long digest() {
+    return StateHashes.digest(context, dispatcher);
+  }
+
+  /// Stops the use of this state. Pending reads are still answered from it.
+  ///
+  /// @param delete whether to delete its data as well
+  public void retire(boolean delete) {
+    reads.stop();
+    storage.retire(delete);
+  }
+}

@@ -1,0 +1,199 @@
+package io.quorate.store.state;
+
+import static java.util.Objects.requireNonNull;
+
+import io.quorate.base.Bytes;
+import io.quorate.replica.Worker;
+import io.quorate.store.etcd.query.Query;
+import io.quorate.store.etcd.request.Outcome;
+import io.quorate.store.storage.Layers;
+import io.quorate.store.storage.engine.Engine;
+import io.quorate.store.storage.engine.LimitedView;
+import io.quorate.store.storage.mvcc.StoreView;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.ToLongFunction;
+import org.jspecify.annotations.Nullable;
+
+/// Runs reads outside the loop. Each sees a snapshot of the engine that includes everything applied
+/// before the read was submitted.
+///
+/// The cost of a read is not known in advance. So it is first tried as a short read, with a limit
+/// on its work. If it reaches the limit, it starts again in the next lane, which has other workers
+/// and a higher limit. A list whose size the spans know leaves a lane before it has read a key. A
+/// read whose caller has gone stops, whether it waits or runs.
+final class SnapshotReads {
+  /// How many short reads share one snapshot. Under load this saves a thread hand-off per read.
+  private static final int MAX_BATCH = 64;
+
+  /// Once the answers reach this size, the remaining reads wait for the next snapshot.
+  private static final long MAX_BATCH_BYTES = 1 << 20;
+
+  /// A page may take this many times the work of a short read.
+  private static final int PAGE_FACTOR = 4;
+
+  /// @param giveUp answers an abandoned read
+  /// @param bytesOf gives the size of a result
+  private record Read<T>(
+      Function<StoreView, T> work,
+      ToLongFunction<T> bytesOf,
+      Consumer<T> then,
+      BooleanSupplier isAbandoned,
+      Runnable giveUp) {
+    Read(
+        Function<StoreView, T> work,
+        Consumer<T> then,
+        BooleanSupplier isAbandoned,
+        Runnable giveUp) {
+      this(
+          work,
+          result -> result instanceof Outcome.Done(_, Bytes body) ? body.length() : 0,
+          then,
+          isAbandoned,
+          giveUp);
+    }
+
+    Answer answer(StoreView state) {
+      var result = work.apply(state);
+      return new Answer(bytesOf.applyAsLong(result), () -> then.accept(result));
+    }
+  }
+
+  /// @param handOver runs on the loop
+  private record Answer(long bytes, Runnable handOver) {}
+
+  private final Layers layers;
+  private final Runnable afterReads;
+  private final Lane lookups;
+
+  private final Lane background;
+
+  /// @param shortSteps the work of a short read, see [LimitedView]
+  /// @param afterReads runs whenever reads were answered
+  SnapshotReads(Layers layers, long shortSteps, Runnable afterReads) {
+    this.layers = layers;
+    this.afterReads = afterReads;
+    var readers = layers.readers();
+    var scans = new Lane(readers.scans(), 1, Long.MAX_VALUE, null);
+    var pages = new Lane(List.of(readers.pages()), MAX_BATCH, PAGE_FACTOR * shortSteps, scans);
+    this.lookups = new Lane(readers.lookups(), MAX_BATCH, shortSteps, pages);
+    this.background = new Lane(List.of(readers.background()), 1, Long.MAX_VALUE, null);
+  }
+
+  /// Runs a read, and passes the result back on the loop.
+  ///
+  /// @param work has no side effects, because it may be aborted and run again
+  /// @param isAbandoned is asked by the worker
+  /// @param otherwise the result of an abandoned read
+  <T> void submit(
+      Function<StoreView, T> work, BooleanSupplier isAbandoned, T otherwise, Consumer<T> then) {
+    var read = new Read<>(work, then, isAbandoned, () -> then.accept(otherwise));
+    layers.flusher().whenFlushed(() -> lookups.add(read));
+  }
+
+  /// The same for a query, which gives nothing if it is abandoned.
+  <T> void submit(Query<T> query, BooleanSupplier isAbandoned, Consumer<Optional<T>> then) {
+    var read =
+        new Read<T>(
+            state -> query.answer(state.keys(), state.revisions().newest()),
+            query::bytesOf,
+            result -> then.accept(Optional.of(result)),
+            isAbandoned,
+            () -> then.accept(Optional.empty()));
+    layers.flusher().whenFlushed(() -> lookups.add(read));
+  }
+
+  /// Runs a read exactly once, apart from the reads of keys.
+  <T> void submitInBackground(Function<StoreView, T> work, Consumer<T> then) {
+    layers
+        .flusher()
+        .whenFlushed(() -> background.add(new Read<>(work, then, () -> false, () -> {})));
+  }
+
+  /// The same for a read that stops when its caller has gone.
+  <T> void submitInBackground(
+      Function<StoreView, T> work, BooleanSupplier isAbandoned, T otherwise, Consumer<T> then) {
+    var read = new Read<>(work, then, isAbandoned, () -> then.accept(otherwise));
+    layers.flusher().whenFlushed(() -> background.add(read));
+  }
+
+  /// Reads that wait for the same workers.
+  private final class Lane {
+    private final ArrayDeque<Worker> idle;
+    private final int batchSize;
+    private final long steps;
+    private final @Nullable Lane next;
+    private final ArrayDeque<Read<?>> waiting = new ArrayDeque<>();
+
+    /// @param steps the work that a read may do
+    /// @param next takes the reads that need more; null if there is no limit
+    Lane(List<Worker> workers, int batchSize, long steps, @Nullable Lane next) {
+      this.next = next;
+      this.idle = new ArrayDeque<>(workers);
+      this.batchSize = batchSize;
+      this.steps = steps;
+    }
+
+    void add(Read<?> read) {
+      waiting.addLast(read);
+      readNext();
+    }
+
+    private void readNext() {
+      while (!idle.isEmpty() && !waiting.isEmpty()) {
+        var worker = idle.removeFirst();
+        var reads = new ArrayList<Read<?>>();
+        while (reads.size() < batchSize && !waiting.isEmpty()) {
+          reads.add(waiting.removeFirst());
+        }
+        layers
+            .engine()
+            .run(worker, from -> answers(from, reads), done -> onAnswered(worker, reads, done));
+      }
+    }
+
+    /// Answers at least the first of these reads. A batch ends after the work that one read may do,
+    /// so that fetches for the same worker do not wait long.
+    private List<Answer> answers(Engine from, List<Read<?>> reads) {
+      var answers = new ArrayList<Answer>();
+      try (var snapshot = from.snapshot()) {
+
+        var limited = new LimitedView(snapshot);
+        var state = layers.spans().view(limited);
+        long bytes = 0;
+        long done = 0;
+        for (int i = 0; i < reads.size() && bytes < MAX_BATCH_BYTES && done < steps; i++) {
+          limited.allow(steps, reads.get(i).isAbandoned);
+          var answer = attempt(reads.get(i), state);
+          answers.add(answer);
+          bytes += answer.bytes;
+          done += steps - limited.stepsLeft();
+        }
+      }
+      return answers;
+    }
+
+    private Answer attempt(Read<?> read, StoreView state) {
+      try {
+        return read.isAbandoned.getAsBoolean() ? new Answer(0, read.giveUp) : read.answer(state);
+      } catch (LimitedView.ExceededException e) {
+        return new Answer(
+            0,
+            read.isAbandoned.getAsBoolean() ? read.giveUp : () -> requireNonNull(next).add(read));
+      }
+    }
+
+    private void onAnswered(Worker worker, List<Read<?>> reads, List<Answer> answers) {
+      idle.addFirst(worker);
+      reads.subList(answers.size(), reads.size()).reversed().forEach(waiting::addFirst);
+      readNext();
+      answers.forEach(answer -> answer.handOver.run());
+      afterReads.run();
+    }
+  }
+}

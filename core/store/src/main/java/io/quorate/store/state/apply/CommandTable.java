@@ -1,0 +1,94 @@
+package io.quorate.store.state.apply;
+
+import static io.quorate.base.InvariantException.require;
+
+import io.quorate.base.Bytes;
+import io.quorate.base.MalformedException;
+import io.quorate.base.WireReader;
+import io.quorate.store.cluster.directory.DirectoryCommands;
+import io.quorate.store.cluster.directory.GroupChanges;
+import io.quorate.store.cluster.restore.GroupLoader;
+import io.quorate.store.cluster.users.UserCommands;
+import io.quorate.store.etcd.alarm.Alarms;
+import io.quorate.store.etcd.command.Action;
+import io.quorate.store.etcd.command.Command;
+import io.quorate.store.etcd.command.CommandType;
+import io.quorate.store.etcd.command.Subject;
+import io.quorate.store.etcd.commit.TransactionCommands;
+import io.quorate.store.etcd.compaction.CompactionCommands;
+import io.quorate.store.etcd.keys.KeyCommands;
+import io.quorate.store.etcd.lease.LeaseCommands;
+import io.quorate.store.etcd.notice.NoticeCommands;
+import io.quorate.store.etcd.session.SessionCommands;
+import io.quorate.store.zookeeper.Tree;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/// All subjects of a store, and their commands by number.
+public final class CommandTable {
+  /// In the order in which they are opened.
+  static final List<Subject<?>> SUBJECTS =
+      List.of(
+          Alarms.SUBJECT,
+          NoticeCommands.SUBJECT,
+          LeaseCommands.SUBJECT,
+          KeyCommands.SUBJECT,
+          CompactionCommands.SUBJECT,
+          SessionCommands.SUBJECT,
+          TransactionCommands.SUBJECT,
+          UserCommands.SUBJECT,
+          DirectoryCommands.SUBJECT,
+          GroupChanges.SUBJECT,
+          GroupLoader.SUBJECT,
+          Tree.SUBJECT);
+
+  private static final @Nullable CommandType[] BY_NUMBER = new CommandType[1 << Byte.SIZE];
+
+  static {
+    for (var type : types()) {
+      require(BY_NUMBER[type.number()] == null, "two commands have the number %s", type.number());
+      BY_NUMBER[type.number()] = type;
+    }
+  }
+
+  private CommandTable() {}
+
+  /// All types of commands, by number.
+  public static List<CommandType> types() {
+    return SUBJECTS.stream()
+        .flatMap(subject -> subject.commands().stream())
+        .sorted(Comparator.comparingInt(CommandType::number))
+        .toList();
+  }
+
+  /// The type of an encoded command; empty if this version does not know it.
+  public static Optional<CommandType> typeOf(Bytes command) {
+    return Optional.ofNullable(
+        command.isEmpty() ? null : BY_NUMBER[Byte.toUnsignedInt(command.at(0))]);
+  }
+
+  /// @throws MalformedException if this version does not know the encoding
+  public static Command decode(Bytes command) throws MalformedException {
+    var type = typeOf(command).orElse(null);
+    if (type == null) {
+      throw new MalformedException("unknown command type " + new WireReader(command).u8());
+    }
+    return Command.decode(type, command);
+  }
+
+  /// The decoded request of an encoded command; null if this version cannot decode it.
+  public static @Nullable Object requestOf(Bytes command) {
+    try {
+      return decode(command).decodedRequest();
+    } catch (MalformedException e) {
+      return null;
+    }
+  }
+
+  /// The keys and leases that an encoded command names.
+  public static Action actionOf(Bytes command) {
+    return requestOf(command) instanceof Action action ? action : Action.NONE;
+  }
+}

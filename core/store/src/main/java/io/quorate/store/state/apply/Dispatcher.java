@@ -1,0 +1,90 @@
+package io.quorate.store.state.apply;
+
+import io.quorate.api.errors.Failure;
+import io.quorate.base.Bytes;
+import io.quorate.base.MalformedException;
+import io.quorate.base.WireWriter;
+import io.quorate.store.cluster.users.CommandAuthorizer;
+import io.quorate.store.etcd.command.Action;
+import io.quorate.store.etcd.command.ApplyContext;
+import io.quorate.store.etcd.command.Command;
+import io.quorate.store.etcd.command.Subject;
+import io.quorate.store.etcd.keys.KvWrites;
+import io.quorate.store.etcd.lease.LeaseCommands;
+import io.quorate.store.etcd.request.Outcome;
+import io.quorate.store.etcd.session.Sessions;
+import io.quorate.store.zookeeper.TreeChange;
+import java.util.ArrayList;
+import java.util.List;
+
+/// Passes each command to its subject, if its sender, its session and the kind of the group allow
+/// it.
+public final class Dispatcher {
+  private final ApplyContext context;
+  private final List<Object> subjects = new ArrayList<>();
+  private final CommandAuthorizer authorizer;
+  private final Sessions sessions;
+
+  /// Opens all subjects.
+  public Dispatcher(ApplyContext context) {
+    this.context = context;
+    CommandTable.SUBJECTS.forEach(subject -> subjects.add(subject.open(context)));
+    this.authorizer = context.get(CommandAuthorizer.class);
+    this.sessions = context.get(Sessions.class);
+    var writes = context.get(KvWrites.class);
+    var ofTree = context.get(TreeChange.Observer.class);
+    context.provide(
+        LeaseCommands.LeasedKeys.class,
+        leases -> KindRules.endLeases(context.kind(), writes, leases, ofTree));
+  }
+
+  /// @param responseNeeded whether a local caller waits for the response
+  public Outcome apply(Bytes command, boolean responseNeeded) {
+    var flusher = context.storage().layers().flusher();
+    long minVersion = authorizer.minVersion();
+    flusher.onCommandStart();
+    var outcome = outcome(command, responseNeeded);
+    context.onCommandEnd(outcome);
+    flusher.onCommandEnd();
+    if (authorizer.minVersion() != minVersion) {
+      context
+          .observers()
+          .tell(CommandAuthorizer.Observer.class, CommandAuthorizer.Observer::onMinVersion);
+    }
+    return outcome;
+  }
+
+  private Outcome outcome(Bytes bytes, boolean responseNeeded) {
+    Command command;
+    try {
+      command = CommandTable.decode(bytes);
+    } catch (MalformedException e) {
+      return new Outcome.Failed(Failure.MALFORMED_REQUEST);
+    }
+    var request = command.decodedRequest();
+    var refusal = authorizer.refusal(command, request instanceof Action keys ? keys : Action.NONE);
+    if (refusal == null) {
+      refusal = KindRules.refusal(context, request);
+    }
+    if (refusal != null) {
+      return new Outcome.Failed(refusal);
+    }
+    context.onCommandStart(command, responseNeeded || command.session() != 0);
+    return command.session() == 0
+        ? command.type().apply(context, request)
+        : sessions.apply(
+            command,
+            context.revision(),
+            responseNeeded ? context.responseBytesLeft() : 0,
+            () -> command.type().apply(context, request));
+  }
+
+  /// Writes the state of the subjects, to compare replicas.
+  public void write(WireWriter out) {
+    for (var subject : subjects) {
+      if (subject instanceof Subject.Digested digested) {
+        digested.write(out);
+      }
+    }
+  }
+}

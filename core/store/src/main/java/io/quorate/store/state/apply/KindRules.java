@@ -1,0 +1,64 @@
+package io.quorate.store.state.apply;
+
+import io.quorate.api.errors.Failure;
+import io.quorate.base.FeatureLevel;
+import io.quorate.store.etcd.command.Action;
+import io.quorate.store.etcd.command.ApplyContext;
+import io.quorate.store.etcd.command.GroupKind;
+import io.quorate.store.etcd.commit.TransactionCommands;
+import io.quorate.store.etcd.keys.KeyCommands.KeyWrite;
+import io.quorate.store.etcd.keys.KvWrites;
+import io.quorate.store.etcd.request.Outcome;
+import io.quorate.store.etcd.request.Request;
+import io.quorate.store.zookeeper.Tree;
+import io.quorate.store.zookeeper.TreeChange;
+import io.quorate.store.zookeeper.TreeCommand;
+import java.util.List;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/// The rules that depend on the [GroupKind]. They stand here, so that etcd's model need not know
+/// trees.
+final class KindRules {
+  private KindRules() {}
+
+  /// Why a decoded request must have no effect; null if it may be applied.
+  static @Nullable Failure refusal(ApplyContext context, @Nullable Object request) {
+    if (!context.hasLevel(FeatureLevel.TREES)) {
+      return request instanceof TreeCommand ? Failure.MALFORMED_REQUEST : null;
+    }
+    boolean isTree = context.kind() == GroupKind.TREE;
+    return switch (request) {
+      case KeyWrite(var op) -> refusal(op, isTree);
+      case Action.OfPart ofPart -> refusal(ofPart.part().writes(), isTree);
+      case Request.LeaseGrant _, TransactionCommands.Reserve _ ->
+          isTree ? Failure.WRITE_IN_TREE : null;
+      case null, default -> null;
+    };
+  }
+
+  private static @Nullable Failure refusal(Request.Op op, boolean isTree) {
+    if (isTree) {
+      return Failure.WRITE_IN_TREE;
+    }
+    return putsMark(op) ? Failure.MARK_OF_TREE : null;
+  }
+
+  private static boolean putsMark(Request.Op op) {
+    return switch (op) {
+      case Request.Put put -> put.key().equals(GroupKind.TREE_MARK);
+      case Request.Txn txn ->
+          txn.success().stream().anyMatch(KindRules::putsMark)
+              || txn.failure().stream().anyMatch(KindRules::putsMark);
+      case Request.DeleteRange _, Request.Range _, Request.Nothing _ -> false;
+    };
+  }
+
+  /// Deletes the keys of leases.
+  static Outcome endLeases(
+      GroupKind kind, KvWrites writes, List<Long> leases, Consumer<TreeChange> observer) {
+    return kind == GroupKind.TREE
+        ? Tree.endSessions(writes, leases, observer)
+        : writes.revoke(leases);
+  }
+}

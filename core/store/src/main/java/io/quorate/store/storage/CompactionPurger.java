@@ -1,0 +1,261 @@
+package io.quorate.store.storage;
+
+import io.quorate.base.Bytes;
+import io.quorate.replica.Worker;
+import io.quorate.store.storage.engine.BackgroundJob;
+import io.quorate.store.storage.engine.Batch;
+import io.quorate.store.storage.engine.Engine;
+import io.quorate.store.storage.engine.Engine.Family;
+import io.quorate.store.storage.engine.EngineView;
+import io.quorate.store.storage.engine.SharedEngine;
+import io.quorate.store.storage.memtable.MemtableFlusher;
+import io.quorate.store.storage.mvcc.KeyValues;
+import io.quorate.store.storage.mvcc.Layout;
+import io.quorate.store.storage.mvcc.Meta;
+import io.quorate.store.storage.mvcc.Meta.PurgeProgress;
+import io.quorate.store.storage.mvcc.Version;
+import io.quorate.store.storage.space.RemovalPacer;
+import io.quorate.store.storage.space.SpaceAccount;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
+
+/// Deletes versions from the engine that a compaction has discarded, in the background.
+///
+/// It walks over the changes between the previous compaction and this one. Each change leads to the
+/// version that it superseded, so the cost depends on the number of changes, not on the number of
+/// keys. Each step stores its progress in the engine, so that the walk continues after a crash.
+///
+/// The walk stops before a pending delete, and lets [DeleteWriter] complete that delete first.
+final class CompactionPurger extends BackgroundJob {
+  /// Changes per step.
+  private static final int STEP = 1000;
+
+  /// A step also ends after this many bytes of keys, because a key may be as long as a request.
+  private static final long STEP_BYTES = 1 << 20;
+
+  /// The result of a step.
+  ///
+  /// @param versions how many it deleted
+  /// @param keptBytes the counted size of the deletions that it has kept
+  private record Step(PurgeProgress now, Batch batch, int versions, long keptBytes) {}
+
+  /// The walk for a compaction has reached the pending delete with this revision.
+  private record Obstacle(long compaction, long delete) {}
+
+  private record Waiter(long compaction, Runnable action) {}
+
+  private final SharedEngine engine;
+  private final Worker storage;
+  private final MemtableFlusher flusher;
+  private final DeleteWriter deletes;
+  private final SpaceAccount account;
+  private final RemovalPacer pacer;
+  private final LongSupplier compacted;
+  private final List<Waiter> waiters = new ArrayList<>();
+
+  private PurgeProgress progress;
+  private @Nullable Obstacle obstacle;
+  private long purgedVersions;
+  private long keptBytes;
+
+  CompactionPurger(
+      SharedEngine engine,
+      Worker storage,
+      MemtableFlusher flusher,
+      DeleteWriter deletes,
+      SpaceAccount account,
+      RemovalPacer pacer,
+      LongSupplier compacted) {
+    this.engine = engine;
+    this.storage = storage;
+    this.flusher = flusher;
+    this.deletes = deletes;
+    this.account = account;
+    this.pacer = pacer;
+    this.compacted = compacted;
+    this.progress = Meta.purgeProgress(engine.engine());
+  }
+
+  @Override
+  protected boolean isNeeded() {
+    return !isDone()
+        && !new Obstacle(compacted.getAsLong(), deletes.firstRevision()).equals(obstacle);
+  }
+
+  @Override
+  protected void begin() {
+    long target = compacted.getAsLong();
+    // The engine must record the compaction first. Otherwise a crash could leave a state that
+    // lacks versions without being compacted. The walk also needs all changes up to the target.
+    flusher.whenFlushed(() -> advance(target));
+  }
+
+  private void advance(long target) {
+    long reachable = Math.min(target, deletes.firstRevision() - 1);
+    if (progress.done() < reachable) {
+      step(reachable);
+    } else {
+      obstacle = new Obstacle(target, deletes.firstRevision());
+      deletes.discardUpTo(Math.min(target - 1, progress.done() + 1));
+      end();
+    }
+  }
+
+  private boolean isDone() {
+    return progress.done() >= compacted.getAsLong();
+  }
+
+  /// Runs an action on the loop once all versions discarded by this compaction are durably deleted.
+  void whenPurged(long compaction, Runnable action) {
+    if (isStopped() || progress.done() >= compaction) {
+      engine.run(
+          storage,
+          to -> {
+            to.sync();
+            return action;
+          },
+          Runnable::run);
+    } else {
+      waiters.add(new Waiter(compaction, action));
+    }
+  }
+
+  /// @param target the compaction to start with, if none is in progress
+  private void step(long target) {
+    boolean isInProgress = progress.target() > progress.done();
+    var from = isInProgress ? progress : next(progress, target);
+    keptBytes = isInProgress ? keptBytes : 0;
+    pacer.whenReady(() -> {
+      long maxBytes = pacer.stepBytes(STEP_BYTES);
+      if (!isStopped()) {
+        engine.run(storage, in -> step(in, from, maxBytes), this::onStep);
+      }
+    });
+  }
+
+  private void onStep(Step step) {
+    var now = step.now;
+    progress = now;
+    purgedVersions += step.versions;
+    keptBytes += step.keptBytes;
+    if (!isStopped()) {
+      pacer.onWritten(step.batch);
+    }
+    if (now.target() > now.done() && !isStopped()) {
+      step(now.target());
+    } else {
+      end();
+    }
+    runWaiters();
+  }
+
+  private void runWaiters() {
+    var due =
+        waiters.stream()
+            .filter(waiter -> isStopped() || waiter.compaction <= progress.done())
+            .toList();
+    waiters.removeAll(due);
+    due.forEach(waiter -> whenPurged(waiter.compaction, waiter.action));
+  }
+
+  /// How many versions were deleted.
+  long purgedVersions() {
+    return purgedVersions + deletes.discardedVersions();
+  }
+
+  /// The counted size of the deletions at the compacted revision, which stay until the next
+  /// compaction. It is 0 until they are known, and after a restart.
+  long keptDeletionBytes() {
+    return isDone() ? keptBytes : 0;
+  }
+
+  /// The last compaction whose discarded versions are deleted.
+  long purged() {
+    return progress.done();
+  }
+
+  @Override
+  public void stop() {
+    super.stop();
+    runWaiters();
+  }
+
+  /// Deletes the versions that the next changes superseded, and deletions older than the compaction
+  /// (etcd-93).
+  private Step step(Engine in, PurgeProgress from, long maxBytes) {
+    long kept = 0;
+    var discarded = new TreeMap<Bytes, Version>();
+    var now = PurgeProgress.upTo(from.target());
+    try (var changes =
+            in.cursor(
+                Family.REV,
+                Layout.revision(from.mod(), from.sub()),
+                Layout.revision(from.target() + 1, 0));
+        var index = in.cursor(Family.IDX, Bytes.EMPTY, null)) {
+      int looked = 0;
+      long bytes = 0;
+      for (; changes.isValid() && looked < STEP && bytes < maxBytes; changes.next(), looked++) {
+        bytes += findDiscarded(changes, index, from.target(), discarded);
+        kept += Layout.mod(changes.key()) == from.target() ? deletionBytes(changes) : 0;
+      }
+      if (changes.isValid()) {
+        var next = changes.key();
+        now = new PurgeProgress(from.done(), from.target(), Layout.mod(next), Layout.sub(next));
+      }
+    }
+    var batch = new Batch();
+    discarded.forEach((entry, version) -> {
+      batch.remove(Family.IDX, entry);
+      batch.remove(Family.REV, Layout.revision(version.mod(), version.sub()));
+    });
+    Meta.putPurgeProgress(batch, now);
+    account.write(batch, -discarded.values().stream().mapToLong(Version::countedBytes).sum());
+    return new Step(now, batch, discarded.size(), kept);
+  }
+
+  /// The counted size of a change if it is a deletion; otherwise 0.
+  private static long deletionBytes(EngineView.Cursor change) {
+    var keyValue = change.value();
+    var version = KeyValues.ofStored(keyValue);
+    return version.isDelete() ? version.ofSize(keyValue.length()).countedBytes() : 0;
+  }
+
+  /// The start of the walk for a compaction. It includes the revision of the previous compaction,
+  /// because the deletions of that revision were kept.
+  private static PurgeProgress next(PurgeProgress before, long target) {
+    return new PurgeProgress(before.done(), target, Math.max(before.done(), 0), 0);
+  }
+
+  /// Finds what a change superseded, and the change itself if it is an old deletion.
+  ///
+  /// @param discarded takes these versions, by their entries in `IDX`
+  /// @return the length of the key
+  private static int findDiscarded(
+      EngineView.Cursor changes,
+      EngineView.Cursor index,
+      long target,
+      Map<Bytes, Version> discarded) {
+    long mod = Layout.mod(changes.key());
+    int sub = Layout.sub(changes.key());
+    var keyValue = changes.value();
+    var version = KeyValues.ofStored(keyValue);
+    // A creation supersedes at most a deletion, and the walk has passed that one already.
+    if (mod < target && version.isCreation()) {
+      return KeyValues.key(keyValue).length();
+    }
+    var escaped = Layout.escaped(KeyValues.key(keyValue));
+    index.seek(Layout.historyBefore(escaped, mod, sub));
+    if (index.isValid() && Layout.escapedKeyOf(index.key()).equals(escaped)) {
+      discarded.put(index.key(), Version.ofStored(index.value()));
+    }
+    if (mod < target && version.isDelete()) {
+      discarded.put(
+          Layout.history(escaped, mod, sub), Version.deleted(mod, sub).ofSize(keyValue.length()));
+    }
+    return escaped.length();
+  }
+}

@@ -1,0 +1,264 @@
+package io.quorate.store.storage;
+
+import static io.quorate.base.InvariantException.require;
+
+import io.quorate.base.FeatureLevel;
+import io.quorate.replica.DiskRoom;
+import io.quorate.replica.Worker;
+import io.quorate.store.storage.engine.BackgroundJob;
+import io.quorate.store.storage.engine.Engine;
+import io.quorate.store.storage.memtable.DeleteSlice;
+import io.quorate.store.storage.mvcc.DeleteRules;
+import io.quorate.store.storage.mvcc.PendingDelete;
+import io.quorate.store.storage.mvcc.PendingDeletes;
+import io.quorate.store.storage.space.RemovalPacer;
+import io.quorate.store.storage.space.SpaceAccount;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.IntConsumer;
+import java.util.function.LongSupplier;
+
+/// Writes the changes of large deletes to the engine in the background, one [DeleteSlice] after the
+/// other. Their commands are applied already, and reads see their effect through [PendingDeletes].
+///
+/// The changes take about as much space as their keys. So a delete waits while the disk has no room
+/// for them. Once a compaction has discarded the delete, its slices only remove the old versions.
+public final class DeleteWriter extends BackgroundJob {
+  /// The space that the slices take or free.
+  ///
+  /// @param compacted gives the compacted revision
+  public record Space(
+      SpaceAccount account, DiskRoom disk, RemovalPacer pacer, LongSupplier compacted) {}
+
+  /// Each read of a key looks at all pending deletes. So with more of them, commands wait, unless
+  /// the slices lack room. One of those commands may be the compaction that makes it.
+  private static final int MAX_PENDING = 64;
+
+  private final Layers layers;
+  private final Worker storage;
+  private final Space space;
+  private final DeleteRules.Slice size;
+  private final LongSupplier featureLevel;
+  private final IntConsumer onCounted;
+
+  /// Run after the next slice.
+  private final List<Runnable> waiters = new ArrayList<>();
+
+  private Runnable onDeleteWritten = () -> {};
+
+  /// The deletes up to this revision write no history.
+  private long discardedUpTo;
+
+  private long discardedVersions;
+
+  /// Whether the first delete waits for room, or for the purge of what precedes it.
+  private boolean isWaiting;
+
+  private boolean isHoldingCommand;
+
+  /// Takes over the deletes that are pending in the engine.
+  ///
+  /// @param onCounted takes the number of deleted keys that no command has counted
+  public DeleteWriter(
+      Layers layers,
+      Worker storage,
+      Space space,
+      DeleteRules.Slice size,
+      LongSupplier featureLevel,
+      IntConsumer onCounted) {
+    this.onCounted = onCounted;
+    this.layers = layers;
+    this.storage = storage;
+    this.space = space;
+    this.size = size;
+    this.featureLevel = featureLevel;
+    layers.memtables().setPending(PendingDeletes.of(layers.engine().engine()));
+  }
+
+  public DeleteRules.Slice sliceSize() {
+    return size;
+  }
+
+  private List<PendingDelete> pending() {
+    return layers.memtables().pending().all();
+  }
+
+  /// Takes the pending deletes of the command that is being applied.
+  public void add(List<PendingDelete> deletes) {
+    if (!deletes.isEmpty()) {
+      layers.memtables().addPending(deletes);
+      startIfNeeded();
+    }
+  }
+
+  public boolean isBusy() {
+    return !pending().isEmpty();
+  }
+
+  /// A lease has been granted. It may have the id of one whose keys are being deleted.
+  public void onGrant(long lease) {
+    if (isEnding(lease)) {
+      require(mayReuseLeases(), "the keys of lease %s are being deleted", lease);
+      layers.memtables().active().addReusedLease(lease);
+    }
+  }
+
+  private boolean mayReuseLeases() {
+    return FeatureLevel.FULL_DISKS.isReachedAt(featureLevel.getAsLong());
+  }
+
+  private boolean isEnding(long lease) {
+    return lease != 0 && pending().stream().anyMatch(delete -> delete.lease() == lease);
+  }
+
+  /// Whether a command may be applied now. If not, `ready` runs after the next slice, so that the
+  /// caller sees the progress.
+  ///
+  /// @param grantedLease gives the lease that the command grants; 0 if it is no grant
+  public boolean admits(LongSupplier grantedLease, Runnable ready) {
+    // An earlier version could not complete a delete whose keys were put again.
+    // A lease with a reused id makes the delete search all keys, so it waits if the delete can end.
+    boolean hasRoom = space.disk.roomBytes() > 0;
+    isHoldingCommand =
+        isBusy()
+            && (!FeatureLevel.BACKGROUND_DELETES.isReachedAt(featureLevel.getAsLong())
+                || (hasRoom && pending().size() > MAX_PENDING)
+                || ((hasRoom || !mayReuseLeases()) && isEnding(grantedLease.getAsLong())));
+    if (isHoldingCommand) {
+      waiters.add(ready);
+      resume();
+    }
+    return !isHoldingCommand;
+  }
+
+  /// Whether the next command waits for slices.
+  public boolean isHoldingCommand() {
+    return isHoldingCommand;
+  }
+
+  /// The revision of the first pending delete; `Long.MAX_VALUE` if there is none.
+  public long firstRevision() {
+    return isBusy() ? pending().getFirst().revision() : Long.MAX_VALUE;
+  }
+
+  /// Sets the action that runs whenever a delete is completely in the engine.
+  public void onDeleteWritten(Runnable action) {
+    onDeleteWritten = action;
+  }
+
+  /// The deletes up to a revision need no history. The engine must have recorded a later
+  /// compaction, and all changes before that revision must be purged.
+  public void discardUpTo(long revision) {
+    discardedUpTo = Math.max(discardedUpTo, revision);
+    resume();
+  }
+
+  /// How many versions the slices of compacted deletes have removed.
+  public long discardedVersions() {
+    return discardedVersions;
+  }
+
+  /// Continues if the first delete has waited, and need not any more.
+  public void resume() {
+    if (isWaiting) {
+      isWaiting = false;
+      writeSlice();
+    }
+  }
+
+  /// The delete that waits for room, if there is one.
+  public Optional<DeleteWait> waitForRoom() {
+    return isWaiting && !isFirstCompacted()
+        ? Optional.of(new DeleteWait(firstRevision(), Math.max(1, space.disk.missingRoomBytes())))
+        : Optional.empty();
+  }
+
+  @Override
+  public void stop() {
+    super.stop();
+    resume();
+  }
+
+  @Override
+  protected boolean isNeeded() {
+    return isBusy();
+  }
+
+  @Override
+  protected void begin() {
+    layers.flusher().whenFlushed(this::writeSlice);
+  }
+
+  private void writeSlice() {
+    if (isStopped()) {
+      runWaiters();
+    } else if (firstRevision() <= discardedUpTo) {
+      space.pacer.whenReady(() -> writeSlice(true));
+    } else if (!isFirstCompacted() && hasRoom()) {
+      writeSlice(false);
+    } else {
+      isWaiting = true;
+    }
+  }
+
+  /// A compaction at the delete's own revision keeps its changes (etcd-93).
+  private boolean isFirstCompacted() {
+    return firstRevision() < space.compacted.getAsLong();
+  }
+
+  /// Beside nodes of earlier versions, a command may have to wait for the slices. It holds back all
+  /// later commands, so the slices may then use the reserve.
+  private boolean hasRoom() {
+    return space.disk.roomBytes() > 0 || (isHoldingCommand && space.disk.hasReserveLeft());
+  }
+
+  private void writeSlice(boolean isCompacted) {
+    if (isStopped()) {
+      runWaiters();
+      return;
+    }
+    Worker worker = isHoldingCommand ? storage : storage::runGently;
+    long maxBytes = space.pacer.stepBytes(size.bytes());
+    layers
+        .engine()
+        .run(
+            worker,
+            to -> write(to, maxBytes, isCompacted),
+            slice -> {
+              if (isCompacted && !isStopped()) {
+                space.pacer.onWritten(slice.batch());
+              }
+              onWritten(slice);
+            });
+  }
+
+  private DeleteSlice write(Engine to, long maxBytes, boolean isCompacted) {
+    var state = layers.spans().view(to);
+    var slice = DeleteSlice.of(state, size.keys(), maxBytes, isCompacted);
+    layers.spans().beforeWrite(slice.newest().values(), state.revisions().newest());
+    space.account.write(slice.batch(), slice.countedBytes());
+    return slice;
+  }
+
+  private void onWritten(DeleteSlice slice) {
+    layers.cache().onFlush(slice.newest());
+    discardedVersions += slice.discardedVersions();
+    onCounted.accept(slice.uncountedKeys());
+    if (slice.isLast()) {
+      layers.memtables().setPending(layers.memtables().pending().withoutFirst());
+      end();
+      onDeleteWritten.run();
+    } else {
+      writeSlice();
+    }
+    runWaiters();
+  }
+
+  private void runWaiters() {
+    isHoldingCommand = false;
+    var due = List.copyOf(waiters);
+    waiters.clear();
+    due.forEach(Runnable::run);
+  }
+}

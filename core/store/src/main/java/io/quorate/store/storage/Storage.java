@@ -1,0 +1,226 @@
+package io.quorate.store.storage;
+
+import static io.quorate.base.InvariantException.require;
+
+import io.quorate.base.Bytes;
+import io.quorate.consensus.Point;
+import io.quorate.replica.DiskRoom;
+import io.quorate.replica.StateMachine.Durable;
+import io.quorate.store.storage.cache.LiveKeyCache;
+import io.quorate.store.storage.cache.VersionCacheLoader;
+import io.quorate.store.storage.engine.BackgroundJob;
+import io.quorate.store.storage.engine.Engine;
+import io.quorate.store.storage.engine.SharedEngine;
+import io.quorate.store.storage.engine.Tidier;
+import io.quorate.store.storage.memtable.LayeredKeys;
+import io.quorate.store.storage.memtable.Memtable;
+import io.quorate.store.storage.memtable.MemtableFlusher;
+import io.quorate.store.storage.memtable.Memtables;
+import io.quorate.store.storage.mvcc.DeleteRules;
+import io.quorate.store.storage.mvcc.EngineKeys;
+import io.quorate.store.storage.mvcc.Meta;
+import io.quorate.store.storage.mvcc.Meta.Revisions;
+import io.quorate.store.storage.space.Recount;
+import io.quorate.store.storage.space.RemovalPacer;
+import io.quorate.store.storage.space.SpaceAccount;
+import io.quorate.store.storage.spans.SpanScanner;
+import io.quorate.store.storage.spans.Spans;
+import java.util.List;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.IntConsumer;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+
+/// The storage of one state: its layers from memtable to engine, and the jobs that maintain them.
+public final class Storage {
+  private final StorePorts ports;
+  private final StoreLimits limits;
+  private final SharedEngine engine;
+  private final Layers layers;
+  private final DeleteWriter deletes;
+  private final CompactionPurger purger;
+  private final VersionCacheLoader cacheLoader;
+  private final SpanScanner spanScanner;
+  private final RemovalPacer pacer;
+  private final List<BackgroundJob> jobs;
+  private final StoreDisk disk;
+  private final long origin;
+  private Consumer<Memtable> beforeFlush = _ -> {};
+  private Revisions revisions;
+  private long featureLevel;
+  private Durable durable;
+
+  /// @param onDeleted takes the number of deleted keys that no command has counted
+  public Storage(
+      StorePorts ports,
+      StoreLimits limits,
+      DiskRoom room,
+      SharedEngine engine,
+      IntConsumer onDeleted) {
+    this.ports = ports;
+    this.limits = limits;
+    this.engine = engine;
+    var stored = engine.engine();
+    this.revisions = Meta.revisions(stored);
+    this.featureLevel = Meta.featureLevel(stored);
+    this.durable = Meta.durable(stored);
+    this.origin = Meta.origin(stored);
+    var account = new SpaceAccount(stored, limits.flushBytes());
+    this.layers = layersOf(account);
+    var worker = ports.storage();
+    LongSupplier compacted = () -> revisions.compacted();
+    this.pacer = new RemovalPacer(engine, worker, room);
+    var space = new DeleteWriter.Space(account, room, pacer, compacted);
+    var slice = new DeleteRules.Slice(limits.loopKeys(), limits.flushBytes());
+    this.deletes = new DeleteWriter(layers, worker, space, slice, this::featureLevel, onDeleted);
+    this.purger =
+        new CompactionPurger(engine, worker, layers.flusher(), deletes, account, pacer, compacted);
+    deletes.onDeleteWritten(purger::startIfNeeded);
+    this.cacheLoader = new VersionCacheLoader(engine, ports.readers().background(), layers.cache());
+    this.spanScanner =
+        new SpanScanner(engine, worker, layers.spans(), limits.spanKeys(), purger::purged);
+    var recount = new Recount(engine, worker, account);
+    this.jobs =
+        List.of(deletes, recount, purger, cacheLoader, spanScanner, new Tidier(engine, worker));
+    this.disk = new StoreDisk(layers, worker, limits, space, deletes, purger);
+  }
+
+  private Layers layersOf(SpaceAccount account) {
+    var shared = ports.shared();
+    var memtables = shared == null ? new Memtables() : new Memtables(shared.memtables());
+    var cache =
+        new LiveKeyCache(
+            limits.versionCacheBytes(),
+            limits.valueCacheBytes(),
+            shared == null ? null : shared.caches());
+    var keys = new LayeredKeys(memtables, cache, new EngineKeys(engine.engine()));
+    var spans = new Spans(revisions.newest());
+    var flusher =
+        new MemtableFlusher(
+            engine,
+            ports.storage(),
+            memtables,
+            cache,
+            spans,
+            account,
+            Meta.applied(engine.engine()),
+            this::revisions,
+            memtable -> beforeFlush.accept(memtable),
+            this::scanSpansIfNeeded,
+            new MemtableFlusher.Size(limits.flushCommands(), limits.flushBytes()));
+    return new Layers(engine, ports.readers(), spans, memtables, cache, keys, flusher);
+  }
+
+  /// Starts the background jobs.
+  public void start() {
+    jobs.forEach(BackgroundJob::startIfNeeded);
+  }
+
+  /// Adds an action that completes each memtable before its flush.
+  public void beforeFlush(Consumer<Memtable> action) {
+    beforeFlush = beforeFlush.andThen(action);
+  }
+
+  public StoreLimits limits() {
+    return limits;
+  }
+
+  public Layers layers() {
+    return layers;
+  }
+
+  public DeleteWriter deletes() {
+    return deletes;
+  }
+
+  public StoreDisk disk() {
+    return disk;
+  }
+
+  /// The number of the snapshot from which the store was restored; 0 if it began empty.
+  public long origin() {
+    return origin;
+  }
+
+  public Revisions revisions() {
+    return revisions;
+  }
+
+  public void setRevisions(Revisions now) {
+    revisions = now;
+  }
+
+  public long featureLevel() {
+    return featureLevel;
+  }
+
+  public void setFeatureLevel(long level) {
+    featureLevel = level;
+    layers.memtables().active().putFeatureLevel(level);
+  }
+
+  /// Is called after reads and flushes, because both may find spans that need a scan.
+  public void scanSpansIfNeeded() {
+    spanScanner.startIfNeeded();
+  }
+
+  public void onEntryApplied(Point point, Supplier<Bytes> kept) {
+    layers.flusher().onEntryApplied(point, kept);
+    purger.startIfNeeded();
+    cacheLoader.startIfNeeded();
+  }
+
+  public Durable durable() {
+    return durable;
+  }
+
+  /// Makes everything durable that is applied.
+  public void makeDurable(Runnable done) {
+    layers
+        .flusher()
+        .whenFlushed(() -> engine.run(ports.storage(), Storage::sync, now -> onDurable(now, done)));
+  }
+
+  private static Durable sync(Engine engine) {
+    engine.sync();
+    return Meta.durable(engine);
+  }
+
+  private void onDurable(Durable now, Runnable done) {
+    require(
+        now.applied().index() >= durable.applied().index(),
+        "the durable state fell from %s to %s",
+        durable.applied(),
+        now.applied());
+    durable = now;
+    done.run();
+  }
+
+  /// Takes a snapshot that holds only whole entries, and opens it on a reader.
+  public <T> void snapshot(Function<Engine.Snapshot, T> open, Consumer<T> then) {
+    layers
+        .flusher()
+        .whenFlushedBetweenEntries(() -> {
+          // The snapshot is taken now: by the time the reader runs, the engine may hold a part of
+          // an
+          // entry.
+          var snapshot = engine.engine().snapshot();
+          engine.run(ports.readers().background(), _ -> open.apply(snapshot), then);
+        });
+  }
+
+  /// Stops the jobs, and releases the engine. Pending reads are still answered from it.
+  ///
+  /// @param delete whether to delete the data as well
+  public void retire(boolean delete) {
+    jobs.reversed().forEach(BackgroundJob::stop);
+    pacer.endPause();
+    disk.retire(delete);
+    if (delete) {
+      layers.flusher().whenFlushed(engine::releaseAndDelete);
+    } else {
+      engine.release();
+    }
+  }
+}

@@ -1,0 +1,173 @@
+package io.quorate.store.storage;
+
+import io.quorate.base.Bytes;
+import io.quorate.replica.Worker;
+import io.quorate.store.storage.engine.Engine;
+import io.quorate.store.storage.mvcc.Version;
+import io.quorate.store.storage.space.StoreSpace;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.function.LongSupplier;
+
+/// The disk space of a store: how much it takes, what waits for it, and how it is returned.
+public final class StoreDisk {
+  private final Layers layers;
+  private final Worker storage;
+  private final StoreLimits limits;
+  private final DeleteWriter.Space ofDeletes;
+  private final DeleteWriter deletes;
+  private final CompactionPurger purger;
+  private final StoreSpace space;
+
+  /// The callers who wait for a defragmentation.
+  private final List<Consumer<Optional<String>>> defragmenting = new ArrayList<>();
+
+  private LongSupplier recordBytes = () -> 0;
+  private boolean isRetired;
+  private boolean isDeleted;
+
+  StoreDisk(
+      Layers layers,
+      Worker storage,
+      StoreLimits limits,
+      DeleteWriter.Space ofDeletes,
+      DeleteWriter deletes,
+      CompactionPurger purger) {
+    this.layers = layers;
+    this.storage = storage;
+    this.limits = limits;
+    this.ofDeletes = ofDeletes;
+    this.deletes = deletes;
+    this.purger = purger;
+    this.space =
+        new StoreSpace(
+            layers.engine(),
+            storage,
+            ofDeletes.account(),
+            layers.flusher()::unflushedBytes,
+            () -> recordBytes.getAsLong());
+  }
+
+  /// Sets the size of the records that count for [#bytesInUse], in addition to the keys.
+  public void countRecords(LongSupplier bytes) {
+    recordBytes = bytes;
+  }
+
+  /// The free space of the disk beyond its reserve.
+  public long roomBytes() {
+    return ofDeletes.disk().roomBytes();
+  }
+
+  /// Disk space that the store takes, in bytes: an estimate.
+  public long bytesOnDisk() {
+    return isDeleted ? 0 : space.bytesOnDisk();
+  }
+
+  /// The size to which the quota applies: see [io.quorate.store.storage.space].
+  public long bytesInUse() {
+    return isDeleted ? 0 : space.bytesInUse();
+  }
+
+  /// The dead space that is never worth a rewrite: as much as a growing value file may have.
+  public long slackBytes() {
+    return limits.valueFiles().fileBytes() / 8;
+  }
+
+  /// The sizes in detail. The store must not be deleted.
+  public StoreSpace space() {
+    return space;
+  }
+
+  /// What [StoreSpace#countedBytes] should be. Reads everything: for simulations and tests.
+  public long recountedBytes() {
+    long bytes = layers.flusher().unflushedBytes();
+    try (var changes = layers.engine().engine().cursor(Engine.Family.REV, Bytes.EMPTY, null)) {
+      for (; changes.isValid(); changes.next()) {
+        bytes += changes.value().length() + Version.OVERHEAD;
+      }
+    }
+    return bytes;
+  }
+
+  /// Whether a large delete is applied, but not all of its changes are written.
+  public boolean hasPendingDeletes() {
+    return !isDeleted && deletes.isBusy();
+  }
+
+  /// The large delete that waits for room on the disk, if there is one.
+  public Optional<DeleteWait> waitingDelete() {
+    return isDeleted ? Optional.empty() : deletes.waitForRoom();
+  }
+
+  /// Continues the work that waits for space on the disk. Call it about once a second.
+  public void retryWaitingWork() {
+    ofDeletes.pacer().tick();
+    deletes.resume();
+  }
+
+  /// The size of the deletions at the compacted revision, as far as it is known. They stay until
+  /// the next compaction.
+  public long keptDeletionBytes() {
+    return purger.keptDeletionBytes();
+  }
+
+  /// How many compacted versions were deleted from this engine.
+  public long purgedVersions() {
+    return purger.purgedVersions();
+  }
+
+  /// Whether versions that a compaction has discarded still count for [#bytesInUse].
+  public boolean isPurging() {
+    return !isDeleted && purger.purged() < ofDeletes.compacted().getAsLong();
+  }
+
+  /// Runs an action on the loop once all versions discarded by a compaction are durably deleted on
+  /// this node.
+  public void whenPurged(long compacted, Runnable action) {
+    purger.whenPurged(compacted, action);
+  }
+
+  /// Reclaims disk space of deleted data, and converts data of earlier formats, in the background.
+  ///
+  /// @param maxBytes the conversion ends early if the storage reaches this size; 0 converts nothing
+  /// @param done is called on the loop at the end, with the error if there was one
+  public void defragment(long maxBytes, Consumer<Optional<String>> done) {
+    defragmenting.add(done);
+    whenPurged(
+        ofDeletes.compacted().getAsLong(),
+        () -> {
+          space.onReclaim();
+          layers.engine().run(storage, to -> rewrite(to, maxBytes, done), _ -> {});
+        });
+  }
+
+  private Engine rewrite(Engine engine, long maxBytes, Consumer<Optional<String>> done) {
+    if (maxBytes > 0) {
+      engine.convert(maxBytes);
+    }
+    engine.defragment(failure -> storage.run(() -> {}, () -> onDefragmented(done, failure)));
+    return engine;
+  }
+
+  private void onDefragmented(Consumer<Optional<String>> done, Optional<String> failure) {
+    if (!isRetired) {
+      space.measure(() -> {
+        if (defragmenting.remove(done)) {
+          done.accept(failure);
+        }
+      });
+    }
+  }
+
+  void retire(boolean delete) {
+    isRetired = true;
+    if (delete) {
+      isDeleted = true;
+      var ended = List.copyOf(defragmenting);
+      defragmenting.clear();
+      ended.forEach(done -> done.accept(Optional.empty())); // all of this space will be free
+    }
+  }
+}

@@ -1,0 +1,116 @@
+package io.quorate.store.storage;
+
+import io.quorate.store.storage.values.ValueLog;
+
+/// Every limit of the store.
+///
+/// @param memtableBytes above this size of the memtables, no further command is applied
+/// @param versionCacheBytes size of the cache of live versions
+/// @param valueCacheBytes size of the cache of frequently read values
+/// @param flushCommands flush a memtable after this many commands
+/// @param flushBytes flush a memtable at this size
+/// @param responseBytes maximum size of a response, and of all responses to the commands of one
+///   entry together. At most 1 GiB, because gRPC cannot carry more than 2 GiB
+/// @param loopKeys how many keys a command may scan on the loop. A larger command is prepared by
+///   the reader
+/// @param valueFiles which values go to files of their own
+public record StoreLimits(
+    long memtableBytes,
+    long versionCacheBytes,
+    long valueCacheBytes,
+    int flushCommands,
+    long flushBytes,
+    long responseBytes,
+    int loopKeys,
+    ValueLog.Sizes valueFiles) {
+  private static final long MIN_RESPONSE_BYTES = 16 << 20;
+  private static final long MAX_RESPONSE_BYTES = 1 << 30;
+
+  private static final long VERSION_CACHE_BYTES = 4 << 20;
+
+  public static final StoreLimits DEFAULT =
+      new StoreLimits(
+          16 << 20, VERSION_CACHE_BYTES, 16 << 20, 1024, 1 << 20, MIN_RESPONSE_BYTES, 1000);
+
+  public StoreLimits {
+    if (responseBytes > MAX_RESPONSE_BYTES) {
+      throw new IllegalArgumentException(
+          "responses of %s bytes: the maximum is %s".formatted(responseBytes, MAX_RESPONSE_BYTES));
+    }
+  }
+
+  /// Limits with the default sizes of value files.
+  public StoreLimits(
+      long memtableBytes,
+      long versionCacheBytes,
+      long valueCacheBytes,
+      int flushCommands,
+      long flushBytes,
+      long responseBytes,
+      int loopKeys) {
+    this(
+        memtableBytes,
+        versionCacheBytes,
+        valueCacheBytes,
+        flushCommands,
+        flushBytes,
+        responseBytes,
+        loopKeys,
+        ValueLog.Sizes.DEFAULT);
+  }
+
+  /// The number of keys in a new span. A short read can scan the spans at both ends of a range.
+  int spanKeys() {
+    return Math.max(1, loopKeys / 8);
+  }
+
+  /// The work of a short read, in steps of a cursor. By default, it takes less than a millisecond.
+  public long shortReadSteps() {
+    return 64L + loopKeys;
+  }
+
+  /// These limits for one of many groups.
+  public StoreLimits ofOneGroup() {
+    return new StoreLimits(
+        memtableBytes / 4,
+        Math.min(versionCacheBytes, VERSION_CACHE_BYTES),
+        valueCacheBytes / 16,
+        flushCommands,
+        flushBytes,
+        responseBytes,
+        loopKeys,
+        valueFiles);
+  }
+
+  /// These limits with other sizes of the caches.
+  public StoreLimits withCaches(long versionBytes, long valueBytes) {
+    return new StoreLimits(
+        memtableBytes,
+        versionBytes,
+        valueBytes,
+        flushCommands,
+        flushBytes,
+        responseBytes,
+        loopKeys,
+        valueFiles);
+  }
+
+  /// Limits for a process with this maximum heap. A response may take an eighth of it, because it
+  /// exists twice while it is encoded, and several may be encoded at a time.
+  public static StoreLimits forHeap(long heapBytes) {
+    return new StoreLimits(
+        DEFAULT.memtableBytes,
+        DEFAULT.versionCacheBytes,
+        DEFAULT.valueCacheBytes,
+        DEFAULT.flushCommands,
+        DEFAULT.flushBytes,
+        Math.clamp(heapBytes / 8, MIN_RESPONSE_BYTES, MAX_RESPONSE_BYTES),
+        DEFAULT.loopKeys);
+  }
+
+  /// The memory for one kind of things that clients make a node hold, such as watchers: a quarter
+  /// of the heap.
+  public long heldBytes() {
+    return 2 * Math.max(MIN_RESPONSE_BYTES, responseBytes);
+  }
+}

@@ -1,0 +1,36 @@
+package io.quorate.store.storage.engine;
+
+/// Work that a store does in steps on a worker, whenever there is some. A job runs at most once at
+/// a time. All methods are called on the loop.
+public abstract class BackgroundJob {
+  private boolean isWorking;
+  private boolean isStopped;
+
+  /// Whether there is work to do. This is asked often, so it must be cheap.
+  protected abstract boolean isNeeded();
+
+  /// Takes the first step. The last one calls [#end].
+  protected abstract void begin();
+
+  public final void startIfNeeded() {
+    if (!isWorking && !isStopped && isNeeded()) {
+      isWorking = true;
+      begin();
+    }
+  }
+
+  /// The job begins again at once if there is more work.
+  protected final void end() {
+    isWorking = false;
+    startIfNeeded();
+  }
+
+  /// The state is about to be replaced or closed, so the job should take no further step.
+  public void stop() {
+    isStopped = true;
+  }
+
+  protected final boolean isStopped() {
+    return isStopped;
+  }
+}

@@ -1,0 +1,103 @@
+package io.quorate.store.storage.memtable;
+
+import io.quorate.base.Bytes;
+import io.quorate.base.Codec;
+import io.quorate.store.storage.engine.Engine.Family;
+import io.quorate.store.storage.engine.EngineView;
+import io.quorate.store.storage.mvcc.Meta;
+import io.quorate.store.storage.mvcc.MetaKey;
+import java.util.function.BiConsumer;
+import org.jspecify.annotations.Nullable;
+
+/// One kind of record that a subject stores beside the keys. A change goes to a memtable, so it
+/// becomes durable together with its command.
+///
+/// @param <V> the value of a record. It must be immutable, because it is encoded at the flush
+public final class RecordType<V> {
+  private final MetaKey kind;
+  private final Codec<V> codec;
+
+  private RecordType(MetaKey kind, Codec<V> codec) {
+    this.kind = kind;
+    this.codec = codec;
+  }
+
+  public static <V> RecordType<V> of(MetaKey kind, Codec<V> codec) {
+    return new RecordType<>(kind, codec);
+  }
+
+  /// Reads the only record of this kind.
+  public V get(EngineView view, V otherwise) {
+    var stored = view.get(Family.META, kind.key());
+    return stored == null ? otherwise : Meta.decode(stored, codec);
+  }
+
+  /// Replaces the only record of this kind.
+  public void set(Memtable memtable, V value) {
+    memtable.putRecord(kind.key(), codec, value, 0);
+  }
+
+  /// Replaces one of many records.
+  ///
+  /// @param key comes from [MetaKey#with]
+  /// @param value null to delete the record
+  /// @param bytes the size of its variable parts, which counts for the size of the memtable
+  public void put(Memtable memtable, Bytes key, @Nullable V value, long bytes) {
+    memtable.putRecord(key, codec, value, Memtable.CHANGE_OVERHEAD + bytes);
+  }
+
+  /// Passes on all records with their keys, in the order of the keys.
+  public void forEach(EngineView view, BiConsumer<Bytes, V> action) {
+    try (var records = scan(view)) {
+      while (records.next()) {
+        action.accept(records.key(), records.value());
+      }
+    }
+  }
+
+  public Scan scan(EngineView view) {
+    return scan(view, kind.key(), kind.end());
+  }
+
+  /// @param to exclusive
+  public Scan scan(EngineView view, Bytes from, Bytes to) {
+    return new Scan(view.cursor(Family.META, from, to));
+  }
+
+  /// Iterates over stored records. It begins before the first one.
+  public final class Scan implements AutoCloseable {
+    private final EngineView.Cursor cursor;
+    private boolean hasBegun;
+
+    private Scan(EngineView.Cursor cursor) {
+      this.cursor = cursor;
+    }
+
+    /// @return false at the end, also when called again
+    public boolean next() {
+      if (hasBegun && cursor.isValid()) {
+        cursor.next();
+      }
+      hasBegun = true;
+      return cursor.isValid();
+    }
+
+    public Bytes key() {
+      return cursor.key();
+    }
+
+    /// See [MetaKey#numberIn].
+    public long number(int place) {
+      return MetaKey.numberIn(cursor.key(), place);
+    }
+
+    public V value() {
+      return Meta.decode(cursor.value(), codec);
+    }
+
+    @Override
+    public void close() {
+      cursor.close();
+    }
+  }
+}

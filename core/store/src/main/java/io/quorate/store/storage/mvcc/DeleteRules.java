@@ -1,0 +1,34 @@
+package io.quorate.store.storage.mvcc;
+
+import io.quorate.base.FeatureLevel;
+
+/// How a write deletes many keys.
+///
+/// @param isUnlimited whether the limits of a command spare the delete of a range. All replicas
+///   must agree on this
+/// @param slice a delete that does not fit into it becomes pending. This has no influence on the
+///   result, so replicas may differ in it
+/// @param countsLeases whether the pending delete of a lease has to state the number of its keys
+public record DeleteRules(boolean isUnlimited, Slice slice, boolean countsLeases) {
+  /// The most changes that a delete keeps in memory.
+  ///
+  /// @param bytes the total length of their keys
+  public record Slice(int keys, long bytes) {
+    /// No delete becomes pending.
+    public static final Slice UNBOUNDED = new Slice(Integer.MAX_VALUE, Long.MAX_VALUE);
+
+    public boolean holds(int someKeys, long theirBytes) {
+      return someKeys <= keys && theirBytes <= bytes;
+    }
+  }
+
+  public static final DeleteRules LIMITED = new DeleteRules(false, Slice.UNBOUNDED, true);
+
+  /// The rules of a feature level. Versions below it would refuse a large delete, and would ignore
+  /// a pending one in the engine.
+  public static DeleteRules of(long featureLevel, Slice slice) {
+    return FeatureLevel.LARGE_DELETES.isReachedAt(featureLevel)
+        ? new DeleteRules(true, slice, !FeatureLevel.BACKGROUND_DELETES.isReachedAt(featureLevel))
+        : LIMITED;
+  }
+}

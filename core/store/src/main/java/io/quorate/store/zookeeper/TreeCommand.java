@@ -1,0 +1,148 @@
+package io.quorate.store.zookeeper;
+
+import io.quorate.base.Bytes;
+import io.quorate.base.MalformedException;
+import io.quorate.base.WireReader;
+import io.quorate.base.WireWriter;
+import io.quorate.store.etcd.command.Action;
+import io.quorate.store.etcd.command.Command;
+import io.quorate.store.zookeeper.wire.Identity;
+import io.quorate.store.zookeeper.wire.Operation;
+import io.quorate.store.zookeeper.wire.Packet;
+import java.util.List;
+
+/// The commands of a tree, which need [io.quorate.base.FeatureLevel#TREES]. [Tree] applies them.
+///
+/// They name no leases, because their senders may write the whole group.
+public sealed interface TreeCommand extends Action.Writing {
+  Command command();
+
+  @Override
+  default void declareReads(Action.Reads reads) {
+    Tree.declareReads(this, reads);
+  }
+
+  /// Takes effect only while its connection is the newest of its session.
+  sealed interface OfConnection extends TreeCommand {
+    long session();
+
+    long connection();
+  }
+
+  /// Opens a session, with its first connection.
+  record Open(long session, Bytes passwordHash, int timeoutMillis) implements TreeCommand {
+    static Open read(Bytes request) throws MalformedException {
+      var in = new WireReader(request);
+      return new Open(in.u64(), in.bytes(), in.u32());
+    }
+
+    @Override
+    public Command command() {
+      var out = new WireWriter();
+      out.u64(session);
+      out.bytes(passwordHash);
+      out.u32(timeoutMillis);
+      return Command.of(Tree.OPEN, out.toBytes());
+    }
+  }
+
+  /// Gives a session its next connection.
+  record Reconnect(long session, Bytes passwordHash) implements TreeCommand {
+    static Reconnect read(Bytes request) throws MalformedException {
+      var in = new WireReader(request);
+      return new Reconnect(in.u64(), in.bytes());
+    }
+
+    @Override
+    public Command command() {
+      var out = new WireWriter();
+      out.u64(session);
+      out.bytes(passwordHash);
+      return Command.of(Tree.RECONNECT, out.toBytes());
+    }
+  }
+
+  /// Consecutive writes of a connection.
+  ///
+  /// @param timeMillis the wall clock of the node that proposes them
+  /// @param hasSpace false if that node has found the group or a disk full
+  /// @param packets each has an [Operation.Write]
+  record Writes(
+      long session,
+      long connection,
+      long timeMillis,
+      boolean hasSpace,
+      List<Identity> identities,
+      List<Packet> packets)
+      implements OfConnection {
+    static Writes read(Bytes request) throws MalformedException {
+      var in = new WireReader(request);
+      return new Writes(
+          in.u64(),
+          in.varint(),
+          in.varint(),
+          in.bool(),
+          in.list(1, Identity.CODEC::read),
+          in.list(1, Writes::packet));
+    }
+
+    private static Packet packet(WireReader in) throws MalformedException {
+      var packet = Packet.decode(in.bytes());
+      if (!(packet.operation() instanceof Operation.Write)) {
+        throw new MalformedException("not a write: " + packet.frame());
+      }
+      return packet;
+    }
+
+    @Override
+    public Command command() {
+      var out = new WireWriter(256);
+      out.u64(session);
+      out.varint(connection);
+      out.varint(timeMillis);
+      out.bool(hasSpace);
+      out.list(identities, Identity.CODEC::write);
+      out.list(packets, (packet, to) -> to.bytes(packet.frame()));
+      return Command.of(Tree.WRITES, Bytes.of(out.array(), 0, out.length()));
+    }
+  }
+
+  /// Ends a session, like the revocation of its lease.
+  record Close(long session, long connection) implements OfConnection {
+    static Close read(Bytes request) throws MalformedException {
+      var in = new WireReader(request);
+      return new Close(in.u64(), in.varint());
+    }
+
+    @Override
+    public Command command() {
+      var out = new WireWriter();
+      out.u64(session);
+      out.varint(connection);
+      return Command.of(Tree.CLOSE, out.toBytes());
+    }
+  }
+
+  /// Deletes containers and znodes with a TTL, which the leader has found due.
+  record Sweep(List<Due> znodes) implements TreeCommand {
+    /// @param revision that of the last change of its stat key
+    public record Due(Bytes path, long revision) {}
+
+    static Sweep read(Bytes request) throws MalformedException {
+      var in = new WireReader(request);
+      return new Sweep(in.list(2, each -> new Due(each.bytes(), each.varint())));
+    }
+
+    @Override
+    public Command command() {
+      var out = new WireWriter();
+      out.list(
+          znodes,
+          (due, to) -> {
+            to.bytes(due.path);
+            to.varint(due.revision);
+          });
+      return Command.of(Tree.SWEEP, out.toBytes());
+    }
+  }
+}
