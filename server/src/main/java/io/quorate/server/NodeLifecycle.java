@@ -203,7 +203,12 @@ final class NodeLifecycle {
     var recorder =
         new ActivityRecorder(config, parts.listeners.calls(), parts.readers.readers().background());
     recorder.startOn(parts.loops.next());
-    parts.node.group().activity().answerWith((_, then) -> then.accept(recorder.report()));
+    parts
+        .node
+        .group()
+        .questions()
+        .activity()
+        .answerWith((_, then) -> then.accept(recorder.report()));
   }
 
   /// Comes before the client ports, because an older copy of a data directory must serve nothing.

@@ -5,6 +5,8 @@ import io.netty.channel.SingleThreadEventLoop;
 import io.quorate.consensus.Self;
 import io.quorate.journal.Journal;
 import io.quorate.node.Node;
+import io.quorate.node.NodePorts;
+import io.quorate.node.NodeSettings;
 import io.quorate.node.Protocols;
 import io.quorate.node.peers.Members;
 import io.quorate.server.auth.ServerAuth;
@@ -120,7 +122,7 @@ final class Parts {
     node =
         new Node<>(
             settings(config, membership),
-            new Node.Ports(
+            new NodePorts(
                 disk,
                 network,
                 storageWorker,
@@ -145,8 +147,8 @@ final class Parts {
         .toList();
   }
 
-  private static Node.Settings settings(ServerConfig config, Membership membership) {
-    return new Node.Settings(
+  private static NodeSettings settings(ServerConfig config, Membership membership) {
+    return new NodeSettings(
         membership.self(),
         membership.members(),
         config.consensus().firstEra(),
@@ -158,7 +160,7 @@ final class Parts {
         Self.Limits.DEFAULT,
         new Journal.Options(config.storage().segmentBytes()),
         config.storage().snapshotBytes(),
-        new Node.Start(
+        new NodeSettings.Start(
             config.cluster().existing(),
             mayHaveGrown(config) ? SOLE_FOUNDER_MILLIS * MILLISECOND : 0),
         config.storage().catchUpRate());

@@ -4,7 +4,7 @@ import static io.quorate.simulation.ChangeScenario.SECOND;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.consensus.raft.Raft;
-import io.quorate.node.Node;
+import io.quorate.node.NodeSettings;
 import io.quorate.node.peers.FoundingGuard;
 import io.quorate.node.peers.Members;
 import io.quorate.simulation.checks.Checker;
@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 /// Empty nodes start with flags that do not describe the cluster that knows their addresses. So do
 /// the usual flags after a cluster was forced or restored, or after its nodes have moved.
 class FoundingTest {
-  private static final Node.Start LISTENS = new Node.Start(false, 2 * SECOND);
+  private static final NodeSettings.Start LISTENS = new NodeSettings.Start(false, 2 * SECOND);
 
   private final ChangeScenario scenario = ChangeScenario.of(3, Raft.PROTOCOL);
   private final Site first = scenario.site(1);
@@ -27,7 +27,7 @@ class FoundingTest {
   private final Site third = scenario.site(3);
 
   /// @param named the other nodes of `--initial-cluster`
-  private void startEmpty(Site site, Node.Start start, Site... named) {
+  private void startEmpty(Site site, NodeSettings.Start start, Site... named) {
     var urls = new TreeMap<String, List<String>>();
     urls.put(site.name, List.of(site.url()));
     List.of(named).forEach(each -> urls.put(each.name, List.of(each.url())));
@@ -74,7 +74,7 @@ class FoundingTest {
   void joinerAsksTheNodesThatConnectIfThoseOfItsFlagsAreGone() {
     long lost = scenario.id(1);
     scenario.cluster.loseDisk(first);
-    startEmpty(first, new Node.Start(true, 0), scenario.site(4));
+    startEmpty(first, new NodeSettings.Start(true, 0), scenario.site(4));
     scenario.world.run(5 * SECOND);
     assertThat(outOfService(first)).contains("quorate member replace n1");
     replaceFirst(lost);

@@ -101,11 +101,11 @@ final class Barriers {
   /// Calls back with the read index when this node has applied everything that was completed before
   /// this call.
   void await(long now, Callback<Long> call) {
-    if (!room.fits(Group.REQUEST_BYTES)) {
+    if (!room.fits(Proposals.REQUEST_BYTES)) {
       call.onFailure(CallFailure.TOO_MANY_REQUESTS);
       return;
     }
-    room.add(Group.REQUEST_BYTES);
+    room.add(Proposals.REQUEST_BYTES);
     collecting.add(new Read(call, now));
   }
 
@@ -211,7 +211,7 @@ final class Barriers {
     while (!indexed.isEmpty() && indexed.getFirst().index <= index) {
       var next = indexed.removeFirst();
       current = next.begun;
-      room.add(-Group.REQUEST_BYTES * next.reads.size());
+      room.add(-Proposals.REQUEST_BYTES * next.reads.size());
       next.reads.forEach(read -> read.call.onResult(next.index));
     }
   }
@@ -241,7 +241,7 @@ final class Barriers {
     if (late > 0) {
       var gone = List.copyOf(reads.subList(0, late));
       reads.subList(0, late).clear();
-      room.add(-Group.REQUEST_BYTES * late);
+      room.add(-Proposals.REQUEST_BYTES * late);
       failures += late;
       gone.forEach(read -> read.call.onFailure(CallFailure.UNKNOWN));
     }

@@ -23,8 +23,8 @@ final class Enrolment {
   /// this one are asked, too. Those may belong to another cluster, so the flags go first.
   private static final long SILENCE_NANOS = 2_000_000_000;
 
-  private final Node.Settings settings;
-  private final Node.Ports ports;
+  private final NodeSettings settings;
+  private final NodePorts ports;
   private final Peers peers;
   private final Scheduler scheduler;
   private final Runnable onJoined;
@@ -44,11 +44,7 @@ final class Enrolment {
 
   /// @param onJoined runs when the new ids are durable
   Enrolment(
-      Node.Settings settings,
-      Node.Ports ports,
-      Peers peers,
-      Scheduler scheduler,
-      Runnable onJoined) {
+      NodeSettings settings, NodePorts ports, Peers peers, Scheduler scheduler, Runnable onJoined) {
     this.settings = settings;
     this.ports = ports;
     this.peers = peers;

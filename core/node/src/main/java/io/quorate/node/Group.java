@@ -1,7 +1,5 @@
 package io.quorate.node;
 
-import static io.quorate.base.InvariantException.require;
-
 import io.quorate.base.Bytes;
 import io.quorate.base.MalformedException;
 import io.quorate.base.WireReader;
@@ -15,18 +13,13 @@ import io.quorate.consensus.ReadId;
 import io.quorate.consensus.Refusal;
 import io.quorate.consensus.ReplicaId;
 import io.quorate.journal.DamageException;
-import io.quorate.node.peers.KnownGroups;
 import io.quorate.replica.ImageEvent;
 import io.quorate.replica.Replica;
 import io.quorate.replica.ReplicaListener;
 import io.quorate.replica.SharedBudget;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.OptionalLong;
-import java.util.Set;
-import java.util.TreeMap;
-import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.function.LongPredicate;
 import java.util.function.LongSupplier;
@@ -39,119 +32,43 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param <R> the result of a command
 public final class Group<R> {
-  /// Sends messages about this group to other nodes.
-  interface Sender {
-    /// Sends a message, which may be lost. It is dropped if the other node does not understand it.
-    void send(ReplicaId to, GroupMessage message);
-  }
-
-  /// What the group needs from its node.
-  interface Host extends Sender {
-    Distances distances();
-
-    /// The group's replica has fallen asleep or woken up.
-    void onSleepChange();
-
-    void onImage(ImageEvent event);
-  }
-
-  /// Takes the messages in the group `default` that concern the whole node.
-  interface NodeListener {
-    /// Another node has said which groups exist.
-    void onExisting(KnownGroups groups);
-
-    void onDiskState(long node, GroupMessage.DiskState state);
-
-    void onVerdicts(long node, GroupMessage.Verdicts verdicts);
-
-    void onLeading(long node, GroupMessage.Leading report);
-
-    void onLinksMessage(long node, GroupMessage.OfLinks message);
-  }
 
   /// Opens the group's replica.
   interface ReplicaOpener<R> {
     Replica<R> open(ReplicaListener<R> listener) throws DamageException;
   }
 
-  /// Answers requests about leases where this node may be the lessor.
-  public interface LeaseHandler {
-    /// @param renew whether the lease's whole TTL begins again
-    /// @param answer takes the answer, in the node's loop; null if this node is not the lessor
-    void onRequest(
-        boolean renew, long lease, Bytes authority, Consumer<@Nullable LeaseState> answer);
-
-    /// Whether this node is the lessor, and a short lease has used more than half of its TTL.
-    default boolean hasLeaseRunningOut() {
-      return false;
-    }
-  }
-
-  /// The estimated memory of a waiting request, in addition to its command.
-  static final long REQUEST_BYTES = 640;
-
-  /// Open barriers; further ones of other nodes are dropped, as if the network had lost them.
-  private static final int MAX_BARRIERS = 10_000;
-
-  /// Open lease requests of other nodes; further ones are dropped in the same way.
-  private static final int MAX_LEASE_REQUESTS = 100_000;
-
-  /// For how many entries the leader announces its decisions at once, after one request.
-  private static final int AWAITED_ENTRIES = 1_000;
-
   private static final int LOAD_BYTES = 256;
 
   private static final long BASE_TIMEOUT_NANOS = 5_000_000_000L;
 
-  /// A request as the node that sent it knows it.
-  private record RequestId(ReplicaId from, long number) implements Comparable<RequestId> {
-    @Override
-    public int compareTo(RequestId other) {
-      int byReplica = from.compareTo(other.from);
-      return byReplica != 0 ? byReplica : Long.compare(number, other.number);
-    }
-  }
-
-  /// @param decided the index that was known here to be decided when the request arrived
-  private record OpenBarrier(ReplicaId from, long number, long decided) {}
-
   private final int number;
   private final ReplicaId self;
-  private final long incarnation;
   private final LongSupplier clock;
   private final Supplier<Moment> clocks;
-  private final Host host;
+  private final GroupHost host;
   private final long timeoutNanos;
   private final LeaderTracker leader;
   private final Proposals<R> proposals;
-  private final ReadRoute readRoute;
+  private final GroupReads reads;
   private final Barriers barriers;
+  private final GroupLeases leases;
   private final LessorRequests lessorRequests;
-  private final Questions<StateHash> hashes;
-  private final Questions<NodeReport> reports;
-  private final Questions<NodeProgress> positions;
-  private final Questions<Bytes> activity;
+  private final GroupQuestions questions;
   private final Replica<R> replica;
   private final FitnessJudge judge;
 
-  /// Barriers that the replica was asked for, by the number of their [ReadId].
-  private final Map<Long, OpenBarrier> openBarriers = new TreeMap<>();
-
-  private final Set<RequestId> openLeaseRequests = new TreeSet<>();
   private final List<Runnable> progressListeners = new ArrayList<>();
   private final List<Consumer<Leadership>> leadershipListeners = new ArrayList<>();
 
   private final List<Consumer<Era>> eraListeners = new ArrayList<>();
   private final List<Runnable> fitnessListeners = new ArrayList<>();
-  private long nextRead = 1;
   private long leaderLoad;
-  private long awaitedUpTo;
   private long leadersStayUntil = Long.MIN_VALUE;
   private boolean isStopped;
   private boolean wantsToRejoin;
   private long memberLacksRoomUntil = Long.MIN_VALUE;
   private Consumer<ReplicaId> rejoinListener = _ -> {};
-  private LeaseHandler leaseHandler = (renew, lease, authority, answer) -> answer.accept(null);
   private Consumer<ElectionEvent> electionListener = event -> {};
 
   /// @throws DamageException if the replica's journal or store is damaged
@@ -163,12 +80,11 @@ public final class Group<R> {
       LongSupplier clock,
       LongSupplier wallClock,
       SharedBudget requests,
-      Host host,
+      GroupHost host,
       ReplicaOpener<R> opener)
       throws DamageException {
     this.number = number;
     this.self = self;
-    this.incarnation = incarnation;
     this.clock = clock;
     this.clocks = () -> new Moment(clock.getAsLong(), wallClock.getAsLong());
     this.host = host;
@@ -176,28 +92,32 @@ public final class Group<R> {
     this.timeoutNanos = BASE_TIMEOUT_NANOS + 2 * electionTimeoutNanos;
     this.proposals =
         new Proposals<>(
-            self, incarnation, timeoutNanos, leader, requests.part(), new LeaderRoute());
-    this.readRoute = new ReadRoute(self, new ForReads(), host.distances());
-    this.barriers =
-        new Barriers(incarnation, timeoutNanos, leader, clocks, requests.part(), readRoute);
-    this.lessorRequests =
-        new LessorRequests(incarnation, timeoutNanos, leader, requests.part(), this::askLessor);
-    this.hashes =
-        new Questions<>(
             self,
             incarnation,
+            timeoutNanos,
+            leader,
+            requests.part(),
+            new LeaderRoute(self, host, this::order, () -> replica().era()));
+    this.reads =
+        new GroupReads(
+            number,
+            self,
+            incarnation,
+            new ForReads(),
+            leader,
+            clock,
+            host.distances(),
+            route ->
+                new Barriers(incarnation, timeoutNanos, leader, clocks, requests.part(), route));
+    this.barriers = reads.barriers();
+    this.leases =
+        new GroupLeases(
+            self,
             host,
-            GroupMessage.AskHash::new,
-            (_, hash) -> new GroupMessage.HashAnswer(hash));
-    this.reports =
-        new Questions<>(
-            self, incarnation, host, GroupMessage.AskReport::new, GroupMessage.Report::new);
-    this.positions =
-        new Questions<>(
-            self, incarnation, host, GroupMessage.AskPositions::new, GroupMessage.Positions::new);
-    this.activity =
-        new Questions<>(
-            self, incarnation, host, GroupMessage.AskActivity::new, GroupMessage.Activity::new);
+            clock,
+            route -> new LessorRequests(incarnation, timeoutNanos, leader, requests.part(), route));
+    this.lessorRequests = leases.requests();
+    this.questions = new GroupQuestions(self, incarnation, host);
     this.replica = opener.open(new Listener());
     this.judge = new FitnessJudge(replica, electionTimeoutNanos);
     stopIfLeft();
@@ -277,17 +197,7 @@ public final class Group<R> {
   /// Call this again on each progress while the wait lasts. The request ends after a number of
   /// entries, not after a time, so an idle group needs no message to renew it.
   public void awaitDecisions() {
-    if (awaitedUpTo - replica.decided() < AWAITED_ENTRIES / 2) {
-      awaitedUpTo = replica.decided() + AWAITED_ENTRIES;
-      sendAwaiting();
-    }
-  }
-
-  private void sendAwaiting() {
-    var to = leadership().leader();
-    if (to != null && !to.equals(self)) {
-      host.send(to, new GroupMessage.Awaiting(awaitedUpTo));
-    }
+    reads.awaitDecisions();
   }
 
   /// The age of this node's state, in nanoseconds: the state includes every write that was
@@ -315,31 +225,15 @@ public final class Group<R> {
 
   /// Sets who answers lease requests on this node. Until then it is not the lessor.
   public void handleLeases(LeaseHandler handler) {
-    leaseHandler = handler;
+    leases.handleWith(handler);
   }
 
   boolean hasLeaseRunningOut() {
-    return leaseHandler.hasLeaseRunningOut();
+    return leases.hasLeaseRunningOut();
   }
 
-  /// Questions for the hash of a replica. Their number is the last revision that it covers.
-  public Questions<StateHash> hashes() {
-    return hashes;
-  }
-
-  /// Questions for the report of a node, in the group `default`.
-  public Questions<NodeReport> reports() {
-    return reports;
-  }
-
-  /// Questions for the applied indexes of a node by group, in the group `default`.
-  public Questions<NodeProgress> positions() {
-    return positions;
-  }
-
-  /// Questions for the resources and recent requests of a node, in the group `default`.
-  public Questions<Bytes> activity() {
-    return activity;
+  public GroupQuestions questions() {
+    return questions;
   }
 
   public Leadership leadership() {
@@ -487,35 +381,7 @@ public final class Group<R> {
     return barriers.failures();
   }
 
-  // Requests on their way to the leader
-
-  private final class LeaderRoute implements Proposals.Route {
-    @Override
-    public void send(ReplicaId to, Payload.Batch batch) {
-      if (to.equals(self)) {
-        order(batch);
-      } else {
-        host.send(to, new GroupMessage.Forward(batch));
-      }
-    }
-
-    @Override
-    public void check(ReplicaId to, Payload.Batch batch) {
-      if (to.equals(self) || !host.distances().isSupported()) {
-        send(to, batch);
-      } else {
-        host.send(to, new GroupMessage.AskOrdered(batch.id()));
-      }
-    }
-
-    @Override
-    public long roundTripNanos(ReplicaId to) {
-      var distances = host.distances();
-      return Math.max(distances.to(to.node()), distances.toQuorum(to.node(), replica.era()));
-    }
-  }
-
-  private final class ForReads implements ReadRoute.Owner {
+  private final class ForReads implements GroupReads.Owner {
     @Override
     public Replica<?> replica() {
       return replica;
@@ -527,44 +393,16 @@ public final class Group<R> {
     }
 
     @Override
-    public void askMachine(ReplicaId member, long number) {
-      if (member.equals(self)) {
-        openBarrier(new RequestId(self, number));
-      } else {
-        host.send(member, new GroupMessage.AskBarrier(number));
-      }
-    }
-
-    @Override
-    public void onReady(long number, long index) {
-      onBarrierReady(number, index);
-    }
-
-    @Override
-    public void onLost(long number) {
-      barriers.onLost(clock.getAsLong(), number);
-    }
-  }
-
-  private void openBarrier(RequestId request) {
-    leaderLoad++;
-    var id = new ReadId(incarnation, nextRead++);
-    openBarriers.put(id.number(), new OpenBarrier(request.from, request.number, replica.decided()));
-    replica.barrier(id);
-  }
-
-  private void askLessor(ReplicaId to, long number, boolean renew, long lease, Bytes authority) {
-    if (to.equals(self)) {
-      leaseHandler.onRequest(renew, lease, authority, state -> onLeaseAnswer(number, state));
-    } else {
-      host.send(to, new GroupMessage.AskLessor(number, renew, lease, authority));
+    public void onLoad() {
+      leaderLoad++;
     }
   }
 
   // Messages from other nodes
 
   /// @throws MalformedException if the bytes are not a message; then nothing was done
-  void onMessage(ReplicaId from, WireReader in, NodeListener owner) throws MalformedException {
+  void onMessage(ReplicaId from, WireReader in, GroupHost.NodeListener owner)
+      throws MalformedException {
     switch (GroupMessage.CODEC.read(in)) {
       case GroupMessage.Forward(var batch) -> {
         if (batch.id().origin().equals(from)) {
@@ -580,23 +418,14 @@ public final class Group<R> {
       }
       case GroupMessage.NotOrdered(var id) -> proposals.onMissing(clock.getAsLong(), id);
       case GroupMessage.OfLinks message -> owner.onLinksMessage(from.node(), message);
-      case GroupMessage.AskBarrier(long number) -> {
-        if (openBarriers.size() < MAX_BARRIERS) {
-          openBarrier(new RequestId(from, number));
-        }
-      }
-      case GroupMessage.AskTerm(long number) -> {
-        leaderLoad += isLeader() ? 1 : 0;
-        host.send(from, readRoute.answer(number));
-      }
-      case GroupMessage.Term answer -> readRoute.onAnswer(from, answer);
-      case GroupMessage.BarrierReady(long number, long index) -> onBarrierReady(number, index);
-      case GroupMessage.BarrierLost(long number) -> barriers.onLost(clock.getAsLong(), number);
-      case GroupMessage.AskLessor request -> onLeaseRequest(from, request);
-      case GroupMessage.LessorAnswer(long number, var state) -> onLeaseAnswer(number, state);
-      case GroupMessage.NoLessor(long number) -> onLeaseAnswer(number, null);
-      case GroupMessage.AskHash(long revision) -> hashes.onQuestion(from, revision);
-      case GroupMessage.HashAnswer(var hash) -> hashes.onAnswer(from, hash.revision(), hash);
+      case GroupMessage.AskBarrier(long number) -> reads.onRequest(from, number);
+      case GroupMessage.AskTerm(long number) -> reads.onAskTerm(from, number);
+      case GroupMessage.Term answer -> reads.onTerm(from, answer);
+      case GroupMessage.BarrierReady(long number, long index) -> reads.onReady(number, index);
+      case GroupMessage.BarrierLost(long number) -> reads.onLost(number);
+      case GroupMessage.AskLessor request -> leases.onRequest(from, request);
+      case GroupMessage.LessorAnswer(long number, var state) -> leases.onAnswer(number, state);
+      case GroupMessage.NoLessor(long number) -> leases.onAnswer(number, null);
       case GroupMessage.KeepLeaders(long nanos) -> onKeepLeaders(nanos);
       case GroupMessage.Awaiting(long upTo) -> replica.notifyPromptly(from, upTo);
       case GroupMessage.Ping _ -> replica.wake();
@@ -610,49 +439,8 @@ public final class Group<R> {
         }
       }
       case GroupMessage.LacksRoom _ -> memberLacksRoomUntil = clock.getAsLong() + timeoutNanos;
-      case GroupMessage.AskReport(long number) -> reports.onQuestion(from, number);
-      case GroupMessage.Report(long number, var report) -> reports.onAnswer(from, number, report);
+      case GroupMessage.OfQuestions message -> questions.onMessage(from, message);
       case GroupMessage.AskTransfer(long node) -> onTransferRequest(node);
-      case GroupMessage.AskPositions(long number) -> positions.onQuestion(from, number);
-      case GroupMessage.Positions(long number, var progress) ->
-          positions.onAnswer(from, number, progress);
-      case GroupMessage.AskActivity(long number) -> activity.onQuestion(from, number);
-      case GroupMessage.Activity(long number, var report) ->
-          activity.onAnswer(from, number, report);
-    }
-  }
-
-  private void onBarrierReady(long number, long index) {
-    if (index > replica.decided() && !isLeader()) {
-      awaitDecisions();
-    }
-    barriers.onReady(number, index);
-    barriers.onApplied(replica.applied());
-  }
-
-  private void onLeaseRequest(ReplicaId from, GroupMessage.AskLessor request) {
-    var id = new RequestId(from, request.number());
-    if (openLeaseRequests.size() < MAX_LEASE_REQUESTS && openLeaseRequests.add(id)) {
-      leaseHandler.onRequest(
-          request.renew(),
-          request.lease(),
-          request.authority(),
-          state -> {
-            openLeaseRequests.remove(id);
-            host.send(
-                from,
-                state == null
-                    ? new GroupMessage.NoLessor(id.number)
-                    : new GroupMessage.LessorAnswer(id.number, state));
-          });
-    }
-  }
-
-  private void onLeaseAnswer(long number, @Nullable LeaseState state) {
-    if (state == null) {
-      lessorRequests.onNoLessor(clock.getAsLong(), number);
-    } else {
-      lessorRequests.onAnswer(number, state);
     }
   }
 
@@ -683,33 +471,12 @@ public final class Group<R> {
 
     @Override
     public void onReadReady(ReadId id, long index) {
-      var request = openBarriers.remove(id.number());
-      if (request == null) {
-        return;
-      }
-      require(
-          index >= request.decided,
-          "group %d confirmed the read index %d, but %d was decided before",
-          number,
-          index,
-          request.decided);
-      if (request.from.equals(self)) {
-        onBarrierReady(request.number, index);
-      } else {
-        host.send(request.from, new GroupMessage.BarrierReady(request.number, index));
-      }
+      reads.onConfirmed(id, index);
     }
 
     @Override
     public void onReadLost(ReadId id) {
-      var request = openBarriers.remove(id.number());
-      if (request == null) {
-        return;
-      } else if (request.from.equals(self)) {
-        barriers.onLost(clock.getAsLong(), request.number);
-      } else {
-        host.send(request.from, new GroupMessage.BarrierLost(request.number));
-      }
+      reads.onUnconfirmed(id);
     }
 
     @Override
@@ -722,17 +489,13 @@ public final class Group<R> {
       proposals.onLeaderChange(now);
       barriers.onLeaderChange(now, replica.decided());
       lessorRequests.onLeaderChange(now);
-      if (awaitedUpTo > 0 && awaitedUpTo > replica.decided()) {
-        sendAwaiting();
-      }
+      reads.renewAwaiting();
       List.copyOf(leadershipListeners).forEach(listener -> listener.accept(leadership));
     }
 
     @Override
     public void onEra(Era era) {
-      for (long number : List.copyOf(openBarriers.keySet())) {
-        onReadLost(new ReadId(incarnation, number));
-      }
+      reads.onEra();
       eraListeners.forEach(listener -> listener.accept(era));
     }
 
@@ -759,11 +522,7 @@ public final class Group<R> {
 
     @Override
     public boolean isIdle() {
-      return openBarriers.isEmpty()
-          && openLeaseRequests.isEmpty()
-          && proposals.pending() == 0
-          && barriers.isIdle()
-          && lessorRequests.isIdle();
+      return reads.isIdle() && leases.isIdle() && proposals.pending() == 0;
     }
 
     @Override

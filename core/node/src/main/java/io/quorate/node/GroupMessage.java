@@ -8,6 +8,7 @@ import io.quorate.base.WireWriter;
 import io.quorate.consensus.BatchId;
 import io.quorate.consensus.Payload;
 import io.quorate.consensus.Refusal;
+import io.quorate.consensus.ReplicaId;
 import io.quorate.consensus.Standing;
 import io.quorate.node.peers.FailureDetector;
 import io.quorate.node.peers.Hello;
@@ -50,9 +51,9 @@ sealed interface GroupMessage {
   record NoLessor(long number) implements GroupMessage {}
 
   /// Asks for the hash up to a revision.
-  record AskHash(long revision) implements GroupMessage {}
+  record AskHash(long revision) implements OfQuestions {}
 
-  record HashAnswer(StateHash hash) implements GroupMessage {}
+  record HashAnswer(StateHash hash) implements OfQuestions {}
 
   /// For this time, no node hands groups over just to spread their leaders. Sent in the group
   /// `default`, for all groups.
@@ -65,9 +66,9 @@ sealed interface GroupMessage {
   /// Asks a node about its replicas. Sent in the group `default`.
   ///
   /// @param number echoed by the answer
-  record AskReport(long number) implements GroupMessage {}
+  record AskReport(long number) implements OfQuestions {}
 
-  record Report(long number, NodeReport report) implements GroupMessage {}
+  record Report(long number, NodeReport report) implements OfQuestions {}
 
   /// Asks the leader to hand over to the voter on a node.
   record AskTransfer(long node) implements GroupMessage {}
@@ -75,17 +76,17 @@ sealed interface GroupMessage {
   /// Asks a node how far its replicas are. Sent in the group `default`.
   ///
   /// @param number echoed by the answer
-  record AskPositions(long number) implements GroupMessage {}
+  record AskPositions(long number) implements OfQuestions {}
 
-  record Positions(long number, NodeProgress progress) implements GroupMessage {}
+  record Positions(long number, NodeProgress progress) implements OfQuestions {}
 
   /// Asks a node about its resources and recent requests. Sent in the group `default`.
   ///
   /// @param number echoed by the answer
-  record AskActivity(long number) implements GroupMessage {}
+  record AskActivity(long number) implements OfQuestions {}
 
   /// @param report in a format of the services
-  record Activity(long number, Bytes report) implements GroupMessage {}
+  record Activity(long number, Bytes report) implements OfQuestions {}
 
   /// What the sender leads. Sent in the group `default`.
   ///
@@ -392,4 +393,13 @@ sealed interface GroupMessage {
           };
         }
       };
+
+  /// Sends messages about a group to other nodes.
+  interface Sender {
+    /// Sends a message, which may be lost. It is dropped if the other node does not understand it.
+    void send(ReplicaId to, GroupMessage message);
+  }
+
+  /// A question to a member, or its answer.
+  sealed interface OfQuestions extends GroupMessage {}
 }

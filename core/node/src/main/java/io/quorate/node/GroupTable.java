@@ -19,6 +19,8 @@ import io.quorate.replica.Liveness;
 import io.quorate.replica.Outbox;
 import io.quorate.replica.Replica;
 import io.quorate.replica.ReplicaListener;
+import io.quorate.replica.ReplicaPorts;
+import io.quorate.replica.ReplicaSettings;
 import io.quorate.replica.SharedBudget;
 import java.util.BitSet;
 import java.util.List;
@@ -71,8 +73,8 @@ public final class GroupTable<R> {
   }
 
   private final Owner node;
-  private final Node.Settings settings;
-  private final Node.Ports ports;
+  private final NodeSettings settings;
+  private final NodePorts ports;
   private final Node.StateMachines<R> stateMachines;
   private final SharedBudget requests = new SharedBudget(REQUEST_BYTES);
   private final SharedBudget unapplied = new SharedBudget(UNAPPLIED_BYTES);
@@ -108,8 +110,8 @@ public final class GroupTable<R> {
 
   GroupTable(
       Owner node,
-      Node.Settings settings,
-      Node.Ports ports,
+      NodeSettings settings,
+      NodePorts ports,
       Node.StateMachines<R> stateMachines,
       DiskSpace space) {
     this.node = node;
@@ -308,13 +310,13 @@ public final class GroupTable<R> {
       throws DamageException {
     var stateMachine = stateMachines.open(number, history.directory(), space);
     return new Replica<>(
-        new Replica.Settings(
+        new ReplicaSettings(
             number,
             self,
             settings.protocols().apply(number),
             settings.snapshotBytes(),
             number == Node.DEFAULT_GROUP),
-        new Replica.Ports(
+        new ReplicaPorts(
             node.journal(),
             node.outboxOf(number, self.id()),
             ports.storage(),
@@ -322,7 +324,8 @@ public final class GroupTable<R> {
             ports.clock(),
             node,
             node.distances(),
-            new Replica.Memory(undecided.part(), unapplied.part(), early.part(), this::windowBytes),
+            new ReplicaPorts.Memory(
+                undecided.part(), unapplied.part(), early.part(), this::windowBytes),
             images),
         history,
         era.number() == 1 ? era.withOrigin(stateMachine.origin()) : era,
@@ -340,7 +343,7 @@ public final class GroupTable<R> {
     return Math.min(most, FULL_WINDOWS * most / Math.max(1, awake().size()));
   }
 
-  private final class ToNodes implements Group.Host {
+  private final class ToNodes implements GroupHost {
     private final int number;
     private final ReplicaId from;
 

@@ -78,11 +78,11 @@ final class LessorRequests {
   }
 
   void ask(long now, boolean renew, long lease, Bytes authority, Callback<LeaseState> call) {
-    if (!room.fits(Group.REQUEST_BYTES)) {
+    if (!room.fits(Proposals.REQUEST_BYTES)) {
       call.onFailure(CallFailure.TOO_MANY_REQUESTS);
       return;
     }
-    room.add(Group.REQUEST_BYTES);
+    room.add(Proposals.REQUEST_BYTES);
     var asked = new Request(lease, renew, authority, call, now);
     requests.put(++lastNumber, asked);
     retryAt(lastNumber, asked, now);
@@ -122,7 +122,7 @@ final class LessorRequests {
   private void expire(long now) {
     while (!requests.isEmpty() && now - requests.firstEntry().getValue().start >= timeoutNanos) {
       var late = requests.pollFirstEntry().getValue();
-      room.add(-Group.REQUEST_BYTES);
+      room.add(-Proposals.REQUEST_BYTES);
       late.call.onFailure(leader.isKnown() ? CallFailure.UNKNOWN : CallFailure.NO_LEADER_IN_TIME);
     }
   }
@@ -135,7 +135,7 @@ final class LessorRequests {
   void onAnswer(long answered, LeaseState state) {
     var asked = requests.remove(answered);
     if (asked != null) {
-      room.add(-Group.REQUEST_BYTES);
+      room.add(-Proposals.REQUEST_BYTES);
       asked.call.onResult(state);
     }
   }

@@ -13,7 +13,7 @@ final class PeerLinks implements Links {
   final Distances distances;
   final Backlogs backlogs;
 
-  PeerLinks(Node<?> node, Node.Ports ports, long tickNanos) {
+  PeerLinks(Node<?> node, NodePorts ports, long tickNanos) {
     this.node = node;
     this.network = ports.network();
     this.tickNanos = tickNanos;

@@ -29,6 +29,9 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param <R> the result of a command
 public final class Proposals<R> {
+  /// The estimated memory of a waiting request, in addition to its command.
+  static final long REQUEST_BYTES = 640;
+
   /// A batch with this many bytes or commands is full: it is sent without waiting for the one
   /// before it.
   public static final int FULL_BATCH_BYTES = 64 << 10;
@@ -155,7 +158,7 @@ public final class Proposals<R> {
   }
 
   private static long cost(Bytes command) {
-    return Group.REQUEST_BYTES + command.length();
+    return REQUEST_BYTES + command.length();
   }
 
   /// Whether [#turn] has something to send.

@@ -35,7 +35,7 @@ public final class Questions<A> {
   }
 
   private final ReplicaId self;
-  private final Group.Sender sender;
+  private final GroupMessage.Sender sender;
   private final LongFunction<GroupMessage> question;
   private final BiFunction<Long, A, GroupMessage> answer;
   private final Map<Long, Round> open = new TreeMap<>();
@@ -46,7 +46,7 @@ public final class Questions<A> {
   Questions(
       ReplicaId self,
       long incarnation,
-      Group.Sender sender,
+      GroupMessage.Sender sender,
       LongFunction<GroupMessage> question,
       BiFunction<Long, A, GroupMessage> answer) {
     this.self = self;

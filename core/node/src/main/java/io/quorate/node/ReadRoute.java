@@ -29,7 +29,7 @@ final class ReadRoute implements Barriers.Route {
   private static final int MAX_POLLS = 1_000;
 
   /// The rest of the group.
-  interface Owner extends Group.Sender {
+  interface Owner extends GroupMessage.Sender {
     Replica<?> replica();
 
     /// Asks the consensus machine of this or another member for a read index.

@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 /// - A node with data first listens to the other voters. An older copy of a data directory lacks
 ///   the latest promises of its node, and one of them may know that.
 final class Startup {
-  private final Node.Settings settings;
+  private final NodeSettings settings;
   private final GroupTable<?> groups;
   private final Peers peers;
   private final Enrolment enrolment;
@@ -56,7 +56,7 @@ final class Startup {
       LongPredicate isReachable) {}
 
   /// @param onRemoved runs once, when a node of the cluster says that this one is removed
-  Startup(Node.Settings settings, GroupTable<?> groups, Contacts contacts, Runnable onRemoved) {
+  Startup(NodeSettings settings, GroupTable<?> groups, Contacts contacts, Runnable onRemoved) {
     this.settings = settings;
     this.groups = groups;
     this.peers = contacts.peers();

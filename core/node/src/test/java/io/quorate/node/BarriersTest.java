@@ -27,7 +27,7 @@ class BarriersTest {
               TIMEOUT,
               leader,
               () -> new Moment(0, 0),
-              new SharedBudget(2 * 100_000 * Group.REQUEST_BYTES).part(),
+              new SharedBudget(2 * 100_000 * Proposals.REQUEST_BYTES).part(),
               (_, _, number, _) -> asked.add(number));
       leader.onLeadership(0, new Leadership(new ReplicaId(1, 1), 1));
     }

@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
-class QuestionsTest implements Scheduler, Group.Sender {
+class QuestionsTest implements Scheduler, GroupMessage.Sender {
   private static final ReplicaId SELF = new ReplicaId(1, 1);
   private static final ReplicaId SECOND = new ReplicaId(2, 1);
   private static final ReplicaId THIRD = new ReplicaId(3, 1);

@@ -1,12 +1,13 @@
 package io.quorate.replica;
 
-import io.quorate.base.MalformedException;
 import io.quorate.consensus.Entry;
 import io.quorate.consensus.ReplicaId;
+import io.quorate.replica.CatchUpState.Download;
+import io.quorate.replica.CatchUpState.Step;
+import io.quorate.replica.CatchUpState.Waiting;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.LongSupplier;
-import org.jspecify.annotations.Nullable;
 
 /// Fetches decided entries that this replica lacks, from any replica that still has them. If none
 /// has, it fetches an image of the state. One request is under way at a time; an unanswered one is
@@ -16,95 +17,6 @@ import org.jspecify.annotations.Nullable;
 /// its own state. It then prefers an image, because the entries that it lacks would first add to
 /// its full disk.
 final class CatchUp implements ImageLimits.Receiver {
-  /// The replica that catches up.
-  interface Target extends ReplicaMessage.Sender {
-    /// The index up to which this replica has all decided entries.
-    long decided();
-
-    /// The number of its group.
-    int group();
-
-    /// See [Liveness#isReceivingFrom].
-    boolean isReceivingFrom(ReplicaId other);
-
-    /// See [io.quorate.consensus.Links#backlogNanos].
-    long backlogNanos(ReplicaId other);
-
-    /// Whether the replica has no state yet, so that only an image helps.
-    boolean isEmpty();
-
-    /// See [StateMachine#sizeBytes].
-    long sizeBytes();
-
-    /// See [Replica#follow].
-    boolean isFollowing();
-
-    void onImage(ImageEvent event);
-
-    /// Whether its image goes before those of other groups.
-    boolean isUrgent();
-
-    /// @param entries the entries after the last one that this replica has
-    void onFetched(List<Entry> entries);
-
-    /// Begins to fill a state machine beside the present one.
-    StateMachine.Installation begin(ReplicaMessage.Offer offer);
-
-    /// Whether a state is from an era that has a later replica on this node. That replica may begin
-    /// with an earlier state, so this one must not show the later one to clients.
-    boolean isOfSuccessor(StateMachine.Durable state);
-
-    /// The image is complete and durable. [CatchUp#onSwitched] must follow.
-    void onInstalled(StateMachine.Installation installation, StateMachine.Durable state);
-  }
-
-  /// What the replica waits for.
-  private sealed interface State {}
-
-  /// The states without an image.
-  private enum Waiting implements State {
-    IDLE,
-    FOR_ANSWER,
-    /// For its turn to receive an image.
-    FOR_TURN,
-    /// For the time to try again after an image that did not fit, or that is of a successor.
-    FOR_ROOM,
-    /// For the installed state to replace the one before.
-    FOR_SWITCH
-  }
-
-  /// What an image that arrives waits for.
-  private enum Step {
-    PIECE,
-    /// The storage worker has the last piece.
-    STORAGE,
-    /// The time to continue with the next piece.
-    PACE
-  }
-
-  /// An image that arrives.
-  private static final class Download implements State {
-    final StateMachine.Installation installation;
-    final ReplicaMessage.Offer offer;
-    final long begunAt;
-    Step step = Step.PIECE;
-    long nextPiece;
-    long storedBytes;
-
-    /// The next piece, if it has arrived before its turn.
-    ReplicaMessage.@Nullable Piece early;
-
-    Download(StateMachine.Installation installation, ReplicaMessage.Offer offer, long begunAt) {
-      this.begunAt = begunAt;
-      this.installation = installation;
-      this.offer = offer;
-    }
-
-    @Override
-    public String toString() {
-      return "image %s/%s, waiting for %s".formatted(offer.image(), nextPiece, step);
-    }
-  }
 
   /// Retries of one request before another member is asked instead of one that has answered before.
   /// Many, because another member may lack the entries that this one keeps for the replica. Then
@@ -125,7 +37,7 @@ final class CatchUp implements ImageLimits.Receiver {
 
   private static final long MIN_SHRUNK_BYTES = 64 << 10;
 
-  private final Target replica;
+  private final CatchUpTarget replica;
   private final AnswerSize answerSize;
   private final Worker storage;
   private final ImageLimits limits;
@@ -160,7 +72,7 @@ final class CatchUp implements ImageLimits.Receiver {
   private long askedAt;
   private long deadline = Long.MAX_VALUE;
 
-  private State state = Waiting.IDLE;
+  private CatchUpState state = Waiting.IDLE;
 
   /// The room on the disk that ends [Waiting#FOR_ROOM] early.
   private long neededBytes;
@@ -184,7 +96,7 @@ final class CatchUp implements ImageLimits.Receiver {
   /// @param others the other members; may be empty
   /// @param timeoutNanos an unanswered request counts as lost after this time
   CatchUp(
-      Target replica,
+      CatchUpTarget replica,
       Worker storage,
       ImageLimits limits,
       List<ReplicaId> others,
@@ -595,33 +507,6 @@ final class CatchUp implements ImageLimits.Receiver {
   /// Whether the state of another replica is replacing the one here.
   boolean isInstalling() {
     return state instanceof Download || state == Waiting.FOR_SWITCH;
-  }
-
-  /// The storage worker's part: stores a piece, and with the last one makes the state durable.
-  private static final class StoredPiece implements Runnable {
-    private final StateMachine.Installation installation;
-    private final ReplicaMessage.Piece piece;
-    private boolean isDamaged;
-    private StateMachine.@Nullable Durable state;
-
-    StoredPiece(StateMachine.Installation installation, ReplicaMessage.Piece piece) {
-      this.installation = installation;
-      this.piece = piece;
-    }
-
-    @Override
-    public void run() {
-      try {
-        if (!piece.content().isEmpty()) {
-          installation.add(piece.content());
-        }
-        if (piece.last()) {
-          state = installation.finish();
-        }
-      } catch (MalformedException e) {
-        isDamaged = true;
-      }
-    }
   }
 
   /// @param nextAt the earliest time to ask for the next piece

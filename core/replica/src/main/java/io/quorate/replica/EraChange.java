@@ -14,7 +14,7 @@ import java.util.List;
 /// [ReplicaState], and sorts the messages of machines by their era.
 final class EraChange {
   private final Participation replica;
-  private final Replica.Ports ports;
+  private final ReplicaPorts ports;
   private final long electionNanos;
   private final Eras eras;
   private final ReplicaLog log;
@@ -29,7 +29,7 @@ final class EraChange {
 
   EraChange(
       Participation replica,
-      Replica.Ports ports,
+      ReplicaPorts ports,
       long electionNanos,
       Eras eras,
       ReplicaLog log,

@@ -6,7 +6,12 @@ import io.quorate.journal.Journal;
 ///
 /// @param timeoutNanos how long either may take
 record HangDetector(
-    Journal journal, Applier<?> applier, StateMachine<?> stateMachine, long timeoutNanos) {
+    Journal journal,
+    Applier<?> applier,
+    StateMachine<?> stateMachine,
+    SlowDisks slowDisks,
+    Participation replica,
+    long timeoutNanos) {
   /// Timeouts that the preparation of a command over many keys may take.
   private static final int PREPARATION_TIMEOUTS = 10;
 
@@ -17,7 +22,7 @@ record HangDetector(
   }
 
   /// When the work that is under way counts as hanging; `Long.MAX_VALUE` if there is none.
-  long deadline() {
+  private long deadline() {
     long flushing = journal.flushingSince();
     long waiting = applier.waitingSince();
     return Math.min(
@@ -25,5 +30,17 @@ record HangDetector(
         waiting == Long.MAX_VALUE
             ? waiting
             : waiting + (stateMachine.isPreparing() ? PREPARATION_TIMEOUTS : 1) * timeoutNanos);
+  }
+
+  /// When journal or storage will have been silent for this many election timeouts, and for much
+  /// longer than those of a quorum.
+  long deadline(int timeouts) {
+    long usual = deadline();
+    if (usual == Long.MAX_VALUE || replica.era().voters().size() == 1) {
+      return Long.MAX_VALUE;
+    }
+    return usual
+        - timeoutNanos
+        + Math.max(timeouts * timeoutNanos, slowDisks.usualNanos(replica.era().voters()));
   }
 }

@@ -13,8 +13,8 @@ import org.jspecify.annotations.Nullable;
 /// How a replica takes part in its group now: its [ReplicaState], the machine of its era, and the
 /// leadership that its listener knows.
 final class Participation {
-  private final Replica.Settings settings;
-  private final Replica.Ports ports;
+  private final ReplicaSettings settings;
+  private final ReplicaPorts ports;
   private final ReplicaListener<?> listener;
   private final OrderedBatches ordered;
 
@@ -30,8 +30,8 @@ final class Participation {
 
   /// @param restored the era in the journal; null if the group has not begun here
   Participation(
-      Replica.Settings settings,
-      Replica.Ports ports,
+      ReplicaSettings settings,
+      ReplicaPorts ports,
       ReplicaListener<?> listener,
       OrderedBatches ordered,
       @Nullable Era restored,

@@ -37,7 +37,7 @@ class CatchUpTest {
   private boolean isEmpty;
   private boolean isOfSuccessor;
 
-  private final class Target implements CatchUp.Target {
+  private final class Target implements CatchUpTarget {
     @Override
     public int group() {
       return 1;

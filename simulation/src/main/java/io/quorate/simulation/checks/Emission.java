@@ -32,4 +32,15 @@ public sealed interface Emission {
   record Led(Leadership now) implements Emission {}
 
   record Reported(ElectionEvent event) implements Emission {}
+
+  /// Whether it journals or decides a stop-sign.
+  default boolean hasStopSign() {
+    List<Entry> entries =
+        switch (this) {
+          case Journaled(var record) -> record.entries();
+          case Decided(var decided) -> decided;
+          default -> List.of();
+        };
+    return entries.stream().anyMatch(each -> each.payload() instanceof Payload.StopSign);
+  }
 }

@@ -1,11 +1,9 @@
 package io.quorate.simulation.world;
 
 import io.quorate.base.Bytes;
-import io.quorate.consensus.Entry;
 import io.quorate.consensus.Era;
 import io.quorate.consensus.Input;
 import io.quorate.consensus.JournalRecord;
-import io.quorate.consensus.Payload;
 import io.quorate.consensus.Point;
 import io.quorate.consensus.Status;
 import io.quorate.journal.DamageException;
@@ -14,7 +12,6 @@ import io.quorate.node.Node;
 import io.quorate.node.peers.Network;
 import io.quorate.simulation.checks.Checker;
 import io.quorate.simulation.checks.Emission;
-import io.quorate.simulation.checks.JournalFrames;
 import io.quorate.store.etcd.request.Outcome;
 import io.quorate.store.storage.engine.Readers;
 import java.util.ArrayList;
@@ -80,10 +77,8 @@ public final class SimulatedHost implements SimulatedNetwork.Host, SimulatedDisk
   private long lastNodeId;
 
   private @Nullable String failure;
-  private @Nullable Bytes frameUnderWay;
-  private @Nullable String frameFile;
-  private long framePosition;
   private long storageHangsUntil;
+  private @Nullable FrameUnderWay frameUnderWay;
   private boolean tornTail;
 
   SimulatedHost(long id, World world, Draw draw, Maker maker) {
@@ -293,10 +288,10 @@ public final class SimulatedHost implements SimulatedNetwork.Host, SimulatedDisk
     frameUnderWay = null;
     if (underWay != null) {
       world.coverage().record("crash in the middle of a journal write");
-      if (survived(underWay)) {
-        world.checker().onDurable(lastNodeId, underWay);
+      if (underWay.survived(disk)) {
+        world.checker().onDurable(lastNodeId, underWay.frame());
       } else {
-        tornTail |= isTorn(underWay);
+        tornTail |= underWay.isTorn(disk);
       }
     }
     world.checker().onCrash(lastNodeId);
@@ -313,32 +308,6 @@ public final class SimulatedHost implements SimulatedNetwork.Host, SimulatedDisk
   /// Runs an action at the next crash of the node.
   public void whenCrashed(Runnable action) {
     crashListeners.add(action);
-  }
-
-  /// Whether a frame is partially on disk.
-  private boolean isTorn(Bytes frame) {
-    if (frameFile == null) {
-      return false;
-    }
-    var durable = disk.durable(frameFile);
-    long end = Math.min(durable.length(), framePosition + JournalFrames.length(frame));
-    for (long at = framePosition; at < end; at++) {
-      if (durable.at((int) at) != 0) {
-        return true;
-      }
-    }
-    return false;
-  }
-
-  private boolean survived(Bytes frame) {
-    if (frameFile == null) {
-      return false;
-    }
-    // The padding after the body does not count.
-    int length = JournalFrames.length(frame);
-    var left = disk.written(frameFile);
-    return left.length() >= framePosition + length
-        && left.slice((int) framePosition, length).equals(frame.slice(0, length));
   }
 
   /// Pauses the node without its noticing.
@@ -572,17 +541,15 @@ public final class SimulatedHost implements SimulatedNetwork.Host, SimulatedDisk
 
   @Override
   public void onAppend(String file, long position, Bytes bytes) {
-    frameFile = file;
-    framePosition = position;
-    frameUnderWay = bytes;
+    frameUnderWay = new FrameUnderWay(file, position, bytes);
   }
 
   @Override
   public void onAppendDurable() {
-    var frame = frameUnderWay;
+    var underWay = frameUnderWay;
     frameUnderWay = null;
-    if (frame != null) {
-      world.checker().onDurable(nodeId(), frame);
+    if (underWay != null) {
+      world.checker().onDurable(nodeId(), underWay.frame());
     }
   }
 
@@ -614,20 +581,7 @@ public final class SimulatedHost implements SimulatedNetwork.Host, SimulatedDisk
       crashAfter(draw.below(endsWithin), SimulatedDisk.Loss.EVERYTHING);
       world.timeline().in(endsFor, this::start);
     }
-    for (var emission : emissions) {
-      if (entriesOf(emission).stream()
-          .anyMatch(each -> each.payload() instanceof Payload.StopSign)) {
-        world.onStopSign(this);
-      }
-    }
-  }
-
-  private static List<Entry> entriesOf(Emission emission) {
-    return switch (emission) {
-      case Emission.Journaled(var record) -> record.entries();
-      case Emission.Decided(var entries) -> entries;
-      default -> List.of();
-    };
+    emissions.stream().filter(Emission::hasStopSign).forEach(_ -> world.onStopSign(this));
   }
 
   @Override

@@ -14,6 +14,8 @@ import io.quorate.journal.Journal;
 import io.quorate.node.FirstEra;
 import io.quorate.node.Group;
 import io.quorate.node.Node;
+import io.quorate.node.NodePorts;
+import io.quorate.node.NodeSettings;
 import io.quorate.node.Protocols;
 import io.quorate.node.peers.Members;
 import io.quorate.simulation.checks.Checker;
@@ -33,7 +35,7 @@ public final class World {
   /// @param learners number of learners, which are the last nodes
   /// @param protocol the consensus protocol of the group `default`
   /// @param options the consensus options of the first era
-  /// @param snapshotBytes see [io.quorate.replica.Replica.Settings]
+  /// @param snapshotBytes see [io.quorate.replica.ReplicaSettings]
   public record Settings(
       int nodes,
       int learners,
@@ -86,10 +88,10 @@ public final class World {
   ///
   /// @param self the node's id in `members`
   /// @param members the value of `--initial-cluster`
-  public record Flags(long self, Members members, Node.Start start) {
+  public record Flags(long self, Members members, NodeSettings.Start start) {
     /// @param joins whether `--initial-cluster-state` is `existing`
     public Flags(long self, Members members, boolean joins) {
-      this(self, members, new Node.Start(joins, 0));
+      this(self, members, new NodeSettings.Start(joins, 0));
     }
   }
 
@@ -245,7 +247,7 @@ public final class World {
     var its = flagsOf(host);
     var node =
         new Node<>(
-            new Node.Settings(
+            new NodeSettings(
                 its.self,
                 its.members,
                 firstEra(),
@@ -257,7 +259,7 @@ public final class World {
                 settings.snapshotBytes,
                 its.start,
                 CATCH_UP_BYTES_PER_SECOND),
-            new Node.Ports(
+            new NodePorts(
                 host.disk(),
                 network.portOf(host),
                 host.storage(),

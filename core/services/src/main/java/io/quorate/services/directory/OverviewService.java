@@ -49,9 +49,9 @@ public final class OverviewService {
     this.history = history;
     this.work = work;
     long timeout = served.node().timing().electionNanos() / 2;
-    this.positions = new Survey<>(served.node(), served.group().positions(), timeout);
-    this.activity = new Survey<>(served.node(), served.group().activity(), timeout);
-    served.group().positions().answerWith((_, then) -> then.accept(ownProgress()));
+    this.positions = new Survey<>(served.node(), served.group().questions().positions(), timeout);
+    this.activity = new Survey<>(served.node(), served.group().questions().activity(), timeout);
+    served.group().questions().positions().answerWith((_, then) -> then.accept(ownProgress()));
   }
 
   private NodeProgress ownProgress() {

@@ -6,6 +6,7 @@ import io.quorate.base.WireReader;
 import io.quorate.consensus.Leadership;
 import io.quorate.node.Callback;
 import io.quorate.node.Group;
+import io.quorate.node.LeaseHandler;
 import io.quorate.node.LeaseState;
 import io.quorate.node.Node;
 import io.quorate.services.contention.LockWaits;
@@ -27,7 +28,7 @@ import org.jspecify.annotations.Nullable;
 /// long one has certainly used. So a change of leader never shortens a lease. A lessor that was
 /// replaced without knowing it does no harm: it answers only after a barrier, and its expiry
 /// commands have an outdated number (L6).
-public final class Lessor implements Group.LeaseHandler, LeaseObserver {
+public final class Lessor implements LeaseHandler, LeaseObserver {
   /// The lessorship is requested again after this time.
   private static final long RETRY_NANOS = 100_000_000;
 

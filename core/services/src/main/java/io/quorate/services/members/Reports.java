@@ -22,8 +22,9 @@ final class Reports {
   Reports(Node<Outcome> node, Supplier<Collection<ServedGroup>> groups) {
     this.node = node;
     this.groups = groups;
-    this.survey = new Survey<>(node, node.group().reports(), node.timing().electionNanos() / 2);
-    node.group().reports().answerWith((_, then) -> then.accept(report()));
+    this.survey =
+        new Survey<>(node, node.group().questions().reports(), node.timing().electionNanos() / 2);
+    node.group().questions().reports().answerWith((_, then) -> then.accept(report()));
   }
 
   /// Calls back within half an election timeout, with the reports of all nodes that are up, by id.

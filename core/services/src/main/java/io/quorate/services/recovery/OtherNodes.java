@@ -26,7 +26,8 @@ final class OtherNodes {
   OtherNodes(Node<Outcome> node, Forwarder forwarder) {
     this.node = node;
     this.forwarder = forwarder;
-    this.positions = new Survey<>(node, node.group().positions(), node.timing().electionNanos());
+    this.positions =
+        new Survey<>(node, node.group().questions().positions(), node.timing().electionNanos());
   }
 
   /// A forwarder that sends each call to one node, whether it votes or not.

@@ -44,7 +44,7 @@ public final class CorruptionCheck {
 
   /// @param intervalNanos time between two checks
   public void addTo(GroupTasks tasks, long intervalNanos) {
-    group.hashes().answerWith(this::answer);
+    group.questions().hashes().answerWith(this::answer);
     tasks.every(intervalNanos, () -> true, () -> check(intervalNanos));
   }
 
@@ -53,7 +53,10 @@ public final class CorruptionCheck {
       long compaction = store.reads().lastHashedCompaction();
       long revision = compaction > lastCompaction ? compaction : store.revision();
       lastCompaction = Math.max(compaction, lastCompaction);
-      group.hashes().ask(node, revision, group.replica().voters(), timeoutNanos, 1, this::compare);
+      group
+          .questions()
+          .hashes()
+          .ask(node, revision, group.replica().voters(), timeoutNanos, 1, this::compare);
     }
   }
 

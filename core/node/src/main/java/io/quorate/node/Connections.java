@@ -1,0 +1,369 @@
+package io.quorate.node;
+
+import io.quorate.base.MalformedException;
+import io.quorate.base.WireReader;
+import io.quorate.consensus.Era;
+import io.quorate.consensus.Input.Suspicion;
+import io.quorate.consensus.Links;
+import io.quorate.consensus.ReplicaId;
+import io.quorate.consensus.Self;
+import io.quorate.journal.Journal;
+import io.quorate.node.calls.PeerCalls;
+import io.quorate.node.calls.Segment;
+import io.quorate.node.peers.Admission;
+import io.quorate.node.peers.FailureDetector;
+import io.quorate.node.peers.FoundingGuard;
+import io.quorate.node.peers.Handshake;
+import io.quorate.node.peers.Hello;
+import io.quorate.node.peers.Join;
+import io.quorate.node.peers.KnownGroups;
+import io.quorate.node.peers.Network;
+import io.quorate.node.peers.PeerDisks;
+import io.quorate.node.peers.PeerTransport;
+import io.quorate.node.peers.Peers;
+import io.quorate.node.peers.Retirement;
+import io.quorate.node.peers.Roster;
+import io.quorate.replica.Outbox;
+import java.util.OptionalLong;
+
+/// A node's links to other nodes: who they are, whether they are up, and where their messages go.
+final class Connections {
+  final PeerDisks peerDisks = new PeerDisks();
+  final Admission admission = new Admission();
+  final PeerCalls calls = new PeerCalls(new ForCalls());
+  final FailureDetector detector;
+  final PeerLinks links;
+  final Peers peers;
+  final Enrolment enrolment;
+  final FoundingGuard guard;
+  final Retirement retirement;
+  final Handshake handshake;
+  final PeerTransport transport;
+  Join.Handler joinHandler = join -> new Join.NotYet("");
+  private final Node<?> node;
+  private final Network network;
+  private boolean sendsHeartbeats;
+
+  /// @param onJoined runs when an empty node has got its ids
+  Connections(Node<?> node, NodeSettings settings, NodePorts ports, Runnable onJoined) {
+    this.node = node;
+    this.network = ports.network();
+    this.detector = new FailureDetector(settings.timing(), this::sendsHeartbeats, this::onLiveness);
+    this.links = new PeerLinks(node, ports, detector.intervalNanos());
+    this.peers = new Peers(settings.self(), settings.members(), ports.network(), detector::add);
+    this.enrolment = new Enrolment(settings, ports, peers, node, onJoined);
+    var subject = new ForHandshake();
+    this.guard = new FoundingGuard(subject, peers, ports.disk(), ports.clock(), ports.log());
+    this.retirement = new Retirement(ports.disk(), ports.log());
+    this.handshake =
+        new Handshake(
+            subject, peers, peerDisks, admission, retirement, settings.version(), ports.log());
+    this.transport =
+        new PeerTransport(
+            peers::self, ports.network(), peerDisks, handshake, new FromPeers(), ports.log());
+  }
+
+  /// The node as its groups see it.
+  GroupTable.Owner forGroups() {
+    return new ForGroups();
+  }
+
+  void follow(Roster roster) {
+    peers.follow(roster);
+    roster.removed().forEach(admission::forget);
+    if (roster.usesPlacement()) {
+      beginHeartbeats(); // also without a second group, or the others would count this node as down
+    }
+  }
+
+  private boolean sendsHeartbeats(long other) {
+    return handshake.understands(other, new GroupMessage.Ping().kind());
+  }
+
+  private void beginHeartbeats() {
+    if (!sendsHeartbeats) {
+      sendsHeartbeats = true;
+      node.after(0, this::heartbeat);
+      node.watchLeaders();
+    }
+  }
+
+  private void heartbeat() {
+    node.after(detector.intervalNanos(), this::heartbeat);
+    if (!node.table().isWithheld()) {
+      node.group().sendToOthers(new GroupMessage.Ping());
+    }
+    // On a narrow link, the heartbeat of a node may wait behind one long frame.
+    node.members().nodes().keySet().stream()
+        .filter(network::isReceivingFrom)
+        .forEach(detector::onHeard);
+    detector.tick();
+  }
+
+  private void onLiveness(long other, boolean isDown) {
+    node.leaderSpread().onLivenessChange();
+    if (!isDown) {
+      node.table().tellDeletions(each -> each == other);
+    }
+    for (var each : node.groups()) {
+      if (isDown) {
+        each.replica().onNodeDown(other);
+      } else {
+        each.replica().onNodeUp();
+      }
+    }
+  }
+
+  private final class ForHandshake implements Handshake.Subject {
+    @Override
+    public Era era() {
+      return node.group().replica().era();
+    }
+
+    @Override
+    public boolean hasBegun() {
+      return node.group().replica().hasBegun();
+    }
+
+    @Override
+    public boolean isFounder() {
+      return enrolment.isFounder();
+    }
+
+    @Override
+    public boolean isWithoutIds() {
+      return enrolment.isWithoutIds();
+    }
+
+    @Override
+    public long featureLevel() {
+      return node.group().replica().featureLevel();
+    }
+
+    @Override
+    public KnownGroups knownGroups() {
+      return node.table().known();
+    }
+
+    @Override
+    public void learn(KnownGroups known) {
+      node.table().learn(known);
+    }
+
+    @Override
+    public Join.Answer onJoin(Join join) {
+      return hasBegun() && node.outOfService() == null
+          ? joinHandler.onJoin(join)
+          : new Join.NotYet("");
+    }
+
+    @Override
+    public boolean isExpectedElsewhere(Hello hello) {
+      return guard.isExpectedElsewhere(hello, node.disk());
+    }
+
+    @Override
+    public void onWelcome(Hello hello) {
+      guard.onWelcome(hello);
+    }
+  }
+
+  private final class ForGroups implements GroupTable.Owner {
+    @Override
+    public long id() {
+      return peers.self();
+    }
+
+    @Override
+    public long incarnation() {
+      return peerDisks.incarnation();
+    }
+
+    @Override
+    public Journal journal() {
+      return node.journal();
+    }
+
+    @Override
+    public Outbox outboxOf(int group, ReplicaId from) {
+      return transport.outboxOf(group, from);
+    }
+
+    @Override
+    public void send(int group, ReplicaId from, ReplicaId to, GroupMessage message) {
+      if (handshake.understands(to.node(), message.kind())) {
+        GroupMessage.CODEC.write(
+            message, transport.begin(group, PeerTransport.GROUP_LAYER, from, to));
+        transport.end();
+      }
+    }
+
+    @Override
+    public Links links() {
+      return links;
+    }
+
+    @Override
+    public Distances distances() {
+      return links.distances;
+    }
+
+    @Override
+    public void onOtherGroup() {
+      beginHeartbeats();
+    }
+
+    @Override
+    public boolean isDown(long other) {
+      return detector.isDown(other);
+    }
+
+    @Override
+    public boolean sleepsThroughOutages(long other) {
+      return sendsHeartbeats(other);
+    }
+
+    @Override
+    public boolean isReachable(long other) {
+      return node.isReachable(other);
+    }
+
+    @Override
+    public boolean hasAnswered(long other) {
+      return node.startup().hasAnswered(other);
+    }
+
+    @Override
+    public boolean isFull(long other) {
+      return node.diskStates().isFull(other);
+    }
+
+    @Override
+    public boolean hasSlowDisks() {
+      return node.diskStates().hasSlowDisks();
+    }
+
+    @Override
+    public long diskDelayNanos(long other) {
+      return node.diskStates().delayNanosOf(other);
+    }
+
+    @Override
+    public boolean isReceivingFrom(long other) {
+      return network.isReceivingFrom(other);
+    }
+  }
+
+  private final class ForCalls implements PeerCalls.Links {
+    @Override
+    public Self.Timing timing() {
+      return node.timing();
+    }
+
+    @Override
+    public void after(long delayNanos, Runnable action) {
+      node.after(delayNanos, action);
+    }
+
+    @Override
+    public long incarnation() {
+      return peerDisks.incarnation();
+    }
+
+    @Override
+    public long underWayNanos(long other) {
+      return links.underWayNanos(other);
+    }
+
+    @Override
+    public OptionalLong incarnationOf(long other) {
+      return node.isReachable(other) ? handshake.incarnationForCalls(other) : OptionalLong.empty();
+    }
+
+    @Override
+    public void send(long other, Segment segment) {
+      var from = new ReplicaId(peers.self(), 0);
+      var to = new ReplicaId(other, 0);
+      Segment.CODEC.write(
+          segment, transport.begin(PeerDisks.NODE_GROUP, PeerTransport.CALL_LAYER, from, to));
+      transport.end();
+    }
+  }
+
+  private final class FromPeers implements PeerTransport.Owner, GroupHost.NodeListener {
+    @Override
+    public void onMessage(int number, int layer, ReplicaId from, ReplicaId to, WireReader content)
+        throws MalformedException {
+      detector.onHeard(from.node());
+      if (layer == PeerTransport.CALL_LAYER) {
+        calls.onSegment(from.node(), Segment.CODEC.read(content));
+        return;
+      }
+      var receiver = node.table().get(number);
+      if (receiver == null || !to.equals(receiver.replica().id())) {
+        return; // the group may not have begun here yet, or is deleted
+      }
+      switch (layer) {
+        case PeerTransport.REPLICA_LAYER -> receiver.replica().onMessage(from, content);
+        case PeerTransport.GROUP_LAYER -> receiver.onMessage(from, content, this);
+        default -> throw new MalformedException("unknown message layer: " + layer);
+      }
+    }
+
+    @Override
+    public void onExisting(KnownGroups existing) {
+      node.table().learn(existing);
+    }
+
+    @Override
+    public void onLeading(long other, GroupMessage.Leading report) {
+      node.leaderSpread().onReport(other, report);
+    }
+
+    @Override
+    public void onDiskState(long other, GroupMessage.DiskState state) {
+      node.diskStates().onState(other, state);
+    }
+
+    @Override
+    public void onVerdicts(long other, GroupMessage.Verdicts verdicts) {
+      node.fullDisks().onVerdicts(other, verdicts);
+    }
+
+    @Override
+    public void onLinksMessage(long other, GroupMessage.OfLinks message) {
+      links.onMessage(other, message);
+    }
+
+    @Override
+    public void onSent(long other, int frameBytes) {
+      links.backlogs.onSent(other, frameBytes);
+    }
+
+    @Override
+    public void onReceived(long other, int frameBytes) {
+      links.backlogs.onReceived(other, frameBytes);
+    }
+
+    @Override
+    public void onLinkFrom(long other) {
+      detector.onLinkFrom(other);
+    }
+
+    @Override
+    public void onSuspicion(long other, Suspicion suspicion) {
+      if (suspicion == Suspicion.REFUSED) {
+        admission.onUnreachable(other);
+      } else if (suspicion == Suspicion.BROKEN) {
+        // Late, because a flush would delay the votes for the next leader.
+        node.after(4 * node.timing().electionNanos(), peerDisks::saveDurable);
+      }
+      detector.onSuspicion(other, suspicion);
+      node.leaderSpread().onSuspicion(other, suspicion);
+      if (suspicion != Suspicion.WITHDRAWN) {
+        calls.onLinkBroken(other);
+      }
+      node.groups().forEach(each -> each.onSuspicion(other, suspicion));
+    }
+  }
+}

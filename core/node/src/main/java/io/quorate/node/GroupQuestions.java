@@ -1,0 +1,66 @@
+package io.quorate.node;
+
+import io.quorate.base.Bytes;
+import io.quorate.consensus.ReplicaId;
+
+/// The kinds of [Questions] that the members of a group ask each other.
+public final class GroupQuestions {
+  private final Questions<StateHash> hashes;
+  private final Questions<NodeReport> reports;
+  private final Questions<NodeProgress> positions;
+  private final Questions<Bytes> activity;
+
+  GroupQuestions(ReplicaId self, long incarnation, GroupMessage.Sender sender) {
+    this.hashes =
+        new Questions<>(
+            self,
+            incarnation,
+            sender,
+            GroupMessage.AskHash::new,
+            (_, hash) -> new GroupMessage.HashAnswer(hash));
+    this.reports =
+        new Questions<>(
+            self, incarnation, sender, GroupMessage.AskReport::new, GroupMessage.Report::new);
+    this.positions =
+        new Questions<>(
+            self, incarnation, sender, GroupMessage.AskPositions::new, GroupMessage.Positions::new);
+    this.activity =
+        new Questions<>(
+            self, incarnation, sender, GroupMessage.AskActivity::new, GroupMessage.Activity::new);
+  }
+
+  /// Questions for the hash of a replica. Their number is the last revision that it covers.
+  public Questions<StateHash> hashes() {
+    return hashes;
+  }
+
+  /// Questions for the report of a node, in the group `default`.
+  public Questions<NodeReport> reports() {
+    return reports;
+  }
+
+  /// Questions for the applied indexes of a node by group, in the group `default`.
+  public Questions<NodeProgress> positions() {
+    return positions;
+  }
+
+  /// Questions for the resources and recent requests of a node, in the group `default`.
+  public Questions<Bytes> activity() {
+    return activity;
+  }
+
+  void onMessage(ReplicaId from, GroupMessage.OfQuestions message) {
+    switch (message) {
+      case GroupMessage.AskHash(long revision) -> hashes.onQuestion(from, revision);
+      case GroupMessage.HashAnswer(var hash) -> hashes.onAnswer(from, hash.revision(), hash);
+      case GroupMessage.AskReport(long number) -> reports.onQuestion(from, number);
+      case GroupMessage.Report(long number, var report) -> reports.onAnswer(from, number, report);
+      case GroupMessage.AskPositions(long number) -> positions.onQuestion(from, number);
+      case GroupMessage.Positions(long number, var progress) ->
+          positions.onAnswer(from, number, progress);
+      case GroupMessage.AskActivity(long number) -> activity.onQuestion(from, number);
+      case GroupMessage.Activity(long number, var report) ->
+          activity.onAnswer(from, number, report);
+    }
+  }
+}

@@ -1,0 +1,38 @@
+package io.quorate.node;
+
+import io.quorate.consensus.Era;
+import io.quorate.consensus.Payload;
+import io.quorate.consensus.ReplicaId;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+
+/// Sends the batches of a group to its leader.
+///
+/// @param order orders a batch on this node
+/// @param era gives the present era
+record LeaderRoute(ReplicaId self, GroupHost host, Consumer<Payload.Batch> order, Supplier<Era> era)
+    implements Proposals.Route {
+  @Override
+  public void send(ReplicaId to, Payload.Batch batch) {
+    if (to.equals(self)) {
+      order.accept(batch);
+    } else {
+      host.send(to, new GroupMessage.Forward(batch));
+    }
+  }
+
+  @Override
+  public void check(ReplicaId to, Payload.Batch batch) {
+    if (to.equals(self) || !host.distances().isSupported()) {
+      send(to, batch);
+    } else {
+      host.send(to, new GroupMessage.AskOrdered(batch.id()));
+    }
+  }
+
+  @Override
+  public long roundTripNanos(ReplicaId to) {
+    var distances = host.distances();
+    return Math.max(distances.to(to.node()), distances.toQuorum(to.node(), era.get()));
+  }
+}

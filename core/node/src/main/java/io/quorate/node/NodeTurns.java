@@ -1,0 +1,172 @@
+package io.quorate.node;
+
+/// The order in which a node handles its queued events: see [Node#turn].
+final class NodeTurns {
+  /// Commands are applied for this time before messages are looked at again.
+  private static final long APPLY_SLICE_NANOS = 1_000_000;
+
+  /// Rounds of one turn, before the loop reads its sockets again.
+  private static final int MAX_ROUNDS = 4;
+
+  /// A journal frame up to this size may be flushed within the turn, if nothing else waits.
+  private static final int SMALL_FRAME_BYTES = 4000;
+
+  private final Node<?> node;
+  private final GroupTable<?> groups;
+  private final Connections connections;
+  private final Startup startup;
+  private final Timers timers;
+
+  /// The place of the group that applies its entries first in the next round.
+  private int firstToApply;
+
+  private boolean hasNewDurable;
+
+  private long lastRound;
+
+  NodeTurns(Node<?> node, Connections connections, Startup startup, Timers timers) {
+    this.node = node;
+    this.groups = node.table();
+    this.connections = connections;
+    this.startup = startup;
+    this.timers = timers;
+  }
+
+  void begin(long now) {
+    lastRound = now;
+    startup.begin(now);
+  }
+
+  /// More frames of the journal are durable.
+  void onDurable() {
+    hasNewDurable = true;
+  }
+
+  boolean turn() {
+    for (int round = 0; round < MAX_ROUNDS; round++) {
+      long now = node.now();
+      if (hasStalled(now)) {
+        return true;
+      }
+      if (!round(now)) {
+        return false;
+      }
+    }
+    return true;
+  }
+
+  /// Whether the loop has stood still since the last round, because of a slow flush or a pause of
+  /// the machine. Then messages of other nodes are still unread in the sockets, and must be handled
+  /// before any timeout. Otherwise a leader that has its followers' answers would step down, and a
+  /// follower would leave a leader that was never silent.
+  private boolean hasStalled(long now) {
+    boolean stalled = now - lastRound > node.timing().heartbeatNanos();
+    lastRound = now;
+    return stalled;
+  }
+
+  private boolean round(long now) {
+    timers.run(now);
+    releaseDurable();
+    startup.turn(now);
+    for (var each : groups.awake()) {
+      if (each.wantsTurn(now)) {
+        each.turn(now);
+      }
+    }
+    // Other nodes get a leader's entries while its own disk still writes them.
+    connections.transport.flush();
+    if (node.journal().pendingBytes() > 0 && !node.journal().isFlushing()) {
+      connections.peerDisks.saveDurable();
+    }
+    node.journal().flush(now, mayFlushInTurn());
+    releaseDurable();
+    applyEntries();
+    checkHealth(now);
+    node.reportService();
+    connections.transport.flush();
+    for (var each : groups.awake()) {
+      if (each.wantsTurn(now) || each.replica().wantsApply()) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  private void checkHealth(long now) {
+    long diskDelay = 0;
+    for (var each : groups.awake()) {
+      each.checkFitness(now);
+      diskDelay = Math.max(diskDelay, each.replica().diskDelayNanos(now));
+    }
+    node.diskStates().turn(now, diskDelay, node.journal().durable());
+    if (node.diskStates().needsProbe(now)) {
+      node.journal().probe();
+    }
+    node.fullDisks().turn(now);
+    shrinkJournalIfNeeded();
+  }
+
+  /// On a disk that has used up its reserve, only the journal can free space without taking some
+  /// first.
+  private void shrinkJournalIfNeeded() {
+    boolean isNeeded = !node.diskStates().space().hasReserveLeft();
+    if (isNeeded != node.journal().isFrugal()) {
+      node.journal().setFrugal(isNeeded);
+      if (isNeeded) {
+        connections.peerDisks.checkpointNow();
+        groups.all().forEach(each -> each.replica().trimLog());
+      }
+    }
+  }
+
+  /// Applies entries of all groups for one slice of time. If it is over too early, the next round
+  /// continues with the next group.
+  private void applyEntries() {
+    long start = node.now();
+    long left = APPLY_SLICE_NANOS;
+    var all = groups.awake();
+    int first = firstToApply;
+    for (int i = 0; i < all.size() && left > 0; i++) {
+      int place = (first + i) % all.size();
+      var replica = all.get(place).replica();
+      if (replica.wantsApply()) {
+        replica.apply(left);
+        firstToApply = place + 1;
+        left = APPLY_SLICE_NANOS - (node.now() - start);
+      }
+    }
+  }
+
+  private boolean mayFlushInTurn() {
+    if (node.journal().pendingBytes() > SMALL_FRAME_BYTES) {
+      return false;
+    }
+    int pending = 0;
+    for (var each : groups.awake()) {
+      pending += each.pendingProposals();
+    }
+    return pending <= 1;
+  }
+
+  private void releaseDurable() {
+    if (hasNewDurable) {
+      hasNewDurable = false;
+      connections.handshake.onDurable(node.journal().durable());
+      connections.peerDisks.onDurable();
+      groups.onDurable();
+    }
+  }
+
+  long nextDeadline() {
+    long deadline = Math.min(node.journal().nextDeadline(), timers.nextDeadline());
+    deadline = Math.min(deadline, startup.nextDeadline(lastRound));
+    deadline =
+        Math.min(deadline, node.diskStates().nextDeadline(lastRound, node.journal().isFlushing()));
+    deadline = Math.min(deadline, node.fullDisks().nextDeadline());
+    for (var each : groups.awake()) {
+      deadline = Math.min(deadline, each.nextDeadline());
+    }
+    return deadline;
+  }
+}

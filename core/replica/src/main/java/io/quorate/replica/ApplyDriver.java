@@ -1,0 +1,81 @@
+package io.quorate.replica;
+
+import io.quorate.journal.Journal;
+import java.util.function.LongSupplier;
+
+/// Feeds the [Applier] with entries that are decided and durable, and has their effect flushed.
+final class ApplyDriver {
+  /// Nanoseconds that applied commands may wait before they are written to the storage. With few
+  /// writes per second, a shorter delay costs more than the writes themselves.
+  private static final long FLUSH_DELAY_NANOS = 50_000_000;
+
+  private final Applier<?> applier;
+  private final StateMachine<?> stateMachine;
+  private final EntryIndex index;
+  private final EntryReader reader;
+  private final ReplicaLog log;
+  private final Journal journal;
+  private final LongSupplier clock;
+  private boolean isReadingBack;
+  private long flushAt = Long.MAX_VALUE;
+
+  ApplyDriver(
+      Applier<?> applier,
+      StateMachine<?> stateMachine,
+      EntryIndex index,
+      EntryReader reader,
+      ReplicaLog log,
+      ReplicaPorts ports) {
+    this.applier = applier;
+    this.stateMachine = stateMachine;
+    this.index = index;
+    this.reader = reader;
+    this.log = log;
+    this.journal = ports.journal();
+    this.clock = ports.clock();
+  }
+
+  boolean wantsApply() {
+    return applier.canApply(index, journal.durable()) || wantsReadBack();
+  }
+
+  private boolean wantsReadBack() {
+    long missing = applier.missing();
+    return missing != 0 && !isReadingBack && index.frameOf(missing) <= journal.durable();
+  }
+
+  void apply(long budgetNanos) {
+    applier.apply(index, journal.durable(), budgetNanos);
+    if (flushAt == Long.MAX_VALUE && !stateMachine.isFlushed()) {
+      flushAt = clock.getAsLong() + FLUSH_DELAY_NANOS;
+    }
+    readBack();
+    log.flushStateIfDue();
+  }
+
+  private void readBack() {
+    if (!wantsReadBack()) {
+      return;
+    }
+    isReadingBack = true;
+    reader.read(
+        applier.missing(),
+        applier.decided().index(),
+        entries -> {
+          isReadingBack = false;
+          applier.onReadBack(entries);
+        });
+  }
+
+  /// When the state machine is to be flushed.
+  long nextDeadline() {
+    return flushAt;
+  }
+
+  void tick(long now) {
+    if (now >= flushAt) {
+      flushAt = Long.MAX_VALUE;
+      stateMachine.flush();
+    }
+  }
+}

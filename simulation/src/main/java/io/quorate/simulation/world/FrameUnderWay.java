@@ -1,0 +1,27 @@
+package io.quorate.simulation.world;
+
+import io.quorate.base.Bytes;
+import io.quorate.simulation.checks.JournalFrames;
+
+/// A frame of the journal that is written, but not yet durable.
+record FrameUnderWay(String file, long position, Bytes frame) {
+  /// Whether a frame is partially on disk.
+  boolean isTorn(SimulatedDisk disk) {
+    var durable = disk.durable(file);
+    long end = Math.min(durable.length(), position + JournalFrames.length(frame));
+    for (long at = position; at < end; at++) {
+      if (durable.at((int) at) != 0) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  boolean survived(SimulatedDisk disk) {
+    // The padding after the body does not count.
+    int length = JournalFrames.length(frame);
+    var left = disk.written(file);
+    return left.length() >= position + length
+        && left.slice((int) position, length).equals(frame.slice(0, length));
+  }
+}
