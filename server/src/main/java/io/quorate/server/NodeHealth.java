@@ -1,9 +1,9 @@
 package io.quorate.server;
 
 import io.quorate.api.errors.Failure;
-import io.quorate.node.CallFailure;
-import io.quorate.node.Callback;
 import io.quorate.node.Node;
+import io.quorate.node.requests.CallFailure;
+import io.quorate.node.requests.Callback;
 import io.quorate.server.http.Health;
 import io.quorate.services.rpc.RpcError;
 import io.quorate.store.etcd.alarm.Alarm;

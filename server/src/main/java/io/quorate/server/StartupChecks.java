@@ -3,7 +3,7 @@ package io.quorate.server;
 import io.quorate.consensus.Era;
 import io.quorate.journal.DiskException;
 import io.quorate.journal.Identity;
-import io.quorate.node.Protocols;
+import io.quorate.node.settings.Protocols;
 import io.quorate.server.config.ServerConfig;
 import io.quorate.server.config.UsageException;
 import io.quorate.server.restore.ForcedCluster;

@@ -1,6 +1,6 @@
 package io.quorate.server;
 
-import io.quorate.replica.Worker;
+import io.quorate.replica.ports.Worker;
 import io.quorate.server.disk.DiskThread;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;

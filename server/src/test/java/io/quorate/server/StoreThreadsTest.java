@@ -20,7 +20,7 @@ import io.quorate.api.mvcc.KeyValue;
 import io.quorate.base.Bytes;
 import io.quorate.base.FeatureLevel;
 import io.quorate.consensus.Point;
-import io.quorate.replica.DiskRoom;
+import io.quorate.replica.ports.DiskRoom;
 import io.quorate.server.disk.DiskThread;
 import io.quorate.server.rocksdb.RocksEngines;
 import io.quorate.services.watch.EventSink;

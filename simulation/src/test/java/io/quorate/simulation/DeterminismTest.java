@@ -2,9 +2,10 @@ package io.quorate.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.node.Protocols;
+import io.quorate.node.settings.Protocols;
 import io.quorate.simulation.runs.Plan;
 import io.quorate.simulation.runs.Simulation;
+import io.quorate.simulation.scenarios.fixtures.Variants;
 import io.quorate.simulation.world.Trace;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;

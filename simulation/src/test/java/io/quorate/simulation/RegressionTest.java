@@ -1,7 +1,7 @@
 package io.quorate.simulation;
 
-import static io.quorate.simulation.Scenario.MILLISECOND;
-import static io.quorate.simulation.Scenario.SECOND;
+import static io.quorate.simulation.scenarios.fixtures.Scenario.MILLISECOND;
+import static io.quorate.simulation.scenarios.fixtures.Scenario.SECOND;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
@@ -15,6 +15,7 @@ import io.quorate.consensus.Protocol;
 import io.quorate.consensus.ReplicaId;
 import io.quorate.services.rpc.Rpc;
 import io.quorate.services.rpc.RpcError;
+import io.quorate.simulation.scenarios.fixtures.Scenario;
 import io.quorate.simulation.world.SimulatedDisk.Loss;
 import io.quorate.simulation.world.SimulatedHost;
 import io.quorate.simulation.world.World;
@@ -26,7 +27,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /// Bugs of other systems, by the ids of docs/internals/scenarios.md, with complete nodes.
 @ParameterizedClass
-@MethodSource("io.quorate.simulation.Scenario#protocols")
+@MethodSource("io.quorate.simulation.scenarios.fixtures.Scenario#protocols")
 class RegressionTest {
   private static final SimulatedHost.Speed SLOW =
       new SimulatedHost.Speed(300 * MILLISECOND, MILLISECOND, 0);

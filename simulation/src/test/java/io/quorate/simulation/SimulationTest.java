@@ -4,12 +4,13 @@ import static java.util.stream.Collectors.joining;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.consensus.Protocol;
-import io.quorate.node.Protocols;
+import io.quorate.node.settings.Protocols;
 import io.quorate.simulation.faults.Fault;
 import io.quorate.simulation.runs.Plan;
 import io.quorate.simulation.runs.Plan.Part;
 import io.quorate.simulation.runs.Report;
 import io.quorate.simulation.runs.Simulation;
+import io.quorate.simulation.scenarios.fixtures.Sweep;
 import io.quorate.simulation.world.Trace;
 import java.util.List;
 import java.util.Map;

@@ -4,7 +4,7 @@ import static io.quorate.test.Patience.PATIENCE;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.client.QuorateClient;
-import io.quorate.node.Protocols;
+import io.quorate.node.settings.Protocols;
 import java.time.Duration;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;

@@ -1,6 +1,6 @@
 package io.quorate.system;
 
-import io.quorate.node.Protocols;
+import io.quorate.node.settings.Protocols;
 import java.util.List;
 
 /// The tags that assign a system test to a command, and the size of the run. A test without a tag

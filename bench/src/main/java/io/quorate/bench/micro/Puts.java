@@ -7,7 +7,7 @@ import io.quorate.consensus.BatchId;
 import io.quorate.consensus.Entry;
 import io.quorate.consensus.Payload;
 import io.quorate.consensus.ReplicaId;
-import io.quorate.replica.Commands;
+import io.quorate.replica.ports.Commands;
 import io.quorate.store.etcd.command.Command;
 import io.quorate.store.etcd.keys.KeyCommands;
 import java.util.List;

@@ -3,7 +3,7 @@ package io.quorate.bench.micro;
 import io.quorate.api.CompactionRequest;
 import io.quorate.base.Bytes;
 import io.quorate.consensus.Point;
-import io.quorate.replica.Worker;
+import io.quorate.replica.ports.Worker;
 import io.quorate.store.KvStore;
 import io.quorate.store.etcd.command.Command;
 import io.quorate.store.etcd.compaction.CompactionCommands;

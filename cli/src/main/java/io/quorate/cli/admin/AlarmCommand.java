@@ -1,5 +1,7 @@
 package io.quorate.cli.admin;
 
+import io.quorate.cli.admin.health.GroupAlarm;
+import io.quorate.cli.admin.health.GroupHealth;
 import io.quorate.cli.options.ClusterCommand;
 import io.quorate.cli.options.CommandGroup;
 import io.quorate.cli.output.Json;

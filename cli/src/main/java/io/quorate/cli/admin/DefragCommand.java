@@ -1,5 +1,6 @@
 package io.quorate.cli.admin;
 
+import io.quorate.cli.admin.health.EachNode;
 import io.quorate.cli.options.ClusterCommand;
 import picocli.CommandLine.Command;
 

@@ -2,7 +2,7 @@ package io.quorate.cli.compare;
 
 import io.quorate.consensus.JournalRecord;
 import io.quorate.consensus.Message;
-import io.quorate.node.Protocols;
+import io.quorate.node.settings.Protocols;
 import java.io.IOException;
 import java.lang.reflect.RecordComponent;
 import java.net.URI;

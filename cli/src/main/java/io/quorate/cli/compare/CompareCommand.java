@@ -6,7 +6,7 @@ import io.quorate.cli.output.FileErrors;
 import io.quorate.cli.output.Table;
 import io.quorate.cli.output.Terminal;
 import io.quorate.cli.output.TextFiles;
-import io.quorate.node.Protocols;
+import io.quorate.node.settings.Protocols;
 import io.quorate.simulation.world.Regions;
 import java.io.IOException;
 import java.io.PrintWriter;

@@ -4,7 +4,7 @@ import com.google.protobuf.ByteString;
 import io.quorate.api.KVGrpc;
 import io.quorate.api.PutRequest;
 import io.quorate.cli.local.LocalCluster;
-import io.quorate.node.Protocols;
+import io.quorate.node.settings.Protocols;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;

@@ -1,7 +1,7 @@
 package io.quorate.cli.compare;
 
 import io.quorate.consensus.Protocol;
-import io.quorate.node.Protocols;
+import io.quorate.node.settings.Protocols;
 import io.quorate.services.rpc.Consistency.Level;
 import io.quorate.simulation.experiment.Cost;
 import io.quorate.simulation.experiment.Partition;

@@ -3,7 +3,7 @@ package io.quorate.cli.lab;
 import com.google.gson.JsonArray;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonPrimitive;
-import io.quorate.node.Protocols;
+import io.quorate.node.settings.Protocols;
 import io.quorate.services.rpc.Consistency;
 import io.quorate.simulation.lab.Action;
 import io.quorate.simulation.lab.Lab;

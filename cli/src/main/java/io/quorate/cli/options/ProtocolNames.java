@@ -1,6 +1,6 @@
 package io.quorate.cli.options;
 
-import io.quorate.node.Protocols;
+import io.quorate.node.settings.Protocols;
 import io.quorate.server.config.UsageException;
 import java.util.Iterator;
 import java.util.Locale;

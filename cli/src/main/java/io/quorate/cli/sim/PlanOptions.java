@@ -1,7 +1,7 @@
 package io.quorate.cli.sim;
 
 import io.quorate.cli.options.ProtocolNames;
-import io.quorate.node.Protocols;
+import io.quorate.node.settings.Protocols;
 import io.quorate.simulation.faults.Profile;
 import io.quorate.simulation.runs.Plan;
 import io.quorate.simulation.runs.Plan.Part;

@@ -2,7 +2,7 @@ package io.quorate.cli.compare;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.node.Protocols;
+import io.quorate.node.settings.Protocols;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;

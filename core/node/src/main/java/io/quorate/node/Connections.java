@@ -10,6 +10,8 @@ import io.quorate.consensus.Self;
 import io.quorate.journal.Journal;
 import io.quorate.node.calls.PeerCalls;
 import io.quorate.node.calls.Segment;
+import io.quorate.node.distance.Distances;
+import io.quorate.node.messages.GroupMessage;
 import io.quorate.node.peers.Admission;
 import io.quorate.node.peers.FailureDetector;
 import io.quorate.node.peers.FoundingGuard;
@@ -23,7 +25,9 @@ import io.quorate.node.peers.PeerTransport;
 import io.quorate.node.peers.Peers;
 import io.quorate.node.peers.Retirement;
 import io.quorate.node.peers.Roster;
-import io.quorate.replica.Outbox;
+import io.quorate.node.settings.NodePorts;
+import io.quorate.node.settings.NodeSettings;
+import io.quorate.replica.ports.Outbox;
 import java.util.OptionalLong;
 
 /// A node's links to other nodes: who they are, whether they are up, and where their messages go.

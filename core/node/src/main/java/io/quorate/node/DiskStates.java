@@ -1,6 +1,7 @@
 package io.quorate.node;
 
-import io.quorate.replica.DiskSpace;
+import io.quorate.node.messages.GroupMessage;
+import io.quorate.replica.ports.DiskSpace;
 import java.util.Collections;
 import java.util.Map;
 import java.util.SortedSet;
@@ -159,7 +160,7 @@ public final class DiskStates {
     findFullNodes();
   }
 
-  /// See [io.quorate.replica.Liveness#diskDelayNanos].
+  /// See [io.quorate.replica.ports.Liveness#diskDelayNanos].
   long delayNanosOf(long which) {
     var heard = others.get(which);
     return which == node.id() ? slowNanos : heard == null ? 0 : heard.state.delayNanos();

@@ -8,6 +8,8 @@ import io.quorate.journal.DiskId;
 import io.quorate.journal.Identity;
 import io.quorate.node.peers.Join;
 import io.quorate.node.peers.Peers;
+import io.quorate.node.settings.NodePorts;
+import io.quorate.node.settings.NodeSettings;
 import java.util.ArrayList;
 import java.util.Set;
 import java.util.TreeSet;

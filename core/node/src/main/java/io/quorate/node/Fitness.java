@@ -1,5 +1,6 @@
 package io.quorate.node;
 
+import io.quorate.node.requests.CallFailure;
 import org.jspecify.annotations.Nullable;
 
 /// Whether a replica is fit to serve. Readiness, status, routing, forwarding and streams all ask

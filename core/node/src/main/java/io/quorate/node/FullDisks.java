@@ -5,6 +5,7 @@ import io.quorate.consensus.ElectionEvent;
 import io.quorate.consensus.Era;
 import io.quorate.consensus.Quorum;
 import io.quorate.consensus.ReplicaId;
+import io.quorate.node.messages.GroupMessage;
 import java.util.Collections;
 import java.util.Map;
 import java.util.Set;

@@ -1,7 +1,9 @@
 package io.quorate.node;
 
+import io.quorate.node.distance.Distances;
+import io.quorate.node.messages.GroupMessage;
 import io.quorate.node.peers.KnownGroups;
-import io.quorate.replica.ImageEvent;
+import io.quorate.replica.ports.ImageEvent;
 
 /// What a group needs from its node.
 interface GroupHost extends GroupMessage.Sender {

@@ -2,6 +2,10 @@ package io.quorate.node;
 
 import io.quorate.base.Bytes;
 import io.quorate.consensus.ReplicaId;
+import io.quorate.node.messages.GroupMessage;
+import io.quorate.node.messages.NodeProgress;
+import io.quorate.node.messages.NodeReport;
+import io.quorate.node.messages.StateHash;
 
 /// The kinds of [Questions] that the members of a group ask each other.
 public final class GroupQuestions {

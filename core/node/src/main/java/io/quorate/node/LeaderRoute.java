@@ -3,6 +3,8 @@ package io.quorate.node;
 import io.quorate.consensus.Era;
 import io.quorate.consensus.Payload;
 import io.quorate.consensus.ReplicaId;
+import io.quorate.node.messages.GroupMessage;
+import io.quorate.node.requests.Proposals;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 

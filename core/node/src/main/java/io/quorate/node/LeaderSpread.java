@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNull;
 
 import io.quorate.consensus.ElectionEvent;
 import io.quorate.consensus.Input.Suspicion;
+import io.quorate.node.messages.GroupMessage;
 import java.util.Comparator;
 import java.util.Map;
 import java.util.Set;

@@ -2,7 +2,11 @@ package io.quorate.node;
 
 import io.quorate.base.FeatureLevel;
 import io.quorate.consensus.Links;
+import io.quorate.node.distance.Backlogs;
+import io.quorate.node.distance.Distances;
+import io.quorate.node.messages.GroupMessage;
 import io.quorate.node.peers.Network;
+import io.quorate.node.settings.NodePorts;
 import java.util.TreeMap;
 
 /// Measures a node's links: their [Distances] and their [Backlogs].

@@ -1,6 +1,7 @@
 package io.quorate.node;
 
 import io.quorate.consensus.ReplicaId;
+import io.quorate.node.messages.GroupMessage;
 import java.util.Collection;
 import java.util.Map;
 import java.util.SortedMap;

@@ -7,6 +7,7 @@ import io.quorate.node.peers.Hello.Answer.Cause;
 import io.quorate.node.peers.PeerDisks;
 import io.quorate.node.peers.Peers;
 import io.quorate.node.peers.Retirement;
+import io.quorate.node.settings.NodeSettings;
 import io.quorate.replica.Replica;
 import java.util.Set;
 import java.util.TreeSet;
@@ -105,7 +106,7 @@ final class Startup {
     enrolment.ask(disks.disk(), () -> !replica().hasBegun());
   }
 
-  /// See [io.quorate.replica.Liveness#hasAnswered].
+  /// See [io.quorate.replica.ports.Liveness#hasAnswered].
   boolean hasAnswered(long node) {
     return admission.hasHeardFrom(node) || peers.isGone(node);
   }

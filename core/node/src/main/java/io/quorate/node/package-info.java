@@ -1,15 +1,16 @@
 /// A node without its sockets, files and threads: the host of groups. It knows no state machine.
-/// The package `peers` has its links to other nodes.
 ///
 /// A node belongs to one loop. Each event, such as a message, a request or a finished flush, is
 /// only queued. Then one turn handles all of them: see [Node#turn].
 ///
 /// | class | task |
 /// | --- | --- |
-/// | [Node] | the turn, the journal and the links |
+/// | [Node] | starts and connects the other parts |
+/// | [NodeTurns] | the steps of a turn |
+/// | [Connections] | the links to other nodes, built from the packages `peers`, `calls` and `distance` |
 /// | [GroupTable] | opens and deletes the node's replicas |
 /// | [Group] | a node's part in one group |
-/// | [Proposals], [Barriers], [LessorRequests] | send writes, reads and lease requests to the leader |
+/// | `requests` | sends writes, reads and lease requests to the leader |
 /// | [Questions] | asks other replicas, and matches their answers |
 /// | [Startup] | from when this node takes part |
 /// | [Enrolment] | how an empty node gets its ids from a running cluster |

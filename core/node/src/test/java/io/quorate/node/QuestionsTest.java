@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.consensus.ReplicaId;
 import io.quorate.consensus.Self;
+import io.quorate.node.messages.GroupMessage;
+import io.quorate.node.messages.NodeReport;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

@@ -1,6 +1,11 @@
 package io.quorate.replica;
 
 import io.quorate.journal.Journal;
+import io.quorate.replica.apply.Applier;
+import io.quorate.replica.log.EntryIndex;
+import io.quorate.replica.log.EntryReader;
+import io.quorate.replica.log.ReplicaLog;
+import io.quorate.replica.ports.StateMachine;
 import java.util.function.LongSupplier;
 
 /// Feeds the [Applier] with entries that are decided and durable, and has their effect flushed.

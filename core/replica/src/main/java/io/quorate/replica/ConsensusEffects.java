@@ -10,6 +10,12 @@ import io.quorate.consensus.Payload;
 import io.quorate.consensus.ReadId;
 import io.quorate.consensus.Refusal;
 import io.quorate.consensus.ReplicaId;
+import io.quorate.replica.apply.Applier;
+import io.quorate.replica.apply.OrderedBatches;
+import io.quorate.replica.catchup.CatchUp;
+import io.quorate.replica.log.ReplicaLog;
+import io.quorate.replica.messages.DurabilityGate;
+import io.quorate.replica.ports.ReplicaListener;
 import java.util.List;
 
 /// Carries out what a consensus machine asks for during its step. A machine that has decided a

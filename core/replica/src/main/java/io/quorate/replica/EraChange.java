@@ -7,6 +7,18 @@ import io.quorate.consensus.Entry;
 import io.quorate.consensus.Era;
 import io.quorate.consensus.Payload;
 import io.quorate.consensus.ReplicaId;
+import io.quorate.replica.apply.Applier;
+import io.quorate.replica.apply.ReplicaMetadata;
+import io.quorate.replica.catchup.CatchUp;
+import io.quorate.replica.era.EraAnnouncer;
+import io.quorate.replica.era.Eras;
+import io.quorate.replica.era.ReplicaState;
+import io.quorate.replica.log.JournalHistory;
+import io.quorate.replica.log.ReplicaLog;
+import io.quorate.replica.messages.DurabilityGate;
+import io.quorate.replica.messages.EarlyMessages;
+import io.quorate.replica.messages.ReplicaMessage;
+import io.quorate.replica.ports.StateMachine;
 import java.util.Comparator;
 import java.util.List;
 

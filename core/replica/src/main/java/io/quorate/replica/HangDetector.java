@@ -1,6 +1,8 @@
 package io.quorate.replica;
 
 import io.quorate.journal.Journal;
+import io.quorate.replica.apply.Applier;
+import io.quorate.replica.ports.StateMachine;
 
 /// Notices when the journal or the storage of a replica does not answer.
 ///

@@ -4,6 +4,13 @@ import static io.quorate.base.InvariantException.require;
 
 import io.quorate.consensus.Era;
 import io.quorate.consensus.Protocol;
+import io.quorate.replica.apply.Applier;
+import io.quorate.replica.apply.ReplicaMetadata;
+import io.quorate.replica.catchup.CatchUp;
+import io.quorate.replica.log.JournalItems;
+import io.quorate.replica.log.ReplicaLog;
+import io.quorate.replica.messages.DurabilityGate;
+import io.quorate.replica.ports.StateMachine;
 import java.util.function.Function;
 
 /// Replaces the state of a replica by an image that [CatchUp] has installed beside it. The journal

@@ -7,6 +7,8 @@ import io.quorate.consensus.Payload;
 import io.quorate.consensus.Quorum;
 import io.quorate.consensus.ReplicaId;
 import io.quorate.consensus.Standing;
+import io.quorate.replica.messages.ReplicaMessage;
+import io.quorate.replica.ports.Proximity;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;

@@ -7,6 +7,10 @@ import io.quorate.consensus.Era;
 import io.quorate.consensus.Leadership;
 import io.quorate.consensus.ReplicaId;
 import io.quorate.consensus.Standing;
+import io.quorate.replica.apply.OrderedBatches;
+import io.quorate.replica.era.EraConsensus;
+import io.quorate.replica.era.ReplicaState;
+import io.quorate.replica.ports.ReplicaListener;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 

@@ -15,6 +15,12 @@ import io.quorate.consensus.ReplicaId;
 import io.quorate.consensus.Standing;
 import io.quorate.consensus.Status;
 import io.quorate.journal.DamageException;
+import io.quorate.replica.era.EraConsensus;
+import io.quorate.replica.era.ReplicaState;
+import io.quorate.replica.log.JournalHistory;
+import io.quorate.replica.messages.ReplicaMessage;
+import io.quorate.replica.ports.ReplicaListener;
+import io.quorate.replica.ports.StateMachine;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
@@ -279,7 +285,7 @@ public final class Replica<R> {
     parts.sleeper.wake();
   }
 
-  /// See [Liveness#isDown]. Unlike [#status], this is also current while the replica sleeps.
+  /// See `Liveness.isDown`. Unlike [#status], this is also current while the replica sleeps.
   public boolean isDown(ReplicaId member) {
     return parts.ports.liveness().isDown(member.node());
   }

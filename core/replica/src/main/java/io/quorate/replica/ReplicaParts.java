@@ -11,6 +11,25 @@ import io.quorate.consensus.ReplicaId;
 import io.quorate.consensus.Status;
 import io.quorate.journal.DamageException;
 import io.quorate.journal.Journal;
+import io.quorate.replica.apply.Applier;
+import io.quorate.replica.apply.OrderedBatches;
+import io.quorate.replica.apply.ReplicaMetadata;
+import io.quorate.replica.catchup.CatchUp;
+import io.quorate.replica.catchup.CatchUpSource;
+import io.quorate.replica.catchup.CatchUpTarget;
+import io.quorate.replica.era.EraAnnouncer;
+import io.quorate.replica.era.Eras;
+import io.quorate.replica.era.ReplicaState;
+import io.quorate.replica.log.CatchUpReaders;
+import io.quorate.replica.log.EntryIndex;
+import io.quorate.replica.log.EntryReader;
+import io.quorate.replica.log.JournalHistory;
+import io.quorate.replica.log.ReplicaLog;
+import io.quorate.replica.messages.DurabilityGate;
+import io.quorate.replica.messages.ReplicaMessage;
+import io.quorate.replica.ports.ImageEvent;
+import io.quorate.replica.ports.ReplicaListener;
+import io.quorate.replica.ports.StateMachine;
 import java.util.List;
 
 /// Builds the parts of a replica from its journal, and connects them with each other.

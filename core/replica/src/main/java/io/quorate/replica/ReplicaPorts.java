@@ -1,6 +1,12 @@
 package io.quorate.replica;
 
 import io.quorate.journal.Journal;
+import io.quorate.replica.catchup.ImageLimits;
+import io.quorate.replica.ports.Liveness;
+import io.quorate.replica.ports.Outbox;
+import io.quorate.replica.ports.Proximity;
+import io.quorate.replica.ports.SharedBudget;
+import io.quorate.replica.ports.Worker;
 import java.util.function.LongSupplier;
 
 /// The environment of a replica.

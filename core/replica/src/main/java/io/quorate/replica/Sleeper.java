@@ -6,6 +6,8 @@ import io.quorate.consensus.Quorum;
 import io.quorate.consensus.ReplicaId;
 import io.quorate.consensus.Self;
 import io.quorate.consensus.Status;
+import io.quorate.replica.messages.ReplicaMessage;
+import io.quorate.replica.ports.Liveness;
 import java.util.List;
 import java.util.function.LongSupplier;
 

@@ -1,6 +1,7 @@
 package io.quorate.replica;
 
 import io.quorate.consensus.ReplicaId;
+import io.quorate.replica.ports.Liveness;
 import java.util.List;
 
 /// How a replica acts if the disks of its group are slow. Slow service beats none, so a disk hangs

@@ -14,7 +14,7 @@ import io.quorate.api.quorate.ResolveTransactionRequest;
 import io.quorate.base.Bytes;
 import io.quorate.consensus.Era;
 import io.quorate.consensus.ReplicaId;
-import io.quorate.replica.Worker;
+import io.quorate.replica.ports.Worker;
 import io.quorate.services.etcd.EtcdServices;
 import io.quorate.services.rpc.Rpc;
 import io.quorate.services.rpc.RpcMethods;

@@ -8,7 +8,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.base.Bytes;
 import io.quorate.consensus.Point;
-import io.quorate.replica.StateMachine.Durable;
+import io.quorate.replica.ports.StateMachine.Durable;
 import io.quorate.store.etcd.keys.KeyCommands;
 import io.quorate.store.etcd.request.Outcome;
 import java.util.ArrayList;

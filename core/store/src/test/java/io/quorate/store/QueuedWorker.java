@@ -1,6 +1,6 @@
 package io.quorate.store;
 
-import io.quorate.replica.Worker;
+import io.quorate.replica.ports.Worker;
 import java.util.ArrayDeque;
 
 /// A worker that runs tasks and delivers results only on request of the test.

@@ -1,6 +1,6 @@
 package io.quorate.server.auth;
 
-import io.quorate.replica.Worker;
+import io.quorate.replica.ports.Worker;
 import io.quorate.server.config.ServerConfig;
 import io.quorate.server.config.UsageException;
 import io.quorate.services.auth.AuthPorts;

@@ -1,7 +1,7 @@
 package io.quorate.server.config;
 
 import io.quorate.consensus.Era;
-import io.quorate.node.FirstEra;
+import io.quorate.node.settings.FirstEra;
 import java.util.List;
 import java.util.Optional;
 

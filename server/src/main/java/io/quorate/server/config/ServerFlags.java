@@ -15,8 +15,8 @@ import static io.quorate.server.config.FlagType.number;
 import static io.quorate.server.config.FlagType.oneOf;
 import static io.quorate.server.config.FlagType.text;
 
-import io.quorate.node.Protocols;
 import io.quorate.node.peers.Network;
+import io.quorate.node.settings.Protocols;
 import io.quorate.server.config.FlagType.Notation;
 import io.quorate.store.cluster.directory.Topology;
 import java.nio.file.Path;

@@ -3,7 +3,7 @@ package io.quorate.server.metrics;
 import io.quorate.api.quorate.NodeActivity;
 import io.quorate.base.Bytes;
 import io.quorate.node.DurationHistogram;
-import io.quorate.replica.Worker;
+import io.quorate.replica.ports.Worker;
 import io.quorate.server.config.ServerConfig;
 import io.quorate.server.config.Version;
 import io.quorate.server.rpc.RpcCounters;

@@ -11,7 +11,7 @@ import io.quorate.journal.Journal;
 import io.quorate.node.peers.FoundingGuard;
 import io.quorate.node.peers.Members;
 import io.quorate.node.peers.Retirement;
-import io.quorate.replica.WorkQueue;
+import io.quorate.replica.ports.WorkQueue;
 import io.quorate.server.config.Membership;
 import io.quorate.server.config.ServerConfig;
 import io.quorate.server.config.UsageException;

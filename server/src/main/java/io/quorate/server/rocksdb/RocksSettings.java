@@ -3,7 +3,7 @@ package io.quorate.server.rocksdb;
 import static java.util.Objects.requireNonNull;
 
 import io.quorate.journal.Disk;
-import io.quorate.replica.DiskSpace;
+import io.quorate.replica.ports.DiskSpace;
 import io.quorate.store.storage.engine.Engine.Family;
 import java.time.Duration;
 import java.util.Properties;

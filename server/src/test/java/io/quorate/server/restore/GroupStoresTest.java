@@ -8,7 +8,7 @@ import io.quorate.base.MalformedException;
 import io.quorate.consensus.Era;
 import io.quorate.consensus.ReplicaId;
 import io.quorate.node.peers.Members;
-import io.quorate.replica.StateMachine;
+import io.quorate.replica.ports.StateMachine;
 import io.quorate.server.rocksdb.RocksEngines;
 import io.quorate.store.StoreHarness;
 import io.quorate.store.cluster.directory.GroupDirectory;

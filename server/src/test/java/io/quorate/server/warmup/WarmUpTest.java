@@ -31,7 +31,7 @@ class WarmUpTest {
   }
 
   @ParameterizedTest
-  @MethodSource("io.quorate.node.Protocols#names")
+  @MethodSource("io.quorate.node.settings.Protocols#names")
   void warmUpServesAndLeavesNoFiles(String protocol) throws Exception {
     var config = config("--warm-up=2s", "--protocol=" + protocol);
     long calls = 0;

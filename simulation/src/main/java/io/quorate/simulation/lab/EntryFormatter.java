@@ -5,7 +5,7 @@ import com.google.protobuf.TextFormat;
 import io.quorate.base.Bytes;
 import io.quorate.base.MalformedException;
 import io.quorate.consensus.Payload;
-import io.quorate.replica.Commands;
+import io.quorate.replica.ports.Commands;
 import io.quorate.store.cluster.directory.DirectoryCommands;
 import io.quorate.store.cluster.directory.GroupChanges;
 import io.quorate.store.etcd.command.Command;

@@ -5,7 +5,7 @@ import static io.quorate.simulation.lab.Names.N2;
 import static io.quorate.simulation.lab.Names.N4;
 import static io.quorate.simulation.lab.Names.N5;
 
-import io.quorate.node.Protocols;
+import io.quorate.node.settings.Protocols;
 import java.util.List;
 
 /// The scenes about the choice of a protocol. Comparisons act at fixed times, and address nodes by

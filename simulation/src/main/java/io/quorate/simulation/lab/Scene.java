@@ -1,6 +1,6 @@
 package io.quorate.simulation.lab;
 
-import io.quorate.node.Protocols;
+import io.quorate.node.settings.Protocols;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;

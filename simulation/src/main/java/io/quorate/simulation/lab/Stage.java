@@ -3,7 +3,7 @@ package io.quorate.simulation.lab;
 import static io.quorate.simulation.lab.Names.N1;
 
 import io.quorate.node.Node;
-import io.quorate.node.Protocols;
+import io.quorate.node.settings.Protocols;
 import io.quorate.services.rpc.Consistency;
 import io.quorate.simulation.lab.Recording.Kind;
 import java.util.ArrayList;

@@ -7,7 +7,7 @@ import io.quorate.consensus.Era;
 import io.quorate.consensus.Input;
 import io.quorate.consensus.Message;
 import io.quorate.consensus.ReplicaId;
-import io.quorate.node.Protocols;
+import io.quorate.node.settings.Protocols;
 import io.quorate.simulation.checks.Emission;
 import io.quorate.simulation.checks.Onlooker;
 import io.quorate.simulation.checks.PeerFrames;

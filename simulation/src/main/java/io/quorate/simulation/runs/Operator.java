@@ -8,7 +8,7 @@ import io.quorate.api.quorate.NodeState;
 import io.quorate.api.quorate.SwitchGroupRequest;
 import io.quorate.api.quorate.ZoneNames;
 import io.quorate.node.Node;
-import io.quorate.node.Protocols;
+import io.quorate.node.settings.Protocols;
 import io.quorate.simulation.faults.Profile;
 import io.quorate.simulation.world.AdminCall;
 import io.quorate.simulation.world.AdminCalls;

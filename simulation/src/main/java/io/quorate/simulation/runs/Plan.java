@@ -1,7 +1,7 @@
 package io.quorate.simulation.runs;
 
 import io.quorate.consensus.Protocol;
-import io.quorate.node.Protocols;
+import io.quorate.node.settings.Protocols;
 import io.quorate.simulation.faults.Profile;
 import io.quorate.simulation.world.Draw;
 import java.util.List;

@@ -4,7 +4,7 @@ import static io.quorate.simulation.checks.ViolationException.check;
 
 import io.quorate.consensus.ReplicaId;
 import io.quorate.node.Node;
-import io.quorate.node.Protocols;
+import io.quorate.node.settings.Protocols;
 import io.quorate.simulation.world.Draw;
 import io.quorate.simulation.world.SimulatedCluster;
 import io.quorate.simulation.world.Site;

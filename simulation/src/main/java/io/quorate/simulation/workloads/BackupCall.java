@@ -8,7 +8,7 @@ import io.quorate.api.quorate.SaveBackupResponse;
 import io.quorate.base.Bytes;
 import io.quorate.base.MalformedException;
 import io.quorate.base.WireReader;
-import io.quorate.replica.Worker;
+import io.quorate.replica.ports.Worker;
 import io.quorate.services.rpc.RpcError;
 import io.quorate.services.rpc.StreamRpc;
 import io.quorate.store.KvStore;

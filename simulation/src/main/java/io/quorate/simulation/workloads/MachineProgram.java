@@ -16,6 +16,8 @@ import io.quorate.client.core.machine.Reply;
 import io.quorate.simulation.checks.ViolationException;
 import io.quorate.simulation.machines.MachineHistory;
 import io.quorate.simulation.machines.Recorded;
+import io.quorate.simulation.workloads.clients.SimulatedClient;
+import io.quorate.simulation.workloads.clients.SimulatedThread;
 import io.quorate.simulation.world.Draw;
 import io.quorate.simulation.world.SimulatedCluster;
 import io.quorate.simulation.world.World;

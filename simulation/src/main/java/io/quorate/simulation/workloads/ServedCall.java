@@ -12,7 +12,7 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// The node's end of a call on a [ClientNetwork]. It stands in for the gRPC server.
+/// The node's end of a call on a `ClientNetwork`. It stands in for the gRPC server.
 public final class ServedCall implements Rpc.Reply, StreamRpc.Responses {
   private final String method;
   private final Rpc.Metadata metadata;
@@ -33,7 +33,7 @@ public final class ServedCall implements Rpc.Reply, StreamRpc.Responses {
     this.onClose = onClose;
   }
 
-  @Nullable String metadataOf(String key) {
+  public @Nullable String metadataOf(String key) {
     return responseMetadata.get(key);
   }
 
@@ -55,7 +55,7 @@ public final class ServedCall implements Rpc.Reply, StreamRpc.Responses {
     }
   }
 
-  void onHalfClose() {
+  public void onHalfClose() {
     if (!isOver && requests != null) {
       requests.onEnd();
     }

@@ -18,8 +18,8 @@ import org.jspecify.annotations.Nullable;
 
 /// A call of `Watch` at one run of a node.
 public abstract class WatchCall implements StreamRpc.Responses {
-  final SimulatedHost host;
-  boolean ready = true;
+  public final SimulatedHost host;
+  public boolean ready = true;
   public boolean over;
 
   private final Caller caller;
@@ -37,7 +37,7 @@ public abstract class WatchCall implements StreamRpc.Responses {
   /// Handles a response.
   protected abstract void take(WatchResponse response);
 
-  boolean isUp() {
+  public boolean isUp() {
     return !over && node.equals(host.node());
   }
 
@@ -50,7 +50,7 @@ public abstract class WatchCall implements StreamRpc.Responses {
     tell(to -> to.onRequest(Bytes.of(request.toByteArray())));
   }
 
-  void tell(Consumer<StreamRpc.Requests> what) {
+  public void tell(Consumer<StreamRpc.Requests> what) {
     host.onLoop(() -> {
       var to = requests;
       if (isUp() && to != null) {

@@ -1,6 +1,6 @@
 package io.quorate.simulation.world;
 
-import io.quorate.replica.Worker;
+import io.quorate.replica.ports.Worker;
 import java.util.function.LongSupplier;
 
 /// A worker whose tasks run as separate events, one at a time, with delays before each task and

@@ -5,9 +5,9 @@ import static org.assertj.core.api.Assertions.within;
 
 import io.quorate.consensus.Protocol;
 import io.quorate.services.rpc.Consistency.Level;
-import io.quorate.simulation.Variants;
 import io.quorate.simulation.experiment.Cost.Load;
 import io.quorate.simulation.experiment.Takeover.Cause;
+import io.quorate.simulation.scenarios.fixtures.Variants;
 import java.util.List;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;

@@ -2,7 +2,7 @@ package io.quorate.simulation.lab;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.node.Protocols;
+import io.quorate.node.settings.Protocols;
 import io.quorate.services.rpc.Consistency;
 import io.quorate.simulation.faults.Profile;
 import io.quorate.simulation.lab.Action.Timed;

@@ -7,7 +7,7 @@ import static io.quorate.simulation.lab.Names.N5;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.node.Node;
-import io.quorate.node.Protocols;
+import io.quorate.node.settings.Protocols;
 import io.quorate.simulation.lab.Recording.Kind;
 import io.quorate.simulation.lab.Recording.LogEntry;
 import io.quorate.simulation.lab.Recording.Step;

@@ -4,7 +4,7 @@ import static java.util.stream.Collectors.joining;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.fail;
 
-import io.quorate.simulation.Variants;
+import io.quorate.simulation.scenarios.fixtures.Variants;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;

@@ -1,6 +1,6 @@
 package io.quorate.simulation.mutants;
 
-import io.quorate.node.Protocols;
+import io.quorate.node.settings.Protocols;
 import io.quorate.simulation.runs.Plan;
 import io.quorate.simulation.runs.Report;
 import io.quorate.simulation.runs.Simulation;

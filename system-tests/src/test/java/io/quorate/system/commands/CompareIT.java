@@ -5,7 +5,7 @@ import static io.quorate.test.Patience.PATIENCE_SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.gson.JsonParser;
-import io.quorate.node.Protocols;
+import io.quorate.node.settings.Protocols;
 import io.quorate.server.disk.Directories;
 import io.quorate.system.Cluster;
 import io.quorate.system.Suite;

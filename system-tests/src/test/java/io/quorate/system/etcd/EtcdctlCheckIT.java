@@ -36,7 +36,7 @@ class EtcdctlCheckIT {
   /// Takes a minute per protocol, so it runs only with `-Dcheck.perf=s` or `m`, the size of the
   /// load.
   @ParameterizedTest
-  @MethodSource("io.quorate.node.Protocols#names")
+  @MethodSource("io.quorate.node.settings.Protocols#names")
   @EnabledIfSystemProperty(named = "check.perf", matches = "s|m")
   void checkPerf(String protocol) throws Exception {
     EtcdTools.etcdctl();

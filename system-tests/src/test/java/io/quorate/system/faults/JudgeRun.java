@@ -7,7 +7,7 @@ import io.quorate.client.GroupOptions;
 import io.quorate.client.GroupStatus;
 import io.quorate.client.QuorateClient;
 import io.quorate.client.QuorateException;
-import io.quorate.node.Protocols;
+import io.quorate.node.settings.Protocols;
 import io.quorate.system.Cluster;
 import io.quorate.system.Homes;
 import io.quorate.system.PrivateNetwork;

@@ -45,7 +45,7 @@ class RegionsIT {
   }
 
   @ParameterizedTest
-  @MethodSource("io.quorate.node.Protocols#names")
+  @MethodSource("io.quorate.node.settings.Protocols#names")
   @Tag(Suite.UPGRADE)
   void version5IsUpgradedOverDistantLinks(String protocol) throws Exception {
     runOnPrivateNetwork(protocol, Releases.build("0.5.0").toString());

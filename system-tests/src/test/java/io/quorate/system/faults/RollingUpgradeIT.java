@@ -4,7 +4,7 @@ import static io.quorate.test.Patience.PATIENCE;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.client.GroupOptions;
-import io.quorate.node.Protocols;
+import io.quorate.node.settings.Protocols;
 import io.quorate.server.config.Version;
 import io.quorate.server.net.FreePorts;
 import io.quorate.system.Built;
@@ -101,7 +101,7 @@ class RollingUpgradeIT {
 
   /// One node also goes back to the release, and the protocol is switched while versions are mixed.
   @ParameterizedTest
-  @MethodSource("io.quorate.node.Protocols#names")
+  @MethodSource("io.quorate.node.settings.Protocols#names")
   void version3IsUpgradedWhileALockIsHeld(String protocol) throws Exception {
     try (var cluster = released("upgrade-lock", "0.3.0", "--protocol=" + protocol);
         var load = new CheckedLoad(cluster, 4, 3);

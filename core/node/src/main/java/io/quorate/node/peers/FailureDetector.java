@@ -87,7 +87,7 @@ public final class FailureDetector {
     }
   }
 
-  /// See [io.quorate.replica.Liveness#isDown].
+  /// See [io.quorate.replica.ports.Liveness#isDown].
   public boolean isDown(long node) {
     var peer = peers.get(node);
     return peer != null && peer.isDown;
@@ -99,7 +99,7 @@ public final class FailureDetector {
     return peer != null && peer.isDown ? peer.silentTicks * intervalNanos() : 0;
   }
 
-  /// See [io.quorate.replica.Liveness#isReachable].
+  /// See [io.quorate.replica.ports.Liveness#isReachable].
   public boolean isReachable(long node) {
     var peer = peers.get(node);
     return peer != null && peer.isLinked && !peer.isDown;

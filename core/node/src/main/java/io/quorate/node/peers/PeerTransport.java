@@ -6,7 +6,7 @@ import io.quorate.base.WireReader;
 import io.quorate.base.WireWriter;
 import io.quorate.consensus.Input.Suspicion;
 import io.quorate.consensus.ReplicaId;
-import io.quorate.replica.Outbox;
+import io.quorate.replica.ports.Outbox;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Consumer;

@@ -16,7 +16,7 @@ import io.quorate.consensus.ReplicaId;
 import io.quorate.consensus.Self;
 import io.quorate.consensus.raft.RaftMessage;
 import io.quorate.journal.Disk;
-import io.quorate.node.Proposals;
+import io.quorate.node.requests.Proposals;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Proxy;
 import java.util.ArrayList;

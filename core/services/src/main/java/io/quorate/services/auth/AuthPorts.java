@@ -1,6 +1,6 @@
 package io.quorate.services.auth;
 
-import io.quorate.replica.Worker;
+import io.quorate.replica.ports.Worker;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 

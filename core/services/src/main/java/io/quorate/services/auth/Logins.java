@@ -3,8 +3,8 @@ package io.quorate.services.auth;
 import static java.util.Objects.requireNonNull;
 
 import io.quorate.base.Bytes;
-import io.quorate.node.Callback;
 import io.quorate.node.Node;
+import io.quorate.node.requests.Callback;
 import io.quorate.services.groups.ServedGroup;
 import io.quorate.services.rpc.Caller;
 import io.quorate.store.cluster.users.Policy;

@@ -4,8 +4,8 @@ import static io.quorate.base.InvariantException.require;
 import static java.util.Objects.requireNonNull;
 
 import io.quorate.api.errors.Failure;
-import io.quorate.node.CallFailure;
-import io.quorate.replica.Worker;
+import io.quorate.node.requests.CallFailure;
+import io.quorate.replica.ports.Worker;
 import io.quorate.services.rpc.Rpc;
 import io.quorate.store.cluster.users.User;
 import java.util.ArrayDeque;

@@ -1,7 +1,7 @@
 package io.quorate.services.backup;
 
-import io.quorate.node.Countdown;
 import io.quorate.node.Node;
+import io.quorate.node.requests.Countdown;
 import io.quorate.services.forwarding.Forwarder;
 import io.quorate.services.groups.GroupLocation;
 import io.quorate.services.groups.GroupRegistry;

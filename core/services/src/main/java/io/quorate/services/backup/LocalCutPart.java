@@ -4,7 +4,7 @@ import static java.util.Objects.requireNonNull;
 
 import io.quorate.api.quorate.SaveBackupResponse;
 import io.quorate.base.Bytes;
-import io.quorate.node.Callback;
+import io.quorate.node.requests.Callback;
 import io.quorate.services.etcd.SnapshotSender;
 import io.quorate.services.groups.ServedGroup;
 import io.quorate.services.peers.Cut.Report;

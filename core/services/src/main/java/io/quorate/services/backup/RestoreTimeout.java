@@ -1,8 +1,8 @@
 package io.quorate.services.backup;
 
-import io.quorate.node.Callback;
 import io.quorate.node.GroupTasks;
 import io.quorate.node.Node;
+import io.quorate.node.requests.Callback;
 import io.quorate.services.groups.LoadingReplica;
 import io.quorate.store.ClusterView;
 import io.quorate.store.cluster.directory.GroupChanges;

@@ -1,8 +1,8 @@
 package io.quorate.services.commit;
 
 import io.quorate.api.errors.Code;
-import io.quorate.node.Callback;
-import io.quorate.node.Countdown;
+import io.quorate.node.requests.Callback;
+import io.quorate.node.requests.Countdown;
 import io.quorate.services.forwarding.Forwarder;
 import io.quorate.services.groups.GroupRegistry;
 import io.quorate.services.groups.ServedGroup;

@@ -4,7 +4,7 @@ import io.quorate.api.errors.Failure;
 import io.quorate.base.Bytes;
 import io.quorate.base.FeatureLevel;
 import io.quorate.base.WireWriter;
-import io.quorate.node.Callback;
+import io.quorate.node.requests.Callback;
 import io.quorate.services.contention.Hold;
 import io.quorate.services.groups.ServedGroup;
 import io.quorate.services.peers.Step;

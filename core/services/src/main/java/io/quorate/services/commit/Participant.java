@@ -1,7 +1,7 @@
 package io.quorate.services.commit;
 
 import io.quorate.base.Bytes;
-import io.quorate.node.Callback;
+import io.quorate.node.requests.Callback;
 import io.quorate.services.peers.Step;
 import io.quorate.services.rpc.Caller;
 import io.quorate.services.rpc.Rpc;

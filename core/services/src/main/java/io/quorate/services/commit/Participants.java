@@ -3,7 +3,7 @@ package io.quorate.services.commit;
 import io.quorate.api.errors.Failure;
 import io.quorate.base.Bytes;
 import io.quorate.base.FeatureLevel;
-import io.quorate.node.Callback;
+import io.quorate.node.requests.Callback;
 import io.quorate.services.forwarding.Forwarder;
 import io.quorate.services.groups.GroupLocation;
 import io.quorate.services.groups.GroupRegistry;

@@ -1,8 +1,8 @@
 package io.quorate.services.commit;
 
 import io.quorate.api.errors.Failure;
-import io.quorate.node.Callback;
-import io.quorate.node.Countdown;
+import io.quorate.node.requests.Callback;
+import io.quorate.node.requests.Countdown;
 import io.quorate.services.commit.TransactionCommit.Result;
 import io.quorate.services.commit.TransactionCommit.Share;
 import io.quorate.services.peers.Step;

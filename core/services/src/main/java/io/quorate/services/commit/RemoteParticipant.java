@@ -1,8 +1,8 @@
 package io.quorate.services.commit;
 
 import io.quorate.base.Bytes;
-import io.quorate.node.CallFailure;
-import io.quorate.node.Callback;
+import io.quorate.node.requests.CallFailure;
+import io.quorate.node.requests.Callback;
 import io.quorate.services.forwarding.Forwarder;
 import io.quorate.services.groups.ServedGroup;
 import io.quorate.services.peers.NodeApi;

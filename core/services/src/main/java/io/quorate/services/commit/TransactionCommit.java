@@ -3,9 +3,9 @@ package io.quorate.services.commit;
 import static java.util.Objects.requireNonNull;
 
 import io.quorate.api.errors.Failure;
-import io.quorate.node.CallFailure;
-import io.quorate.node.Callback;
-import io.quorate.node.Countdown;
+import io.quorate.node.requests.CallFailure;
+import io.quorate.node.requests.Callback;
+import io.quorate.node.requests.Countdown;
 import io.quorate.services.contention.Hold;
 import io.quorate.services.groups.ServedGroup;
 import io.quorate.services.groups.SessionService;

@@ -1,9 +1,9 @@
 package io.quorate.services.commit;
 
-import io.quorate.node.Callback;
-import io.quorate.node.Countdown;
 import io.quorate.node.GroupTasks;
 import io.quorate.node.Scheduler;
+import io.quorate.node.requests.Callback;
+import io.quorate.node.requests.Countdown;
 import io.quorate.services.groups.GroupRegistry;
 import io.quorate.services.groups.ServedGroup;
 import io.quorate.services.peers.Step;

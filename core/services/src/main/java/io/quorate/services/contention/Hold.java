@@ -1,6 +1,6 @@
 package io.quorate.services.contention;
 
-import io.quorate.node.Countdown;
+import io.quorate.node.requests.Countdown;
 import java.util.ArrayList;
 import java.util.List;
 

@@ -2,10 +2,10 @@ package io.quorate.services.contention;
 
 import io.quorate.api.errors.Failure;
 import io.quorate.base.Bytes;
-import io.quorate.node.CallFailure;
-import io.quorate.node.Callback;
 import io.quorate.node.Group;
 import io.quorate.node.Scheduler;
+import io.quorate.node.requests.CallFailure;
+import io.quorate.node.requests.Callback;
 import io.quorate.store.KvStore;
 import io.quorate.store.etcd.command.Action;
 import io.quorate.store.etcd.notice.Notice;

@@ -1,8 +1,8 @@
 package io.quorate.services.contention;
 
-import io.quorate.node.Callback;
 import io.quorate.node.Group;
 import io.quorate.node.Scheduler;
+import io.quorate.node.requests.Callback;
 import io.quorate.store.KvStore;
 import io.quorate.store.etcd.command.Command;
 import io.quorate.store.etcd.notice.Notice;

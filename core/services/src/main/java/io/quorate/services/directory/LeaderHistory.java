@@ -4,7 +4,7 @@ import io.quorate.api.quorate.LeaderEvent;
 import io.quorate.consensus.ElectionEvent;
 import io.quorate.consensus.ReplicaId;
 import io.quorate.node.Group;
-import io.quorate.node.Protocols;
+import io.quorate.node.settings.Protocols;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;

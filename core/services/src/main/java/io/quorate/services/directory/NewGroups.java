@@ -5,7 +5,7 @@ import io.quorate.api.errors.Failure;
 import io.quorate.api.quorate.CreateGroupRequest;
 import io.quorate.consensus.Era;
 import io.quorate.consensus.ReplicaId;
-import io.quorate.node.Protocols;
+import io.quorate.node.settings.Protocols;
 import io.quorate.services.groups.ServedGroup;
 import io.quorate.services.placement.NodeLoads;
 import io.quorate.services.rpc.Rpc;

@@ -11,7 +11,7 @@ import io.quorate.api.quorate.OverviewResponse;
 import io.quorate.api.quorate.ReplicaLag;
 import io.quorate.base.Bytes;
 import io.quorate.node.Node;
-import io.quorate.node.NodeProgress;
+import io.quorate.node.messages.NodeProgress;
 import io.quorate.services.groups.ServedGroup;
 import io.quorate.services.peers.Survey;
 import io.quorate.services.rpc.ApiMethod;

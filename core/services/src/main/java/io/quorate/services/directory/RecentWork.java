@@ -6,7 +6,7 @@ import io.quorate.api.quorate.OverviewResponse;
 import io.quorate.api.quorate.ReplicaMove;
 import io.quorate.base.Bytes;
 import io.quorate.node.Node;
-import io.quorate.node.NodeProgress;
+import io.quorate.node.messages.NodeProgress;
 import io.quorate.services.groups.ServedGroup;
 import io.quorate.services.placement.MoveHistory;
 import io.quorate.store.etcd.command.GroupKind;

@@ -4,7 +4,7 @@ import static java.util.stream.Collectors.joining;
 
 import io.quorate.api.errors.Failure;
 import io.quorate.api.errors.WriteLimits;
-import io.quorate.node.Callback;
+import io.quorate.node.requests.Callback;
 import io.quorate.services.rpc.Caller;
 import io.quorate.services.rpc.SessionId;
 import io.quorate.store.etcd.request.Outcome;

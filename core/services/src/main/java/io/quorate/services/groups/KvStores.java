@@ -1,7 +1,7 @@
 package io.quorate.services.groups;
 
 import io.quorate.node.Node;
-import io.quorate.replica.DiskRoom;
+import io.quorate.replica.ports.DiskRoom;
 import io.quorate.store.KvStore;
 import io.quorate.store.etcd.request.Outcome;
 import io.quorate.store.storage.SharedMemory;

@@ -1,10 +1,10 @@
 package io.quorate.services.groups;
 
 import io.quorate.api.errors.Failure;
-import io.quorate.node.CallFailure;
 import io.quorate.node.Fitness;
 import io.quorate.node.Group;
 import io.quorate.node.Scheduler;
+import io.quorate.node.requests.CallFailure;
 import io.quorate.services.rpc.IgnoredRequests;
 import io.quorate.services.rpc.Rpc;
 import io.quorate.services.rpc.RpcError;

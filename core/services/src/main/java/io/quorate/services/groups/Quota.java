@@ -1,8 +1,8 @@
 package io.quorate.services.groups;
 
 import io.quorate.api.errors.Failure;
-import io.quorate.node.CallFailure;
-import io.quorate.node.Callback;
+import io.quorate.node.requests.CallFailure;
+import io.quorate.node.requests.Callback;
 import io.quorate.services.rpc.Rpc;
 import io.quorate.store.cluster.directory.GroupEntry;
 import io.quorate.store.etcd.alarm.Alarm;

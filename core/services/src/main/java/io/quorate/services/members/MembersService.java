@@ -16,7 +16,7 @@ import io.quorate.api.quorate.ReplaceMemberResponse;
 import io.quorate.base.FeatureLevel;
 import io.quorate.consensus.Era;
 import io.quorate.node.Node;
-import io.quorate.node.NodeReport;
+import io.quorate.node.messages.NodeReport;
 import io.quorate.services.groups.ServedGroup;
 import io.quorate.services.placement.PlacerTask;
 import io.quorate.services.placement.Reason;

@@ -4,7 +4,7 @@ import io.quorate.api.errors.Failure;
 import io.quorate.consensus.Era;
 import io.quorate.consensus.Quorum;
 import io.quorate.node.Node;
-import io.quorate.node.NodeReport;
+import io.quorate.node.messages.NodeReport;
 import io.quorate.node.peers.Members;
 import io.quorate.store.cluster.directory.ClusterPlan;
 import io.quorate.store.cluster.directory.GroupDirectory;

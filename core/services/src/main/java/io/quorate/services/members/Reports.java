@@ -2,7 +2,7 @@ package io.quorate.services.members;
 
 import io.quorate.base.FeatureLevel;
 import io.quorate.node.Node;
-import io.quorate.node.NodeReport;
+import io.quorate.node.messages.NodeReport;
 import io.quorate.services.groups.ServedGroup;
 import io.quorate.services.peers.Survey;
 import io.quorate.store.etcd.request.Outcome;

@@ -1,6 +1,6 @@
 package io.quorate.services.placement;
 
-import io.quorate.node.NodeReport;
+import io.quorate.node.messages.NodeReport;
 import io.quorate.store.cluster.directory.ClusterPlan;
 import java.util.Collection;
 import java.util.Map;

@@ -1,7 +1,7 @@
 package io.quorate.services.placement;
 
 import io.quorate.consensus.Quorum;
-import io.quorate.node.NodeReport;
+import io.quorate.node.messages.NodeReport;
 import io.quorate.services.placement.Reason.Kind;
 import io.quorate.store.cluster.directory.ClusterPlan;
 import io.quorate.store.cluster.directory.GroupDirectory;

@@ -1,10 +1,10 @@
 package io.quorate.services.placement;
 
 import io.quorate.api.quorate.ReplicaMove;
-import io.quorate.node.Callback;
 import io.quorate.node.GroupTasks;
 import io.quorate.node.Node;
-import io.quorate.node.NodeReport;
+import io.quorate.node.messages.NodeReport;
+import io.quorate.node.requests.Callback;
 import io.quorate.services.groups.ServedGroup;
 import io.quorate.store.ClusterView;
 import io.quorate.store.cluster.directory.ClusterPlan;

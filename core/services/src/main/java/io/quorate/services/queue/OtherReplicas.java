@@ -1,7 +1,7 @@
 package io.quorate.services.queue;
 
 import io.quorate.base.Bytes;
-import io.quorate.node.Callback;
+import io.quorate.node.requests.Callback;
 import io.quorate.store.etcd.request.Outcome;
 
 /// Reaches a group whose replica on this node no longer serves it.

@@ -4,7 +4,7 @@ import io.quorate.base.Bytes;
 import io.quorate.base.MalformedException;
 import io.quorate.consensus.Entry;
 import io.quorate.consensus.Era;
-import io.quorate.replica.TailReplay;
+import io.quorate.replica.apply.TailReplay;
 import io.quorate.services.groups.ServedGroup;
 import io.quorate.store.KvStore;
 import io.quorate.store.etcd.commit.TransactionCommands;

@@ -1,9 +1,9 @@
 package io.quorate.services.recovery;
 
 import io.quorate.base.Bytes;
-import io.quorate.node.Countdown;
 import io.quorate.node.Node;
-import io.quorate.node.NodeProgress;
+import io.quorate.node.messages.NodeProgress;
+import io.quorate.node.requests.Countdown;
 import io.quorate.services.forwarding.Forwarder;
 import io.quorate.services.peers.NodeApi;
 import io.quorate.services.peers.Survey;

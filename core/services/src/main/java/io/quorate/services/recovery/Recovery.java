@@ -7,7 +7,7 @@ import io.quorate.api.quorate.RecoverGroupResponse;
 import io.quorate.base.Bytes;
 import io.quorate.base.MalformedException;
 import io.quorate.consensus.Era;
-import io.quorate.node.CallFailure;
+import io.quorate.node.requests.CallFailure;
 import io.quorate.services.commit.LastTransactions;
 import io.quorate.services.commit.Participants;
 import io.quorate.services.groups.GroupRegistry;

@@ -2,8 +2,8 @@ package io.quorate.services.routing;
 
 import io.quorate.api.errors.Code;
 import io.quorate.api.errors.Failure;
-import io.quorate.node.CallFailure;
 import io.quorate.node.Node;
+import io.quorate.node.requests.CallFailure;
 import io.quorate.services.groups.GroupRegistry;
 import io.quorate.services.groups.ServedGroup;
 import io.quorate.services.rpc.ApiMethod;

@@ -2,8 +2,8 @@ package io.quorate.services.routing;
 
 import io.quorate.consensus.Era;
 import io.quorate.consensus.ReplicaId;
-import io.quorate.node.Callback;
 import io.quorate.node.Node;
+import io.quorate.node.requests.Callback;
 import io.quorate.services.forwarding.Replicas;
 import io.quorate.services.groups.GroupLocation;
 import io.quorate.services.groups.GroupRegistry;

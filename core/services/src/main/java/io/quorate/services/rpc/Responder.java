@@ -2,7 +2,7 @@ package io.quorate.services.rpc;
 
 import io.quorate.api.errors.Code;
 import io.quorate.api.errors.Failure;
-import io.quorate.node.CallFailure;
+import io.quorate.node.requests.CallFailure;
 
 /// What the node's side of a unary call and of a stream have in common.
 public interface Responder {

@@ -1,9 +1,9 @@
 package io.quorate.services.upkeep;
 
 import io.quorate.api.errors.Failure;
-import io.quorate.node.Callback;
 import io.quorate.node.Group;
 import io.quorate.node.GroupTasks;
+import io.quorate.node.requests.Callback;
 import io.quorate.store.KeyView;
 import io.quorate.store.cluster.directory.Retention;
 import io.quorate.store.etcd.command.Command;

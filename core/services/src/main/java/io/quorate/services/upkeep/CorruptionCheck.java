@@ -1,10 +1,10 @@
 package io.quorate.services.upkeep;
 
-import io.quorate.node.Callback;
 import io.quorate.node.Group;
 import io.quorate.node.GroupTasks;
 import io.quorate.node.Scheduler;
-import io.quorate.node.StateHash;
+import io.quorate.node.messages.StateHash;
+import io.quorate.node.requests.Callback;
 import io.quorate.store.KvStore;
 import io.quorate.store.cluster.directory.GroupEntry;
 import io.quorate.store.etcd.alarm.Alarm;

@@ -1,7 +1,7 @@
 package io.quorate.services.upkeep;
 
 import io.quorate.base.FeatureLevel;
-import io.quorate.node.Callback;
+import io.quorate.node.requests.Callback;
 import io.quorate.services.groups.ServedGroup;
 import io.quorate.store.etcd.command.Command;
 import io.quorate.store.etcd.compaction.CompactionCommands;

@@ -1,10 +1,10 @@
 package io.quorate.services.upkeep;
 
 import io.quorate.base.FeatureLevel;
-import io.quorate.node.Callback;
 import io.quorate.node.Group;
 import io.quorate.node.GroupTasks;
 import io.quorate.node.Node;
+import io.quorate.node.requests.Callback;
 import io.quorate.store.ClusterView;
 import io.quorate.store.cluster.directory.DirectoryCommands;
 import io.quorate.store.cluster.directory.NodeEntry;

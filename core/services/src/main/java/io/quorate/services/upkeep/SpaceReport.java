@@ -4,7 +4,7 @@ import io.quorate.base.FeatureLevel;
 import io.quorate.node.DiskStates;
 import io.quorate.node.GroupTasks;
 import io.quorate.node.Node;
-import io.quorate.replica.ImageEvent;
+import io.quorate.replica.ports.ImageEvent;
 import io.quorate.services.groups.GroupRegistry;
 import io.quorate.services.groups.ServedGroup;
 import io.quorate.store.cluster.directory.GroupEntry;

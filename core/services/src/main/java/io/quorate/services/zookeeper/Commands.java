@@ -1,7 +1,7 @@
 package io.quorate.services.zookeeper;
 
 import io.quorate.api.errors.Failure;
-import io.quorate.node.Callback;
+import io.quorate.node.requests.Callback;
 import io.quorate.services.groups.ServedGroup;
 import io.quorate.services.rpc.Caller;
 import io.quorate.services.rpc.RpcError;

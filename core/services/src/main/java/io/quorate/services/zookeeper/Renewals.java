@@ -1,8 +1,8 @@
 package io.quorate.services.zookeeper;
 
 import io.quorate.api.errors.Failure;
-import io.quorate.node.Callback;
-import io.quorate.node.LeaseState;
+import io.quorate.node.messages.LeaseState;
+import io.quorate.node.requests.Callback;
 import io.quorate.services.groups.ServedGroup;
 import io.quorate.services.lease.Lessor;
 import io.quorate.services.rpc.Caller;

@@ -1,7 +1,7 @@
 package io.quorate.services.zookeeper;
 
-import io.quorate.node.Callback;
 import io.quorate.node.GroupTasks;
+import io.quorate.node.requests.Callback;
 import io.quorate.services.groups.Quota;
 import io.quorate.services.groups.ServedGroup;
 import io.quorate.store.etcd.alarm.Alarm;

@@ -1,8 +1,8 @@
 package io.quorate.services.zookeeper;
 
 import io.quorate.base.Bytes;
-import io.quorate.node.Callback;
 import io.quorate.node.GroupTasks;
+import io.quorate.node.requests.Callback;
 import io.quorate.services.groups.ServedGroup;
 import io.quorate.store.etcd.command.GroupKind;
 import io.quorate.store.zookeeper.DueZnodes;

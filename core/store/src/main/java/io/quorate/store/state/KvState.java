@@ -2,8 +2,8 @@ package io.quorate.store.state;
 
 import io.quorate.api.errors.Failure;
 import io.quorate.base.FeatureLevel;
-import io.quorate.replica.DiskRoom;
-import io.quorate.replica.StateMachine.Image;
+import io.quorate.replica.ports.DiskRoom;
+import io.quorate.replica.ports.StateMachine.Image;
 import io.quorate.store.cluster.users.CommandAuthorizer;
 import io.quorate.store.etcd.command.ApplyContext;
 import io.quorate.store.etcd.command.Registry;

@@ -3,7 +3,7 @@ package io.quorate.store.state;
 import static java.util.Objects.requireNonNull;
 
 import io.quorate.base.Bytes;
-import io.quorate.replica.Worker;
+import io.quorate.replica.ports.Worker;
 import io.quorate.store.etcd.query.Query;
 import io.quorate.store.etcd.request.Outcome;
 import io.quorate.store.storage.Layers;

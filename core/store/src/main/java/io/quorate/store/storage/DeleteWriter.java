@@ -3,8 +3,8 @@ package io.quorate.store.storage;
 import static io.quorate.base.InvariantException.require;
 
 import io.quorate.base.FeatureLevel;
-import io.quorate.replica.DiskRoom;
-import io.quorate.replica.Worker;
+import io.quorate.replica.ports.DiskRoom;
+import io.quorate.replica.ports.Worker;
 import io.quorate.store.storage.engine.BackgroundJob;
 import io.quorate.store.storage.engine.Engine;
 import io.quorate.store.storage.memtable.DeleteSlice;

@@ -1,6 +1,6 @@
 package io.quorate.store.storage;
 
-import io.quorate.replica.SharedBudget;
+import io.quorate.replica.ports.SharedBudget;
 import io.quorate.store.storage.cache.CacheBudget;
 
 /// The memory that the stores of many groups share, in addition to the limits of each.

@@ -4,8 +4,8 @@ import static io.quorate.base.InvariantException.require;
 
 import io.quorate.base.Bytes;
 import io.quorate.consensus.Point;
-import io.quorate.replica.DiskRoom;
-import io.quorate.replica.StateMachine.Durable;
+import io.quorate.replica.ports.DiskRoom;
+import io.quorate.replica.ports.StateMachine.Durable;
 import io.quorate.store.storage.cache.LiveKeyCache;
 import io.quorate.store.storage.cache.VersionCacheLoader;
 import io.quorate.store.storage.engine.BackgroundJob;

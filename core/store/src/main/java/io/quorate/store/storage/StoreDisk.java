@@ -1,7 +1,7 @@
 package io.quorate.store.storage;
 
 import io.quorate.base.Bytes;
-import io.quorate.replica.Worker;
+import io.quorate.replica.ports.Worker;
 import io.quorate.store.storage.engine.Engine;
 import io.quorate.store.storage.mvcc.Version;
 import io.quorate.store.storage.space.StoreSpace;

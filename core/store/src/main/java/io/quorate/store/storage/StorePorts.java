@@ -1,6 +1,6 @@
 package io.quorate.store.storage;
 
-import io.quorate.replica.Worker;
+import io.quorate.replica.ports.Worker;
 import io.quorate.store.storage.engine.Engines;
 import io.quorate.store.storage.engine.Readers;
 import io.quorate.store.storage.values.PointerCache;

@@ -4,7 +4,7 @@ import static io.quorate.base.InvariantException.require;
 import static java.util.Objects.requireNonNull;
 
 import io.quorate.api.errors.Failure;
-import io.quorate.replica.Worker;
+import io.quorate.replica.ports.Worker;
 import io.quorate.store.etcd.query.RangeQuery;
 import io.quorate.store.storage.engine.Engine;
 import io.quorate.store.storage.engine.SharedEngine;

@@ -1,6 +1,6 @@
 package io.quorate.store.etcd.watch;
 
-import io.quorate.replica.Worker;
+import io.quorate.replica.ports.Worker;
 import io.quorate.store.storage.engine.SharedEngine;
 import io.quorate.store.storage.memtable.MemtableFlusher;
 import io.quorate.store.storage.mvcc.Meta.Revisions;

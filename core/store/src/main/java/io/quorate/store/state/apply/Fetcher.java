@@ -1,7 +1,7 @@
 package io.quorate.store.state.apply;
 
 import io.quorate.base.Bytes;
-import io.quorate.replica.Worker;
+import io.quorate.replica.ports.Worker;
 import io.quorate.store.etcd.query.ResponseBudget;
 import io.quorate.store.storage.cache.LiveKeyCache;
 import io.quorate.store.storage.engine.Engine;

@@ -5,7 +5,7 @@ import static java.util.Objects.requireNonNull;
 import io.quorate.base.Bytes;
 import io.quorate.base.MalformedException;
 import io.quorate.base.WireReader;
-import io.quorate.replica.StateMachine.Durable;
+import io.quorate.replica.ports.StateMachine.Durable;
 import io.quorate.store.storage.engine.Batch;
 import io.quorate.store.storage.engine.Engine;
 import io.quorate.store.storage.mvcc.Meta;

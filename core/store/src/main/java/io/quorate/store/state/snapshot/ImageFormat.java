@@ -6,7 +6,7 @@ import io.quorate.base.MalformedException;
 import io.quorate.base.WireReader;
 import io.quorate.base.WireWriter;
 import io.quorate.journal.FormatException;
-import io.quorate.replica.StateMachine.Durable;
+import io.quorate.replica.ports.StateMachine.Durable;
 import io.quorate.store.cluster.directory.ClusterPlan;
 import io.quorate.store.cluster.directory.GroupDirectory;
 import io.quorate.store.cluster.directory.NodeEntry;

@@ -4,7 +4,7 @@ import io.quorate.base.Bytes;
 import io.quorate.base.MalformedException;
 import io.quorate.base.WireReader;
 import io.quorate.base.WireWriter;
-import io.quorate.replica.Worker;
+import io.quorate.replica.ports.Worker;
 import io.quorate.store.cluster.directory.GroupDirectory;
 import io.quorate.store.etcd.commit.TransactionRecord;
 import io.quorate.store.etcd.request.Outcome.Settled;

@@ -1,8 +1,8 @@
 package io.quorate.store.state.snapshot;
 
 import io.quorate.base.MalformedException;
-import io.quorate.replica.StateMachine.Image;
-import io.quorate.replica.Worker;
+import io.quorate.replica.ports.StateMachine.Image;
+import io.quorate.replica.ports.Worker;
 import io.quorate.store.storage.engine.EngineException;
 import java.util.function.BooleanSupplier;
 

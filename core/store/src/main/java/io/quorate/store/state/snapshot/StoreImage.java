@@ -4,8 +4,8 @@ import static io.quorate.base.InvariantException.require;
 
 import io.quorate.base.Bytes;
 import io.quorate.base.WireWriter;
-import io.quorate.replica.StateMachine.Durable;
-import io.quorate.replica.StateMachine.Image;
+import io.quorate.replica.ports.StateMachine.Durable;
+import io.quorate.replica.ports.StateMachine.Image;
 import io.quorate.store.cluster.directory.ClusterPlan;
 import io.quorate.store.cluster.directory.Directory;
 import io.quorate.store.cluster.directory.GroupDirectory;

@@ -4,7 +4,7 @@ import static io.quorate.base.InvariantException.require;
 
 import io.quorate.base.Bytes;
 import io.quorate.base.WireWriter;
-import io.quorate.replica.Worker;
+import io.quorate.replica.ports.Worker;
 import io.quorate.store.cluster.directory.GroupDirectory;
 import java.security.MessageDigest;
 import java.util.function.Consumer;

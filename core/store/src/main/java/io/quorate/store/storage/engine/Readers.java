@@ -1,6 +1,6 @@
 package io.quorate.store.storage.engine;
 
-import io.quorate.replica.Worker;
+import io.quorate.replica.ports.Worker;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;

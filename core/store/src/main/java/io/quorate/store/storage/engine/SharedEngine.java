@@ -2,7 +2,7 @@ package io.quorate.store.storage.engine;
 
 import static io.quorate.base.InvariantException.require;
 
-import io.quorate.replica.Worker;
+import io.quorate.replica.ports.Worker;
 import java.util.function.Consumer;
 import java.util.function.Function;
 

@@ -1,6 +1,6 @@
 package io.quorate.store.storage.engine;
 
-import io.quorate.replica.Worker;
+import io.quorate.replica.ports.Worker;
 
 /// Lets an engine do its own background work, one step at a time between the other writes.
 public final class Tidier extends BackgroundJob {

@@ -3,7 +3,7 @@ package io.quorate.store.storage.memtable;
 import static io.quorate.base.InvariantException.require;
 
 import io.quorate.base.Bytes;
-import io.quorate.replica.SharedBudget;
+import io.quorate.replica.ports.SharedBudget;
 import io.quorate.store.storage.mvcc.Change;
 import io.quorate.store.storage.mvcc.KeyRange;
 import io.quorate.store.storage.mvcc.Keys;

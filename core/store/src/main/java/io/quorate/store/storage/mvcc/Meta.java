@@ -7,7 +7,7 @@ import io.quorate.base.MalformedException;
 import io.quorate.base.WireReader;
 import io.quorate.consensus.Point;
 import io.quorate.journal.FormatException;
-import io.quorate.replica.StateMachine.Durable;
+import io.quorate.replica.ports.StateMachine.Durable;
 import io.quorate.store.storage.engine.Batch;
 import io.quorate.store.storage.engine.Engine;
 import io.quorate.store.storage.engine.Engine.Family;

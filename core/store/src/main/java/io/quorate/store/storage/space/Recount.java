@@ -3,7 +3,7 @@ package io.quorate.store.storage.space;
 import static java.util.Objects.requireNonNull;
 
 import io.quorate.base.Bytes;
-import io.quorate.replica.Worker;
+import io.quorate.replica.ports.Worker;
 import io.quorate.store.storage.engine.BackgroundJob;
 import io.quorate.store.storage.engine.Engine;
 import io.quorate.store.storage.engine.SharedEngine;

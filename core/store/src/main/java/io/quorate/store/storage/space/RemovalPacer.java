@@ -1,8 +1,8 @@
 package io.quorate.store.storage.space;
 
 import io.quorate.base.Bytes;
-import io.quorate.replica.DiskRoom;
-import io.quorate.replica.Worker;
+import io.quorate.replica.ports.DiskRoom;
+import io.quorate.replica.ports.Worker;
 import io.quorate.store.storage.engine.Batch;
 import io.quorate.store.storage.engine.Engine.Family;
 import io.quorate.store.storage.engine.SharedEngine;

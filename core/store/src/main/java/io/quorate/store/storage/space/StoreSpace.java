@@ -1,6 +1,6 @@
 package io.quorate.store.storage.space;
 
-import io.quorate.replica.Worker;
+import io.quorate.replica.ports.Worker;
 import io.quorate.store.storage.engine.SharedEngine;
 import java.util.function.LongSupplier;
 

@@ -2,7 +2,7 @@ package io.quorate.store.storage.values;
 
 import io.quorate.base.Bytes;
 import io.quorate.base.FeatureLevel;
-import io.quorate.replica.DiskRoom;
+import io.quorate.replica.ports.DiskRoom;
 import io.quorate.store.storage.engine.Batch;
 import io.quorate.store.storage.engine.Engine;
 import io.quorate.store.storage.engine.Folder;

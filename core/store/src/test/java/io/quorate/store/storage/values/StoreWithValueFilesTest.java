@@ -3,7 +3,7 @@ package io.quorate.store.storage.values;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.base.FeatureLevel;
-import io.quorate.replica.StateMachine.Image;
+import io.quorate.replica.ports.StateMachine.Image;
 import io.quorate.store.StoreHarness;
 import java.util.ArrayList;
 import java.util.Optional;

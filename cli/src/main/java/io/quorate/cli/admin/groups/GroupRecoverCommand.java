@@ -1,0 +1,107 @@
+package io.quorate.cli.admin.groups;
+
+import io.quorate.cli.options.ClusterCommand;
+import io.quorate.cli.output.Json;
+import io.quorate.cli.output.Terminal;
+import io.quorate.cli.output.Text;
+import io.quorate.client.GroupRecovery;
+import io.quorate.server.config.UsageException;
+import io.quorate.services.recovery.RecoveryService;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/// `quorate group recover NAME`.
+@Command(
+    name = "recover",
+    description = {
+      "Replaces a group that has lost its quorum for good by a copy of a surviving replica.",
+      "Writes that this replica has not received are lost. The group keeps its name, its settings"
+          + " and its permissions. Its sessions and watches end.",
+      "The old group stays until the copy is complete. After an interruption, repeat the command."
+    },
+    exitCodeList = {
+      "0:recovered",
+      "1:failed, not confirmed, or the group has a quorum",
+      "2:wrong usage, or neither a terminal nor --yes"
+    })
+final class GroupRecoverCommand extends ClusterCommand {
+  @Parameters(index = "0", paramLabel = "NAME", description = "The name of the group.")
+  String name = "";
+
+  @Option(
+      names = "--from",
+      paramLabel = "MEMBER",
+      description =
+          "The name or ID of the member whose replica is copied (default: the most advanced one).")
+  String member = "";
+
+  @Option(
+      names = "--bump-revision",
+      paramLabel = "N",
+      description =
+          "Add this number to the revision. It must exceed the number of lost writes (default:"
+              + " 1000000000).")
+  @Nullable Long bump;
+
+  @Option(names = "--yes", description = "Do not ask for a confirmation.")
+  boolean isConfirmed;
+
+  @Override
+  public Integer call() {
+    GroupCommand.requireName(name);
+    if (bump != null && (bump <= 0 || bump > RecoveryService.MAX_BUMP)) {
+      throw UsageException.mustBe(
+          "bump-revision", "a number from 1 to " + RecoveryService.MAX_BUMP, String.valueOf(bump));
+    }
+    try (var client = cluster.connectToAllGroups()) {
+      var preview = client.groups().previewRecovery(name, member);
+      explain(preview);
+      if (!isConfirmed && !confirm()) {
+        output.note("The recovery was cancelled.");
+        return 1;
+      }
+      output.note("Copying the replica on %s.".formatted(preview.nodeName()));
+      var done = client.groups().recover(name, Text.id(preview.nodeId()), bump == null ? 0 : bump);
+      output.result(
+          Json.object(
+              "group",
+              name,
+              "node",
+              Text.id(done.nodeId()),
+              "keptRevision",
+              done.keptRevision(),
+              "revision",
+              done.revision()),
+          "recovered group %s from %s at revision %s"
+              .formatted(name, done.nodeName(), done.revision()));
+      return 0;
+    }
+  }
+
+  private void explain(GroupRecovery preview) {
+    output.note(
+        """
+        Group %s has no quorum, because %s did not answer.
+        If their data still exist, start them instead: that loses nothing.
+        A recovery keeps the replica on %s, which has applied revision %s.
+        - Writes that it has not received are lost, even if they were acknowledged.
+        - A transaction across groups among these writes may remain in its other groups.
+        - Sessions and their locks end, and watchers must read again.
+        - All other replicas are deleted, also those that return later.\
+        """
+            .formatted(
+                name,
+                String.join(", ", preview.missingVoters()),
+                preview.nodeName(),
+                preview.keptRevision()));
+  }
+
+  private boolean confirm() {
+    if (!Terminal.isInteractive()) {
+      throw new UsageException("without a terminal, confirm the recovery with --yes");
+    }
+    return Terminal.confirm("Recover group %s?".formatted(name));
+  }
+}

@@ -1,0 +1,147 @@
+package io.quorate.cli.admin.groups;
+
+import io.quorate.cli.admin.snapshots.RevisionOptions;
+import io.quorate.cli.admin.snapshots.SnapshotOptions;
+import io.quorate.cli.options.ClusterCommand;
+import io.quorate.cli.options.ProtocolNames;
+import io.quorate.cli.output.Json;
+import io.quorate.client.GroupRestore;
+import io.quorate.client.QuorateException;
+import io.quorate.server.config.UsageException;
+import io.quorate.server.restore.SnapshotFile;
+import io.quorate.server.restore.zookeeper.ZooKeeperData;
+import io.quorate.store.cluster.directory.GroupEntry;
+import io.quorate.store.state.snapshot.PartWriter;
+import io.quorate.store.state.snapshot.SnapshotFormat;
+import java.nio.file.Path;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/// `quorate group restore NAME FILE`.
+@Command(
+    name = "restore",
+    description = {
+      "Creates a group from a snapshot while the cluster runs.",
+      "FILE is a snapshot of Quorate or of etcd 3.4 to 3.7. Keys, their history and leases are"
+          + " restored. Users and roles are not.",
+      "FILE may also be the dataDir of a stopped ZooKeeper leader. The group then is a tree with"
+          + " its znodes and ACLs, without sessions and ephemerals.",
+      "The group appears when it is complete. A restore that fails or is interrupted leaves nothing"
+          + " behind, and replaces nothing."
+    },
+    exitCodeList = {
+      "0:restored",
+      "1:failed, or the group exists already",
+      "2:wrong usage, or the file is not usable"
+    })
+final class GroupRestoreCommand extends ClusterCommand {
+  @Parameters(index = "0", paramLabel = "NAME", description = "The name of the new group.")
+  String name = "";
+
+  @Mixin SnapshotOptions source = new SnapshotOptions();
+
+  @Option(
+      names = "--protocol",
+      paramLabel = "PROTOCOL",
+      completionCandidates = ProtocolNames.class,
+      description = "One of ${COMPLETION-CANDIDATES} (default: that of the group default).")
+  String protocol = "";
+
+  @Option(
+      names = "--replace",
+      description =
+          "Delete a group with this name when the new one is complete. The new one keeps its"
+              + " protocol, owner, replicas and limits, unless options name others.")
+  boolean replaces;
+
+  @Option(
+      names = "--zookeeper-log-dir",
+      paramLabel = "DIR",
+      description = "ZooKeeper's dataLogDir, if it differs from its dataDir.")
+  @Nullable Path zooKeeperLogs;
+
+  @Mixin GroupSettingOptions settings = new GroupSettingOptions();
+  @Mixin RevisionOptions revisions = new RevisionOptions();
+
+  /// Verified data.
+  ///
+  /// @param reader passes them to a writer
+  private record Content(SnapshotFormat.Head head, Consumer<PartWriter> reader) {}
+
+  @Override
+  public Integer call() {
+    GroupCommand.requireName(name);
+    if (name.equals(GroupEntry.DEFAULT)) {
+      throw new UsageException(
+          "the group default holds the users and members: restore into another group, or create a"
+              + " new cluster with quorate snapshot restore");
+    }
+    revisions.check();
+    var chosen = protocol.isBlank() ? "" : ProtocolNames.parse(protocol);
+    var options = settings.parse();
+    var content = ZooKeeperData.isIn(source.file) ? ofZooKeeper() : ofSnapshot();
+    SnapshotFile.requireRoom(content.head, revisions.bump);
+    try (var client = cluster.connectToAllGroups()) {
+      boolean exists = client.groups().list().stream().anyMatch(each -> each.name().equals(name));
+      if (replaces && !exists) {
+        output.note("There is no group %s to replace, so a new one is created.".formatted(name));
+      } else if (exists && !replaces) {
+        output.note("To replace the group %s with the snapshot, add --replace.".formatted(name));
+      }
+      long revision =
+          upload(content, client.groups().beginRestore(name, chosen, options, replaces));
+      output.result(
+          Json.object("group", name, "revision", revision),
+          "restored group %s at revision %s".formatted(name, revision));
+      settings.explain(client, name, output);
+      return 0;
+    }
+  }
+
+  private Content ofSnapshot() {
+    if (zooKeeperLogs != null) {
+      throw new UsageException(
+          "--zookeeper-log-dir needs ZooKeeper's dataDir, but %s has no version-2"
+              .formatted(source.file));
+    }
+    var file = source.singleFile(output);
+    var checked = file.check();
+    return new Content(checked.summary().head(), parts -> file.readInto(parts, checked));
+  }
+
+  private Content ofZooKeeper() {
+    var data = source.zooKeeperData(zooKeeperLogs, output);
+    data.warnings().forEach(output::note);
+    output.note(
+        "Read %s znodes up to zxid 0x%s. Ephemerals are left out: %s."
+            .formatted(data.znodes(), Long.toHexString(data.lastZxid()), data.ephemerals()));
+    return new Content(data.head(), data::readInto);
+  }
+
+  /// @return the revision of the group
+  private long upload(Content content, GroupRestore restore) {
+    try {
+      var parts =
+          new PartWriter(PartWriter.Size.DEFAULT, part -> restore.send(part.asByteBuffer()));
+      content.reader.accept(parts);
+      long revision = parts.finish(content.head, revisions.bump, revisions.markCompacted);
+      restore.finish();
+      return revision;
+    } catch (UsageException | QuorateException e) {
+      cancel(restore);
+      throw e;
+    }
+  }
+
+  private void cancel(GroupRestore restore) {
+    try {
+      restore.cancel();
+    } catch (QuorateException e) {
+      output.note("the cluster will delete the unfinished group by itself");
+    }
+  }
+}

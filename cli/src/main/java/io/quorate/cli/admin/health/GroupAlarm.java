@@ -1,0 +1,49 @@
+package io.quorate.cli.admin.health;
+
+import com.google.gson.JsonObject;
+import io.quorate.cli.options.ClusterOptions;
+import io.quorate.cli.output.Json;
+import io.quorate.cli.output.Text;
+import io.quorate.client.Alarm;
+import io.quorate.client.GroupStatus;
+import io.quorate.client.QuorateClient;
+import io.quorate.client.QuorateException;
+import io.quorate.store.cluster.directory.GroupEntry;
+import java.util.List;
+import java.util.stream.Stream;
+
+/// An alarm with the name of the group in which it is raised.
+public record GroupAlarm(String group, Alarm alarm) {
+  public static Stream<GroupAlarm> of(GroupStatus group) {
+    return group.alarms().stream().map(each -> new GroupAlarm(group.name(), each));
+  }
+
+  /// The alarms of the group that the command names, or else of all groups.
+  public static List<GroupAlarm> raised(ClusterOptions cluster, QuorateClient client) {
+    if (cluster.coversAll()) {
+      try {
+        return client.groups().list().stream().flatMap(GroupAlarm::of).toList();
+      } catch (QuorateException e) {
+        if (!hasNoGroups(e)) {
+          throw e;
+        }
+      }
+    }
+    return client.maintenance().alarms().stream()
+        .map(each -> new GroupAlarm(cluster.groupName(), each))
+        .toList();
+  }
+
+  /// Whether a node has only the group `default`, like nodes of version 0.1.0 and of etcd.
+  public static boolean hasNoGroups(QuorateException failure) {
+    return failure.code().equals("UNIMPLEMENTED");
+  }
+
+  boolean isOfDefault() {
+    return group.equals(GroupEntry.DEFAULT);
+  }
+
+  public JsonObject json() {
+    return Json.object("node", Text.id(alarm.nodeId()), "type", alarm.type(), "group", group);
+  }
+}

@@ -1,0 +1,47 @@
+package io.quorate.cli.admin.snapshots;
+
+import io.quorate.base.Bytes;
+import io.quorate.base.MalformedException;
+import io.quorate.client.SnapshotSink;
+import io.quorate.server.restore.EtcdExport;
+import java.io.IOException;
+
+/// Writes a snapshot to a [PartFile] in etcd's format.
+final class EtcdDownload implements SnapshotSink {
+  private final PartFile part;
+  private final EtcdExport export;
+  private long received;
+
+  EtcdDownload(PartFile part) {
+    this.part = part;
+    this.export = new EtcdExport(part.channel());
+  }
+
+  @Override
+  public void take(byte[] piece, long remaining) throws IOException {
+    try {
+      export.add(Bytes.of(piece));
+    } catch (IOException e) {
+      throw part.explain(e);
+    } catch (MalformedException e) {
+      throw unusable(e);
+    }
+    received += piece.length;
+    part.progress("", received, remaining);
+  }
+
+  /// Completes the content, after the client has verified the snapshot.
+  EtcdExport.Result finish() throws IOException {
+    try {
+      return export.finish((_, done, total) -> part.progress(", hashing", done, total - done));
+    } catch (IOException e) {
+      throw part.explain(e);
+    } catch (MalformedException e) {
+      throw unusable(e);
+    }
+  }
+
+  private static IOException unusable(MalformedException e) {
+    return new IOException("cannot convert the snapshot: " + e.getMessage(), e);
+  }
+}

@@ -1,0 +1,94 @@
+package io.quorate.cli.admin.snapshots;
+
+import io.quorate.cli.output.FileErrors;
+import io.quorate.cli.output.Output;
+import io.quorate.cli.output.Table;
+import io.quorate.cli.output.Terminal;
+import io.quorate.server.config.UsageException;
+import io.quorate.server.disk.ExclusiveFile;
+import java.io.Closeable;
+import java.io.IOException;
+import java.nio.channels.FileChannel;
+import java.nio.file.Path;
+import java.util.concurrent.TimeUnit;
+
+/// The file `FILE.part`, which becomes `FILE` when it is complete. One command at a time has it.
+final class PartFile implements Closeable {
+  private static final long REFRESH_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
+
+  private final Path file;
+  private final Path part;
+  private final Output output;
+  private final ExclusiveFile taken;
+
+  /// For Ctrl-C.
+  private final Thread atExit = new Thread(this::deleteAtExit);
+
+  private long shown = System.nanoTime();
+
+  /// @param output shows the progress
+  PartFile(Path file, Output output) {
+    this.file = file;
+    this.part = file.resolveSibling(file.getFileName() + ".part");
+    this.output = output;
+    this.taken = take();
+    Runtime.getRuntime().addShutdownHook(atExit);
+  }
+
+  private ExclusiveFile take() {
+    try {
+      return ExclusiveFile.take(part, file);
+    } catch (IOException e) {
+      throw new UsageException("cannot write %s: %s".formatted(part, FileErrors.reason(part, e)));
+    }
+  }
+
+  private void deleteAtExit() {
+    try {
+      taken.delete();
+    } catch (IOException e) {
+      // The next save takes the file over.
+    }
+  }
+
+  FileChannel channel() {
+    return taken.channel();
+  }
+
+  /// Adds the name of the file to an error of its channel.
+  IOException explain(IOException e) {
+    return new IOException("cannot write %s: %s".formatted(part, FileErrors.reason(part, e)), e);
+  }
+
+  /// Shows the progress on a terminal.
+  ///
+  /// @param step follows the name of the file
+  void progress(String step, long done, long remaining) {
+    if (Terminal.isInteractive() && System.nanoTime() - shown > REFRESH_NANOS) {
+      shown = System.nanoTime();
+      output.note(
+          "%s%s: %s of %s"
+              .formatted(
+                  file.getFileName(),
+                  step,
+                  Table.bytes(done),
+                  Table.bytes(done + Math.max(0, remaining))));
+    }
+  }
+
+  /// Makes the content durable, and renames the file. The caller makes the new name durable.
+  Path complete() throws IOException {
+    return taken.moveTo(file);
+  }
+
+  /// Deletes an incomplete file.
+  @Override
+  public void close() throws IOException {
+    try (taken) {
+      taken.delete();
+      Runtime.getRuntime().removeShutdownHook(atExit);
+    } catch (IllegalStateException e) {
+      // The process is ending already.
+    }
+  }
+}

@@ -1,0 +1,83 @@
+package io.quorate.cli.admin.snapshots;
+
+import io.quorate.cli.output.Output;
+import io.quorate.server.config.UsageException;
+import io.quorate.server.restore.ClusterSnapshot;
+import io.quorate.server.restore.Progress;
+import io.quorate.server.restore.SnapshotFile;
+import io.quorate.server.restore.zookeeper.ZooKeeperData;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Locale;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/// The arguments of the commands that read a snapshot.
+public final class SnapshotOptions {
+  @Parameters(index = "+", paramLabel = "FILE")
+  public Path file = Path.of("");
+
+  @Option(
+      names = "--skip-hash-check",
+      description =
+          "Do not verify the SHA-256 of a file of etcd. A copy of member/snap/db has none.")
+  boolean skipHashCheck;
+
+  /// @param output shows the progress on stderr
+  ClusterSnapshot snapshot(Output output) {
+    return new ClusterSnapshot(file, skipHashCheck, new ProgressLines(output));
+  }
+
+  /// The same for a command that takes only a single file.
+  public SnapshotFile singleFile(Output output) {
+    if (Files.isDirectory(file)) {
+      throw new UsageException(
+          "\"%s\" is a directory: name the file of one group, or the dataDir of a ZooKeeper"
+              .formatted(file));
+    }
+    if (ZooKeeperData.isSnapshot(file)) {
+      throw new UsageException(
+          "a snapshot of ZooKeeper needs its logs: name its dataDir instead of %s".formatted(file));
+    }
+    return new SnapshotFile(file, skipHashCheck, new ProgressLines(output));
+  }
+
+  /// @param logs ZooKeeper's `dataLogDir`; null if it is the same directory
+  public ZooKeeperData zooKeeperData(@Nullable Path logs, Output output) {
+    try {
+      return new ZooKeeperData(
+          file, logs == null || logs.toString().isBlank() ? null : logs, new ProgressLines(output));
+    } catch (OutOfMemoryError e) {
+      throw new UsageException(
+          "the znodes do not fit into memory: set QUORATE_JAVA_OPTS=-Xmx… to at least ZooKeeper's"
+              + " heap");
+    }
+  }
+
+  /// Prints nothing for a small file.
+  private static final class ProgressLines implements Progress {
+    private static final long INTERVAL = Duration.ofSeconds(2).toNanos();
+
+    private final Output output;
+    private long shown = System.nanoTime();
+
+    ProgressLines(Output output) {
+      this.output = output;
+    }
+
+    @Override
+    public void onProgress(Step step, long done, long total) {
+      long now = System.nanoTime();
+      if (now - shown >= INTERVAL) {
+        shown = now;
+        output.note(
+            "%s: %s %%"
+                .formatted(
+                    step.name().toLowerCase(Locale.ROOT),
+                    Math.min(100, 100 * done / Math.max(1, total))));
+      }
+    }
+  }
+}

@@ -1,0 +1,87 @@
+package io.quorate.cli.admin.snapshots;
+
+import io.quorate.cli.options.BaseCommand;
+import io.quorate.cli.output.Output;
+import io.quorate.server.config.ServerConfig;
+import io.quorate.server.restore.Restore;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/// `quorate snapshot restore FILE`, with etcdutl's flags.
+@Command(
+    name = "restore",
+    description = {
+      "Creates the data directory of a member of a new cluster from a snapshot.",
+      "FILE is a snapshot of Quorate or of etcd 3.4 to 3.7, or a directory that quorate snapshot"
+          + " save --all-groups has written.",
+      "Run it for each member, with the same snapshot. Only --name, --data-dir and"
+          + " --initial-advertise-peer-urls differ. Then start quorate server with the same flags.",
+      "Keys, their history, leases, users and roles are restored. Members, alarms and tokens are"
+          + " not."
+    },
+    exitCodeList = {"0:the directory was created", "2:it was not; stderr says why"})
+final class SnapshotRestoreCommand extends BaseCommand {
+  @Mixin Output output = new Output();
+
+  @Mixin SnapshotOptions source = new SnapshotOptions();
+
+  @Option(
+      names = "--name",
+      paramLabel = "NAME",
+      description = "Name of this member (default: ${DEFAULT-VALUE}).")
+  String name = "default";
+
+  @Option(
+      names = "--data-dir",
+      paramLabel = "DIR",
+      description = "Directory to create (default: NAME.quorate).")
+  String dataDir = "";
+
+  @Option(
+      names = "--initial-cluster",
+      paramLabel = "NAME=URL,…",
+      description = "All members of the new cluster.")
+  String cluster = "";
+
+  @Option(
+      names = "--initial-cluster-token",
+      paramLabel = "TEXT",
+      description = "Distinguishes the new cluster from others (default: ${DEFAULT-VALUE}).")
+  String token = "etcd-cluster";
+
+  @Option(
+      names = "--initial-advertise-peer-urls",
+      paramLabel = "URLS",
+      description = "Peer URLs of this member.")
+  String peerUrls = "";
+
+  @Mixin RevisionOptions revisions = new RevisionOptions();
+
+  @Override
+  public Integer call() {
+    revisions.check();
+    var snapshot = source.snapshot(output);
+    var restored = new Restore(config(), revisions.bump, revisions.markCompacted).from(snapshot);
+    SnapshotStatusCommand.print(output, snapshot.coversAllGroups(), restored);
+    return 0;
+  }
+
+  private ServerConfig config() {
+    var flags = new ArrayList<>(List.of("--name", name, "--initial-cluster-token", token));
+    add(flags, "--data-dir", dataDir);
+    add(flags, "--initial-cluster", cluster);
+    add(flags, "--initial-advertise-peer-urls", peerUrls);
+    return ServerConfig.parse(flags, Map.of());
+  }
+
+  private static void add(List<String> flags, String flag, String value) {
+    if (!value.isEmpty()) {
+      flags.add(flag);
+      flags.add(value);
+    }
+  }
+}

@@ -1,0 +1,70 @@
+package io.quorate.cli.admin.users;
+
+import com.google.gson.JsonObject;
+import io.quorate.api.errors.Failure;
+import io.quorate.cli.options.CommandGroup;
+import io.quorate.cli.output.Failures;
+import io.quorate.cli.output.Json;
+import io.quorate.client.Auth;
+import io.quorate.client.QuorateException;
+import picocli.CommandLine.Command;
+
+@Command(
+    name = "auth",
+    description = "Turns authentication on or off.",
+    subcommands = {AuthCommand.Enable.class, AuthCommand.Disable.class, AuthCommand.Status.class})
+public final class AuthCommand extends CommandGroup {
+  static final String ROOT = "root";
+
+  private static JsonObject json(boolean isEnabled) {
+    return Json.object("enabled", isEnabled);
+  }
+
+  @Command(
+      name = "enable",
+      description = {
+        "Turns authentication on.",
+        "Add the user root first. It gets the role root, which allows everything."
+      })
+  static final class Enable extends AuthCall {
+    @Override
+    void run(Auth auth) {
+      try {
+        auth.enable();
+      } catch (QuorateException.Refused e) {
+        if (!Failures.is(e, Failure.NO_ROOT_ROLE)) {
+          throw e;
+        }
+        if (!auth.roles().contains(ROOT)) {
+          auth.addRole(ROOT);
+        }
+        auth.grantRole(ROOT, ROOT);
+        auth.enable();
+      }
+      print("authentication is on", json(true));
+    }
+  }
+
+  @Command(name = "disable", description = "Turns authentication off. Users and roles remain.")
+  static final class Disable extends AuthCall {
+    @Override
+    void run(Auth auth) {
+      auth.disable();
+      print("authentication is off", json(false));
+    }
+  }
+
+  @Command(name = "status", description = "Shows whether authentication is on.")
+  static final class Status extends AuthCall {
+    @Override
+    void run(Auth auth) {
+      var status = auth.status();
+      var object = json(status.enabled());
+      object.addProperty("authRevision", status.revision());
+      print(
+          "authentication is %s, at auth revision %s"
+              .formatted(status.enabled() ? "on" : "off", status.revision()),
+          object);
+    }
+  }
+}

@@ -1,0 +1,58 @@
+package io.quorate.cli.admin.users;
+
+import io.quorate.cli.output.Terminal;
+import io.quorate.server.config.UsageException;
+import java.io.BufferedReader;
+import java.io.IOException;
+import java.io.InputStreamReader;
+import java.nio.charset.CharacterCodingException;
+import java.nio.charset.StandardCharsets;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Option;
+
+/// The sources of a user's new password.
+final class NewPassword {
+  private static final String BYTE_ORDER_MARK = "\uFEFF";
+
+  @Option(names = "--new-user-password", paramLabel = "PASSWORD", description = "The new password.")
+  @Nullable String given;
+
+  @Option(
+      names = "--interactive",
+      description =
+          "With --interactive=false, or without a terminal, read the new password from the first"
+              + " line of stdin.")
+  @Nullable Boolean isInteractive;
+
+  /// @throws UsageException if there is none, or it is empty
+  String read(String user) throws IOException {
+    if (given != null) {
+      return checked(given);
+    } else if (Boolean.FALSE.equals(isInteractive) || !Terminal.isInteractive()) {
+      return checked(firstLine());
+    }
+    var typed = checked(Terminal.password("New password of " + user).orElse(null));
+    if (!typed.equals(Terminal.password("The same again").orElse(null))) {
+      throw new UsageException("the two passwords differ: run the command again");
+    }
+    return typed;
+  }
+
+  private static @Nullable String firstLine() throws IOException {
+    var decoder = StandardCharsets.UTF_8.newDecoder();
+    try {
+      var line = new BufferedReader(new InputStreamReader(System.in, decoder)).readLine();
+      return line != null && line.startsWith(BYTE_ORDER_MARK) ? line.substring(1) : line;
+    } catch (CharacterCodingException e) {
+      throw new UsageException("the new password is not UTF-8");
+    }
+  }
+
+  static String checked(@Nullable String password) {
+    if (password == null || password.isEmpty()) {
+      throw new UsageException(
+          "the new password is empty: type one, pipe it in, or use --new-user-password");
+    }
+    return password;
+  }
+}

@@ -1,0 +1,405 @@
+package io.quorate.node.messages;
+
+import io.quorate.base.Bytes;
+import io.quorate.base.Codec;
+import io.quorate.base.MalformedException;
+import io.quorate.base.WireReader;
+import io.quorate.base.WireWriter;
+import io.quorate.consensus.BatchId;
+import io.quorate.consensus.Payload;
+import io.quorate.consensus.Refusal;
+import io.quorate.consensus.ReplicaId;
+import io.quorate.consensus.Standing;
+import io.quorate.node.peers.FailureDetector;
+import io.quorate.node.peers.Hello;
+import io.quorate.node.peers.KnownGroups;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+
+/// Messages between nodes about a group of which both have a replica: proposals, read barriers and
+/// lease requests on their way to the leader, hashes to compare, and requests about leaders.
+public sealed interface GroupMessage {
+  /// Asks the leader to order a batch. The batch may be sent again under the same id, and takes
+  /// effect once.
+  record Forward(Payload.Batch batch) implements GroupMessage {}
+
+  /// The batch was not ordered.
+  record ForwardRefused(BatchId id, Refusal why) implements GroupMessage {}
+
+  /// Asks the leader for a read index.
+  ///
+  /// @param number echoed by the answer
+  record AskBarrier(long number) implements GroupMessage {}
+
+  record BarrierReady(long number, long index) implements GroupMessage {}
+
+  record BarrierLost(long number) implements GroupMessage {}
+
+  /// Asks the lessor about a lease.
+  ///
+  /// @param number echoed by the answer
+  /// @param renew whether the lease's whole TTL begins again
+  /// @param authority see `Group.askLessor`; it fills the rest of the message
+  record AskLessor(long number, boolean renew, long lease, Bytes authority)
+      implements GroupMessage {}
+
+  record LessorAnswer(long number, LeaseState state) implements GroupMessage {}
+
+  /// The receiver is not the lessor, or not yet.
+  record NoLessor(long number) implements GroupMessage {}
+
+  /// Asks for the hash up to a revision.
+  record AskHash(long revision) implements OfQuestions {}
+
+  record HashAnswer(StateHash hash) implements OfQuestions {}
+
+  /// For this time, no node hands groups over just to spread their leaders. Sent in the group
+  /// `default`, for all groups.
+  record KeepLeaders(long nanos) implements GroupMessage {}
+
+  /// Wakes the receiver's replica. In the group `default`, it is the heartbeat of a node: see
+  /// [FailureDetector].
+  record Ping() implements GroupMessage {}
+
+  /// Asks a node about its replicas. Sent in the group `default`.
+  ///
+  /// @param number echoed by the answer
+  record AskReport(long number) implements OfQuestions {}
+
+  record Report(long number, NodeReport report) implements OfQuestions {}
+
+  /// Asks the leader to hand over to the voter on a node.
+  record AskTransfer(long node) implements GroupMessage {}
+
+  /// Asks a node how far its replicas are. Sent in the group `default`.
+  ///
+  /// @param number echoed by the answer
+  record AskPositions(long number) implements OfQuestions {}
+
+  record Positions(long number, NodeProgress progress) implements OfQuestions {}
+
+  /// Asks a node about its resources and recent requests. Sent in the group `default`.
+  ///
+  /// @param number echoed by the answer
+  record AskActivity(long number) implements OfQuestions {}
+
+  /// @param report in a format of the services
+  record Activity(long number, Bytes report) implements OfQuestions {}
+
+  /// What the sender leads. Sent in the group `default`.
+  ///
+  /// @param load the requests per second that it handles as a leader; -1 from a version before
+  ///   0.5.0
+  record Leading(long groups, long load) implements GroupMessage {}
+
+  /// Tells a node that was down which groups are deleted. Sent in the group `default`.
+  record Existing(KnownGroups groups) implements GroupMessage {}
+
+  /// The state of the sender's disk. Sent in the group `default`.
+  ///
+  /// @param isFull whether only its reserve is left
+  /// @param delayNanos how long it has recently taken to answer; 0 unless that was long
+  /// @param missingBytes what a full disk lacks of its reserve; 0 from a version before 0.6.0
+  /// @param isOutOfService whether the node has stopped following `default`
+  record DiskState(boolean isFull, long delayNanos, long missingBytes, boolean isOutOfService)
+      implements GroupMessage {
+    public static final DiskState SOUND = new DiskState(false, 0, 0, false);
+  }
+
+  /// The sender's verdicts on the groups that it leads: see `FullDisks`. Sent in the group
+  /// `default`.
+  ///
+  /// @param full the nodes that it has counted as full
+  /// @param sparing the groups that go on without them, by number, each with its size
+  /// @param refusing the numbers of the groups that must not grow
+  record Verdicts(
+      SortedSet<Long> full, SortedMap<Integer, Long> sparing, SortedSet<Integer> refusing)
+      implements GroupMessage {}
+
+  /// Asks the leader to take the sender out of the group, because its disk cannot hold an image
+  /// beside its present state. The plan then adds it again, empty.
+  record AskRejoin() implements GroupMessage {}
+
+  /// The sender's disk has no room for the image that its replica needs. It is repeated.
+  record LacksRoom() implements GroupMessage {}
+
+  /// Asks the leader to announce each decision at once, up to an index.
+  record Awaiting(long upTo) implements GroupMessage {}
+
+  /// Messages for `PeerLinks`. Sent in the group `default`.
+  sealed interface OfLinks extends GroupMessage {}
+
+  /// Measures the [backlog][Backlogs] of the links.
+  ///
+  /// @param sentAt by the sender's clock
+  /// @param isReceiving whether data of the receiver are arriving at the sender
+  record Probe(long sentAt, boolean isReceiving) implements OfLinks {}
+
+  record ProbeReturned(long sentAt) implements OfLinks {}
+
+  /// The sender's row of the `Distances`, by node.
+  record RoundTrips(SortedMap<Long, Long> nanos) implements OfLinks {}
+
+  /// Asks the leader whether a batch has arrived. It answers only if it lacks the batch.
+  record AskOrdered(BatchId id) implements GroupMessage {}
+
+  record NotOrdered(BatchId id) implements GroupMessage {}
+
+  /// A far reader asks a voter for its term, and the leader for a read index too: see `ReadRoute`.
+  ///
+  /// @param number echoed by the answer
+  record AskTerm(long number) implements GroupMessage {}
+
+  /// @param term see [Standing#term]
+  /// @param readIndex see [Standing#readIndex]
+  record Term(long number, long era, long term, long readIndex) implements GroupMessage {}
+
+  /// The number of the message's type on the wire. A new kind also raises [Hello#KINDS].
+  default int kind() {
+    return switch (this) {
+      case Forward _ -> 1;
+      case ForwardRefused _ -> 2;
+      case AskBarrier _ -> 3;
+      case BarrierReady _ -> 4;
+      case BarrierLost _ -> 5;
+      case AskLessor request -> request.authority.length() == 0 ? 6 : 15;
+      case LessorAnswer answer -> answer.state.refusal() == null ? 7 : 16;
+      case NoLessor _ -> 8;
+      case AskHash _ -> 9;
+      case HashAnswer _ -> 10;
+      case KeepLeaders _ -> 11;
+      case Ping _ -> 12;
+      case AskReport _ -> 13;
+      case Report _ -> 14;
+      case AskTransfer _ -> 17;
+      case AskPositions _ -> 18;
+      case Positions _ -> 19;
+      case AskActivity _ -> 20;
+      case Activity _ -> 21;
+      case Leading _ -> 23;
+      case Existing _ -> 24;
+      case DiskState _ -> 25;
+      case Awaiting _ -> 26;
+      case Verdicts _ -> 27;
+      case AskRejoin _ -> 28;
+      case Probe _ -> 29;
+      case ProbeReturned _ -> 30;
+      case RoundTrips _ -> 31;
+      case AskOrdered _ -> 32;
+      case NotOrdered _ -> 33;
+      case AskTerm _ -> 34;
+      case Term _ -> 35;
+      case LacksRoom _ -> 36;
+    };
+  }
+
+  Codec<GroupMessage> CODEC =
+      new Codec<>() {
+        @Override
+        public void write(GroupMessage message, WireWriter out) {
+          out.u8(message.kind());
+          switch (message) {
+            case Forward(var batch) -> {
+              BatchId.CODEC.write(batch.id(), out);
+              out.bytes(batch.commands());
+            }
+            case ForwardRefused(var id, var why) -> {
+              BatchId.CODEC.write(id, out);
+              out.u8(number(why));
+            }
+            case AskBarrier(long number) -> out.varint(number);
+            case BarrierReady(long number, long index) -> {
+              out.varint(number);
+              out.varint(index);
+            }
+            case BarrierLost(long number) -> out.varint(number);
+            case AskLessor(long number, boolean renew, long lease, var authority) -> {
+              out.varint(number);
+              out.bool(renew);
+              out.u64(lease);
+              out.raw(authority);
+            }
+            case LessorAnswer(long number, var state) when state.refusal() != null -> {
+              out.varint(number);
+              out.bool(state.refusal() == LeaseState.Refusal.POLICY_CHANGED);
+            }
+            case LessorAnswer(long number, var state) -> {
+              out.varint(number);
+              out.varint(state.ttlSeconds());
+              out.u64(state.remainingNanos());
+            }
+            case NoLessor(long number) -> out.varint(number);
+            case AskHash(long revision) -> out.u64(revision);
+            case HashAnswer(var hash) -> StateHash.CODEC.write(hash, out);
+            case KeepLeaders(long nanos) -> out.varint(nanos);
+            case Ping _, AskRejoin _, LacksRoom _ -> {}
+            case AskReport(long number) -> out.varint(number);
+            case Report(long number, var report) -> {
+              out.varint(number);
+              NodeReport.CODEC.write(report, out);
+            }
+            case AskTransfer(long node) -> out.u64(node);
+            case AskActivity(long number) -> out.varint(number);
+            case Leading(long groups, long load) -> {
+              out.varint(groups);
+              out.varint(load);
+            }
+            case Existing(var groups) -> KnownGroups.CODEC.write(groups, out);
+            case DiskState state -> {
+              out.bool(state.isFull);
+              out.varint(state.delayNanos);
+              out.varint(state.missingBytes);
+              out.bool(state.isOutOfService);
+            }
+            case Verdicts(var full, var sparing, var refusing) -> {
+              out.varint(full.size());
+              full.forEach(out::u64);
+              NodeReport.write(sparing, out);
+              out.varint(refusing.size());
+              refusing.forEach(out::varint);
+            }
+            case Activity(long number, var report) -> {
+              out.varint(number);
+              out.bytes(report);
+            }
+            case Awaiting(long upTo) -> out.varint(upTo);
+            case Probe(long sentAt, boolean isReceiving) -> {
+              out.u64(sentAt);
+              out.bool(isReceiving);
+            }
+            case ProbeReturned(long sentAt) -> out.u64(sentAt);
+            case RoundTrips(var nanos) -> {
+              out.varint(nanos.size());
+              nanos.forEach((node, roundTrip) -> {
+                out.u64(node);
+                out.varint(roundTrip);
+              });
+            }
+            case AskTerm(long number) -> out.varint(number);
+            case Term(long number, long era, long term, long readIndex) -> {
+              out.varint(number);
+              out.varint(era);
+              out.varint(term);
+              out.varint(readIndex + 1);
+            }
+            case AskOrdered(var id) -> BatchId.CODEC.write(id, out);
+            case NotOrdered(var id) -> BatchId.CODEC.write(id, out);
+            case AskPositions(long number) -> out.varint(number);
+            case Positions(long number, NodeProgress(var applied, var recent)) -> {
+              out.varint(number);
+              out.varint(applied.size());
+              applied.forEach((group, index) -> {
+                out.varint(group);
+                out.varint(index);
+              });
+              out.bytes(recent);
+            }
+          }
+        }
+
+        @Override
+        public GroupMessage read(WireReader in) throws MalformedException {
+          int kind = in.u8();
+          return switch (kind) {
+            case 1 -> new Forward(new Payload.Batch(BatchId.CODEC.read(in), in.bytes()));
+            case 2 -> new ForwardRefused(BatchId.CODEC.read(in), refusal(in.u8()));
+            case 3 -> new AskBarrier(in.count());
+            case 4 -> new BarrierReady(in.count(), in.count());
+            case 5 -> new BarrierLost(in.count());
+            case 6 -> new AskLessor(in.count(), in.bool(), in.u64(), Bytes.EMPTY);
+            case 7 -> new LessorAnswer(in.count(), new LeaseState(in.count(), in.u64()));
+            case 8 -> new NoLessor(in.count());
+            case 9 -> new AskHash(in.u64());
+            case 10 -> new HashAnswer(StateHash.CODEC.read(in));
+            case 11 -> new KeepLeaders(in.count());
+            case 12 -> new Ping();
+            case 13 -> new AskReport(in.count());
+            case 14 -> new Report(in.count(), NodeReport.CODEC.read(in));
+            case 15 ->
+                new AskLessor(in.count(), in.bool(), in.u64(), in.raw(Math.max(1, in.remaining())));
+            case 16 ->
+                new LessorAnswer(in.count(), in.bool() ? LeaseState.OUTDATED : LeaseState.DENIED);
+            case 17 -> new AskTransfer(in.u64());
+            case 18 -> new AskPositions(in.count());
+            case 19 -> new Positions(in.count(), progress(in));
+            case 20 -> new AskActivity(in.count());
+            case 21 -> new Activity(in.count(), in.bytes());
+            case 23 -> new Leading(in.count(), in.remaining() == 0 ? -1 : in.varint());
+            case 24 -> new Existing(KnownGroups.CODEC.read(in));
+            case 25 -> diskState(in);
+            case 26 -> new Awaiting(in.count());
+            case 27 -> verdicts(in);
+            case 28 -> new AskRejoin();
+            case 29 -> new Probe(in.u64(), in.bool());
+            case 30 -> new ProbeReturned(in.u64());
+            case 31 -> roundTrips(in);
+            case 32 -> new AskOrdered(BatchId.CODEC.read(in));
+            case 33 -> new NotOrdered(BatchId.CODEC.read(in));
+            case 34 -> new AskTerm(in.count());
+            case 35 -> new Term(in.count(), in.count(), in.count(), in.count() - 1);
+            case 36 -> new LacksRoom();
+            default -> throw new MalformedException("unknown kind of group message: " + kind);
+          };
+        }
+
+        private static DiskState diskState(WireReader in) throws MalformedException {
+          boolean isFull = in.bool();
+          long delayNanos = in.count();
+          return in.remaining() == 0
+              ? new DiskState(isFull, delayNanos, 0, false)
+              : new DiskState(isFull, delayNanos, in.count(), in.bool());
+        }
+
+        private static RoundTrips roundTrips(WireReader in) throws MalformedException {
+          var nanos = new TreeMap<Long, Long>();
+          for (long left = in.count(); left > 0; left--) {
+            nanos.put(in.u64(), in.count());
+          }
+          return new RoundTrips(nanos);
+        }
+
+        private static Verdicts verdicts(WireReader in) throws MalformedException {
+          var full = new TreeSet<>(in.list(Long.BYTES, WireReader::u64));
+          var sparing = NodeReport.readBytes(in);
+          return new Verdicts(full, sparing, new TreeSet<>(in.list(1, each -> (int) each.count())));
+        }
+
+        private static NodeProgress progress(WireReader in) throws MalformedException {
+          var applied = new TreeMap<Long, Long>();
+          for (long left = in.count(); left > 0; left--) {
+            applied.put(in.count(), in.count());
+          }
+          return new NodeProgress(applied, in.remaining() == 0 ? Bytes.EMPTY : in.bytes());
+        }
+
+        private static int number(Refusal why) {
+          return switch (why) {
+            case NOT_LEADER -> 1;
+            case TRANSFERRING -> 2;
+            case FULL -> 3;
+            case ENDING -> 4;
+          };
+        }
+
+        private static Refusal refusal(int number) throws MalformedException {
+          return switch (number) {
+            case 1 -> Refusal.NOT_LEADER;
+            case 2 -> Refusal.TRANSFERRING;
+            case 3 -> Refusal.FULL;
+            case 4 -> Refusal.ENDING;
+            default -> throw new MalformedException("unknown refusal: " + number);
+          };
+        }
+      };
+
+  /// Sends messages about a group to other nodes.
+  interface Sender {
+    /// Sends a message, which may be lost. It is dropped if the other node does not understand it.
+    void send(ReplicaId to, GroupMessage message);
+  }
+
+  /// A question to a member, or its answer.
+  sealed interface OfQuestions extends GroupMessage {}
+}

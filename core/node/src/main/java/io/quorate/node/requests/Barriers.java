@@ -1,0 +1,296 @@
+package io.quorate.node.requests;
+
+import io.quorate.consensus.ReplicaId;
+import io.quorate.node.distance.Distances;
+import io.quorate.replica.ports.SharedBudget;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/// The linearizable reads that wait on this node for one group. The reads that have collected share
+/// one barrier: a request for the read index. A barrier always begins after the reads that it
+/// serves (R11). A read may proceed once this node has applied its read index.
+///
+/// Usually one barrier is under way, and reads that arrive meanwhile wait for the next one. Over a
+/// long round trip, barriers do not wait for each other.
+public final class Barriers {
+  /// A barrier without an answer is repeated under another number after this time, and a round
+  /// trip.
+  private static final long RETRY_NANOS = 500_000_000;
+
+  private static final long BACKOFF_NANOS = 20_000_000;
+
+  /// Gets read indexes.
+  public interface Route {
+    /// @param leader null only if the route does not [need][#needsLeader] one
+    /// @param isOverdue whether an earlier request has got no answer in time
+    void ask(long now, @Nullable ReplicaId leader, long number, boolean isOverdue);
+
+    default boolean needsLeader() {
+      return true;
+    }
+
+    /// About how long an answer takes.
+    default long roundTripNanos(@Nullable ReplicaId leader) {
+      return 0;
+    }
+  }
+
+  private record Read(Callback<Long> call, long start) {}
+
+  private static final class Barrier {
+    final Moment begun;
+    final List<Read> reads;
+
+    /// Its first request. An answer to any request since then is valid, because all its reads began
+    /// before. Without this rule a distant leader could never answer in time.
+    long firstNumber;
+
+    long overdueAt;
+    long index;
+
+    Barrier(Moment begun, List<Read> reads) {
+      this.begun = begun;
+      this.reads = reads;
+    }
+  }
+
+  private final long timeoutNanos;
+  private final LeaderTracker leader;
+  private final Supplier<Moment> clocks;
+  private final Route route;
+
+  /// Waiting reads. If there is no room, new ones are refused.
+  private final SharedBudget.Part room;
+
+  private List<Read> collecting = new ArrayList<>();
+
+  /// The barriers that wait for their index, and those that wait until it is applied.
+  private final ArrayDeque<Barrier> asking = new ArrayDeque<>();
+
+  private final ArrayDeque<Barrier> indexed = new ArrayDeque<>();
+
+  private @Nullable Moment current;
+  private long number;
+  private long lastBegunAt;
+
+  /// When to ask again because a request was lost, or the leader has changed.
+  private long repeatAt = Long.MAX_VALUE;
+
+  private long retries;
+  private long failures;
+
+  /// @param incarnation the node's, so that request numbers of an earlier life are not used again:
+  ///   the leader may still answer those (R11)
+  public Barriers(
+      long incarnation,
+      long timeoutNanos,
+      LeaderTracker leader,
+      Supplier<Moment> clocks,
+      SharedBudget.Part room,
+      Route route) {
+    this.clocks = clocks;
+    this.number = incarnation << 32;
+    this.timeoutNanos = timeoutNanos;
+    this.leader = leader;
+    this.room = room;
+    this.route = route;
+  }
+
+  /// Calls back with the read index when this node has applied everything that was completed before
+  /// this call.
+  public void await(long now, Callback<Long> call) {
+    if (!room.fits(Proposals.REQUEST_BYTES)) {
+      call.onFailure(CallFailure.TOO_MANY_REQUESTS);
+      return;
+    }
+    room.add(Proposals.REQUEST_BYTES);
+    collecting.add(new Read(call, now));
+  }
+
+  /// Whether no read waits.
+  boolean isIdle() {
+    return room.isEmpty();
+  }
+
+  public boolean wantsTurn(long now) {
+    return now >= nextDeadline() || mayBegin(now);
+  }
+
+  private boolean canAsk() {
+    return leader.isKnown() || !route.needsLeader();
+  }
+
+  private boolean mayBegin(long now) {
+    return !collecting.isEmpty() && canAsk() && (asking.isEmpty() || now >= followsAt());
+  }
+
+  /// When a barrier may begin although others are under way.
+  private long followsAt() {
+    return Distances.followsAt(lastBegunAt, roundTrip());
+  }
+
+  private long roundTrip() {
+    return route.roundTripNanos(leader.leadership().leader());
+  }
+
+  private long retryAt() {
+    return asking.isEmpty() ? Long.MAX_VALUE : Math.min(repeatAt, asking.getFirst().overdueAt);
+  }
+
+  public void turn(long now) {
+    expire(now);
+    if (now >= retryAt() && canAsk()) {
+      boolean isOverdue = now < repeatAt;
+      retries++;
+      repeatAt = Long.MAX_VALUE;
+      asking.forEach(each -> each.overdueAt = now + RETRY_NANOS + roundTrip());
+      route.ask(now, leader.leadership().leader(), ++number, isOverdue);
+    }
+    if (mayBegin(now)) {
+      begin(now);
+    }
+  }
+
+  /// Begins a barrier for the reads that came before the turn began. Later ones wait for the next
+  /// barrier, because the leader may answer as of the turn's time.
+  private void begin(long now) {
+    int taken = collecting.size();
+    while (taken > 0 && collecting.get(taken - 1).start > now) {
+      taken--;
+    }
+    if (taken == 0) {
+      return;
+    }
+    var late = new ArrayList<>(collecting.subList(taken, collecting.size()));
+    collecting.subList(taken, collecting.size()).clear();
+    var barrier = new Barrier(clocks.get(), collecting);
+    collecting = late;
+    barrier.firstNumber = ++number;
+    barrier.overdueAt = now + RETRY_NANOS + roundTrip();
+    asking.addLast(barrier);
+    lastBegunAt = now;
+    repeatAt = Long.MAX_VALUE; // this request serves the earlier barriers too
+    route.ask(now, leader.leadership().leader(), number, false);
+  }
+
+  /// Begins the open barriers again. A read index may name an entry that is not decided, and that
+  /// the next leader lacks. The log might then never reach it.
+  ///
+  /// @param decided the index that is known here to be decided
+  public void onLeaderChange(long now, long decided) {
+    for (var older = indexed.descendingIterator(); older.hasNext(); ) {
+      var barrier = older.next();
+      if (barrier.index > decided) {
+        older.remove();
+        asking.addFirst(barrier);
+      }
+    }
+    asking.forEach(each -> each.firstNumber = number + 1);
+    repeatAt = now;
+  }
+
+  /// A request has its read index.
+  void onReady(long answered, long index) {
+    while (answered <= number && !asking.isEmpty() && asking.getFirst().firstNumber <= answered) {
+      var barrier = asking.removeFirst();
+      barrier.index = index;
+      indexed.addLast(barrier);
+    }
+  }
+
+  void onLost(long now, long answered) {
+    if (answered == number) {
+      repeatAt = Math.min(repeatAt, now + BACKOFF_NANOS);
+    }
+  }
+
+  /// Completes the reads whose index is applied.
+  public void onApplied(long index) {
+    while (!indexed.isEmpty() && indexed.getFirst().index <= index) {
+      var next = indexed.removeFirst();
+      current = next.begun;
+      room.add(-Proposals.REQUEST_BYTES * next.reads.size());
+      next.reads.forEach(read -> read.call.onResult(next.index));
+    }
+  }
+
+  private void expire(long now) {
+    expire(now, indexed);
+    expire(now, asking);
+    expire(now, collecting);
+  }
+
+  private void expire(long now, ArrayDeque<Barrier> barriers) {
+    while (!barriers.isEmpty()) {
+      var oldest = barriers.getFirst();
+      expire(now, oldest.reads);
+      if (!oldest.reads.isEmpty()) {
+        return;
+      }
+      barriers.remove(oldest);
+    }
+  }
+
+  private void expire(long now, List<Read> reads) {
+    int late = 0;
+    while (late < reads.size() && now - reads.get(late).start >= timeoutNanos) {
+      late++;
+    }
+    if (late > 0) {
+      var gone = List.copyOf(reads.subList(0, late));
+      reads.subList(0, late).clear();
+      room.add(-Proposals.REQUEST_BYTES * late);
+      failures += late;
+      gone.forEach(read -> read.call.onFailure(CallFailure.UNKNOWN));
+    }
+  }
+
+  public long nextDeadline() {
+    long deadline = earliest(collecting);
+    if (!indexed.isEmpty()) {
+      deadline = Math.min(deadline, earliest(indexed.getFirst().reads));
+    }
+    if (!asking.isEmpty()) {
+      deadline = Math.min(deadline, earliest(asking.getFirst().reads));
+      if (canAsk()) {
+        deadline = Math.min(deadline, retryAt());
+        deadline = Math.min(deadline, collecting.isEmpty() ? Long.MAX_VALUE : followsAt());
+      }
+    }
+    return deadline;
+  }
+
+  private long earliest(List<Read> reads) {
+    return reads.isEmpty() ? Long.MAX_VALUE : reads.getFirst().start + timeoutNanos;
+  }
+
+  /// The latest moment at which this node's state was certainly current; null if unknown.
+  public @Nullable Moment current() {
+    return current;
+  }
+
+  /// How often the leader had to be asked again.
+  public long retries() {
+    return retries;
+  }
+
+  /// Reads that timed out.
+  public long failures() {
+    return failures;
+  }
+
+  /// The node stops: all waiting calls fail.
+  public void stop() {
+    var all = new ArrayList<Read>(collecting);
+    asking.forEach(each -> all.addAll(each.reads));
+    indexed.forEach(each -> all.addAll(each.reads));
+    collecting.clear();
+    asking.clear();
+    indexed.clear();
+    room.releaseAll();
+    all.forEach(read -> read.call.onFailure(CallFailure.STOPPED));
+  }
+}

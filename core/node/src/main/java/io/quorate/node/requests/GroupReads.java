@@ -1,0 +1,194 @@
+package io.quorate.node.requests;
+
+import static io.quorate.base.InvariantException.require;
+
+import io.quorate.consensus.ReadId;
+import io.quorate.consensus.ReplicaId;
+import io.quorate.node.distance.Distances;
+import io.quorate.node.messages.GroupMessage;
+import io.quorate.replica.Replica;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.Function;
+import java.util.function.LongSupplier;
+
+/// Carries the requests for read indexes between a group's nodes: it sends those of this node, and
+/// passes all that arrive to the replica.
+public final class GroupReads implements ReadRoute.Owner {
+  /// Open barriers; further ones of other nodes are dropped, as if the network had lost them.
+  private static final int MAX_BARRIERS = 10_000;
+
+  /// For how many entries the leader announces its decisions at once, after one request.
+  private static final int AWAITED_ENTRIES = 1_000;
+
+  /// @param decided the index that was known here to be decided when the request arrived
+  private record OpenBarrier(ReplicaId from, long number, long decided) {}
+
+  /// What the reads need from their group.
+  public interface Owner extends GroupMessage.Sender {
+    Replica<?> replica();
+
+    /// The replica has got a request that counts for the load of a leader.
+    void onLoad();
+  }
+
+  private final int groupNumber;
+  private final ReplicaId self;
+  private final long incarnation;
+  private final Owner group;
+  private final LeaderTracker leader;
+  private final LongSupplier clock;
+  private final ReadRoute route;
+  private final Barriers barriers;
+
+  /// Barriers that the replica was asked for, by the number of their [ReadId].
+  private final Map<Long, OpenBarrier> openBarriers = new TreeMap<>();
+
+  private long nextRead = 1;
+  private long awaitedUpTo;
+
+  /// @param barriers makes this node's own requests, for a route
+  public GroupReads(
+      int groupNumber,
+      ReplicaId self,
+      long incarnation,
+      Owner group,
+      LeaderTracker leader,
+      LongSupplier clock,
+      Distances distances,
+      Function<Barriers.Route, Barriers> barriers) {
+    this.groupNumber = groupNumber;
+    this.self = self;
+    this.incarnation = incarnation;
+    this.group = group;
+    this.leader = leader;
+    this.clock = clock;
+    this.route = new ReadRoute(self, this, distances);
+    this.barriers = barriers.apply(route);
+  }
+
+  public Barriers barriers() {
+    return barriers;
+  }
+
+  public boolean isIdle() {
+    return openBarriers.isEmpty() && barriers.isIdle();
+  }
+
+  @Override
+  public Replica<?> replica() {
+    return group.replica();
+  }
+
+  @Override
+  public void send(ReplicaId to, GroupMessage message) {
+    group.send(to, message);
+  }
+
+  @Override
+  public void askMachine(ReplicaId member, long number) {
+    if (member.equals(self)) {
+      open(self, number);
+    } else {
+      send(member, new GroupMessage.AskBarrier(number));
+    }
+  }
+
+  public void onRequest(ReplicaId from, long number) {
+    if (openBarriers.size() < MAX_BARRIERS) {
+      open(from, number);
+    }
+  }
+
+  private void open(ReplicaId from, long number) {
+    group.onLoad();
+    var id = new ReadId(incarnation, nextRead++);
+    openBarriers.put(id.number(), new OpenBarrier(from, number, replica().decided()));
+    replica().barrier(id);
+  }
+
+  public void onAskTerm(ReplicaId from, long number) {
+    if (leader.leadership().isLedBy(self)) {
+      group.onLoad();
+    }
+    send(from, route.answer(number));
+  }
+
+  public void onTerm(ReplicaId from, GroupMessage.Term answer) {
+    route.onAnswer(from, answer);
+  }
+
+  @Override
+  public void onReady(long number, long index) {
+    if (index > replica().decided() && !leader.leadership().isLedBy(self)) {
+      awaitDecisions();
+    }
+    barriers.onReady(number, index);
+    barriers.onApplied(replica().applied());
+  }
+
+  @Override
+  public void onLost(long number) {
+    barriers.onLost(clock.getAsLong(), number);
+  }
+
+  /// The replica has confirmed a read index.
+  public void onConfirmed(ReadId id, long index) {
+    var request = openBarriers.remove(id.number());
+    if (request == null) {
+      return;
+    }
+    require(
+        index >= request.decided,
+        "group %d confirmed the read index %d, but %d was decided before",
+        groupNumber,
+        index,
+        request.decided);
+    if (request.from.equals(self)) {
+      onReady(request.number, index);
+    } else {
+      send(request.from, new GroupMessage.BarrierReady(request.number, index));
+    }
+  }
+
+  public void onUnconfirmed(ReadId id) {
+    var request = openBarriers.remove(id.number());
+    if (request == null) {
+      return;
+    } else if (request.from.equals(self)) {
+      onLost(request.number);
+    } else {
+      send(request.from, new GroupMessage.BarrierLost(request.number));
+    }
+  }
+
+  /// The consensus machine of a new era knows none of the open requests.
+  public void onEra() {
+    for (long number : List.copyOf(openBarriers.keySet())) {
+      onUnconfirmed(new ReadId(incarnation, number));
+    }
+  }
+
+  /// See `Group.awaitDecisions`.
+  public void awaitDecisions() {
+    if (awaitedUpTo - replica().decided() < AWAITED_ENTRIES / 2) {
+      awaitedUpTo = replica().decided() + AWAITED_ENTRIES;
+      sendAwaiting();
+    }
+  }
+
+  /// A new leader has not got the last request for prompt decisions.
+  public void renewAwaiting() {
+    if (awaitedUpTo > 0 && awaitedUpTo > replica().decided()) {
+      sendAwaiting();
+    }
+  }
+
+  private void sendAwaiting() {
+    var to = leader.leadership().leader();
+    if (to != null && !to.equals(self)) {
+      send(to, new GroupMessage.Awaiting(awaitedUpTo));
+    }
+  }
+}

@@ -1,0 +1,60 @@
+package io.quorate.node.requests;
+
+import io.quorate.consensus.Leadership;
+
+/// Follows who leads a group over time, to explain failed calls.
+public final class LeaderTracker {
+  private static final long NEVER = Long.MIN_VALUE;
+
+  private final long electionTimeoutNanos;
+  private Leadership leadership = Leadership.NONE;
+
+  /// When the present leader was found.
+  private long foundAt = NEVER;
+
+  /// When a leader was last lost.
+  private long lostAt = NEVER;
+
+  private long changes;
+
+  public LeaderTracker(long electionTimeoutNanos) {
+    this.electionTimeoutNanos = electionTimeoutNanos;
+  }
+
+  public Leadership leadership() {
+    return leadership;
+  }
+
+  public boolean isKnown() {
+    return leadership.leader() != null;
+  }
+
+  public long foundAt() {
+    return foundAt;
+  }
+
+  /// How often a new leader was found.
+  public long changes() {
+    return changes;
+  }
+
+  public void onLeadership(long now, Leadership newLeadership) {
+    if (isKnown()) {
+      lostAt = now;
+    }
+    if (newLeadership.leader() != null) {
+      changes++;
+      foundAt = now;
+    }
+    leadership = newLeadership;
+  }
+
+  /// Why a call failed that began at `start`, was sent to a leader, and got no answer.
+  CallFailure failureSince(long start) {
+    if (!isKnown() && (lostAt == NEVER || lostAt < start)) {
+      return CallFailure.UNKNOWN_DISCONNECTED;
+    }
+    boolean isRecent = isKnown() && foundAt != NEVER && foundAt > start - 2 * electionTimeoutNanos;
+    return isRecent ? CallFailure.UNKNOWN_LEADER_CHANGED : CallFailure.UNKNOWN;
+  }
+}

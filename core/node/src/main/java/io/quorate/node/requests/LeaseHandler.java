@@ -1,0 +1,18 @@
+package io.quorate.node.requests;
+
+import io.quorate.base.Bytes;
+import io.quorate.node.messages.LeaseState;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/// Answers requests about leases where this node may be the lessor.
+public interface LeaseHandler {
+  /// @param renew whether the lease's whole TTL begins again
+  /// @param answer takes the answer, in the node's loop; null if this node is not the lessor
+  void onRequest(boolean renew, long lease, Bytes authority, Consumer<@Nullable LeaseState> answer);
+
+  /// Whether this node is the lessor, and a short lease has used more than half of its TTL.
+  default boolean hasLeaseRunningOut() {
+    return false;
+  }
+}

@@ -1,0 +1,13 @@
+package io.quorate.node.requests;
+
+/// A time by both clocks of the machine. The monotonic clock does not advance while the machine is
+/// suspended, and the wall clock can be set.
+///
+/// @param monotonic nanoseconds
+/// @param wall nanoseconds
+public record Moment(long monotonic, long wall) {
+  /// The time until a later moment, in nanoseconds: the larger one by the two clocks.
+  public long until(Moment later) {
+    return Math.max(later.monotonic - monotonic, later.wall - wall);
+  }
+}

@@ -1,0 +1,350 @@
+package io.quorate.node.requests;
+
+import static io.quorate.base.InvariantException.require;
+import static java.util.Objects.requireNonNull;
+
+import io.quorate.base.Bytes;
+import io.quorate.consensus.BatchId;
+import io.quorate.consensus.Payload;
+import io.quorate.consensus.Refusal;
+import io.quorate.consensus.ReplicaId;
+import io.quorate.node.distance.Distances;
+import io.quorate.replica.ports.Commands;
+import io.quorate.replica.ports.SharedBudget;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.TreeMap;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/// The commands that this node's callers propose to one group. Gathers them into batches, sends
+/// each batch to the leader, and completes the callers when this node has applied it.
+///
+/// A batch is sent again only to a new leader, after a refusal, or if the leader says that it lacks
+/// the batch. A slow link or log is no reason, because copies would make it slower.
+///
+/// Usually one batch is in flight, and commands that arrive meanwhile form the next one. Full
+/// batches do not wait for each other, nor do small ones while the round trip to the leader is
+/// long. No timer delays a single command.
+///
+/// @param <R> the result of a command
+public final class Proposals<R> {
+  /// The estimated memory of a waiting request, in addition to its command.
+  static final long REQUEST_BYTES = 640;
+
+  /// A batch with this many bytes or commands is full: it is sent without waiting for the one
+  /// before it.
+  public static final int FULL_BATCH_BYTES = 64 << 10;
+
+  private static final int FULL_BATCH_COMMANDS = 256;
+
+  /// Limits for batches in flight.
+  private static final long MAX_IN_FLIGHT_BYTES = 4 << 20;
+
+  private static final int MAX_IN_FLIGHT_BATCHES = 256;
+
+  /// The leader is asked this often about a batch that this node has not applied.
+  private static final long CHECK_NANOS = 500_000_000;
+
+  /// A refused batch is sent again after this time, which doubles up to [#CHECK_NANOS].
+  private static final long BACKOFF_NANOS = 50_000_000;
+
+  /// Sends batches to the leader.
+  public interface Route {
+    void send(ReplicaId leader, Payload.Batch batch);
+
+    /// Finds out whether the leader has a batch. If not, [Proposals#onMissing] follows.
+    void check(ReplicaId leader, Payload.Batch batch);
+
+    /// The longer of the round trips to the leader, and from there to its quorum.
+    long roundTripNanos(ReplicaId leader);
+  }
+
+  private record Waiting<R>(Bytes command, Callback<R> call, long start) {}
+
+  private static final class SentBatch<R> {
+    final Payload.Batch batch;
+    final List<Waiting<R>> commands;
+    final long cost;
+    long backoff = BACKOFF_NANOS;
+
+    /// When to send it, or to ask about it.
+    long dueAt;
+
+    /// Whether the present leader may have got it.
+    boolean isUnderWay;
+
+    /// Whether the leader was asked about it since it was last sent.
+    boolean isChecked;
+
+    SentBatch(Payload.Batch batch, List<Waiting<R>> commands) {
+      this.batch = batch;
+      this.commands = commands;
+      this.cost = commands.stream().mapToLong(each -> cost(each.command)).sum();
+    }
+
+    void sendAgainAt(long time) {
+      isUnderWay = false;
+      isChecked = false;
+      dueAt = time;
+    }
+
+    /// When its last command arrived.
+    long start() {
+      return commands.getLast().start;
+    }
+  }
+
+  private final ReplicaId self;
+  private final long incarnation;
+  private final long timeoutNanos;
+  private final LeaderTracker leader;
+  private final Route route;
+
+  /// Commands without a result. If there is no room, new ones are refused.
+  private final SharedBudget.Part room;
+
+  private final ArrayDeque<Waiting<R>> waiting = new ArrayDeque<>();
+  private final TreeMap<Long, SentBatch<R>> inFlight = new TreeMap<>();
+
+  private long waitingBytes;
+  private long inFlightBytes;
+  private long nextNumber = 1;
+
+  /// When the newest batch was opened.
+  private long lastOpenedAt;
+
+  private long failures;
+
+  /// @param timeoutNanos after this time a call without a result fails
+  public Proposals(
+      ReplicaId self,
+      long incarnation,
+      long timeoutNanos,
+      LeaderTracker leader,
+      SharedBudget.Part room,
+      Route route) {
+    this.self = self;
+    this.incarnation = incarnation;
+    this.timeoutNanos = timeoutNanos;
+    this.leader = leader;
+    this.room = room;
+    this.route = route;
+  }
+
+  /// Commands without a result yet.
+  public int pending() {
+    int pending = waiting.size();
+    for (var flight : inFlight.values()) {
+      pending += flight.commands.size();
+    }
+    return pending;
+  }
+
+  /// Commands that failed.
+  public long failures() {
+    return failures;
+  }
+
+  public void submit(long now, Bytes command, Callback<R> call) {
+    if (!room.fits(cost(command))) {
+      failures++;
+      call.onFailure(CallFailure.TOO_MANY_REQUESTS);
+      return;
+    }
+    room.add(cost(command));
+    waiting.addLast(new Waiting<>(command, call, now));
+    waitingBytes += command.length();
+  }
+
+  private static long cost(Bytes command) {
+    return REQUEST_BYTES + command.length();
+  }
+
+  /// Whether [#turn] has something to send.
+  public boolean wantsTurn(long now) {
+    return now >= nextDeadline() || (leader.isKnown() && mayOpenBatch(now));
+  }
+
+  private boolean mayOpenBatch(long now) {
+    if (waiting.isEmpty() || !windowIsOpen()) {
+      return false;
+    }
+    return inFlight.isEmpty()
+        || waitingBytes >= FULL_BATCH_BYTES
+        || waiting.size() >= FULL_BATCH_COMMANDS
+        || now >= followsAt();
+  }
+
+  /// Whether another batch may be in flight.
+  private boolean windowIsOpen() {
+    return inFlightBytes < MAX_IN_FLIGHT_BYTES && inFlight.size() < MAX_IN_FLIGHT_BATCHES;
+  }
+
+  /// When a small batch may be sent although others are in flight.
+  private long followsAt() {
+    var to = leader.leadership().leader();
+    return Distances.followsAt(lastOpenedAt, to == null ? 0 : route.roundTripNanos(to));
+  }
+
+  public void turn(long now) {
+    expire(now);
+    while (leader.isKnown() && mayOpenBatch(now)) {
+      lastOpenedAt = now;
+      send(now, open());
+    }
+    for (var flight : inFlight.values()) {
+      if (now >= flight.dueAt && leader.isKnown()) {
+        send(now, flight);
+      }
+    }
+  }
+
+  private SentBatch<R> open() {
+    var taken = new ArrayList<Waiting<R>>();
+    var commands = new ArrayList<Bytes>();
+    long bytes = 0;
+    while (!waiting.isEmpty() && taken.size() < FULL_BATCH_COMMANDS && bytes < FULL_BATCH_BYTES) {
+      var next = waiting.removeFirst();
+      taken.add(next);
+      commands.add(next.command);
+      bytes += next.command.length();
+    }
+    waitingBytes -= bytes;
+    var id = new BatchId(self, incarnation, nextNumber++);
+    var flight = new SentBatch<>(new Payload.Batch(id, Commands.join(commands)), taken);
+    inFlight.put(id.number(), flight);
+    inFlightBytes += flight.batch.commands().length();
+    return flight;
+  }
+
+  private void send(long now, SentBatch<R> flight) {
+    var to = requireNonNull(leader.leadership().leader());
+    flight.dueAt = now + CHECK_NANOS;
+    flight.isChecked = flight.isUnderWay;
+    if (flight.isUnderWay) {
+      route.check(to, flight.batch);
+    } else {
+      flight.isUnderWay = true;
+      route.send(to, flight.batch);
+    }
+  }
+
+  /// The leader changed. Batches in flight are sent to the next leader, under the same ids.
+  public void onLeaderChange(long now) {
+    for (var flight : inFlight.values()) {
+      flight.sendAgainAt(now);
+    }
+  }
+
+  /// This node has applied a batch that it sent since its start.
+  public void onApplied(BatchId id, List<@Nullable R> results) {
+    var flight = remove(id.number());
+    if (flight == null) {
+      return; // its calls have already failed
+    }
+    require(
+        results.size() == flight.commands.size(),
+        "batch %s has %d commands, but %d results",
+        id,
+        flight.commands.size(),
+        results.size());
+    for (int i = 0; i < results.size(); i++) {
+      var result = requireNonNull(results.get(i));
+      flight.commands.get(i).call.onResult(requireNonNull(result));
+    }
+  }
+
+  /// The state was replaced by a newer one. The results of batches that it already contains are
+  /// lost, so their callers cannot get them.
+  public void onInstalled(Predicate<BatchId> mayTakeEffect) {
+    for (var flight : List.copyOf(inFlight.values())) {
+      if (!mayTakeEffect.test(flight.batch.id())) {
+        remove(flight.batch.id().number());
+        failures += flight.commands.size();
+        flight.commands.forEach(command -> command.call.onFailure(CallFailure.UNKNOWN));
+      }
+    }
+  }
+
+  private @Nullable SentBatch<R> remove(long number) {
+    var flight = inFlight.remove(number);
+    if (flight != null) {
+      inFlightBytes -= flight.batch.commands().length();
+      room.add(-flight.cost);
+    }
+    return flight;
+  }
+
+  /// The replica that was asked did not order a batch. The batch stays, because an earlier attempt
+  /// may still be ordered.
+  public void onRefused(long now, BatchId id, Refusal why) {
+    var flight = inFlight.get(id.number());
+    if (flight != null && id.incarnation() == incarnation) {
+      flight.sendAgainAt(Math.min(flight.dueAt, now + flight.backoff));
+      if (why == Refusal.FULL) {
+        flight.backoff = Math.min(2 * flight.backoff, CHECK_NANOS);
+      }
+    }
+  }
+
+  /// The leader lacks a batch. The answer to a question from before its last copy says nothing.
+  public void onMissing(long now, BatchId id) {
+    var flight = inFlight.get(id.number());
+    if (flight != null && id.incarnation() == incarnation && flight.isChecked) {
+      flight.sendAgainAt(now);
+    }
+  }
+
+  private void expire(long now) {
+    while (!waiting.isEmpty() && now - waiting.getFirst().start >= timeoutNanos) {
+      var late = waiting.removeFirst();
+      waitingBytes -= late.command.length();
+      room.add(-cost(late.command));
+      failures++;
+      late.call.onFailure(CallFailure.NO_LEADER_IN_TIME);
+    }
+    while (!inFlight.isEmpty()) {
+      var oldest = inFlight.firstEntry().getValue();
+      if (now - oldest.start() < timeoutNanos) {
+        return;
+      }
+      remove(inFlight.firstKey());
+      for (var command : oldest.commands) {
+        failures++;
+        command.call.onFailure(leader.failureSince(command.start));
+      }
+    }
+  }
+
+  public long nextDeadline() {
+    long deadline = Long.MAX_VALUE;
+    if (!waiting.isEmpty()) {
+      deadline = waiting.getFirst().start + timeoutNanos;
+      if (windowIsOpen()) {
+        deadline = Math.min(deadline, followsAt());
+      }
+    }
+    for (var flight : inFlight.values()) {
+      deadline = Math.min(deadline, flight.start() + timeoutNanos);
+      if (leader.isKnown()) {
+        deadline = Math.min(deadline, flight.dueAt);
+      }
+    }
+    return deadline;
+  }
+
+  /// The node stops: all waiting calls fail.
+  public void stop() {
+    for (var each : waiting) {
+      each.call.onFailure(CallFailure.STOPPED);
+    }
+    for (var flight : inFlight.values()) {
+      flight.commands.forEach(each -> each.call.onFailure(CallFailure.STOPPED));
+    }
+    waiting.clear();
+    inFlight.clear();
+    room.releaseAll();
+  }
+}

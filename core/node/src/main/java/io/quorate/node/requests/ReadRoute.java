@@ -1,0 +1,159 @@
+package io.quorate.node.requests;
+
+import io.quorate.consensus.Era;
+import io.quorate.consensus.Quorum;
+import io.quorate.consensus.ReplicaId;
+import io.quorate.consensus.Standing;
+import io.quorate.consensus.paxos.MultiPaxos;
+import io.quorate.node.distance.Distances;
+import io.quorate.node.messages.GroupMessage;
+import io.quorate.replica.Replica;
+import java.util.Map;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/// Gets the read index of a barrier in the shortest of three ways.
+///
+/// - Where all nodes are near, or with a leader lease, the leader answers and vouches for its
+///   answer.
+/// - Otherwise that takes two round trips, so the reader *polls*. The leader names its term and an
+///   index at once, and the voters name the highest term that they have promised. The index holds
+///   if the voters without a later term meet every electing quorum: then no later leader existed
+///   when the read began. This works with every protocol, and uses no clock.
+/// - With leaderless reads, the own replica of Multi-Paxos asks a quorum, if the leader is unknown
+///   or farther away than that quorum.
+final class ReadRoute implements Barriers.Route {
+  /// After a request has timed out, the node does not poll for this time. The leader may reach a
+  /// quorum that this node does not reach.
+  private static final long PAUSE_NANOS = 5_000_000_000L;
+
+  /// Open polls; the oldest ones are dropped, because a later one serves their reads too.
+  private static final int MAX_POLLS = 1_000;
+
+  /// The rest of the group.
+  interface Owner extends GroupMessage.Sender {
+    Replica<?> replica();
+
+    /// Asks the consensus machine of this or another member for a read index.
+    void askMachine(ReplicaId member, long number);
+
+    void onReady(long number, long index);
+
+    void onLost(long number);
+  }
+
+  private static final class Poll {
+    final Era era;
+    final ReplicaId leader;
+    final Map<ReplicaId, GroupMessage.Term> answers = new TreeMap<>();
+
+    Poll(Era era, ReplicaId leader) {
+      this.era = era;
+      this.leader = leader;
+    }
+
+    boolean isConfirmed(long term) {
+      return Quorum.of(era)
+          .confirmsRead(voter -> {
+            var answer = answers.get(voter);
+            return answer != null && answer.term() <= term;
+          });
+    }
+  }
+
+  private final ReplicaId self;
+  private final Owner group;
+  private final Distances distances;
+  private final TreeMap<Long, Poll> polls = new TreeMap<>();
+  private long pausedUntil = Long.MIN_VALUE;
+
+  ReadRoute(ReplicaId self, Owner group, Distances distances) {
+    this.self = self;
+    this.group = group;
+    this.distances = distances;
+  }
+
+  @Override
+  public boolean needsLeader() {
+    var era = group.replica().era();
+    return !era.options().leaderlessReads() || !era.protocol().equals(MultiPaxos.PROTOCOL.name());
+  }
+
+  @Override
+  public long roundTripNanos(@Nullable ReplicaId leader) {
+    long toQuorum = distances.toQuorum(self.node(), group.replica().era());
+    return leader == null ? toQuorum : Math.max(toQuorum, distances.to(leader.node()));
+  }
+
+  @Override
+  public void ask(long now, @Nullable ReplicaId leader, long number, boolean isOverdue) {
+    var era = group.replica().era();
+    pausedUntil = isOverdue ? now + PAUSE_NANOS : pausedUntil;
+    // An overdue request takes the other way, because the leader or the quorum may be cut off.
+    if (leader == null || (!needsLeader() && isBeyondQuorum(leader, era) != isOverdue)) {
+      group.askMachine(self, number);
+    } else if (now >= pausedUntil && isWorthPolling(leader, era)) {
+      poll(leader, era, number);
+    } else {
+      group.askMachine(leader, number);
+    }
+  }
+
+  private boolean isBeyondQuorum(ReplicaId leader, Era era) {
+    return Distances.isFar(distances.to(leader.node()) - distances.toQuorum(self.node(), era));
+  }
+
+  private boolean isWorthPolling(ReplicaId leader, Era era) {
+    return distances.hasFar()
+        && era.options().leaseMillis() == 0
+        && Distances.isFar(distances.toQuorum(leader.node(), era));
+  }
+
+  /// Asks all voters, unless the leader and this replica suffice. The nearest ones answer first.
+  private void poll(ReplicaId leader, Era era, long number) {
+    polls.put(number, new Poll(era, leader));
+    if (polls.size() > MAX_POLLS) {
+      polls.pollFirstEntry();
+    }
+    boolean twoSuffice =
+        !leader.equals(self)
+            && Quorum.of(era).confirmsRead(voter -> voter.equals(self) || voter.equals(leader));
+    for (var voter : era.voters()) {
+      if (!voter.equals(self) && (voter.equals(leader) || !twoSuffice)) {
+        group.send(voter, new GroupMessage.AskTerm(number));
+      }
+    }
+    onAnswer(self, answer(number));
+  }
+
+  /// This replica's answer to a poll. If it must not count, it names no era.
+  GroupMessage.Term answer(long number) {
+    var replica = group.replica();
+    var standing = replica.standing();
+    return standing == null
+        ? new GroupMessage.Term(number, 0, 0, Standing.NO_INDEX)
+        : new GroupMessage.Term(
+            number, replica.era().number(), standing.term(), standing.readIndex());
+  }
+
+  void onAnswer(ReplicaId from, GroupMessage.Term answer) {
+    long number = answer.number();
+    var poll = polls.get(number);
+    if (poll == null) {
+      return;
+    }
+    if (answer.era() == poll.era.number()) {
+      poll.answers.put(from, answer);
+    }
+    var ofLeader = poll.answers.get(poll.leader);
+    if (ofLeader == null || ofLeader.readIndex() == Standing.NO_INDEX) {
+      if (from.equals(poll.leader)) {
+        polls.remove(number);
+        group.onLost(number);
+      }
+    } else if (poll.isConfirmed(ofLeader.term())) {
+      polls.headMap(number, true).clear();
+      group.onReady(number, ofLeader.readIndex());
+    }
+  }
+}

@@ -1,0 +1,39 @@
+package io.quorate.node.settings;
+
+import io.quorate.consensus.Protocol;
+import io.quorate.consensus.Self;
+import io.quorate.journal.Journal;
+import io.quorate.node.peers.Members;
+import java.util.function.Function;
+import java.util.function.IntFunction;
+
+/// What is fixed for the life of a node.
+///
+/// @param self this node's id, unless it has joined with another one
+/// @param members the nodes that the cluster began with, or those that an empty node asks to join
+/// @param firstEra the settings with which a new cluster begins
+/// @param protocols finds a protocol by the number of a group and by its name
+/// @param version the software version, for people
+/// @param snapshotBytes see [ReplicaSettings]
+/// @param catchUpBytesPerSecond the limit for the images that the node receives
+public record NodeSettings(
+    long self,
+    Members members,
+    FirstEra firstEra,
+    IntFunction<Function<String, Protocol>> protocols,
+    String version,
+    Self.Timing timing,
+    Self.Limits limits,
+    Journal.Options journal,
+    long snapshotBytes,
+    Start start,
+    long catchUpBytesPerSecond) {
+  /// How a node without data starts.
+  ///
+  /// @param joins whether it joins a running cluster instead of founding one
+  /// @param listenNanos how long a sole founder first waits for hellos, which would show that its
+  ///   cluster exists already
+  public record Start(boolean joins, long listenNanos) {
+    public static final Start FOUNDER = new Start(false, 0);
+  }
+}

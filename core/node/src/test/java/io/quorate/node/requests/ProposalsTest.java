@@ -1,0 +1,166 @@
+package io.quorate.node.requests;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.base.Bytes;
+import io.quorate.consensus.BatchId;
+import io.quorate.consensus.Leadership;
+import io.quorate.consensus.Payload;
+import io.quorate.consensus.ReplicaId;
+import io.quorate.replica.ports.SharedBudget;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+class ProposalsTest {
+  private static final ReplicaId SELF = new ReplicaId(2, 1);
+
+  private final LeaderTracker leader = new LeaderTracker(1_000_000_000);
+  private final List<BatchId> sent = new ArrayList<>();
+  private final List<BatchId> checked = new ArrayList<>();
+  private final List<String> answers = new ArrayList<>();
+  private final Proposals<String> proposals =
+      new Proposals<>(
+          SELF,
+          3,
+          7_000_000_000L,
+          leader,
+          new SharedBudget(160 << 20).part(),
+          new Proposals.Route() {
+            @Override
+            public void send(ReplicaId to, Payload.Batch batch) {
+              sent.add(batch.id());
+            }
+
+            @Override
+            public void check(ReplicaId to, Payload.Batch batch) {
+              checked.add(batch.id());
+            }
+
+            @Override
+            public long roundTripNanos(ReplicaId to) {
+              return way;
+            }
+          });
+
+  private long way;
+
+  ProposalsTest() {
+    leader.onLeadership(0, new Leadership(new ReplicaId(1, 1), 1));
+  }
+
+  private void submit(String command) {
+    proposals.submit(
+        0,
+        Bytes.utf8(command),
+        new Callback<>() {
+          @Override
+          public void onResult(String result) {
+            answers.add(command + ": " + result);
+          }
+
+          @Override
+          public void onFailure(CallFailure why) {
+            answers.add(command + ": " + why);
+          }
+        });
+    proposals.turn(0);
+  }
+
+  @Test
+  void commandsDuringABatchWaitForTheNextOne() {
+    submit("a");
+    submit("b");
+    submit("c");
+    assertThat(sent).hasSize(1);
+    proposals.onApplied(sent.getFirst(), List.of("1"));
+    proposals.turn(0);
+    assertThat(sent).hasSize(2);
+    proposals.onApplied(sent.getLast(), List.of("2", "3"));
+    assertThat(answers).containsExactly("a: 1", "b: 2", "c: 3");
+  }
+
+  @Test
+  void smallBatchesArePipelinedOverLongRoundTrips() {
+    way = 32_000_000;
+    submit("a");
+    submit("b");
+    assertThat(sent).hasSize(1);
+    assertThat(proposals.nextDeadline()).isEqualTo(1_000_000);
+
+    proposals.turn(1_000_000);
+    assertThat(sent).hasSize(2);
+  }
+
+  @Test
+  void slowBatchIsResentOnlyIfTheLeaderLacksIt() {
+    submit("a");
+    proposals.turn(500_000_000);
+    proposals.turn(1_000_000_000);
+    assertThat(sent).hasSize(1);
+    assertThat(checked).hasSize(2);
+
+    for (var answer : checked) {
+      proposals.onMissing(1_100_000_000, answer);
+      proposals.turn(1_100_000_000);
+    }
+    assertThat(sent).hasSize(2);
+  }
+
+  @Test
+  void batchIsResentToANewLeader() {
+    submit("a");
+    leader.onLeadership(1, new Leadership(SELF, 2));
+    proposals.onLeaderChange(1);
+    proposals.turn(1);
+    assertThat(sent).containsExactly(sent.getFirst(), sent.getFirst());
+  }
+
+  @Test
+  void installedStateEndsBatchesItContains() {
+    submit("a");
+    submit("b");
+    proposals.onInstalled(id -> true);
+    assertThat(answers).isEmpty();
+
+    proposals.onInstalled(id -> !id.equals(sent.getFirst()));
+    assertThat(answers).containsExactly("a: UNKNOWN");
+    proposals.turn(0);
+    proposals.onApplied(sent.getLast(), List.of("2"));
+    assertThat(answers).containsExactly("a: UNKNOWN", "b: 2");
+  }
+
+  /// Above the limit, commands are refused immediately. Earlier ones are not affected.
+  @Test
+  void tooManyCommandsAreRefused() {
+    int taken = submitUntilRefused("one", 200_000);
+    assertThat(taken).isGreaterThanOrEqualTo(100_000);
+    assertThat(proposals.pending()).isEqualTo(taken);
+
+    proposals.onApplied(sent.getFirst(), List.of("1"));
+    proposals.turn(0);
+    submit("later");
+    assertThat(answers).containsExactly("one: TOO_MANY_REQUESTS", "one: 1");
+  }
+
+  @Test
+  void tooManyBytesAreRefused() {
+    int taken = submitUntilRefused("x".repeat(1 << 20), 1_000);
+    assertThat(taken).isBetween(64, 128);
+    assertThat(proposals.pending()).isEqualTo(taken);
+  }
+
+  /// @return the number of accepted commands
+  private int submitUntilRefused(String command, int most) {
+    int taken = 0;
+    while (true) {
+      submit(command);
+      if (!answers.isEmpty()) {
+        assertThat(answers).containsExactly(command + ": TOO_MANY_REQUESTS");
+        return taken;
+      }
+      assertThat(taken).isLessThan(most);
+      taken++;
+    }
+  }
+}

@@ -1,0 +1,127 @@
+package io.quorate.replica.apply;
+
+import io.quorate.base.Bytes;
+import io.quorate.consensus.Entry;
+import io.quorate.consensus.Era;
+import io.quorate.consensus.JournalRecord;
+import io.quorate.consensus.Payload;
+import io.quorate.consensus.Protocol;
+import io.quorate.journal.DamageException;
+import io.quorate.journal.Journal;
+import io.quorate.replica.era.Eras;
+import io.quorate.replica.log.EntryReader;
+import io.quorate.replica.log.JournalHistory;
+import io.quorate.replica.log.JournalItems;
+import io.quorate.replica.ports.StateMachine;
+import io.quorate.replica.ports.WorkQueue;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.ToLongFunction;
+
+/// Applies a replica's log without consensus, for a group that has lost its quorum for good.
+///
+/// Undecided entries are applied too, because other members may have known them to be decided. So
+/// the resulting state must never take part in the old group again.
+public final class LogReplay {
+  /// What the replays of a node share.
+  ///
+  /// @param keptBy the last index of the log before a record that the record keeps
+  /// @param work the worker of the state machines
+  public record Ports(
+      Journal journal,
+      Function<String, Protocol> protocols,
+      ToLongFunction<JournalRecord> keptBy,
+      WorkQueue work) {}
+
+  private final Ports ports;
+  private final StateMachine<?> machine;
+  private final TailReplay tail;
+
+  public LogReplay(Ports ports, StateMachine<?> machine) {
+    this.ports = ports;
+    this.machine = machine;
+    this.tail = new TailReplay(machine);
+  }
+
+  /// Journals that a group has begun, as if its replica had been admitted.
+  public static void begin(Journal journal, int group, Era first) {
+    Era.CODEC.write(first, journal.begin(group, JournalItems.ERA_START));
+    journal.end();
+  }
+
+  /// Applies the log up to its first gap or undecided stop-sign, each batch once.
+  ///
+  /// @param era the era in which the replica was last
+  /// @return the last era that is known to be decided
+  /// @throws DamageException if the journal lacks decided entries that the state needs
+  public Era run(int group, JournalHistory history, Era era) throws DamageException {
+    var state = machine.durableState();
+    var ofState = state.metadata().isEmpty() ? era : ReplicaMetadata.of(state).era();
+    if (ofState.number() > era.number()) {
+      return ofState; // the state has passed the stop-sign, so the rest of the log is void
+    }
+    long decided = history.decidedWith(state);
+    long last = lastWithoutGap(history, decided);
+    if (last < decided) {
+      throw new DamageException(
+          "journal",
+          0,
+          "entry %s of group %s is decided, but neither the journal nor the store holds it"
+              .formatted(last + 1, group));
+    }
+    var reader =
+        new EntryReader(
+            ports.journal, group, history.index(), history.eras(), ports.protocols, ports.work);
+
+    while (tail.applied().index() < last) {
+      var entries = new ArrayList<Entry>();
+      reader.read(tail.applied().index() + 1, last, entries::addAll);
+      ports.work.runUntil(() -> !entries.isEmpty());
+      for (var entry : entries) {
+        if (entry.payload() instanceof Payload.StopSign(var next)) {
+          if (entry.index() > decided) {
+            return era;
+          } else if (next.number() > era.number()) {
+            apply(entry, history.eras());
+            return next; // later entries are void, because the replica has not entered `next`
+          }
+        }
+        apply(entry, history.eras());
+      }
+    }
+    return era;
+  }
+
+  /// The journal still holds entries that a later record has cut off the log. They do not count.
+  private long lastWithoutGap(JournalHistory history, long decided) {
+    long end = 0;
+    for (var record : history.records()) {
+      end = Math.min(end, ports.keptBy.applyAsLong(record));
+      for (var entry : record.entries()) {
+        end = Math.max(end, entry.index());
+      }
+    }
+    long last = tail.applied().index();
+    while (last < Math.max(end, decided) && history.index().holds(last + 1)) {
+      last++;
+    }
+    return last;
+  }
+
+  private void apply(Entry entry, Eras eras) {
+    await(done -> tail.run(List.of(entry), eras.after(entry.index() - 1), done));
+  }
+
+  /// Applies a command as a further entry after the log.
+  public void append(Bytes command) {
+    await(done -> tail.append(command, done));
+  }
+
+  private void await(Consumer<Runnable> step) {
+    var isDone = new boolean[1];
+    step.accept(() -> isDone[0] = true);
+    ports.work.runUntil(() -> isDone[0]);
+  }
+}

@@ -1,0 +1,38 @@
+package io.quorate.replica.apply;
+
+import io.quorate.consensus.BatchId;
+import java.util.LinkedHashSet;
+import java.util.SequencedSet;
+import java.util.function.Predicate;
+
+/// The batches that a leader has ordered in its present era and term. They take effect unless the
+/// leader changes, so a second copy would only fill the log and the links.
+public final class OrderedBatches {
+  private final SequencedSet<BatchId> open = new LinkedHashSet<>();
+  private final Predicate<BatchId> mayTakeEffect;
+
+  /// @param mayTakeEffect false for a batch that is applied
+  public OrderedBatches(Predicate<BatchId> mayTakeEffect) {
+    this.mayTakeEffect = mayTakeEffect;
+  }
+
+  public boolean contains(BatchId id) {
+    return open.contains(id) || !mayTakeEffect.test(id);
+  }
+
+  public void add(BatchId id) {
+    while (!open.isEmpty() && !mayTakeEffect.test(open.getFirst())) {
+      open.removeFirst();
+    }
+    open.add(id);
+  }
+
+  public void onRefused(BatchId id) {
+    open.remove(id);
+  }
+
+  /// The leadership or the era has changed.
+  public void clear() {
+    open.clear();
+  }
+}

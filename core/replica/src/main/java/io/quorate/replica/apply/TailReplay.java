@@ -1,0 +1,111 @@
+package io.quorate.replica.apply;
+
+import io.quorate.base.Bytes;
+import io.quorate.consensus.Entry;
+import io.quorate.consensus.Era;
+import io.quorate.consensus.Payload;
+import io.quorate.consensus.Point;
+import io.quorate.replica.ports.Commands;
+import io.quorate.replica.ports.StateMachine;
+import java.util.ArrayDeque;
+import java.util.List;
+import java.util.Queue;
+import java.util.function.Predicate;
+
+/// Applies the end of a log to a state, without consensus and without answers. The entries need not
+/// be decided, so the state must never take part in its group again.
+public final class TailReplay {
+  private final StateMachine<?> machine;
+  private final BatchWindows windows;
+  private Point applied;
+
+  /// How many commands of the next entry the state holds already.
+  private int appliedCommands;
+
+  /// Whether the machine has been ready for those commands.
+  private boolean isAdmitted;
+
+  /// @param machine has applied nothing since it was opened
+  public TailReplay(StateMachine<?> machine) {
+    var state = machine.durableState();
+    this.machine = machine;
+    this.windows = BatchWindows.of(state);
+    this.applied = state.applied();
+    this.appliedCommands = state.appliedCommands();
+  }
+
+  /// The entries before the first stop-sign, and before the first batch with a certain command.
+  public static List<Entry> upTo(List<Entry> tail, Predicate<Bytes> isEnd) {
+    return tail.stream()
+        .takeWhile(entry -> !(entry.payload() instanceof Payload.StopSign))
+        .takeWhile(entry -> commandsOf(entry).stream().noneMatch(isEnd))
+        .toList();
+  }
+
+  /// Whether a replay may change the state.
+  public static boolean hasCommands(List<Entry> tail) {
+    return tail.stream().anyMatch(entry -> !commandsOf(entry).isEmpty());
+  }
+
+  private static List<Bytes> commandsOf(Entry entry) {
+    return entry.payload() instanceof Payload.Batch batch ? Commands.of(batch) : List.of();
+  }
+
+  Point applied() {
+    return applied;
+  }
+
+  /// Applies the entries that the state lacks, each batch once. One run must end before the next.
+  ///
+  /// @param era that of all these entries
+  public void run(List<Entry> entries, Era era, Runnable then) {
+    var left = new ArrayDeque<>(entries);
+    left.removeIf(entry -> entry.index() <= applied.index());
+    resume(left, era, then);
+  }
+
+  private void resume(Queue<Entry> entries, Era era, Runnable then) {
+    for (var entry = entries.peek(); entry != null; entry = entries.peek()) {
+      var batch = windows.effectOf(entry, era);
+      if (!apply(Commands.of(batch), () -> resume(entries, era, then))) {
+        return;
+      }
+      windows.onApplied(entries.remove(), batch);
+      finish(entry.point());
+    }
+    then.run();
+  }
+
+  /// Applies a command as a further entry after the log.
+  void append(Bytes command, Runnable then) {
+    if (apply(List.of(command), () -> append(command, then))) {
+      finish(new Point(applied.index() + 1, applied.term()));
+      then.run();
+    }
+  }
+
+  /// Applies the rest of the commands of the next entry.
+  ///
+  /// @param again runs when the machine is ready, if it is not now
+  /// @return whether all are applied
+  private boolean apply(List<Bytes> commands, Runnable again) {
+    while (appliedCommands < commands.size()) {
+      var rest = commands.subList(appliedCommands, commands.size());
+      if (isAdmitted
+          ? !machine.hasRoom(rest.getFirst(), false, again)
+          : !machine.isReady(rest, false, again)) {
+        return false;
+      }
+      isAdmitted = true;
+      machine.apply(commands.get(appliedCommands++), false);
+    }
+    return true;
+  }
+
+  private void finish(Point point) {
+    applied = point;
+    appliedCommands = 0;
+    isAdmitted = false;
+    machine.onEntryApplied(point, () -> Bytes.EMPTY);
+  }
+}

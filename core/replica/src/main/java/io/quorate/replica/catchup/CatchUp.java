@@ -1,0 +1,562 @@
+package io.quorate.replica.catchup;
+
+import io.quorate.consensus.Entry;
+import io.quorate.consensus.ReplicaId;
+import io.quorate.replica.catchup.CatchUpState.Download;
+import io.quorate.replica.catchup.CatchUpState.Step;
+import io.quorate.replica.catchup.CatchUpState.Waiting;
+import io.quorate.replica.messages.ReplicaMessage;
+import io.quorate.replica.ports.ImageEvent;
+import io.quorate.replica.ports.Worker;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.LongSupplier;
+
+/// Fetches decided entries that this replica lacks, from any replica that still has them. If none
+/// has, it fetches an image of the state. One request is under way at a time; an unanswered one is
+/// sent to another member. The next piece of an image is asked for while one is being stored.
+///
+/// A replica that has stopped following fetches nothing, unless its group has become smaller than
+/// its own state. It then prefers an image, because the entries that it lacks would first add to
+/// its full disk.
+public final class CatchUp implements ImageLimits.Receiver {
+
+  /// Retries of one request before another member is asked instead of one that has answered before.
+  /// Many, because another member may lack the entries that this one keeps for the replica. Then
+  /// the replica needs a new image, which may have gigabytes.
+  private static final int MAX_RETRIES = 15;
+
+  /// How often an empty replica sends its first request within one timeout. Its node has just
+  /// started, so the links to and from the source may not be open yet.
+  private static final int FIRST_ATTEMPTS = 10;
+
+  /// An image that does not fit is asked for again after this many timeouts, because it may have
+  /// shrunk. The replica looks for new room after each timeout.
+  private static final int TIMEOUTS_FOR_ROOM = 5;
+
+  /// A group has shrunk if it is smaller than the replica's state by this fraction and this size.
+  /// Equal states differ a little in their estimated size.
+  private static final int SHRUNK_PART = 8;
+
+  private static final long MIN_SHRUNK_BYTES = 64 << 10;
+
+  private final CatchUpTarget replica;
+  private final AnswerSize answerSize;
+  private final Worker storage;
+  private final ImageLimits limits;
+  private final LongSupplier clock;
+  private final long timeoutNanos;
+
+  /// The other members, and replicas of later eras that have reported a higher index.
+  private final List<ReplicaId> others;
+
+  /// Entries up to this index are decided somewhere.
+  private long target;
+
+  /// An image of a lower index is ignored, so its request times out.
+  private long earliestImage;
+
+  /// The member that is asked, as an index into `others` modulo their number.
+  private int source;
+
+  /// Whether the source has answered with entries or with an image.
+  private boolean hasAnswered;
+
+  /// How often the present request was repeated.
+  private int retries;
+
+  /// The member that last reported a higher index. It is asked next, once. -1 means none.
+  private int nextSource = -1;
+
+  /// Members in a row that answered that they have no later entries.
+  private int emptyAnswers;
+
+  private long request;
+  private long askedAt;
+  private long deadline = Long.MAX_VALUE;
+
+  private CatchUpState state = Waiting.IDLE;
+
+  /// The room on the disk that ends [Waiting#FOR_ROOM] early.
+  private long neededBytes;
+
+  /// The replica has lacked the entries up to [#oldTarget] since this time.
+  private long behindSince;
+
+  private long oldTarget;
+
+  /// The size of the group at its leader, as last reported while the replica did not follow.
+  private long groupBytes = Long.MAX_VALUE;
+
+  /// Whether the last request has asked for an image, although the replica has a state.
+  private boolean avoidsEntries;
+
+  /// Whether the last event about an image was that it does not fit.
+  private boolean lacksRoom;
+
+  private boolean isStopped;
+
+  /// @param others the other members; may be empty
+  /// @param timeoutNanos an unanswered request counts as lost after this time
+  public CatchUp(
+      CatchUpTarget replica,
+      Worker storage,
+      ImageLimits limits,
+      List<ReplicaId> others,
+      LongSupplier clock,
+      long timeoutNanos) {
+    this.replica = replica;
+    this.storage = storage;
+    this.limits = limits;
+    this.others = new ArrayList<>(others);
+    this.clock = clock;
+    this.timeoutNanos = timeoutNanos;
+    this.answerSize = new AnswerSize(timeoutNanos);
+  }
+
+  @Override
+  public String toString() {
+    return "target %s, source %s, request %s, deadline %s, %s"
+        .formatted(target, source, request, deadline, state);
+  }
+
+  boolean isIdle() {
+    return state == Waiting.IDLE;
+  }
+
+  /// Whether the replica is busy with what it has got, so that no silence of its source counts.
+  private boolean isStoring() {
+    return state == Waiting.FOR_SWITCH
+        || (state instanceof Download download && download.step == Step.STORAGE);
+  }
+
+  private void await(Waiting what, long until) {
+    state = what;
+    deadline = until;
+  }
+
+  public long nextDeadline() {
+    return deadline;
+  }
+
+  /// The highest index that another replica has reported as decided.
+  public long target() {
+    return target;
+  }
+
+  /// For how long the replica has lacked entries that it knows to be decided. One that keeps up
+  /// with its group by catching up is not far behind.
+  public long behindNanos(long now) {
+    if (replica.decided() >= oldTarget) {
+      oldTarget = target;
+      behindSince = now;
+    }
+    return now - behindSince;
+  }
+
+  public void refuseImagesBefore(long index) {
+    earliestImage = index;
+  }
+
+  /// The replica is in another era. A request that is under way continues.
+  ///
+  /// @param members the other members of that era
+  public void onEra(List<ReplicaId> members) {
+    var asked = isIdle() ? null : source();
+    others.clear();
+    others.addAll(members);
+    nextSource = -1;
+    source = asked == null ? 0 : placeOf(asked);
+  }
+
+  private int placeOf(ReplicaId other) {
+    if (!others.contains(other)) {
+      source = others.isEmpty() ? 0 : source % others.size();
+      others.add(other);
+    }
+    return others.indexOf(other);
+  }
+
+  /// A replica is in a later era, so it has the entries up to the base of that era.
+  public void onLaterEra(ReplicaId other, long base) {
+    placeOf(other);
+    onBehind(other, base);
+  }
+
+  /// Decided entries up to at least `atLeast` are missing here.
+  ///
+  /// @param hint who probably has them
+  public void onBehind(ReplicaId hint, long atLeast) {
+    if (others.isEmpty()) {
+      return;
+    }
+    if (atLeast > target) {
+      target = atLeast;
+      nextSource = others.indexOf(hint);
+    }
+    if (isIdle() && target > replica.decided()) {
+      emptyAnswers = 0;
+      pullFrom(Math.max(others.indexOf(hint), 0));
+    } else if (hasAnswered
+        && !isStoring()
+        && retries > 0
+        && others.contains(hint)
+        && !hint.equals(source())) {
+      // The source is silent, and this member is not. The whole group may be waiting for this
+      // replica, as under Zab, so a new image is better than more retries.
+      pullFrom(others.indexOf(hint));
+    }
+  }
+
+  /// The replica does not follow, and its leader has reported the size of the group.
+  public void onGroupSize(ReplicaId leader, long bytes) {
+    groupBytes = bytes;
+    if (hasShrunk() && isIdle() && !replica.isEmpty()) {
+      onBehind(leader, replica.decided() + 1);
+    }
+  }
+
+  private boolean hasShrunk() {
+    long own = replica.sizeBytes();
+    return groupBytes < own - Math.max(own / SHRUNK_PART, MIN_SHRUNK_BYTES);
+  }
+
+  /// The replica follows again.
+  public void onFollowing() {
+    groupBytes = Long.MAX_VALUE;
+    if (isIdle() && !others.isEmpty() && target > replica.decided()) {
+      pullFrom(source);
+    }
+  }
+
+  private ImageLimits.Present present() {
+    return new ImageLimits.Present(
+        replica.isEmpty() ? -1 : replica.sizeBytes(), replica.isFollowing());
+  }
+
+  public void tick(long now) {
+    if (now < deadline) {
+      return;
+    }
+    if (state instanceof Download download && download.step == Step.PACE) {
+      awaitPiece(download);
+    } else if (state == Waiting.FOR_ROOM) {
+      lookForRoom(now);
+    } else if (replica.isReceivingFrom(source())
+        || now - askedAt < replica.backlogNanos(source()) + timeoutNanos / FIRST_ATTEMPTS) {
+      deadline = now + timeoutNanos / 4; // the request or its answer may wait behind other data
+    } else if (retries < (hasAnswered ? MAX_RETRIES : replica.isEmpty() ? FIRST_ATTEMPTS - 1 : 0)) {
+      retries++;
+      repeat();
+    } else {
+      askElsewhere();
+    }
+  }
+
+  private void lookForRoom(long now) {
+    if (limits.hasRoomFor(neededBytes, present())) {
+      pullFrom(source);
+    } else if (++retries < TIMEOUTS_FOR_ROOM) {
+      deadline = now + timeoutNanos;
+    } else {
+      askElsewhere();
+    }
+  }
+
+  public void onUnreachable(ReplicaId member) {
+    if (!isIdle() && !isStoring() && source().equals(member)) {
+      askElsewhere();
+    }
+  }
+
+  private void askElsewhere() {
+    int next = nextSource == -1 || nextSource == source % others.size() ? source + 1 : nextSource;
+    nextSource = -1;
+    pullFrom(next);
+  }
+
+  private void pullFrom(int member) {
+    source = member;
+    hasAnswered = false;
+    dropInstallation();
+    limits.endReceiving(this);
+    pull();
+  }
+
+  private ReplicaId source() {
+    return others.get(source % others.size());
+  }
+
+  private void pull() {
+    request++;
+    retries = 0;
+    answerSize.onRequest(clock.getAsLong());
+    askEntries();
+  }
+
+  private void askEntries() {
+    state = Waiting.FOR_ANSWER;
+    boolean isHeld = !replica.isFollowing() && !replica.isEmpty() && !hasShrunk();
+    if (isStopped || isHeld || replica.decided() >= target) {
+      endShortage();
+      await(Waiting.IDLE, Long.MAX_VALUE);
+      limits.endReceiving(this);
+    } else if (!replica.isEmpty()) {
+      avoidsEntries =
+          !limits.hasRoomForEntries()
+              || (!replica.isFollowing() && limits.hasRoomFor(groupBytes, present()));
+      long from = avoidsEntries ? 0 : replica.decided() + 1;
+      ask(new ReplicaMessage.Pull(request, from, answerSize.entryBytes()));
+    } else if (mayReceive()) {
+      ask(new ReplicaMessage.Pull(request, 0, answerSize.entryBytes()));
+      deadline = askedAt + timeoutNanos / FIRST_ATTEMPTS;
+    }
+  }
+
+  private boolean mayReceive() {
+    boolean isItsTurn = limits.mayReceive(this, replica.isUrgent());
+    if (!isItsTurn) {
+      await(Waiting.FOR_TURN, Long.MAX_VALUE);
+    }
+    return isItsTurn;
+  }
+
+  @Override
+  public void onTurn() {
+    pull();
+  }
+
+  /// Repeats the last request under the same number, so that a late answer to it counts.
+  private void repeat() {
+    if (state instanceof Download download) {
+      askPiece(download);
+    } else {
+      askEntries();
+    }
+  }
+
+  private void ask(ReplicaMessage question) {
+    askedAt = clock.getAsLong();
+    deadline = askedAt + timeoutNanos;
+    replica.send(source(), question);
+  }
+
+  /// Whether an answer comes from the member that is asked now. Numbers of requests and images are
+  /// not enough to tell: another member may use the same number for another image, and a request of
+  /// an earlier life may have had the same number.
+  private boolean isAsked(ReplicaId from) {
+    return !others.isEmpty() && from.equals(source());
+  }
+
+  public void onPulled(ReplicaId from, ReplicaMessage.Pulled answer) {
+    if (!isAsked(from) || answer.request() != request || state != Waiting.FOR_ANSWER) {
+      return;
+    }
+    target = Math.max(target, answer.decided());
+    if (replica.isEmpty()) {
+      return; // the source has no state either: the request times out
+    }
+    long next = replica.decided() + 1;
+    var entries = answer.entries().stream().filter(entry -> entry.index() >= next).toList();
+    for (int i = 0; i < entries.size(); i++) {
+      if (entries.get(i).index() != next + i) {
+        return; // a wrong answer: the request times out
+      }
+    }
+    if (entries.isEmpty() && !answer.entries().isEmpty()) {
+      pull(); // the replica has got these entries in the meantime
+      return;
+    }
+    if (entries.isEmpty()) {
+      // The next member is asked at once, but each only once until the timeout.
+      if (answer.decided() < next && ++emptyAnswers < others.size()) {
+        askElsewhere();
+      }
+      return;
+    }
+    emptyAnswers = 0;
+    hasAnswered = true;
+    answerSize.onAnswer(clock.getAsLong(), answer.entries().stream().mapToLong(Entry::size).sum());
+    limits.endReceiving(this);
+    endShortage();
+    replica.onFetched(entries);
+    pull();
+  }
+
+  public void onOffer(ReplicaId from, ReplicaMessage.Offer offer) {
+    if (!isAsked(from)
+        || offer.request() != request
+        || (state != Waiting.FOR_ANSWER && state != Waiting.FOR_TURN)
+        || offer.at().index() <= replica.decided()
+        || offer.at().index() < earliestImage
+        || !mayReceive()) {
+      return;
+    }
+    if (hasRoom(offer, 0)) {
+      var download = new Download(replica.begin(offer), offer, clock.getAsLong());
+      report(new ImageEvent.Begun(from, offer.bytes(), need()));
+      state = download;
+      answerSize.onRequest(clock.getAsLong());
+      hasAnswered = true;
+      retries = 0;
+      askPiece(download);
+    }
+  }
+
+  private void report(ImageEvent event) {
+    lacksRoom = event instanceof ImageEvent.NoRoom;
+    replica.onImage(event);
+  }
+
+  private void endShortage() {
+    if (lacksRoom) {
+      report(new ImageEvent.NotNeeded());
+    }
+  }
+
+  private ImageEvent.Need need() {
+    if (replica.isEmpty()) {
+      return ImageEvent.Need.EMPTY;
+    }
+    return avoidsEntries ? ImageEvent.Need.DISK_FULL : ImageEvent.Need.ENTRIES_GONE;
+  }
+
+  /// Drops the image if the rest of it does not fit on the disk.
+  private boolean hasRoom(ReplicaMessage.Offer offer, long storedBytes) {
+    long now = clock.getAsLong();
+    boolean fits = limits.fits(this, replica.group(), present(), offer.bytes(), storedBytes, now);
+    if (!fits) {
+      boolean isAlone = !limits.isReceivingOthers();
+      pauseImages(ImageLimits.neededBytes(offer.bytes(), storedBytes));
+      if (isAlone) {
+        report(limits.shortageOf(neededBytes, present()));
+      }
+    }
+    return fits;
+  }
+
+  private void pauseImages(long neededBytes) {
+    this.neededBytes = neededBytes;
+    dropInstallation();
+    limits.endReceiving(this);
+    request++; // a repeated offer is ignored
+    hasAnswered = false;
+    retries = 0;
+    await(Waiting.FOR_ROOM, clock.getAsLong() + timeoutNanos);
+  }
+
+  private void askPiece(Download download) {
+    ask(
+        new ReplicaMessage.PullPiece(
+            download.offer.image(), download.nextPiece, answerSize.bytes()));
+  }
+
+  public void onImageGone(ReplicaId from, ReplicaMessage.ImageGone gone) {
+    if (isAsked(from)
+        && state instanceof Download download
+        && gone.image() == download.offer.image()
+        && !isStoring()) {
+      dropInstallation();
+      pull();
+    }
+  }
+
+  public void onPiece(ReplicaId from, ReplicaMessage.Piece piece) {
+    if (!(state instanceof Download download)
+        || !isAsked(from)
+        || piece.image() != download.offer.image()
+        || piece.number() != download.nextPiece) {
+      return;
+    }
+    answerSize.onAnswer(clock.getAsLong(), piece.content().length());
+    if (download.step == Step.PIECE) {
+      store(download, piece);
+    } else {
+      download.early = piece;
+    }
+  }
+
+  /// Stores the next piece if it has arrived early, and otherwise waits for it.
+  private void awaitPiece(Download download) {
+    download.step = Step.PIECE;
+    if (download.early != null) {
+      store(download, download.early);
+    } else {
+      deadline = clock.getAsLong() + timeoutNanos;
+    }
+  }
+
+  private void store(Download download, ReplicaMessage.Piece piece) {
+    if (!piece.last() && !hasRoom(download.offer, download.storedBytes)) {
+      return;
+    }
+    download.step = Step.STORAGE;
+    download.early = null;
+    download.storedBytes += piece.content().length();
+    download.nextPiece++;
+    deadline = Long.MAX_VALUE;
+    retries = 0;
+    long nextAt = limits.onPiece(clock.getAsLong(), piece.content().length());
+    if (!piece.last()) {
+      askedAt = clock.getAsLong();
+      int bytes = answerSize.onRequest(askedAt);
+      replica.send(
+          source(), new ReplicaMessage.PullPiece(piece.image(), download.nextPiece, bytes));
+    }
+    var stored = new StoredPiece(download.installation, piece);
+    storage.run(stored, () -> onStored(download, stored, nextAt));
+  }
+
+  /// Whether the state of another replica is replacing the one here.
+  public boolean isInstalling() {
+    return state instanceof Download || state == Waiting.FOR_SWITCH;
+  }
+
+  /// @param nextAt the earliest time to ask for the next piece
+  private void onStored(Download download, StoredPiece result, long nextAt) {
+    if (isStopped) {
+      dropInstallation();
+    } else if (result.state != null && replica.isOfSuccessor(result.state)) {
+      pauseImages(Long.MAX_VALUE); // the node replaces this replica when it learns about that era
+    } else if (result.state != null && result.state.applied().index() > replica.decided()) {
+      state = Waiting.FOR_SWITCH;
+      long nanos = clock.getAsLong() - download.begunAt;
+      report(new ImageEvent.Installed(download.storedBytes, nanos));
+      replica.onInstalled(download.installation, result.state);
+    } else if (result.isDamaged) {
+      askElsewhere();
+    } else if (result.state != null) {
+      dropInstallation();
+      pull();
+    } else if (clock.getAsLong() < nextAt) {
+      download.step = Step.PACE;
+      deadline = nextAt;
+    } else {
+      awaitPiece(download);
+    }
+  }
+
+  /// The installed state has replaced the one before.
+  public void onSwitched() {
+    limits.endReceiving(this);
+    pull();
+  }
+
+  /// The group is deleted. Drops an unfinished installation as soon as no worker fills it.
+  public void stop() {
+    isStopped = true;
+    limits.endReceiving(this);
+    if (!isStoring()) {
+      dropInstallation();
+      await(Waiting.IDLE, Long.MAX_VALUE);
+    }
+  }
+
+  private void dropInstallation() {
+    if (state instanceof Download download) {
+      download.installation.abandon();
+      report(new ImageEvent.Dropped());
+      await(Waiting.IDLE, Long.MAX_VALUE);
+    }
+  }
+}

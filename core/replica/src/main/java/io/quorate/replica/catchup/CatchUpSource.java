@@ -1,0 +1,288 @@
+package io.quorate.replica.catchup;
+
+import static java.util.Objects.requireNonNull;
+
+import io.quorate.base.Bytes;
+import io.quorate.consensus.Entry;
+import io.quorate.consensus.Era;
+import io.quorate.consensus.ReplicaId;
+import io.quorate.replica.log.CatchUpReaders;
+import io.quorate.replica.log.EntryIndex;
+import io.quorate.replica.log.EntryReader;
+import io.quorate.replica.messages.ReplicaMessage;
+import io.quorate.replica.ports.StateMachine;
+import io.quorate.replica.ports.Worker;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.LongSupplier;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/// Answers replicas that catch up: with entries from the journal, or with an image of the state.
+public final class CatchUpSource implements ImageLimits.Sender {
+
+  /// An image is closed this long after the last request for a piece of it.
+  private static final long IMAGE_TIMEOUT_NANOS = 10_000_000_000L;
+
+  /// The same, while another replica waits for an image. Twice this time after the last piece.
+  private static final long CROWDED_TIMEOUT_NANOS = 1_000_000_000L;
+
+  private static final class OpenImage {
+    final ReplicaId reader;
+    final ReplicaMessage.Offer offer;
+    final StateMachine.Image image;
+    long lastRequest;
+
+    /// See [AnswerSize#extraNanos].
+    long extraNanos;
+
+    long number = -1;
+    boolean isLast;
+    Bytes piece = Bytes.EMPTY;
+    private boolean isReading;
+    private boolean isClosed;
+
+    OpenImage(ReplicaId reader, ReplicaMessage.Offer offer, StateMachine.Image image, long now) {
+      this.reader = reader;
+      this.offer = offer;
+      this.image = image;
+      this.lastRequest = now;
+    }
+
+    long expiresAt() {
+      return lastRequest + extraNanos + (isLast ? 2 * CROWDED_TIMEOUT_NANOS : IMAGE_TIMEOUT_NANOS);
+    }
+
+    boolean isReading() {
+      return isReading;
+    }
+
+    void beginReading() {
+      isReading = true;
+    }
+
+    void endReading() {
+      isReading = false;
+      if (isClosed) {
+        image.close();
+      }
+    }
+
+    /// Closes the image, once the worker no longer reads it.
+    void close() {
+      if (!isClosed && !isReading) {
+        image.close();
+      }
+      isClosed = true;
+    }
+  }
+
+  private final EntryIndex index;
+  private final EntryReader entries;
+  private final StateMachine<?> stateMachine;
+  private final Worker worker;
+  private final LongSupplier clock;
+  private final CatchUpReaders readers;
+  private final ImageLimits limits;
+  private final Map<Long, OpenImage> images = new TreeMap<>();
+
+  /// Replicas for which an image is being taken, with the number of their latest request.
+  private final Map<ReplicaId, Long> pendingOffers = new TreeMap<>();
+
+  private long nextImage;
+  private boolean isStopped;
+
+  /// @param incarnation of the node, so that image numbers of an earlier life are not used again
+  public CatchUpSource(
+      EntryIndex index,
+      EntryReader entries,
+      StateMachine<?> stateMachine,
+      Worker worker,
+      LongSupplier clock,
+      CatchUpReaders readers,
+      ImageLimits limits,
+      long incarnation) {
+    this.index = index;
+    this.entries = entries;
+    this.stateMachine = stateMachine;
+    this.worker = worker;
+    this.clock = clock;
+    this.readers = readers;
+    this.limits = limits;
+    this.nextImage = incarnation << 32;
+  }
+
+  /// Answers with entries, or with the offer of an image if the journal no longer has them.
+  ///
+  /// @param decided the last decided index here
+  public void onPull(
+      Era era,
+      ReplicaId from,
+      ReplicaMessage.Pull pull,
+      long decided,
+      ReplicaMessage.Sender answers) {
+    if (pull.from() > decided) {
+      readers.remove(from);
+      answers.send(from, new ReplicaMessage.Pulled(pull.request(), decided, List.of()));
+    } else if (index.holds(pull.from())) {
+      readers.onEntries(from, pull.from());
+      entries.read(
+          pull.from(),
+          Math.min(decided, index.last()),
+          pull.maxBytes(),
+          read -> {
+            if (!read.isEmpty() && read.getLast().index() == decided) {
+              readers.remove(from);
+            }
+            long bytes = read.stream().mapToLong(Entry::size).sum();
+            readers.onAnswer(from, AnswerSize.extraNanos(bytes, pull.maxBytes()));
+            answers.send(from, new ReplicaMessage.Pulled(pull.request(), decided, read));
+          });
+    } else {
+      offer(era, from, pull.request(), answers);
+    }
+  }
+
+  private void offer(Era era, ReplicaId to, long request, ReplicaMessage.Sender answers) {
+    for (var open : images.values()) {
+      if (open.reader.equals(to) && open.offer.request() == request && open.number == -1) {
+        answers.send(to, open.offer); // the request was repeated, or the offer was lost
+        return;
+      }
+    }
+    // A new request means that the replica has dropped the image that it was reading.
+    closeIf(open -> open.reader.equals(to));
+    if (pendingOffers.put(to, request) == null) {
+      offerNew(era.number(), to, answers);
+    }
+  }
+
+  private void closeIf(Predicate<OpenImage> condition) {
+    images
+        .values()
+        .removeIf(open -> {
+          boolean closes = condition.test(open);
+          if (closes) {
+            open.close();
+          }
+          return closes;
+        });
+  }
+
+  @Override
+  public int openImages() {
+    return pendingOffers.size()
+        + (int) images.values().stream().filter(open -> !open.isLast).count();
+  }
+
+  @Override
+  public void closeIdleImages() {
+    long now = clock.getAsLong();
+    closeIf(open ->
+        !open.isReading() && now - open.lastRequest > CROWDED_TIMEOUT_NANOS + open.extraNanos);
+  }
+
+  /// Offers a new image, unless too many are open. Requests that are repeated while the image is
+  /// taken get this one offer.
+  private void offerNew(long era, ReplicaId to, ReplicaMessage.Sender answers) {
+    if (!limits.maySend(this)) {
+      pendingOffers.remove(to);
+      return;
+    }
+    stateMachine.image(image -> {
+      if (isStopped) {
+        image.close();
+        return;
+      }
+      long request = requireNonNull(pendingOffers.remove(to));
+      long id = nextImage++;
+      var offer =
+          new ReplicaMessage.Offer(
+              request, id, era, image.at().applied(), stateMachine.sizeBytes());
+      images.put(id, new OpenImage(to, offer, image, clock.getAsLong()));
+      readers.onImage(to, offer.at().index());
+      answers.send(to, offer);
+    });
+  }
+
+  public void onPullPiece(
+      ReplicaId from, ReplicaMessage.PullPiece pull, ReplicaMessage.Sender answers) {
+    var open = images.get(pull.image());
+    if (open == null || !open.reader.equals(from)) {
+      answers.send(from, new ReplicaMessage.ImageGone(pull.image()));
+      return;
+    }
+    open.lastRequest = clock.getAsLong();
+    if (open.isReading()) {
+      return;
+    }
+    if (pull.number() == open.number) {
+      answer(from, pull.image(), open, answers);
+    } else if (pull.number() == open.number + 1 && !open.isLast) {
+      readPiece(from, pull, open, answers);
+    } else {
+      answers.send(from, new ReplicaMessage.ImageGone(pull.image()));
+    }
+  }
+
+  private void readPiece(
+      ReplicaId from,
+      ReplicaMessage.PullPiece pull,
+      OpenImage open,
+      ReplicaMessage.Sender answers) {
+    open.beginReading();
+    var next =
+        new Object() {
+          @Nullable Bytes piece;
+        };
+    worker.run(
+        () -> next.piece = open.image.next(pull.maxBytes()),
+        () -> {
+          open.endReading();
+          open.number++;
+          open.isLast = next.piece == null;
+          if (open.isLast) {
+            open.close(); // only the last answer may be needed again
+          }
+          open.piece = next.piece == null ? Bytes.EMPTY : next.piece;
+          open.extraNanos = AnswerSize.extraNanos(open.piece.length(), pull.maxBytes());
+          readers.onPiece(from, open.piece.length());
+          readers.onAnswer(from, open.extraNanos);
+          answer(from, pull.image(), open, answers);
+        });
+  }
+
+  private void answer(ReplicaId from, long id, OpenImage open, ReplicaMessage.Sender answers) {
+    answers.send(from, new ReplicaMessage.Piece(id, open.number, open.isLast, open.piece));
+  }
+
+  /// Closes images that were not asked for within their timeout.
+  public void tick(long now) {
+    closeIf(open -> now > open.expiresAt());
+  }
+
+  /// Whether no image is open or being taken.
+  public boolean isIdle() {
+    return images.isEmpty() && pendingOffers.isEmpty();
+  }
+
+  public long nextDeadline() {
+    long deadline = Long.MAX_VALUE;
+    for (var open : images.values()) {
+      deadline = Math.min(deadline, open.expiresAt() + 1);
+    }
+    return deadline;
+  }
+
+  /// The group is deleted. Closes each image as soon as no worker uses it.
+  public void stop() {
+    isStopped = true;
+    closeIf(open -> true);
+  }
+
+  public void close() {
+    images.values().forEach(open -> open.image.close());
+    images.clear();
+  }
+}

@@ -1,0 +1,201 @@
+package io.quorate.replica.catchup;
+
+import io.quorate.replica.ports.DiskRoom;
+import io.quorate.replica.ports.ImageEvent;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.Map;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+
+/// The limits of a node for the images that its replicas send and receive. Without them, a new
+/// member of 1,000 groups would take memory, network and storage from the clients.
+public final class ImageLimits {
+  /// For this time, the node reports that an image has not fitted. Its group may have shrunk since.
+  private static final long SHORTAGE_NANOS = 300_000_000_000L;
+
+  /// Images that a node sends at a time, and images that it receives. An open image keeps old data
+  /// in the storage.
+  private static final int MAX_IMAGES = 2;
+
+  /// A copy in the reserve is counted with a quarter more, because the engine rewrites its files.
+  private static final int MARGIN_PART = 4;
+
+  /// A replica that sends images.
+  interface Sender {
+    /// The images that are being taken or read.
+    int openImages();
+
+    /// Closes the images that their readers seem to have given up.
+    void closeIdleImages();
+  }
+
+  /// A replica that needs an image.
+  interface Receiver {
+    /// It may receive one now.
+    void onTurn();
+  }
+
+  /// The state that an image would replace.
+  ///
+  /// @param bytes its size; negative if the replica has none
+  /// @param isFollowing false if the replica has stopped following because its disk is full
+  record Present(long bytes, boolean isFollowing) {}
+
+  private record Shortage(long neededBytes, long at) {}
+
+  private final long bytesPerSecond;
+  private final DiskRoom space;
+
+  /// The bytes that the receivers still expect.
+  private final Map<Receiver, Long> expected = new LinkedHashMap<>();
+
+  /// The images that have not fitted, by group.
+  private final Map<Integer, Shortage> shortages = new TreeMap<>();
+
+  private final Set<Sender> senders = new LinkedHashSet<>();
+  private final Set<Receiver> receivers = new LinkedHashSet<>();
+  private final LinkedHashSet<Receiver> waiting = new LinkedHashSet<>();
+  private boolean isGivingTurns;
+  private long receivedBytes;
+  private long nextPieceAt = Long.MIN_VALUE;
+
+  /// @param bytesPerSecond the limit for all images that the node receives
+  public ImageLimits(long bytesPerSecond, DiskRoom space) {
+    this.space = space;
+    this.bytesPerSecond = bytesPerSecond;
+  }
+
+  /// Whether a sender may keep the image that it has just begun to count as open.
+  boolean maySend(Sender sender) {
+    senders.add(sender);
+    if (openImages() > MAX_IMAGES) {
+      senders.forEach(Sender::closeIdleImages);
+    }
+    return openImages() <= MAX_IMAGES;
+  }
+
+  private int openImages() {
+    senders.removeIf(each -> each.openImages() == 0);
+    return senders.stream().mapToInt(Sender::openImages).sum();
+  }
+
+  /// Whether a replica may receive an image now. If not, it waits for its turn. In both cases
+  /// [#endReceiving] must follow.
+  ///
+  /// @param isUrgent whether it goes before all that wait
+  boolean mayReceive(Receiver receiver, boolean isUrgent) {
+    if (receivers.contains(receiver) || receivers.size() < MAX_IMAGES) {
+      receivers.add(receiver);
+      return true;
+    } else if (isUrgent) {
+      waiting.addFirst(receiver);
+    } else {
+      waiting.add(receiver);
+    }
+    return false;
+  }
+
+  /// A replica no longer receives an image, nor waits for its turn.
+  void endReceiving(Receiver receiver) {
+    waiting.remove(receiver);
+    expected.remove(receiver);
+    if (!receivers.remove(receiver) || isGivingTurns) {
+      return;
+    }
+    isGivingTurns = true;
+    while (receivers.size() < MAX_IMAGES && !waiting.isEmpty()) {
+      var next = waiting.removeFirst();
+      receivers.add(next);
+      next.onTurn();
+    }
+    isGivingTurns = false;
+  }
+
+  /// Whether the disk has room for the rest of an image, beside the other images that arrive.
+  ///
+  /// @param bytes the size of the whole image; 0 if it is unknown
+  /// @param storedBytes how much of it has arrived
+  boolean fits(
+      Receiver receiver, int group, Present present, long bytes, long storedBytes, long now) {
+    // An image may be larger than its sender says, so it always needs some room.
+    expected.put(receiver, Math.max(1, bytes - storedBytes));
+    boolean fits = expectedBytes() <= roomFor(Math.max(bytes, storedBytes), present);
+    if (fits) {
+      shortages.remove(group);
+    } else if (expected.size() == 1) {
+      shortages.put(group, new Shortage(neededBytes(bytes, storedBytes), now));
+    }
+    return fits;
+  }
+
+  /// The estimated room for an image that has not fitted. It may be larger than its sender says.
+  static long neededBytes(long bytes, long storedBytes) {
+    return Math.max(bytes, 2 * storedBytes);
+  }
+
+  /// The space that arriving images may take, if one of them has this size. A new replica keeps
+  /// well out of the reserve. An image that replaces more than it takes may use the reserve, and so
+  /// may that of a full replica which its group needs.
+  private long roomFor(long bytes, Present present) {
+    if (present.bytes < 0) {
+      return space.roomBytes();
+    }
+    boolean mayUseReserve = bytes <= present.bytes || (space.isFull() && present.isFollowing);
+    long left = mayUseReserve ? space.rewritableBytes() : space.freeBytes() - space.reserveBytes();
+    return Math.max(space.roomBytes(), left - left / (MARGIN_PART + 1));
+  }
+
+  /// Whether one more image would fit beside those that arrive.
+  boolean hasRoomFor(long bytes, Present present) {
+    return bytes < roomFor(bytes, present) - expectedBytes();
+  }
+
+  /// Whether a replica may fetch entries, which take space in its journal and in its state.
+  boolean hasRoomForEntries() {
+    return space.hasReserveLeft();
+  }
+
+  /// Describes an image that has not fitted.
+  ImageEvent.NoRoom shortageOf(long bytes, Present present) {
+    long missingAlone = bytes + space.missingRoomBytes();
+    long missing = present.bytes < 0 ? missingAlone : bytes - roomFor(bytes, present);
+    return new ImageEvent.NoRoom(
+        bytes,
+        Math.clamp(missing + missing / MARGIN_PART, 1, Math.max(1, missingAlone)),
+        present.bytes >= 0 && missingAlone < present.bytes);
+  }
+
+  /// Whether other images arrive, so that one that does not fit now may fit after them.
+  boolean isReceivingOthers() {
+    return expected.size() > 1;
+  }
+
+  private long expectedBytes() {
+    return expected.values().stream().mapToLong(Long::longValue).sum();
+  }
+
+  /// The groups whose image has not fitted, and still would not, with the bytes that each needs.
+  public SortedMap<Integer, Long> shortages(long now) {
+    shortages.values().removeIf(each -> now - each.at > SHORTAGE_NANOS);
+    var needed = new TreeMap<Integer, Long>();
+    shortages.forEach((group, each) -> needed.put(group, each.neededBytes));
+    needed.values().removeIf(bytes -> bytes < space.roomBytes());
+    return needed;
+  }
+
+  /// Counts a piece that has arrived.
+  ///
+  /// @return the earliest time to ask for the next piece
+  long onPiece(long now, int bytes) {
+    receivedBytes += bytes;
+    nextPieceAt = Math.max(nextPieceAt, now) + bytes * 1_000_000_000L / bytesPerSecond;
+    return nextPieceAt;
+  }
+
+  /// The bytes of all pieces since the node's start.
+  public long receivedBytes() {
+    return receivedBytes;
+  }
+}

@@ -1,0 +1,33 @@
+package io.quorate.replica.catchup;
+
+import io.quorate.base.MalformedException;
+import io.quorate.replica.messages.ReplicaMessage;
+import io.quorate.replica.ports.StateMachine;
+import org.jspecify.annotations.Nullable;
+
+/// The storage worker's part: stores a piece, and with the last one makes the state durable.
+final class StoredPiece implements Runnable {
+  private final StateMachine.Installation installation;
+  private final ReplicaMessage.Piece piece;
+  boolean isDamaged;
+  StateMachine.@Nullable Durable state;
+
+  StoredPiece(StateMachine.Installation installation, ReplicaMessage.Piece piece) {
+    this.installation = installation;
+    this.piece = piece;
+  }
+
+  @Override
+  public void run() {
+    try {
+      if (!piece.content().isEmpty()) {
+        installation.add(piece.content());
+      }
+      if (piece.last()) {
+        state = installation.finish();
+      }
+    } catch (MalformedException e) {
+      isDamaged = true;
+    }
+  }
+}

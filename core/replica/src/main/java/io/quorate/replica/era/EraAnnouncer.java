@@ -1,0 +1,75 @@
+package io.quorate.replica.era;
+
+import io.quorate.consensus.Era;
+import io.quorate.consensus.ReplicaId;
+import io.quorate.consensus.Self;
+import io.quorate.consensus.Status;
+import io.quorate.replica.messages.ReplicaMessage;
+import java.util.TreeSet;
+
+/// Tells other replicas which era this one is in, so that none stays behind in an era that has
+/// ended.
+///
+/// - The replica that decides a stop-sign tells the members of both eras, so a change costs no
+///   timeout.
+/// - Each message of an earlier era is answered.
+/// - A leader repeats it to members that have not entered its era. A learner, or a follower of
+///   Zab's leader, might otherwise never learn that the era has begun.
+/// - Any replica repeats it to the members until it knows an entry of the era, and one that is not
+///   a member never does. It may be the only one that knows that the stop-sign is decided.
+public final class EraAnnouncer {
+  /// The replica whose era is announced.
+  public interface Subject extends ReplicaMessage.Sender {
+    Era era();
+
+    Status status();
+
+    /// Whether the start of the era is durable, and the replica is not withheld.
+    boolean mayAnnounce();
+  }
+
+  private final Subject replica;
+  private final Self self;
+  private long repeatAt = Long.MIN_VALUE;
+
+  public EraAnnouncer(Subject replica, Self self) {
+    this.replica = replica;
+    this.self = self;
+  }
+
+  public void tell(ReplicaId other) {
+    if (replica.mayAnnounce() && !other.equals(self.id())) {
+      var era = replica.era();
+      replica.send(other, new ReplicaMessage.InEra(era.number(), era.base()));
+    }
+  }
+
+  /// Tells the members of the era, and those of the one before.
+  public void tellAll(Era before) {
+    var members = new TreeSet<>(before.members());
+    members.addAll(replica.era().members());
+    members.forEach(this::tell);
+  }
+
+  public void tick(long now) {
+    if (now < nextDeadline()) {
+      return;
+    }
+    repeatAt = now + self.timing().electionNanos() / 2;
+    var era = replica.era();
+    var status = replica.status();
+    if (status.decided() <= era.base() || status.leadership().isLedBy(self.id())) {
+      era.members().stream().filter(member -> !hasEntered(member, status, era)).forEach(this::tell);
+    }
+  }
+
+  private static boolean hasEntered(ReplicaId member, Status status, Era era) {
+    return status.peers().stream()
+        .anyMatch(peer -> peer.id().equals(member) && peer.matched() > era.base());
+  }
+
+  public long nextDeadline() {
+    boolean isFirst = replica.era().number() == 1 && self.id().era() == 1;
+    return isFirst || !replica.mayAnnounce() ? Long.MAX_VALUE : repeatAt;
+  }
+}

@@ -1,0 +1,246 @@
+package io.quorate.replica.era;
+
+import static io.quorate.base.InvariantException.require;
+
+import io.quorate.base.Bytes;
+import io.quorate.base.FeatureLevel;
+import io.quorate.base.MalformedException;
+import io.quorate.base.WireWriter;
+import io.quorate.consensus.Consensus;
+import io.quorate.consensus.Effects;
+import io.quorate.consensus.Era;
+import io.quorate.consensus.Input;
+import io.quorate.consensus.JournalRecord;
+import io.quorate.consensus.Leadership;
+import io.quorate.consensus.Message;
+import io.quorate.consensus.Payload;
+import io.quorate.consensus.Point;
+import io.quorate.consensus.Protocol;
+import io.quorate.consensus.ReplicaId;
+import io.quorate.consensus.Self;
+import io.quorate.consensus.Standing;
+import io.quorate.consensus.Status;
+import io.quorate.replica.messages.ReplicaMessage;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/// One era's consensus machine on this replica, and the inputs that wait for its next step.
+///
+/// Holds everything that belongs to the era alone: a new era replaces this object as a whole.
+public final class EraConsensus {
+  /// Bytes of messages and proposals that may wait for the next step. No step takes place while a
+  /// slow disk still writes learnt entries. Messages beyond the limit are dropped, as if the
+  /// network had lost them.
+  private static final long MAX_INPUT_BYTES = 64 << 20;
+
+  /// Stands in for the consensus machine until the era is entered.
+  private static final Consensus NOT_ENTERED =
+      new Consensus() {
+        @Override
+        public void step(long now, List<Input> inputs, Effects out) {
+          throw new IllegalStateException("the era has not been entered");
+        }
+
+        @Override
+        public long nextDeadline() {
+          return Long.MIN_VALUE;
+        }
+
+        @Override
+        public List<JournalRecord> checkpoint() {
+          return List.of();
+        }
+
+        @Override
+        public long undecidedBytes() {
+          return 0;
+        }
+
+        @Override
+        public void limitWindow(long bytes) {}
+
+        @Override
+        public Status status() {
+          return new Status("waiting", "", Leadership.NONE, 0, 0, List.of());
+        }
+
+        @Override
+        public Standing standing() {
+          throw new IllegalStateException("the era has not been entered");
+        }
+
+        @Override
+        public void mark(long index) {}
+      };
+
+  private final Era era;
+  private final Protocol protocol;
+  private final Self self;
+
+  private Consensus consensus = NOT_ENTERED;
+  private List<Input> inputs = new ArrayList<>();
+  private List<Input> spareInputs = new ArrayList<>();
+  private long inputBytes;
+
+  /// How long the replica has slept in this era. The machine's clock stood still meanwhile.
+  private long sleptNanos;
+
+  private @Nullable Point caughtUp;
+  private boolean isImpaired;
+
+  /// An era that has not been entered yet.
+  public EraConsensus(Era era, Function<String, Protocol> protocols, Self self) {
+    require(
+        era.featureLevel() <= FeatureLevel.UNDERSTOOD,
+        "era %d needs feature level %d, but this version supports only up to %d: install a newer"
+            + " version",
+        era.number(),
+        era.featureLevel(),
+        FeatureLevel.UNDERSTOOD);
+    this.era = era;
+    this.protocol = protocols.apply(era.protocol());
+    this.self = self;
+  }
+
+  public Era era() {
+    return era;
+  }
+
+  public Protocol protocol() {
+    return protocol;
+  }
+
+  boolean hasEntered() {
+    return consensus != NOT_ENTERED;
+  }
+
+  public boolean isMember() {
+    return era.isMember(self.id());
+  }
+
+  /// Takes part in the era for the first time. Only at the era's base may its first leader lead
+  /// without an election.
+  ///
+  /// @param decided the last entry that is decided and held here
+  public void enter(Point decided) {
+    if (decided.index() == era.base()) {
+      consensus = protocol.enter(era, self);
+    } else {
+      restore(decided, List.of());
+    }
+  }
+
+  /// Takes part again after a restart.
+  ///
+  /// @param decided the last entry that is decided and held here
+  /// @param records the machine's journal records since its last checkpoint
+  public void restore(Point decided, List<JournalRecord> records) {
+    // Terms of different eras are never compared, so the stop-sign's term counts as 0.
+    var point = decided.index() == era.base() ? new Point(era.base(), 0) : decided;
+    consensus = protocol.restore(era, self, point, records);
+  }
+
+  public void add(Input input) {
+    inputs.add(input);
+  }
+
+  /// @return false if too many bytes wait already; then the batch was not added
+  public boolean propose(Payload.Batch batch) {
+    boolean accepted = reserve(batch.size());
+    if (accepted) {
+      inputs.add(new Input.Propose(batch));
+    }
+    return accepted;
+  }
+
+  /// @throws MalformedException if the bytes are not a message of the era's protocol
+  public void receive(ReplicaId from, Bytes message) throws MalformedException {
+    if (reserve(message.length())) {
+      inputs.add(new Input.Received(from, protocol.messages().decode(message)));
+    }
+  }
+
+  private boolean reserve(int bytes) {
+    boolean fits = inputBytes + bytes <= MAX_INPUT_BYTES;
+    inputBytes += fits ? bytes : 0;
+    return fits;
+  }
+
+  /// Entries up to this one were fetched from another replica, and are durable when the next step
+  /// takes place.
+  public void onCaughtUp(Point decided) {
+    caughtUp = hasEntered() ? decided : null;
+  }
+
+  /// Whether the machine currently treats this replica's disk or storage as hanging.
+  public boolean isImpaired() {
+    return isImpaired;
+  }
+
+  public void onImpaired(boolean impaired) {
+    isImpaired = impaired;
+    inputs.addFirst(new Input.Impaired(impaired));
+  }
+
+  public boolean wantsStep(long now) {
+    return !inputs.isEmpty() || caughtUp != null || now >= nextDeadline();
+  }
+
+  /// Steps the machine once with all inputs.
+  public void step(long now, Effects effects) {
+    if (caughtUp != null) {
+      inputs.addFirst(new Input.CaughtUp(caughtUp));
+      caughtUp = null;
+    }
+    var taken = inputs;
+    inputs = spareInputs;
+    spareInputs = taken;
+    inputBytes = 0;
+    consensus.step(now - sleptNanos, taken, effects);
+    taken.clear();
+  }
+
+  public long nextDeadline() {
+    long deadline = consensus.nextDeadline();
+    boolean isTime = deadline != Long.MIN_VALUE && deadline != Long.MAX_VALUE;
+    return isTime ? deadline + sleptNanos : deadline;
+  }
+
+  /// The replica has slept, or has waited for slow disks. So no timer of the machine has advanced.
+  public void onSlept(long nanos) {
+    sleptNanos += nanos;
+  }
+
+  public List<JournalRecord> checkpoint() {
+    return consensus.checkpoint();
+  }
+
+  public long undecidedBytes() {
+    return consensus.undecidedBytes();
+  }
+
+  public void limitWindow(long bytes) {
+    consensus.limitWindow(bytes);
+  }
+
+  public Status status() {
+    return consensus.status();
+  }
+
+  public Standing standing() {
+    return consensus.standing();
+  }
+
+  public void mark(long index) {
+    consensus.mark(index);
+  }
+
+  /// Writes a message as other replicas [receive] it.
+  public void write(Message message, WireWriter out) {
+    out.u8(ReplicaMessage.OF_MACHINE);
+    out.varint(era.number());
+    protocol.messages().write(message, out);
+  }
+}

@@ -1,0 +1,141 @@
+package io.quorate.replica.log;
+
+import io.quorate.consensus.ReplicaId;
+import io.quorate.journal.Journal;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.LongSupplier;
+
+/// What the replicas that catch up from this one still need of its journal.
+///
+/// A replica that has read an image continues with the entries after it. If the journal deleted
+/// them in the meantime, the replica would have to begin again with a new image, and under load it
+/// would never catch up.
+///
+/// A replica that reads much more slowly than the journal grows cannot catch up anyway. So the
+/// journal keeps more than its recent part for a replica only up to a limit: twice as much as the
+/// replica has read of its image, or, without an image, what it lacked when it began to read.
+public final class CatchUpReaders {
+  /// A replica is forgotten this long after its last request.
+  private static final long TIMEOUT_NANOS = 10_000_000_000L;
+
+  private static final class Reader {
+    /// The index of the next entry that it needs.
+    long next;
+
+    long maxBytes;
+    long lastRequest;
+
+    /// See `AnswerSize.extraNanos`.
+    long extraNanos;
+
+    long expiresAt() {
+      return lastRequest + TIMEOUT_NANOS + extraNanos;
+    }
+  }
+
+  private final EntryIndex index;
+  private final Journal journal;
+  private final LongSupplier clock;
+  private final Map<ReplicaId, Reader> readers = new TreeMap<>();
+
+  /// Whether the journal has kept segments for a reader.
+  private boolean isKeeping;
+
+  public CatchUpReaders(EntryIndex index, Journal journal, LongSupplier clock) {
+    this.index = index;
+    this.journal = journal;
+    this.clock = clock;
+  }
+
+  /// A replica reads entries of the journal.
+  public void onEntries(ReplicaId replica, long from) {
+    var reader = readers.get(replica);
+    if (reader == null) {
+      reader = new Reader();
+      reader.maxBytes = journal.bytesFrom(index.frameOf(from));
+      readers.put(replica, reader);
+    }
+    reader.next = from;
+    reader.lastRequest = clock.getAsLong();
+  }
+
+  /// A replica begins to read an image.
+  ///
+  /// @param applied the last entry that the image contains
+  public void onImage(ReplicaId replica, long applied) {
+    var reader = new Reader();
+    reader.next = applied + 1;
+    reader.maxBytes = journal.bytesFrom(journal.recentStart()); // the first pieces may take time
+    reader.lastRequest = clock.getAsLong();
+    readers.put(replica, reader);
+  }
+
+  /// A replica has got a piece of its image.
+  public void onPiece(ReplicaId replica, int bytes) {
+    var reader = readers.get(replica);
+    if (reader != null) {
+      reader.maxBytes += 2L * bytes;
+      reader.lastRequest = clock.getAsLong();
+    }
+  }
+
+  /// An answer to a replica has left. See `AnswerSize.extraNanos`.
+  public void onAnswer(ReplicaId replica, long extraNanos) {
+    var reader = readers.get(replica);
+    if (reader != null) {
+      reader.extraNanos = extraNanos;
+    }
+  }
+
+  /// A replica has caught up.
+  public void remove(ReplicaId replica) {
+    readers.remove(replica);
+  }
+
+  /// The oldest frame that the journal has to keep for them; `Long.MAX_VALUE` if there is none.
+  long oldestFrame() {
+    long oldest = Long.MAX_VALUE;
+    long recent = journal.recentStart();
+    for (var reader : readers.values()) {
+      if (index.holds(reader.next)) {
+        long frame = index.frameOf(reader.next);
+        if (frame < recent
+            && journal.bytesFrom(frame) - journal.bytesFrom(recent) <= reader.maxBytes) {
+          oldest = Math.min(oldest, frame);
+          isKeeping = true;
+        }
+      }
+    }
+    return oldest;
+  }
+
+  /// Forgets silent replicas.
+  ///
+  /// @return whether the journal has kept segments that no replica reads any more
+  public boolean tick(long now) {
+    readers.values().removeIf(reader -> now > reader.expiresAt());
+    boolean releases = isKeeping && readers.isEmpty();
+    isKeeping &= !releases;
+    return releases;
+  }
+
+  /// Whether the journal keeps nothing for any replica. One whose image holds all entries needs
+  /// none.
+  public boolean isIdle() {
+    return !isKeeping && readers.values().stream().allMatch(reader -> reader.next > index.last());
+  }
+
+  /// Forgets all replicas. A sleeping replica has no tick that would do so.
+  public void clear() {
+    readers.clear();
+  }
+
+  public long nextDeadline() {
+    long deadline = Long.MAX_VALUE;
+    for (var reader : readers.values()) {
+      deadline = Math.min(deadline, reader.expiresAt() + 1);
+    }
+    return deadline;
+  }
+}

@@ -1,0 +1,218 @@
+package io.quorate.replica.log;
+
+import static java.lang.Math.max;
+
+import io.quorate.base.Bytes;
+import io.quorate.base.MalformedException;
+import io.quorate.base.WireReader;
+import io.quorate.consensus.Entry;
+import io.quorate.consensus.Era;
+import io.quorate.consensus.JournalRecord;
+import io.quorate.consensus.Point;
+import io.quorate.consensus.Protocol;
+import io.quorate.journal.DamageException;
+import io.quorate.replica.era.Eras;
+import io.quorate.replica.ports.StateMachine;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/// The state of a group that its journal items describe at the start of a node.
+public final class JournalHistory {
+  /// The directory of a state machine that no image has replaced.
+  private static final String FIRST_DIRECTORY = "1";
+
+  private final Function<String, Protocol> protocols;
+  private EntryIndex index = new EntryIndex();
+  private final ArrayList<JournalRecord> records = new ArrayList<>();
+
+  private Eras eras = new Eras();
+  private @Nullable Era era;
+  private long addedIn = 1;
+  private long decided;
+  private long checkpointFrame = Long.MAX_VALUE;
+  private String directory = FIRST_DIRECTORY;
+
+  /// Whether records came without an era. The last records of a deleted replica can begin a segment
+  /// without a checkpoint. The segments before them are kept until its deletion is durable.
+  private boolean awaitsDeletion;
+
+  public JournalHistory(Function<String, Protocol> protocols) {
+    this.protocols = protocols;
+  }
+
+  /// The history of a replica that a later era has added. Its empty state gets a directory of its
+  /// own, because data of an earlier replica may still be on the node.
+  public static JournalHistory ofJoining(Function<String, Protocol> protocols, long addedIn) {
+    var history = new JournalHistory(protocols);
+    history.directory = "0-" + addedIn;
+    return history;
+  }
+
+  /// Adds the group's next item.
+  ///
+  /// @throws MalformedException if no replica writes such an item
+  public void add(long frame, int type, Bytes content) throws MalformedException {
+    if (era == null && type == JournalItems.RECORD) {
+      awaitsDeletion = true;
+    } else if (type == JournalItems.DELETED) {
+      awaitsDeletion = false;
+    }
+    if (awaitsDeletion) {
+      return;
+    }
+    switch (type) {
+      case JournalItems.RECORD -> addRecord(frame, content);
+      case JournalItems.DECIDED -> raiseDecided(new WireReader(content).count());
+      case JournalItems.FETCHED -> {
+        var entries = Entry.LIST_CODEC.decode(content);
+        index.put(entries, frame);
+        if (!entries.isEmpty()) {
+          raiseDecided(entries.getLast().index());
+        }
+      }
+      case JournalItems.ERA_START -> {
+        era = Era.CODEC.decode(content);
+        eras.add(era);
+        checkpointFrame = frame;
+        records.clear();
+        raiseDecided(era.base());
+      }
+      case JournalItems.INSTALLED -> {
+        var installed = JournalItems.readInstalled(content);
+
+        directory = installed.directory();
+        index.trimTo(installed.point().index() + 1);
+        raiseDecided(installed.point().index());
+      }
+      case JournalItems.CHECKPOINT -> add(frame, JournalItems.readCheckpoint(content, protocols));
+      case JournalItems.DELETED -> clear();
+      default -> throw new MalformedException("unknown type of replica item: " + type);
+    }
+  }
+
+  /// Later items belong to another replica, which shares nothing with the deleted one.
+  private void clear() {
+    index = new EntryIndex();
+    records.clear();
+    eras = new Eras();
+    era = null;
+    addedIn = 1;
+    decided = 0;
+    checkpointFrame = Long.MAX_VALUE;
+    directory = FIRST_DIRECTORY;
+  }
+
+  private void add(long frame, JournalItems.Checkpoint checkpoint) {
+    era = checkpoint.era();
+    eras.add(era);
+    checkpoint.earlier().forEach(eras::add);
+    addedIn = checkpoint.addedIn();
+    directory = checkpoint.directory();
+    checkpointFrame = frame;
+    records.clear();
+    records.addAll(checkpoint.records());
+    checkpoint.addTo(index, frame);
+    raiseDecided(checkpoint.decided().index());
+  }
+
+  private void addRecord(long frame, Bytes content) throws MalformedException {
+    var in = new WireReader(content);
+    long number = in.count();
+    if (era == null || number > era.number()) {
+      throw new MalformedException(
+          "a record of era " + number + ", but the group is in era " + era);
+    } else if (number < era.number()) {
+      // The checkpoint at the head of a segment precedes the items that were waiting for it.
+      index.put(JournalItems.entries(JournalItems.RECORD, content, protocols, eras.all()), frame);
+      return;
+    }
+    var record = protocols.apply(era.protocol()).records().read(in);
+    in.expectEnd();
+    records.add(record);
+    index.put(record.entries(), frame);
+  }
+
+  /// Drops the oldest records if they hold only decided entries, so that the records of a long
+  /// journal fit into memory. The record with the last decided entry stays, because it holds that
+  /// entry's term. All later ones stay too, because they may have replaced a part of it.
+  private void raiseDecided(long upTo) {
+    decided = max(decided, upTo);
+    var oldest = records.iterator();
+    while (oldest.hasNext()) {
+      var record = oldest.next();
+      if (record.holdsSends()) {
+        continue;
+      }
+      var entries = record.entries();
+      if (!entries.isEmpty() && entries.getLast().index() >= decided) {
+        return;
+      }
+      oldest.remove();
+    }
+  }
+
+  /// The era in which the group was last; null if it has not begun, or is deleted.
+  ///
+  /// @throws DamageException if the journal has records of the group, but not their era
+  public @Nullable Era era() throws DamageException {
+    if (awaitsDeletion) {
+      throw new DamageException("journal", 0, "it has records of a group, but not their era");
+    }
+    return era;
+  }
+
+  /// The number of the era that added the replica.
+  public long addedIn() {
+    return addedIn;
+  }
+
+  /// The index of the last entry that the journal or the state proves to be decided.
+  ///
+  /// An entry of which the state has applied some commands counts, though perhaps no journal record
+  /// says that it is decided. The state machine can give no image before it has applied the rest,
+  /// and the replica that has to decide the entry may need an image.
+  public long decidedWith(StateMachine.Durable state) {
+    return max(decided, state.applied().index() + (state.appliedCommands() > 0 ? 1 : 0));
+  }
+
+  /// The entry at [#decidedWith].
+  ///
+  /// @throws DamageException if the journal lacks decided entries that the state needs
+  public Point lastDecided(StateMachine.Durable state, EntryReader reader) throws DamageException {
+    var applied = state.applied();
+    long last = decidedWith(state);
+    for (long i = applied.index() + 1; i <= last; i++) {
+      if (!index.holds(i)) {
+        throw new DamageException(
+            "journal",
+            0,
+            "entry %s is missing: entries up to %s are decided, the state machine holds %s, and the journal begins at %s"
+                .formatted(i, last, applied, index.first()));
+      }
+    }
+    return last > applied.index() ? reader.readNow(last).point() : applied;
+  }
+
+  public Eras eras() {
+    return eras;
+  }
+
+  public EntryIndex index() {
+    return index;
+  }
+
+  public List<JournalRecord> records() {
+    return records;
+  }
+
+  long checkpointFrame() {
+    return checkpointFrame;
+  }
+
+  /// The directory of the group's state machine.
+  public String directory() {
+    return directory;
+  }
+}

@@ -1,0 +1,158 @@
+package io.quorate.replica.log;
+
+import io.quorate.base.Bytes;
+import io.quorate.base.MalformedException;
+import io.quorate.base.WireReader;
+import io.quorate.base.WireWriter;
+import io.quorate.consensus.Entry;
+import io.quorate.consensus.Era;
+import io.quorate.consensus.JournalRecord;
+import io.quorate.consensus.Point;
+import io.quorate.consensus.Protocol;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Function;
+
+/// The items that a replica writes to the journal, and their binary forms.
+public final class JournalItems {
+  /// A record of the era's machine: era number, record.
+  static final int RECORD = 1;
+
+  /// Entries up to this index are decided: index.
+  static final int DECIDED = 2;
+
+  /// Decided entries that were fetched from another replica: entries.
+  static final int FETCHED = 3;
+
+  /// The replica takes part in the first era from here on: era.
+  public static final int ERA_START = 4;
+
+  /// The state machine was replaced by another replica's image: see [Installed].
+  static final int INSTALLED = 5;
+
+  /// Everything before this item is needed only for its decided entries: see [Checkpoint]. Each era
+  /// after the first begins with one.
+  static final int CHECKPOINT = 6;
+
+  /// The group is deleted. It has no later items.
+  static final int DELETED = 7;
+
+  private JournalItems() {}
+
+  /// @param decided the last decided entry
+  /// @param directory the state machine's directory
+  /// @param records the consensus machine's own checkpoint; empty if it has not taken a step
+  /// @param addedIn the number of the era that added this replica
+  /// @param earlier the eras before, as far as the journal may hold their records
+  record Checkpoint(
+      Era era,
+      Point decided,
+      String directory,
+      List<JournalRecord> records,
+      long addedIn,
+      List<Era> earlier) {
+    /// Updates the index of entries in the same way when the item is written and when it is read.
+    void addTo(EntryIndex index, long frame) {
+      if (records.isEmpty()) {
+        index.truncateAfter(decided.index()); // entries after a stop-sign are void
+      }
+      for (var record : records) {
+        index.put(undecided(record, decided), frame);
+      }
+    }
+  }
+
+  /// @param point the last entry that the state holds
+  /// @param era the era of that entry
+  /// @param directory the state machine's directory from now on
+  public record Installed(Point point, Era era, String directory) {}
+
+  static void writeInstalled(Installed installed, WireWriter out) {
+    Point.CODEC.write(installed.point, out);
+    Era.CODEC.write(installed.era, out);
+    out.string(installed.directory);
+  }
+
+  static Installed readInstalled(Bytes content) throws MalformedException {
+    var in = new WireReader(content);
+    var installed = new Installed(Point.CODEC.read(in), Era.CODEC.read(in), in.string());
+    in.expectEnd();
+    return installed;
+  }
+
+  static void writeRecord(Era era, Protocol protocol, JournalRecord record, WireWriter out) {
+    out.varint(era.number());
+    protocol.records().write(record, out);
+  }
+
+  static void writeCheckpoint(Checkpoint checkpoint, Protocol protocol, WireWriter out) {
+    Era.CODEC.write(checkpoint.era, out);
+    Point.CODEC.write(checkpoint.decided, out);
+    out.string(checkpoint.directory);
+    out.varint(checkpoint.records.size());
+    for (var record : checkpoint.records) {
+      protocol.records().write(record, out);
+    }
+    // Below the feature level of changes the item ends here, as earlier versions expect.
+    if (checkpoint.era.number() > 1 || checkpoint.addedIn > 1) {
+      out.varint(checkpoint.addedIn);
+      out.list(checkpoint.earlier, Era.CODEC::write);
+    }
+  }
+
+  static Checkpoint readCheckpoint(Bytes content, Function<String, Protocol> protocols)
+      throws MalformedException {
+    var in = new WireReader(content);
+    var era = Era.CODEC.read(in);
+    var decided = Point.CODEC.read(in);
+    var directory = in.string();
+    var codec = protocols.apply(era.protocol()).records();
+    var records = in.list(1, codec::read);
+    long addedIn = 1;
+    var earlier = new ArrayList<Era>();
+    if (in.remaining() > 0) {
+      addedIn = in.count();
+      for (int left = in.size(1); left > 0; left--) {
+        earlier.add(Era.CODEC.read(in));
+      }
+    }
+    in.expectEnd();
+    return new Checkpoint(era, decided, directory, records, addedIn, earlier);
+  }
+
+  /// The undecided entries of a checkpoint's record. Decided entries are left out: each is in the
+  /// item that decided it, and the record may hold an older entry with the same index.
+  private static List<Entry> undecided(JournalRecord record, Point decided) {
+    return record.entries().stream().filter(entry -> entry.index() > decided.index()).toList();
+  }
+
+  /// The entries in an item; empty if its type holds none.
+  ///
+  /// @param eras the records of other eras count as empty
+  static List<Entry> entries(
+      int type, Bytes content, Function<String, Protocol> protocols, List<Era> eras)
+      throws MalformedException {
+    return switch (type) {
+      case RECORD -> {
+        var in = new WireReader(content);
+        long number = in.count();
+        for (var era : eras) {
+          if (era.number() == number) {
+            yield protocols.apply(era.protocol()).records().read(in).entries();
+          }
+        }
+        yield List.of();
+      }
+      case FETCHED -> Entry.LIST_CODEC.decode(content);
+      case CHECKPOINT -> {
+        var entries = new ArrayList<Entry>();
+        var checkpoint = readCheckpoint(content, protocols);
+        for (var record : checkpoint.records) {
+          entries.addAll(undecided(record, checkpoint.decided));
+        }
+        yield entries;
+      }
+      default -> List.of();
+    };
+  }
+}

@@ -1,0 +1,204 @@
+package io.quorate.replica.messages;
+
+import io.quorate.base.Bytes;
+import io.quorate.base.Codec;
+import io.quorate.base.MalformedException;
+import io.quorate.base.WireReader;
+import io.quorate.base.WireWriter;
+import io.quorate.consensus.Entry;
+import io.quorate.consensus.Point;
+import io.quorate.consensus.ReplicaId;
+import java.util.List;
+
+/// Messages between the replicas of a group.
+public sealed interface ReplicaMessage {
+  /// A message of an era's consensus machine, as its protocol encoded it.
+  record OfMachine(long era, Bytes message) implements ReplicaMessage {}
+
+  /// Asks for decided entries from this index on. Index 0 asks for an image.
+  ///
+  /// @param request a number that the answer repeats
+  /// @param maxBytes the size that the answer should have at most
+  record Pull(long request, long from, int maxBytes) implements ReplicaMessage {}
+
+  /// Answers [Pull] with decided entries: in order, without a gap, as many as fit.
+  ///
+  /// @param decided the last decided index known to the sender
+  record Pulled(long request, long decided, List<Entry> entries) implements ReplicaMessage {}
+
+  /// Answers [Pull] if the entries are no longer in the sender's journal: offers an image of its
+  /// state.
+  ///
+  /// @param image the image's number, valid until the sender closes it
+  /// @param era the number of the sender's era
+  /// @param bytes about how much of a disk the state takes; 0 if the sender does not tell
+  record Offer(long request, long image, long era, Point at, long bytes)
+      implements ReplicaMessage {}
+
+  /// Asks for a piece of an image.
+  ///
+  /// @param number counts from 0; only the piece that was sent last and the one after it can be
+  ///   asked for
+  /// @param maxBytes the size that a new piece should have at most
+  record PullPiece(long image, long number, int maxBytes) implements ReplicaMessage {}
+
+  /// A piece of an image.
+  ///
+  /// @param last whether no piece follows
+  record Piece(long image, long number, boolean last, Bytes content) implements ReplicaMessage {}
+
+  /// The image is closed: begin again with [Pull].
+  record ImageGone(long image) implements ReplicaMessage {}
+
+  /// The leader sleeps, and the receiver may do so too if it holds the same.
+  ///
+  /// @param term that of the leader, as clients see it
+  record Sleep(long era, long term, long decided) implements ReplicaMessage {}
+
+  /// Tells the sender's era, so all earlier ones have ended. A receiver in an earlier era catches
+  /// up, and one in a later era answers with its own.
+  ///
+  /// @param base the index of the stop-sign before the era
+  record InEra(long era, long base) implements ReplicaMessage {}
+
+  /// A message of `OriginCounting`.
+  sealed interface OfCounting extends ReplicaMessage {
+    long era();
+
+    /// The term within the era.
+    long term();
+  }
+
+  /// The leader asks the voters to acknowledge an entry to its origin too.
+  record Mark(long era, long term, ReplicaId origin, long index) implements OfCounting {}
+
+  /// Tells an origin that the sender durably holds the log of a term's leader up to an index.
+  record Held(long era, long term, long upTo) implements OfCounting {}
+
+  /// Sends messages to other replicas.
+  interface Sender {
+    void send(ReplicaId to, ReplicaMessage message);
+  }
+
+  int OF_MACHINE = 1;
+
+  /// The size of an answer to a [Pull] or [PullPiece] of a version that names none.
+  int MAX_ANSWER_BYTES = 1 << 20;
+
+  /// The largest piece that a replica asks for. One is under way at a time, and between busy nodes
+  /// each round trip waits for several threads.
+  int MAX_PIECE_BYTES = 4 << 20;
+
+  /// Reads a field that versions before 0.5.0 neither send nor look for.
+  private static int maxBytes(WireReader in, int most) throws MalformedException {
+    return in.remaining() == 0 ? MAX_ANSWER_BYTES : Math.clamp(in.count(), 1, most);
+  }
+
+  /// Whether it answers a request of `CatchUp`.
+  default boolean isForCatchUp() {
+    return this instanceof Pulled
+        || this instanceof Offer
+        || this instanceof Piece
+        || this instanceof ImageGone;
+  }
+
+  Codec<ReplicaMessage> CODEC =
+      new Codec<>() {
+        @Override
+        public void write(ReplicaMessage message, WireWriter out) {
+          switch (message) {
+            case OfMachine(long era, Bytes bytes) -> {
+              out.u8(OF_MACHINE);
+              out.varint(era);
+              out.raw(bytes);
+            }
+            case Pull(long request, long from, int maxBytes) -> {
+              out.u8(2);
+              out.varint(request);
+              out.varint(from);
+              out.varint(maxBytes);
+            }
+            case Pulled(long request, long decided, List<Entry> entries) -> {
+              out.u8(3);
+              out.varint(request);
+              out.varint(decided);
+              Entry.LIST_CODEC.write(entries, out);
+            }
+            case Offer(long request, long image, long era, Point at, long bytes) -> {
+              out.u8(4);
+              out.varint(request);
+              out.varint(image);
+              out.varint(era);
+              Point.CODEC.write(at, out);
+              out.varint(bytes);
+            }
+            case PullPiece(long image, long number, int maxBytes) -> {
+              out.u8(5);
+              out.varint(image);
+              out.varint(number);
+              out.varint(maxBytes);
+            }
+            case Piece(long image, long number, boolean last, Bytes content) -> {
+              out.u8(6);
+              out.varint(image);
+              out.varint(number);
+              out.bool(last);
+              out.bytes(content);
+            }
+            case ImageGone(long image) -> {
+              out.u8(7);
+              out.varint(image);
+            }
+            case Mark(long era, long term, ReplicaId origin, long index) -> {
+              out.u8(10);
+              out.varint(era);
+              out.varint(term);
+              ReplicaId.CODEC.write(origin, out);
+              out.varint(index);
+            }
+            case Held(long era, long term, long upTo) -> {
+              out.u8(11);
+              out.varint(era);
+              out.varint(term);
+              out.varint(upTo);
+            }
+            case InEra(long era, long base) -> {
+              out.u8(9);
+              out.varint(era);
+              out.varint(base);
+            }
+            case Sleep(long era, long term, long decided) -> {
+              out.u8(8);
+              out.varint(era);
+              out.varint(term);
+              out.varint(decided);
+            }
+          }
+        }
+
+        @Override
+        public ReplicaMessage read(WireReader in) throws MalformedException {
+          int kind = in.u8();
+          return switch (kind) {
+            case OF_MACHINE -> new OfMachine(in.count(), in.raw(in.remaining()));
+            case 2 -> new Pull(in.count(), in.count(), maxBytes(in, MAX_ANSWER_BYTES));
+            case 3 -> new Pulled(in.count(), in.count(), Entry.LIST_CODEC.read(in));
+            case 4 ->
+                new Offer(
+                    in.count(),
+                    in.count(),
+                    in.count(),
+                    Point.CODEC.read(in),
+                    in.remaining() == 0 ? 0 : in.count());
+            case 5 -> new PullPiece(in.count(), in.count(), maxBytes(in, MAX_PIECE_BYTES));
+            case 6 -> new Piece(in.count(), in.count(), in.bool(), in.bytes());
+            case 7 -> new ImageGone(in.count());
+            case 8 -> new Sleep(in.count(), in.count(), in.count());
+            case 9 -> new InEra(in.count(), in.count());
+            case 10 -> new Mark(in.count(), in.count(), ReplicaId.CODEC.read(in), in.count());
+            case 11 -> new Held(in.count(), in.count(), in.count());
+            default -> throw new MalformedException("unknown kind of replica message: " + kind);
+          };
+        }
+      };
+}

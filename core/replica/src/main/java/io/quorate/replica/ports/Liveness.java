@@ -1,0 +1,32 @@
+package io.quorate.replica.ports;
+
+/// What a node knows about the other nodes, for all its groups. A sleeping replica relies on it,
+/// because it gets no heartbeats of its own group.
+public interface Liveness {
+  /// Whether a node has been silent for an election timeout. It may have ended, hang or be cut off.
+  boolean isDown(long node);
+
+  /// Whether the replicas on a node stay asleep while another node is down. Those of version 0.2.0
+  /// wake up, and would miss the heartbeats of a sleeping leader.
+  boolean sleepsThroughOutages(long node);
+
+  /// Whether a link to a node is open, and the node is not down.
+  boolean isReachable(long node);
+
+  /// Whether a node has answered a hello since this node's start, or refuses connections. Until
+  /// then it may know that this node's data directory is an older copy.
+  boolean hasAnswered(long node);
+
+  /// Whether the disk of a node is full, so that its replicas may have stopped following.
+  boolean isFull(long node);
+
+  /// False if [#diskDelayNanos] is 0 for all nodes.
+  boolean hasSlowDisks();
+
+  /// How long the disk of this or another node has recently taken to answer; 0 unless that was
+  /// long.
+  long diskDelayNanos(long node);
+
+  /// Whether a frame of a node has begun to arrive, and is not complete yet.
+  boolean isReceivingFrom(long node);
+}

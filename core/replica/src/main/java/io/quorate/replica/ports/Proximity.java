@@ -1,0 +1,13 @@
+package io.quorate.replica.ports;
+
+import io.quorate.consensus.Era;
+
+/// What follows for a replica from the distances between the nodes.
+public interface Proximity {
+  /// Whether no other voter of an era is up and much nearer to this node than the given one.
+  boolean isAmongNearest(long node, Era era);
+
+  /// Whether the voter on a node would save time by [counting][OriginCounting] the acknowledgements
+  /// of its writes, while this node leads. False until all nodes understand the messages.
+  boolean shouldCountItself(long node, Era era);
+}

@@ -1,0 +1,52 @@
+package io.quorate.replica.ports;
+
+import static io.quorate.base.InvariantException.require;
+
+/// A limit in bytes that the groups of a node share. A part may grow while it holds no more than
+/// what is free. So one busy part gets half of the budget, and two get a third each. Each part may
+/// hold a thousandth in any case, so full ones cannot starve it.
+public final class SharedBudget {
+  private final long total;
+  private long held;
+
+  public SharedBudget(long total) {
+    this.total = total;
+  }
+
+  /// A new part, which holds nothing yet.
+  public Part part() {
+    return new Part();
+  }
+
+  /// What one of the groups holds.
+  public final class Part {
+    private long own;
+
+    private Part() {}
+
+    /// Whether the part may hold this much more.
+    public boolean fits(long more) {
+      return own + more <= Math.max(total - held, total / 1_000);
+    }
+
+    /// Adds to what the part holds, or releases some of it if the number is negative.
+    public void add(long more) {
+      own += more;
+      held += more;
+      require(own >= 0, "a group holds %d bytes of a budget, after a change by %d", own, more);
+    }
+
+    /// Replaces what the part holds.
+    public void set(long now) {
+      add(now - own);
+    }
+
+    public void releaseAll() {
+      set(0);
+    }
+
+    public boolean isEmpty() {
+      return own == 0;
+    }
+  }
+}

@@ -1,0 +1,17 @@
+package io.quorate.replica.ports;
+
+/// Port that runs work which would block the node's loop: storage writes, flushes, long reads.
+///
+/// Tasks of one worker run in the order in which they were given, one at a time. In the simulator
+/// each is an event of its own.
+public interface Worker {
+  /// Runs `task` outside the loop, then `then` in the loop. Neither runs within this call. An
+  /// exception in a task stops the node.
+  void run(Runnable task, Runnable then);
+
+  /// The same for a step of long work that no request waits for. A busy worker may delay it, and
+  /// run later tasks first.
+  default void runGently(Runnable task, Runnable then) {
+    run(task, then);
+  }
+}

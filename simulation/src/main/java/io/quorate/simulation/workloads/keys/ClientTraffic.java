@@ -1,0 +1,82 @@
+package io.quorate.simulation.workloads.keys;
+
+import com.google.protobuf.ByteString;
+import io.quorate.api.LeaseGrantResponse;
+import io.quorate.api.LeaseKeepAliveResponse;
+import io.quorate.api.PutRequest;
+import io.quorate.api.RequestOp;
+import io.quorate.api.TxnRequest;
+import io.quorate.api.TxnResponse;
+import io.quorate.api.quorate.EnterRequest;
+import io.quorate.api.quorate.PlaceResponse;
+import io.quorate.client.core.Loop;
+import io.quorate.services.rpc.Rpc;
+import io.quorate.simulation.history.KvHistory;
+import io.quorate.simulation.workloads.clients.ClientNetwork;
+import io.quorate.simulation.world.Timeline;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
+
+/// What the messages of a client show, independent of the client's own state.
+final class ClientTraffic implements ClientNetwork.Tap {
+
+  /// The last grant or renewal of a lease that was answered, in true time.
+  private record Renewal(long sent, long ttl) {}
+
+  private final Timeline timeline;
+  private final KvHistory others;
+  private final Map<Long, Renewal> renewals = new TreeMap<>();
+  private long lastRevision;
+
+  /// @param others records that this client writes, too
+  ClientTraffic(Timeline timeline, KvHistory others) {
+    this.timeline = timeline;
+    this.others = others;
+  }
+
+  /// The share of a lease's TTL that has passed since its last answered renewal was sent.
+  double ageOf(long lease) {
+    var last = Objects.requireNonNull(renewals.get(lease));
+    return (double) (timeline.now() - last.sent) / last.ttl;
+  }
+
+  /// That of the last response which shows a place in a queue.
+  long lastRevision() {
+    return lastRevision;
+  }
+
+  @Override
+  public void onRequest(Object request, Rpc.Metadata metadata) {
+    switch (request) {
+      case EnterRequest enter -> mayBeWritten(enter.getKey(), enter.getLease());
+      case PutRequest put -> mayBeWritten(put.getKey(), put.getLease());
+      case TxnRequest txn -> txn.getSuccessList().forEach(each -> onRequest(each, metadata));
+      case RequestOp operation when operation.hasRequestPut() ->
+          onRequest(operation.getRequestPut(), metadata);
+      case RequestOp operation -> onRequest(operation.getRequestTxn(), metadata);
+      default -> {}
+    }
+  }
+
+  /// A key with a lease is also deleted.
+  private void mayBeWritten(ByteString key, long lease) {
+    others.mayBeWritten(key.toStringUtf8(), lease == 0 ? 1 : 2, timeline.now());
+  }
+
+  @Override
+  public void onResponse(Object response, long sent, Runnable delivery) {
+    switch (response) {
+      case PlaceResponse place -> lastRevision = place.getHeader().getRevision();
+      case TxnResponse txn -> lastRevision = txn.getHeader().getRevision();
+      case LeaseGrantResponse grant ->
+          renewals.put(grant.getID(), new Renewal(sent, grant.getTTL() * Loop.SECOND));
+      default -> {}
+    }
+    delivery.run();
+    // Afterwards, because the client may find that this answer is too late.
+    if (response instanceof LeaseKeepAliveResponse renewal && renewal.getTTL() > 0) {
+      renewals.put(renewal.getID(), new Renewal(sent, renewal.getTTL() * Loop.SECOND));
+    }
+  }
+}

@@ -1,0 +1,235 @@
+package io.quorate.simulation.workloads.transactions;
+
+import static io.quorate.client.core.Loop.MILLISECOND;
+import static io.quorate.client.core.Loop.SECOND;
+import static io.quorate.simulation.checks.ViolationException.check;
+
+import io.quorate.api.quorate.SaveBackupRequest;
+import io.quorate.client.core.Done;
+import io.quorate.client.core.KeyValueCalls;
+import io.quorate.client.core.Promise;
+import io.quorate.client.core.ReadLevel;
+import io.quorate.client.core.View;
+import io.quorate.client.core.recipes.BufferedTransaction;
+import io.quorate.client.core.recipes.TransactionRetries;
+import io.quorate.services.rpc.StreamRpc;
+import io.quorate.simulation.history.TransactionHistory;
+import io.quorate.simulation.workloads.BackupCall;
+import io.quorate.simulation.workloads.Workload;
+import io.quorate.simulation.workloads.clients.SimulatedClient;
+import io.quorate.simulation.workloads.transactions.TransactionAttempt.Body;
+import io.quorate.simulation.world.Caller;
+import io.quorate.simulation.world.Draw;
+import io.quorate.simulation.world.SimulatedCluster;
+import io.quorate.simulation.world.World;
+import io.quorate.store.KvStore;
+import io.quorate.store.cluster.directory.GroupEntry;
+import java.util.Collections;
+import java.util.List;
+
+/// Programs that run a [TransactionBodies] on the real core of the client, while their connections
+/// fail. They also read without transactions, and an operator saves backups.
+public final class TransactionWorkload implements Workload {
+  /// After this time without faults, no lock and no decision may be left.
+  private static final long REPAIR = 30 * SECOND;
+
+  private final SimulatedCluster cluster;
+  private final World world;
+  private final Caller caller;
+  private final Draw draw;
+  private final TransactionBodies bodies;
+  private final TransactionHistory history = new TransactionHistory();
+
+  /// With short pauses, transactions conflict more often.
+  private final long pause;
+
+  private long until;
+  private int committed;
+  private int running;
+
+  public TransactionWorkload(SimulatedCluster cluster, Draw draw, int clients) {
+    this.cluster = cluster;
+    this.world = cluster.world;
+    this.caller = cluster.root;
+    this.draw = draw;
+    this.bodies = new TransactionBodies(draw.split(), SimulatedCluster.GROUPS);
+    this.pause = (long) (draw.magnitude(5, 100) * MILLISECOND);
+    this.running = clients;
+  }
+
+  @Override
+  public void prepare() {
+    var calls = cluster.calls;
+    calls.await(calls.put(cluster.serving(), GroupEntry.DEFAULT, TransactionBodies.JOB, ""));
+  }
+
+  @Override
+  public void begin(long end) {
+    until = end;
+    for (int i = 0; i < running; i++) {
+      new Program().next();
+    }
+    world
+        .timeline()
+        .repeat(now() + draw.below(4 * SECOND), end, () -> draw.below(8 * SECOND), this::backUp);
+  }
+
+  /// No locks, no prepared transactions and no decisions are left (T8, T9). The history is strictly
+  /// serializable.
+  @Override
+  public void finish() {
+    world.runUntil(() -> running == 0 && unfinished().isEmpty(), SECOND / 10, REPAIR);
+    check(running == 0, "T9", "%d programs do not end", running);
+    check(unfinished().isEmpty(), "T9", "transactions are left: %s", unfinished());
+    var last = cluster.content(SimulatedCluster.GROUPS);
+    TransactionBodies.checkMoment(last, "the final state");
+    history.verify(bodies.listsIn(last));
+  }
+
+  private List<String> unfinished() {
+    return SimulatedCluster.GROUPS.stream()
+        .flatMap(group -> cluster.stores(group).stream())
+        .map(KvStore::transactions)
+        .filter(left -> !left.isIdle())
+        .map(left -> left.holding() + " and " + left.decisions())
+        .toList();
+  }
+
+  @Override
+  public Counts counts() {
+    return new Counts(committed, 0, 0, 0);
+  }
+
+  private long now() {
+    return world.timeline().now();
+  }
+
+  /// A backup has to fit into the history like a transaction that reads everything.
+  private void backUp() {
+    var entry = history.begin(now());
+    var host = draw.pick(world.hosts());
+    var call =
+        new BackupCall(
+            content -> {
+              world.coverage().record("backup restored");
+              TransactionBodies.checkMoment(content, "a backup");
+              bodies.listsIn(content).forEach(entry::onRead);
+              entry.onCommitted(host.trueTime());
+            },
+            why -> world.coverage().record("backup refused"));
+    caller.open(
+        host,
+        BackupCall.METHOD,
+        SaveBackupRequest.getDefaultInstance(),
+        () -> call,
+        StreamRpc.Requests::onEnd);
+  }
+
+  private final class Program {
+    private final SimulatedClient client = SimulatedClient.of(world, caller, draw.split());
+
+    Program() {
+      client.network().tap(new TransactionInterference(world, caller, draw.split()));
+    }
+
+    void next() {
+      client.later(draw.delay(pause), this::act);
+    }
+
+    private void act() {
+      if (now() >= until) {
+        client.close().whenEnded(() -> running--);
+        return;
+      }
+      if (draw.chance(0.03)) {
+        client.later(draw.delay(5 * MILLISECOND), () -> client.network().disturb(SECOND));
+      }
+      if (draw.chance(0.25)) {
+        // The second read must not miss what the first one has shown.
+        var two = bodies.someGroups(2);
+        readLists(two.getFirst()).then(done -> readLists(two.getLast())).whenEnded(this::next);
+      } else {
+        attempt(
+            someView(),
+            bodies.next(this::readOwnWrite),
+            new TransactionRetries(client.nanos()),
+            new BufferedTransaction());
+      }
+    }
+
+    private View someView() {
+      var view = View.DEFAULT.within((long) (draw.magnitude(30, 3_000) * MILLISECOND));
+      view = draw.chance(0.3) ? view.writingOnce() : view;
+      return draw.chance(0.2)
+          ? view.reading(draw.pick(List.of(ReadLevel.SEQUENTIAL, ReadLevel.EVENTUAL)))
+          : view;
+    }
+
+    private View atAnyNode(String group) {
+      return View.DEFAULT.within(SECOND).inGroup(group).only(draw.below(world.hosts().size()));
+    }
+
+    private void attempt(
+        View view, Body body, TransactionRetries retries, BufferedTransaction buffer) {
+      if (buffer.hasReservation()) {
+        world.coverage().record("keys reserved");
+        if (draw.chance(0.03)) {
+          client.pause(draw.below(4 * SECOND));
+        }
+      }
+      var attempt = new TransactionAttempt(client, view, buffer, history.begin(now()));
+      var result = body.run(attempt).then(done -> attempt.commit(world));
+      result
+          .ended()
+          .then(done -> client.call(view, buffer::release))
+          .then(done -> result)
+          .handle(
+              isCommitted -> {
+                if (isCommitted) {
+                  committed++;
+                  world.coverage().record("transaction committed");
+                  next();
+                } else {
+                  retry(view, body, retries, buffer);
+                }
+              },
+              why -> next());
+    }
+
+    private void retry(
+        View view, Body body, TransactionRetries retries, BufferedTransaction failed) {
+      client
+          .call(view, task -> retries.afterConflict(task, failed))
+          .handle(buffer -> attempt(view, body, retries, buffer), why -> next());
+    }
+
+    private Promise<Done> readLists(String group) {
+      var entry = history.begin(now());
+      var request = TransactionBodies.LISTS.range().build();
+      return client
+          .call(atAnyNode(group), task -> KeyValueCalls.range(task, request))
+          .map(found -> {
+            bodies.listsIn(Collections.singletonMap(group, found)).forEach(entry::onRead);
+            entry.onCommitted(now());
+            return Done.DONE;
+          });
+    }
+
+    private void readOwnWrite(String group, String key) {
+      var request = TransactionBodies.single(key).range().build();
+      client
+          .call(
+              atAnyNode(group).reading(ReadLevel.SEQUENTIAL),
+              task -> KeyValueCalls.range(task, request))
+          .handle(
+              found ->
+                  check(
+                      found.getCount() == 1,
+                      "K5",
+                      "a client misses its own write of %s in group %s",
+                      key,
+                      group),
+              why -> {});
+    }
+  }
+}

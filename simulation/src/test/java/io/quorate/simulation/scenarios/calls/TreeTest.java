@@ -1,0 +1,339 @@
+package io.quorate.simulation.scenarios.calls;
+
+import static io.quorate.simulation.scenarios.fixtures.ChangeScenario.MILLISECOND;
+import static io.quorate.simulation.scenarios.fixtures.ChangeScenario.SECOND;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.base.Bytes;
+import io.quorate.base.WireWriter;
+import io.quorate.consensus.raft.Raft;
+import io.quorate.node.Node;
+import io.quorate.services.rpc.Rpc;
+import io.quorate.services.zookeeper.TreeService;
+import io.quorate.simulation.scenarios.fixtures.ChangeScenario;
+import io.quorate.simulation.workloads.ServedCall;
+import io.quorate.simulation.world.Draw;
+import io.quorate.simulation.world.SimulatedHost;
+import io.quorate.simulation.world.Site;
+import io.quorate.simulation.world.World;
+import io.quorate.simulation.zookeeper.TreeClient;
+import io.quorate.simulation.zookeeper.TreeHistory;
+import io.quorate.simulation.zookeeper.TreeRequest;
+import io.quorate.simulation.zookeeper.TreeWorkload;
+import io.quorate.store.KvStore;
+import io.quorate.store.cluster.directory.GroupEntry;
+import io.quorate.store.zookeeper.wire.ConnectRequest;
+import io.quorate.store.zookeeper.wire.ErrorCode;
+import io.quorate.store.zookeeper.wire.OpCode;
+import io.quorate.store.zookeeper.wire.Operation;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+/// Clients of ZooKeeper in scripted situations. [TreeHistory] checks each of their replies and
+/// events, so most tests only assert that their situation has occurred.
+class TreeTest {
+  private static final int TREE = 2;
+
+  private final ChangeScenario scenario = new ChangeScenario(3, Raft.PROTOCOL);
+  private final World world = scenario.world;
+  private final TreeHistory history = new TreeHistory(world.coverage(), true);
+  private final Draw draw = new Draw(1);
+  private final Site leader = scenario.site(1);
+  private final Site follower = scenario.site(2);
+
+  private void start() {
+    var groups = new LinkedHashMap<String, String>();
+    groups.put(GroupEntry.DEFAULT, "raft");
+    groups.put(TreeWorkload.GROUP, "raft");
+    scenario.cluster.found(groups);
+    TreeWorkload.follow(scenario.cluster, history);
+    scenario.lead(leader, TREE);
+    scenario.lead(leader, Node.DEFAULT_GROUP);
+  }
+
+  private TreeClient clientAt(Site site) {
+    var client = new TreeClient(scenario.cluster, draw.split(), history, () -> site.host);
+    scenario.until("it has a session", client::isConnected);
+    return client;
+  }
+
+  private void call(TreeClient client, TreeRequest request) {
+    client.send(request);
+    scenario.until("it is answered", client::isIdle);
+  }
+
+  private static TreeRequest.Write create(String path) {
+    return new TreeRequest.Create(path, "", Operation.Create.PERSISTENT);
+  }
+
+  private static TreeRequest set(String path, int bytes) {
+    return new TreeRequest.SetData(path, "x".repeat(bytes), Operation.ANY_VERSION);
+  }
+
+  private static TreeRequest watch(String path) {
+    return new TreeRequest.Read(OpCode.EXISTS, path, true);
+  }
+
+  private static TreeRequest list(String path) {
+    return new TreeRequest.Read(OpCode.GET_CHILDREN_WITH_STAT, path, false);
+  }
+
+  private KvStore store() {
+    return scenario.cluster.machines.of(leader.host, TREE);
+  }
+
+  private void cutOffFollower() {
+    for (var other : List.of(leader, scenario.site(3))) {
+      scenario.cut(follower, other);
+      scenario.cut(other, follower);
+    }
+  }
+
+  @Test
+  void writeOfAnOldConnectionHasNoEffect() {
+    start();
+    var client = clientAt(follower);
+    cutOffFollower();
+    client.send(create("/late"));
+    world.run(100 * MILLISECOND);
+    client.disconnect();
+    client.use(leader.host);
+    scenario.until("it has reconnected", client::isIdle);
+    long revision = store().revision();
+
+    world.network().heal();
+    world.run(3 * SECOND);
+
+    assertThat(store().revision()).isEqualTo(revision);
+  }
+
+  @Test
+  void nodeThatCannotRenewFallsSilentBeforeTheSessionExpires() {
+    start();
+    var client = clientAt(follower);
+    long session = client.session();
+    scenario.cut(follower, leader);
+
+    scenario.until("the session expires", () -> !store().leases().ttls().containsKey(session));
+
+    assertThat(client.isConnected()).isFalse();
+  }
+
+  @Test
+  void idleSessionOutlivesItsLeader() {
+    start();
+    var client = clientAt(follower);
+    long session = client.session();
+    leader.host.switchOff();
+
+    world.run(20 * SECOND);
+
+    assertThat(client.session()).isEqualTo(session);
+    assertThat(world.coverage().counts())
+        .doesNotContainKey("session of a tree continued on a new connection");
+  }
+
+  @Test
+  void pipelinedRequestsKeepTheirOrder() {
+    start();
+    var client = clientAt(follower);
+    for (int i = 0; i < 100; i++) {
+      client.send(create("/n" + i));
+      client.send(new TreeRequest.Read(OpCode.GET_DATA, "/n" + i, false));
+    }
+
+    scenario.until("all are answered", client::isIdle);
+
+    assertThat(client.answered()).isEqualTo(200);
+  }
+
+  @Test
+  void watchFiresAlthoughAnImageHidesItsChange() {
+    start();
+    var watcher = clientAt(follower);
+    var writer = clientAt(leader);
+    call(watcher, watch("/a"));
+    cutOffFollower();
+    call(writer, create("/a"));
+    for (int i = 0; i < 60; i++) {
+      call(writer, set("/a", 20_000));
+    }
+
+    world.network().heal();
+    scenario.until(
+        "the follower has caught up",
+        () -> scenario.cluster.machines.of(follower.host, TREE).revision() >= store().revision());
+    call(watcher, watch("/b"));
+    world.run(SECOND);
+
+    assertThat(scenario.cluster.checker.coverage().keySet())
+        .anyMatch(each -> each.contains("image installed"));
+    assertThat(watcher.notified()).isEqualTo(1);
+  }
+
+  @Test
+  void eventsKeepTheirPlaceWhileAWorkerReads() {
+    start();
+    var watcher = clientAt(leader);
+    var writers = List.of(clientAt(leader), clientAt(leader), clientAt(follower));
+    for (int i = 0; i < 600; i++) {
+      var path = "/n" + i % 3;
+      writers.get(i % 3).send(i % 2 == 0 ? create(path) : new TreeRequest.Delete(path));
+      watcher.send(new TreeRequest.Read(OpCode.GET_CHILDREN_WITH_STAT, "/", true));
+      watcher.ping();
+      world.run(draw.below(MILLISECOND));
+    }
+
+    scenario.until("all are answered", watcher::isIdle);
+
+    assertThat(watcher.notified()).isGreaterThan(50);
+  }
+
+  @Test
+  void repeatedListFollowsEachChange() {
+    start();
+    var reader = clientAt(leader);
+    var writer = clientAt(leader);
+    for (var write :
+        List.of(
+            create("/a"),
+            create("/a/x"),
+            create("/a/y"),
+            new TreeRequest.Delete("/a/x"),
+            new TreeRequest.Delete("/a/y"),
+            new TreeRequest.Delete("/a"),
+            create("/a"))) {
+      call(writer, write);
+      call(reader, list("/a"));
+      call(reader, list("/a"));
+    }
+
+    assertThat(reader.answered()).isEqualTo(14);
+  }
+
+  @Test
+  void repliesOfANewConnectionHideNoMissedEvent() {
+    start();
+    var watcher = clientAt(follower);
+    var writer = clientAt(leader);
+    call(watcher, watch("/a"));
+    watcher.freeze(SECOND);
+    call(writer, create("/a"));
+    scenario.until("it has reconnected", watcher::isConnected);
+    follower.host.hangStorage(200 * MILLISECOND);
+    watcher.ping();
+
+    scenario.until("its watches are set", watcher::isIdle);
+
+    assertThat(watcher.notified()).isEqualTo(1);
+  }
+
+  @Test
+  void clientThatOnlyPingsLosesItsConnection() {
+    start();
+    history.end();
+    var connection = new RawConnection(leader.host);
+    connection.call.stopReading();
+
+    for (int second = 0; second < 45 && connection.whyClosed.isEmpty(); second++) {
+      connection.send(new TreeRequest.Empty(OpCode.PING).frame(-2));
+      world.run(SECOND);
+    }
+
+    assertThat(connection.whyClosed).contains("does not read");
+  }
+
+  @Test
+  void treeKeepsLittleHistory() {
+    start();
+    call(clientAt(leader), create("/a"));
+    long revision = store().revision();
+
+    world.run(22 * SECOND);
+
+    assertThat(store().compacted()).isGreaterThanOrEqualTo(revision);
+  }
+
+  @Test
+  void fullTreeRecoversWithoutAnOperator() {
+    scenario.cluster.machines.quota(100_000);
+    start();
+    history.end(); // the model knows no alarms
+    var connection = new RawConnection(follower.host);
+    int created = 0;
+    while (connection.call(new TreeRequest.Create("/n" + created, "x".repeat(5_000), 0)) == 0) {
+      created++;
+    }
+    assertThat(store().alarms().raised()).hasSize(1);
+
+    var later = new RawConnection(leader.host);
+    assertThat(later.call(set("/n0", 1))).isEqualTo(ErrorCode.QUOTA_EXCEEDED.number());
+    for (int i = 0; i < created; i++) {
+      assertThat(later.call(new TreeRequest.Delete("/n" + i))).isZero();
+    }
+    scenario.until("the alarm is disarmed", () -> store().alarms().raised().isEmpty());
+
+    assertThat(new RawConnection(leader.host).call(create("/a"))).isZero();
+  }
+
+  @Test
+  void clientWithTooManyWatchesLosesOnlyItsOwnConnection() {
+    start();
+    history.end();
+    var greedy = new RawConnection(leader.host);
+    var modest = new RawConnection(leader.host);
+    var name = "/" + "n".repeat(500_000);
+    int watches = 0;
+    while (greedy.call(new TreeRequest.AddWatch(name + watches, false)) == 0) {
+      watches++;
+      assertThat(modest.call(watch("/n" + watches))).isEqualTo(ErrorCode.NO_NODE.number());
+    }
+
+    assertThat(greedy.whyClosed).contains("watches take up too much memory");
+    assertThat(500_000L * watches)
+        .isBetween(store().limits().heldBytes() / 3, store().limits().heldBytes() * 2 / 3);
+    assertThat(modest.call(new TreeRequest.AddWatch(name, false))).isZero();
+  }
+
+  /// A session without pings and checks.
+  private final class RawConnection {
+    private static final int CLOSED = 1;
+
+    private final SimulatedHost host;
+    private final List<Bytes> replies = new ArrayList<>();
+    private final ServedCall call;
+    private String whyClosed = "";
+
+    RawConnection(SimulatedHost host) {
+      this.host = host;
+      this.call =
+          new ServedCall(
+              TreeService.CONNECT.getFullMethodName(),
+              Rpc.Metadata.NONE.in(TreeWorkload.GROUP),
+              replies::add,
+              status -> whyClosed = status.toString());
+      var out = new WireWriter();
+      new ConnectRequest(0, 40_000, 0, Bytes.EMPTY, false).write(out);
+      exchange(out.toBytes());
+    }
+
+    void send(Bytes frame) {
+      host.onLoop(() -> call.onRequest(scenario.cluster.machines.services(host), frame));
+    }
+
+    private void exchange(Bytes frame) {
+      replies.clear();
+      send(frame);
+      scenario.until("it is answered", () -> !replies.isEmpty() || !whyClosed.isEmpty());
+    }
+
+    /// Returns the error of the reply.
+    int call(TreeRequest request) {
+      exchange(request.frame(1));
+      return replies.isEmpty() ? CLOSED : ByteBuffer.wrap(replies.getFirst().toArray()).getInt(16);
+    }
+  }
+}

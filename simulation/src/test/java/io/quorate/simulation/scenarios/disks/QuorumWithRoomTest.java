@@ -1,0 +1,301 @@
+package io.quorate.simulation.scenarios.disks;
+
+import static io.quorate.simulation.scenarios.fixtures.ChangeScenario.GROUP_A;
+import static io.quorate.simulation.scenarios.fixtures.ChangeScenario.GROUP_B;
+import static io.quorate.simulation.scenarios.fixtures.ChangeScenario.MILLISECOND;
+import static io.quorate.simulation.scenarios.fixtures.ChangeScenario.SECOND;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.api.errors.Failure;
+import io.quorate.consensus.raft.Raft;
+import io.quorate.node.Fitness;
+import io.quorate.node.Node;
+import io.quorate.simulation.scenarios.fixtures.ChangeScenario;
+import io.quorate.simulation.scenarios.fixtures.Scenario;
+import io.quorate.simulation.trials.FullDiskTrial;
+import io.quorate.simulation.world.SimulatedDisk;
+import io.quorate.simulation.world.Site;
+import java.util.List;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/// Three nodes with a replica of each group, and with a protocol for each. One full disk stops
+/// nothing, and each full node finds its way back.
+class QuorumWithRoomTest {
+  /// Free space within the reserve of a crowded disk.
+  private static final long IN_RESERVE = 1 << 20;
+
+  /// Free space that [ChangeScenario#fill] uses up with about 70 values.
+  private static final long SOME_ROOM = 3 << 20;
+
+  private static final List<Integer> GROUPS = List.of(Node.DEFAULT_GROUP, GROUP_A, GROUP_B);
+
+  private final ChangeScenario scenario = ChangeScenario.of(3, Raft.PROTOCOL);
+  private final Site full = scenario.site(1);
+  private final Site second = scenario.site(2);
+  private final Site third = scenario.site(3);
+
+  private Fitness fitness(Site site, int group) {
+    return scenario.group(site, group).fitness();
+  }
+
+  private String putError(Site at, String group) {
+    return scenario.errorOf(scenario.put(at, group));
+  }
+
+  private void awaitFit() {
+    scenario.until("all replicas are fit", scenario.cluster::isFit);
+  }
+
+  /// Puts values of 20 kB slowly enough for the nodes to measure their disks.
+  private void fill(String group, String prefix, int values) {
+    for (int i = 0; i < values; i++) {
+      scenario.calls.await(scenario.calls.put(second, group, prefix + i, "x".repeat(20_000)));
+      scenario.world.run(10 * MILLISECOND);
+    }
+  }
+
+  private void deleteAndCompact(String group, String prefix) {
+    var deleted = scenario.calls.await(scenario.calls.deletePrefix(second, group, prefix));
+    scenario.calls.await(scenario.calls.compact(second, group, deleted.getHeader().getRevision()));
+  }
+
+  private List<String> warnings(Site at) {
+    return scenario.calls.await(scenario.calls.status(at)).getWarningsList();
+  }
+
+  /// The disk is not full, but the deletions that a compaction keeps make the image too large.
+  @Test
+  void deletionsMakeWayForAnImage() {
+    full.host.crash(SimulatedDisk.Loss.NOTHING);
+    scenario.world.run(3 * SECOND);
+    for (int i = 0; i < 200; i++) {
+      scenario.calls.await(
+          scenario.calls.put(second, "default", "long/" + i + "x".repeat(10_000), ""));
+    }
+    deleteAndCompact("default", "long/");
+    full.host.disk().crowd(SOME_ROOM);
+    full.host.start();
+    awaitFit();
+    scenario.until("it has caught up", scenario.cluster::isCaughtUp);
+  }
+
+  @Test
+  void fullLeaderHandsOverAndStopsFollowing() {
+    GROUPS.forEach(group -> scenario.lead(full, group));
+
+    var endCrowding = full.host.disk().crowd(IN_RESERVE);
+    for (int i = 0; i < 40; i++) {
+      scenario.write(second);
+      scenario.world.run(50 * MILLISECOND);
+    }
+
+    assertThat(GROUPS).noneMatch(group -> scenario.group(full, group).isLeader());
+    assertThat(fitness(full, GROUP_A)).isEqualTo(Fitness.DISK_FULL);
+    assertThat(fitness(full, GROUP_B)).isEqualTo(Fitness.DISK_FULL);
+    assertThat(scenario.calls.await(scenario.calls.changes(second)).getGroupsLackingReplicaList())
+        .containsExactly("a", "b");
+    assertThat(warnings(second))
+        .singleElement()
+        .asString()
+        .startsWith("the disk of n1 (1 MiB short of its reserve) is full");
+    assertThat(warnings(full)).last().asString().contains("stopped following the groups a, b");
+    scenario.write(full); // forwarded
+
+    endCrowding.run();
+    awaitFit();
+    scenario.verify();
+    assertThat(warnings(second)).isEmpty();
+  }
+
+  @Test
+  void nodeLeavesServiceWhenDefaultGrows() {
+    full.host.disk().crowd(IN_RESERVE);
+    scenario.world.run(2 * SECOND);
+    assertThat(Scenario.nodeOf(full.host).outOfService()).isNull();
+
+    fill("default", "filler/", 80);
+
+    assertThat(Scenario.nodeOf(full.host).outOfService()).contains("disk is full");
+    assertThat(scenario.calls.await(scenario.calls.changes(second)).getGroupsLackingReplicaList())
+        .contains("default");
+  }
+
+  @Test
+  void groupsSleepWithoutTheirFullMember() {
+    var endCrowding = full.host.disk().crowd(IN_RESERVE);
+    scenario.world.run(2 * SECOND);
+    scenario.write(second);
+
+    scenario.world.run(10 * SECOND);
+
+    assertThat(scenario.group(second, GROUP_A).replica().isAsleep()).isTrue();
+    assertThat(fitness(full, GROUP_A)).isEqualTo(Fitness.DISK_FULL);
+    endCrowding.run();
+    awaitFit();
+    scenario.verify();
+  }
+
+  @Test
+  void fullVoterFollowsAgainWhenAnotherOneDies() {
+    full.host.disk().crowd(IN_RESERVE);
+    scenario.world.run(2 * SECOND);
+    scenario.write(second);
+
+    third.host.switchOff();
+    scenario.world.run(8 * SECOND);
+
+    for (var group : List.of("default", "a", "b")) {
+      assertThat(putError(second, group)).isEqualTo(Failure.NO_SPACE.text());
+      scenario.calls.await(scenario.calls.deletePrefix(second, group, "none/"));
+    }
+    assertThat(warnings(second))
+        .anyMatch(line -> line.startsWith("puts to the groups default, a, b are refused"));
+  }
+
+  /// Only the leader knows that the third voter lags.
+  @Test
+  void voterThatIsNotInStepDoesNotCount() {
+    scenario.lead(second, GROUP_A);
+    scenario.withhold(third, GROUP_A);
+    scenario.write(second);
+
+    full.host.disk().crowd(IN_RESERVE);
+    scenario.world.run(3 * SECOND);
+
+    assertThat(fitness(full, GROUP_A)).isEqualTo(Fitness.FIT);
+    assertThat(putError(second, "a")).isEqualTo(Failure.NO_SPACE.text());
+    assertThat(putError(second, "b")).isEmpty();
+  }
+
+  @Test
+  void twoFullDisksOfThreeLeaveAQuorumForDeletes() {
+    full.host.disk().crowd(IN_RESERVE);
+    scenario.world.run(2 * SECOND);
+    var endCrowding = third.host.disk().crowd(IN_RESERVE);
+    scenario.world.run(4 * SECOND);
+
+    for (var site : List.of(full, second, third)) {
+      assertThat(putError(site, "a")).isEqualTo(Failure.NO_SPACE.text());
+      scenario.calls.await(scenario.calls.deletePrefix(site, "a", "none/"));
+    }
+
+    endCrowding.run();
+    scenario.world.run(2 * SECOND);
+    scenario.write(second);
+  }
+
+  @Test
+  void fullLearnerStopsNothing() {
+    var one = ChangeScenario.of(1, Raft.PROTOCOL);
+    var voter = one.site(1);
+    var learner = one.site(2);
+    one.calls.await(one.calls.add(voter, learner, true));
+    one.join(learner);
+    one.settle();
+
+    learner.host.disk().crowd(IN_RESERVE);
+    for (int i = 0; i < 80; i++) {
+      one.fill(voter, "a", 1);
+      one.world.run(30 * MILLISECOND);
+    }
+
+    assertThat(one.group(learner, GROUP_A).fitness()).isEqualTo(Fitness.DISK_FULL);
+  }
+
+  /// What the replica has missed does not fit into its reserve.
+  @Test
+  void neededVoterDoesNotFillItsDiskToCatchUp() {
+    fill("a", "stays/", 20);
+    for (int i = 0; i < 2; i++) { // the journal makes some room at first
+      full.host.disk().crowd(IN_RESERVE / 3);
+      scenario.world.run(2 * SECOND);
+    }
+    fill("a", "filler/", 1);
+    long applied = scenario.group(full, GROUP_A).replica().applied();
+    scenario.restart(second); // so no leader has the entries in memory
+    scenario.world.run(4 * SECOND);
+
+    third.host.switchOff();
+    scenario.world.run(10 * SECOND);
+
+    assertThat(scenario.group(full, GROUP_A).replica().applied()).isEqualTo(applied);
+    assertThat(warnings(full)).anyMatch(line -> line.contains("no room for a copy"));
+
+    full.host.disk().crowd(4 * SOME_ROOM);
+    scenario.world.run(8 * SECOND);
+    assertThat(warnings(full)).isEmpty();
+  }
+
+  @Test
+  @Tag("full")
+  void smallDeletesAlternateWithCompactions() {
+    var padding = "x".repeat(900);
+    for (int i = 0; i < 300; i++) {
+      scenario.calls.await(scenario.calls.put(second, "a", i + "/" + padding, ""));
+    }
+    List.of(full, second, third).forEach(site -> site.host.disk().crowd(IN_RESERVE));
+    scenario.world.run(2 * SECOND);
+
+    int deleted = 0;
+    while (scenario.errorOf(scenario.calls.deletePrefix(second, "a", deleted + "/")).isEmpty()) {
+      assertThat(++deleted).isLessThan(300);
+    }
+
+    assertThat(deleted).isGreaterThan(100);
+    assertThat(warnings(second)).anyMatch(line -> line.contains("further deletes are refused"));
+    long revision =
+        scenario.calls.await(scenario.calls.get(second, "a", "k")).getHeader().getRevision();
+    scenario.calls.await(scenario.calls.compact(second, "a", revision));
+    scenario.calls.await(scenario.calls.deletePrefix(second, "a", deleted + "/"));
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  @Tag("full")
+  void oneFullNodeReturnsByItself(FullDiskTrial.Bulk bulk) {
+    new FullDiskTrial(scenario.cluster).run("default", List.of(full), bulk);
+    scenario.verify();
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  @Tag("slow")
+  void threeFullNodesReturnByThemselves(FullDiskTrial.Bulk bulk) {
+    new FullDiskTrial(scenario.cluster).run("a", List.of(full, second, third), bulk);
+    scenario.verify();
+  }
+
+  @Test
+  @Tag("slow")
+  void replicaJoinsAgainIfBothCopiesDoNotFit() {
+    full.host.disk().crowd(SOME_ROOM + (2 << 20));
+    fill("a", "stays/", 80);
+    fill("a", "filler/", 130);
+    assertThat(fitness(full, GROUP_A)).isEqualTo(Fitness.DISK_FULL);
+
+    deleteAndCompact("a", "filler/");
+
+    scenario.until("it leaves", () -> !scenario.with(GROUP_A).contains(full));
+    scenario.until("it votes again", () -> scenario.with(GROUP_A).contains(full));
+    scenario.settle();
+    scenario.cluster.checkEqual();
+    assertThat(scenario.group(full, GROUP_A).replica().id().era()).isGreaterThan(1);
+  }
+
+  @Test
+  @Tag("full")
+  void defaultNeverJoinsAgainByItself() {
+    full.host.disk().crowd(SOME_ROOM + (2 << 20));
+    fill("default", "stays/", 80);
+    fill("default", "filler/", 130);
+
+    deleteAndCompact("default", "filler/");
+    scenario.world.run(15 * SECOND);
+
+    assertThat(scenario.cluster.checker.era(Node.DEFAULT_GROUP).number()).isOne();
+    assertThat(warnings(full)).anyMatch(line -> line.contains("quorate member replace n1"));
+  }
+}
