@@ -201,6 +201,18 @@ class SimulationTest {
     Sweep.run(FIRST, FURTHER, seed -> keepsPromises(run(protocol, seed)));
   }
 
+  @Tag("slow")
+  @Test
+  void operatorGivesNoCommandAfterItsChangesHaveFinished() {
+    checked(9103197, Part.PLACEMENT, Part.REGIONS);
+  }
+
+  @Tag("slow")
+  @Test
+  void electionAcrossRegionsMayWaitForAnImage() {
+    checked(9004528, Part.REGIONS);
+  }
+
   private static Totals runWith(long seeds, Part... parts) {
     var totals = new Totals();
     Sweep.run(0, seeds, seed -> totals.add(checked(seed, parts)));

@@ -128,7 +128,7 @@ final class Operator {
   void begin(long until) {
     long gap = (long) (draw.magnitude(100, 1_000) * MILLISECOND);
     var timeline = world.timeline();
-    timeline.repeat(timeline.now(), until, () -> draw.delay(gap), () -> draw.pick(commands).run());
+    timeline.repeat(timeline.now(), until, () -> draw.delay(gap), this::giveCommand);
     timeline.repeat(timeline.now(), Long.MAX_VALUE, () -> draw.delay(SECOND / 3), this::attend);
   }
 
@@ -147,6 +147,13 @@ final class Operator {
     } while (!unfinished.isEmpty());
     isOver = true;
     cluster.sites(Use.RETIRED).forEach(site -> site.host.switchOff());
+  }
+
+  /// The last command is due up to one gap after the faults, when the changes may have finished.
+  private void giveCommand() {
+    if (!isOver) {
+      draw.pick(commands).run();
+    }
   }
 
   /// Whether no call and no work on a machine is left.

@@ -242,6 +242,12 @@ public final class Simulation {
       world.runUntil(cluster::hasBegunEverywhere, STEP, Profile.LEADER_WITHIN + SECOND);
     }
     world.run(Profile.LEADER_WITHIN);
+    for (var group : cluster.groups()) {
+      int number = cluster.numberOf(group);
+      if (world.leaderOf(number) == null && awaitsImage(number)) {
+        world.runUntil(() -> world.leaderOf(number) != null, STEP, REPAIR);
+      }
+    }
     checkLeaders("four election timeouts after the faults");
     world.keepLeaders(); // also on nodes that had not started before
     world.runUntil(() -> cluster.isCaughtUp() && cluster.isFit(), STEP, REPAIR);
@@ -288,6 +294,16 @@ public final class Simulation {
     if (operator != null) {
       operator.awaitChanges();
     }
+  }
+
+  /// Zab has no leader before a quorum has its history. If that needs an image, each piece takes a
+  /// round trip, so no number of election timeouts bounds the wait across regions.
+  private boolean awaitsImage(int number) {
+    return mix.regions != null
+        && world.hosts().stream()
+            .filter(host -> World.hasBegun(host, number))
+            .map(host -> requireNonNull(requireNonNull(host.node()).table().get(number)).replica())
+            .anyMatch(replica -> replica.isInstalling() && replica.era().protocol().equals("zab"));
   }
 
   private void checkLeaders(String when) {
