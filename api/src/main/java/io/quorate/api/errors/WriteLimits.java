@@ -45,5 +45,8 @@ public final class WriteLimits {
   /// Nodes to which a cluster can grow.
   public static final int MAX_NODES = 64;
 
+  /// The calls that may be open on one stream of `quorate.v1.Calls/Multiplex`.
+  public static final int MAX_MULTIPLEXED_CALLS = 1_024;
+
   private WriteLimits() {}
 }

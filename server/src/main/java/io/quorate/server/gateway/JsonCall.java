@@ -2,8 +2,6 @@ package io.quorate.server.gateway;
 
 import io.grpc.Attributes;
 import io.grpc.Metadata;
-import io.grpc.MethodDescriptor;
-import io.grpc.ServerCall;
 import io.grpc.Status;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.ChannelOption;
@@ -12,10 +10,10 @@ import io.quorate.server.http.Exchange;
 import io.quorate.server.rpc.BytesMarshaller;
 import io.quorate.server.rpc.Caller;
 import io.quorate.server.rpc.GrpcTimeout;
+import io.quorate.server.rpc.ImitatedCall;
 import io.quorate.server.rpc.Response;
 import io.quorate.server.rpc.Statuses;
 import io.quorate.server.rpc.UnfinishedRequests;
-import java.io.InputStream;
 import java.util.Objects;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
@@ -23,9 +21,7 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /// An HTTP exchange as a gRPC call. Used only on the connection's loop.
-///
-/// The call's handler is never called from within one of its own calls, as gRPC promises.
-final class JsonCall extends ServerCall<InputStream, Response>
+final class JsonCall extends ImitatedCall
     implements Exchange.Listener, JsonRequests.Receiver, JsonResponses.Sender {
   private static final String METADATA_PREFIX = "Grpc-Metadata-";
 
@@ -42,17 +38,12 @@ final class JsonCall extends ServerCall<InputStream, Response>
   private final JsonRequests requests;
   private final JsonResponses responses;
 
-  /// Null before the call starts, and after the handler has been told its end.
-  private ServerCall.@Nullable Listener<InputStream> handler;
-
   private @Nullable Future<?> deadline;
-  private int demand;
   private int readyThreshold = Integer.MAX_VALUE;
   private boolean wasBehind;
-  private boolean isHalfClosed;
-  private boolean isClosed;
 
   JsonCall(Exchange exchange, Route route, ParserThread parser, UnfinishedRequests unfinished) {
+    super(route.served().getMethodDescriptor());
     this.exchange = exchange;
     this.route = route;
     this.requests = new JsonRequests(exchange, route, parser, unfinished, this);
@@ -117,104 +108,80 @@ final class JsonCall extends ServerCall<InputStream, Response>
   public void onBroken() {
     stopInput();
     responses.drop();
-    cancelHandler();
+    cancel();
   }
 
   @Override
   public boolean isWaiting() {
-    return handler != null && !isClosed;
+    return hasHandler() && !isClosed();
   }
 
   /// A call with a single request starts when that is known to be valid.
   @Override
   public void onProgress() {
-    if (!isClosed && handler == null && (route.streamsRequests() || requests.hasNext())) {
-      handler = route.served().getServerCallHandler().startCall(this, metadata());
+    if (!isClosed() && !hasHandler() && (route.streamsRequests() || requests.hasNext())) {
+      start(call -> route.served().getServerCallHandler().startCall(call, metadata()));
     }
-    var started = handler;
-    if (started == null) {
-      return;
-    }
-    if (demand > 0 && requests.hasNext()) {
-      demand--;
+    if (wantsRequest() && requests.hasNext()) {
       var request = requests.next();
-      if (!isClosed && !requests.isRefused()) {
-        started.onMessage(BytesMarshaller.INSTANCE.stream(request));
+      if (!requests.isRefused()) {
+        pass(BytesMarshaller.INSTANCE.stream(request));
       }
     }
-    if (!isClosed && !isHalfClosed && requests.isExhausted()) {
-      isHalfClosed = true;
-      started.onHalfClose();
+    if (requests.isExhausted()) {
+      halfClose();
     }
   }
 
   @Override
   public void onFailure(Status why) {
-    if (isClosed) {
+    if (isClosed()) {
       return;
     }
+    boolean hasStarted = hasHandler();
     stopInput();
-    if (handler == null) {
+    cancel();
+    if (hasStarted) {
+      responses.finish(why);
+    } else {
       responses.drop();
       JsonErrors.respond(exchange, why);
-    } else {
-      cancelHandler();
-      responses.finish(why);
     }
   }
 
   @Override
   public void onWritten() {
-    if (wasBehind && handler != null && isReady()) {
+    if (wasBehind && isReady()) {
       wasBehind = false;
-      handler.onReady();
+      onResponsesRead();
     }
   }
 
   @Override
   public void onDone() {
-    var started = handler;
-    handler = null;
-    if (started != null) {
-      started.onComplete();
-    }
+    complete();
   }
 
   private void stopInput() {
-    isClosed = true;
     requests.close();
     if (deadline != null) {
       deadline.cancel(false);
     }
   }
 
-  private void cancelHandler() {
-    var started = handler;
-    handler = null;
-    if (started != null) {
-      started.onCancel();
-    }
-  }
-
   // From the handler
 
   @Override
-  public void request(int count) {
-    demand += count;
-    if (handler != null) {
+  protected void onDemand() {
+    if (hasHandler()) {
       exchange.channel().eventLoop().execute(this::onProgress);
     }
   }
 
   @Override
-  public void sendHeaders(Metadata headers) {}
-
-  @Override
-  public void sendMessage(Response response) {
-    if (!isClosed) {
-      responses.add(response.joined());
-      wasBehind |= !isReady();
-    }
+  protected void send(Response response) {
+    responses.add(response.joined());
+    wasBehind |= !isReady();
   }
 
   @Override
@@ -223,15 +190,12 @@ final class JsonCall extends ServerCall<InputStream, Response>
   }
 
   @Override
-  public boolean isReady() {
-    return !isClosed && responses.unwrittenBytes() < readyThreshold;
+  protected boolean hasRoom() {
+    return responses.unwrittenBytes() < readyThreshold;
   }
 
   @Override
-  public void close(Status status, Metadata trailers) {
-    if (isClosed) {
-      return;
-    }
+  protected void onClose(Status status, Metadata trailers) {
     stopInput();
     if (!route.streamsResponses()) {
       for (var name : trailers.keys()) {
@@ -243,17 +207,7 @@ final class JsonCall extends ServerCall<InputStream, Response>
   }
 
   @Override
-  public boolean isCancelled() {
-    return isClosed && handler == null;
-  }
-
-  @Override
   public Attributes getAttributes() {
     return Caller.at(exchange.channel().remoteAddress());
-  }
-
-  @Override
-  public MethodDescriptor<InputStream, Response> getMethodDescriptor() {
-    return route.served().getMethodDescriptor();
   }
 }

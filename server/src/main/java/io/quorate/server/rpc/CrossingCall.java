@@ -1,7 +1,6 @@
 package io.quorate.server.rpc;
 
 import io.grpc.Metadata;
-import io.grpc.MethodDescriptor;
 import io.grpc.ServerCall;
 import io.grpc.Status;
 import io.quorate.services.rpc.RpcError;
@@ -26,7 +25,7 @@ final class CrossingCall {
   private final ServerCall<InputStream, Response> call;
   private final UnfinishedRequests unfinished;
   private final OnClientLoop client = new OnClientLoop();
-  private final OnNodeLoop node = new OnNodeLoop();
+  private final OnNodeLoop node;
 
   private record Request(InputStream message, int bytes) {}
 
@@ -37,6 +36,7 @@ final class CrossingCall {
     this.link = link;
     this.call = call;
     this.unfinished = unfinished;
+    this.node = new OnNodeLoop();
   }
 
   /// Called on the client loop.
@@ -44,7 +44,7 @@ final class CrossingCall {
   /// @param handler starts the call on the node loop
   ServerCall.Listener<InputStream> start(
       Function<ServerCall<InputStream, Response>, ServerCall.Listener<InputStream>> handler) {
-    toNode(() -> node.handler = handler.apply(node), 0);
+    toNode(() -> node.start(handler), 0);
     call.request(1);
     return client;
   }
@@ -128,28 +128,27 @@ final class CrossingCall {
     }
   }
 
-  /// Stands for the connection. Like gRPC, it never calls the handler from within one of the
-  /// handler's own calls.
-  private final class OnNodeLoop extends ServerCall<InputStream, Response> {
-    private ServerCall.@Nullable Listener<InputStream> handler;
+  /// Stands for the connection.
+  private final class OnNodeLoop extends ImitatedCall {
 
     /// Requests that the handler has not asked for yet.
     private final ArrayDeque<Request> waiting = new ArrayDeque<>(2);
 
     private long waitingBytes;
     private UnfinishedRequests.@Nullable Share memory;
-    private int demand;
     private long takenBytes;
-    private boolean isEndWaiting;
+    private boolean hasLastRequest;
     private boolean isDelivering;
 
     private long responseBytes;
     private long responseWindow = Long.MAX_VALUE;
-    private boolean isClosed;
-    private boolean isCancelled;
+
+    OnNodeLoop() {
+      super(call.getMethodDescriptor());
+    }
 
     void onRequest(Request request) {
-      if (!isClosed) {
+      if (!isClosed()) {
         waiting.add(request);
         waitingBytes += request.bytes;
         deliver();
@@ -157,29 +156,27 @@ final class CrossingCall {
     }
 
     void onHalfClose() {
-      isEndWaiting = true;
+      hasLastRequest = true;
       deliver();
     }
 
     private void deliver() {
       isDelivering = true;
       try {
-        while (handler != null && demand > 0 && !waiting.isEmpty()) {
-          demand--;
+        while (wantsRequest() && !waiting.isEmpty()) {
           var request = waiting.remove();
           waitingBytes -= request.bytes;
           takenBytes += request.bytes;
-          handler.onMessage(request.message);
+          pass(request.message);
         }
-        if (handler != null && isEndWaiting && waiting.isEmpty() && !isClosed) {
-          isEndWaiting = false;
-          handler.onHalfClose();
+        if (hasLastRequest && waiting.isEmpty()) {
+          halfClose();
         }
       } finally {
         isDelivering = false;
       }
       countWaiting();
-      if (takenBytes >= READ_AHEAD_BYTES / 2 && !isClosed) {
+      if (takenBytes >= READ_AHEAD_BYTES / 2 && !isClosed()) {
         long bytes = takenBytes;
         takenBytes = 0;
         link.toClient().post(() -> client.onRequestsTaken(bytes));
@@ -196,7 +193,7 @@ final class CrossingCall {
     }
 
     private void refuse(RpcError why) {
-      if (!isClosed) {
+      if (!isClosed()) {
         close(Statuses.of(why), new Metadata());
         onCancel();
       }
@@ -205,43 +202,29 @@ final class CrossingCall {
     void onResponsesTaken(long bytes) {
       boolean wasReady = isReady();
       responseBytes -= bytes;
-      if (handler != null && !wasReady && isReady()) {
-        handler.onReady();
+      if (!wasReady) {
+        onResponsesRead();
       }
     }
 
     void onCancel() {
-      isCancelled = true;
-      var ended = end();
-      if (ended != null) {
-        ended.onCancel();
-      }
+      dropRequests();
+      cancel();
     }
 
     void onComplete() {
-      var ended = end();
-      if (ended != null) {
-        ended.onComplete();
-      }
-    }
-
-    private ServerCall.@Nullable Listener<InputStream> end() {
       dropRequests();
-      var ended = handler;
-      handler = null;
-      return ended;
+      complete();
     }
 
     private void dropRequests() {
-      isClosed = true;
       waiting.clear();
       waitingBytes = 0;
       countWaiting();
     }
 
     @Override
-    public void request(int count) {
-      demand += count;
+    protected void onDemand() {
       if (!isDelivering && !waiting.isEmpty()) {
         link.node().execute(this::deliver);
       }
@@ -249,17 +232,15 @@ final class CrossingCall {
 
     @Override
     public void sendHeaders(Metadata headers) {
-      if (!isClosed) {
+      if (!isClosed()) {
         link.toClient().post(() -> call.sendHeaders(headers));
       }
     }
 
     @Override
-    public void sendMessage(Response response) {
-      if (!isClosed) {
-        responseBytes += response.length();
-        link.toClient().post(() -> client.send(response));
-      }
+    protected void send(Response response) {
+      responseBytes += response.length();
+      link.toClient().post(() -> client.send(response));
     }
 
     @Override
@@ -269,26 +250,14 @@ final class CrossingCall {
     }
 
     @Override
-    public boolean isReady() {
-      return !isClosed && responseBytes < responseWindow;
+    protected boolean hasRoom() {
+      return responseBytes < responseWindow;
     }
 
     @Override
-    public void close(Status status, Metadata trailers) {
-      if (!isClosed) {
-        dropRequests();
-        link.toClient().post(() -> call.close(status, trailers));
-      }
-    }
-
-    @Override
-    public boolean isCancelled() {
-      return isCancelled;
-    }
-
-    @Override
-    public MethodDescriptor<InputStream, Response> getMethodDescriptor() {
-      return call.getMethodDescriptor();
+    protected void onClose(Status status, Metadata trailers) {
+      dropRequests();
+      link.toClient().post(() -> call.close(status, trailers));
     }
   }
 }

@@ -4,7 +4,6 @@ import static java.util.Objects.requireNonNull;
 
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
-import io.grpc.ServerCall;
 import io.grpc.ServerMethodDefinition;
 import io.grpc.Status;
 import io.quorate.api.errors.Failure;
@@ -38,10 +37,8 @@ public final class DirectCall {
 
   // Only on the node loop
   private final Deque<Bytes> requests = new ArrayDeque<>(2);
-  private ServerCall.@Nullable Listener<InputStream> handler;
-  private int demand;
-  private boolean isEndWaiting;
-  private boolean isClosed;
+  private @Nullable OnNodeLoop call;
+  private boolean hasLastRequest;
 
   DirectCall(
       Executor node,
@@ -55,8 +52,10 @@ public final class DirectCall {
   }
 
   void start(ServerMethodDefinition<InputStream, Response> method, Metadata headers) {
-    var call = new OnNodeLoop(method.getMethodDescriptor());
-    toNode(() -> handler = method.getServerCallHandler().startCall(call, headers));
+    toNode(() -> {
+      call = new OnNodeLoop(method.getMethodDescriptor());
+      call.start(started -> method.getServerCallHandler().startCall(started, headers));
+    });
   }
 
   /// @param request must not be changed afterwards
@@ -76,7 +75,7 @@ public final class DirectCall {
   /// No further request follows.
   public void halfClose() {
     toNode(() -> {
-      isEndWaiting = true;
+      hasLastRequest = true;
       deliver();
     });
   }
@@ -85,7 +84,7 @@ public final class DirectCall {
   public void onTaken(int bytes) {
     long left = unread.addAndGet(-bytes);
     if (left < window && left + bytes >= window) {
-      toNode(() -> tell(ServerCall.Listener::onReady));
+      toNode(() -> requireNonNull(call).onResponsesRead());
     }
   }
 
@@ -96,9 +95,8 @@ public final class DirectCall {
   private void abort(Status why) {
     report(why, new Metadata());
     toNode(() -> {
-      if (handler != null && !isClosed) {
-        isClosed = true;
-        handler.onCancel();
+      if (call != null && !call.isClosed()) {
+        call.cancel();
       }
     });
   }
@@ -119,21 +117,15 @@ public final class DirectCall {
     }
   }
 
-  private void tell(Consumer<ServerCall.Listener<InputStream>> event) {
-    if (handler != null && !isClosed) {
-      event.accept(handler);
-    }
-  }
-
   private void deliver() {
-    while (demand > 0 && !requests.isEmpty()) {
-      demand--;
-      var request = BytesMarshaller.INSTANCE.stream(requests.removeFirst());
-      tell(to -> to.onMessage(request));
+    if (call == null) {
+      return; // the port has refused the call
     }
-    if (isEndWaiting && requests.isEmpty()) {
-      isEndWaiting = false;
-      tell(ServerCall.Listener::onHalfClose);
+    while (call.wantsRequest() && !requests.isEmpty()) {
+      call.pass(BytesMarshaller.INSTANCE.stream(requests.removeFirst()));
+    }
+    if (hasLastRequest && requests.isEmpty()) {
+      call.halfClose();
     }
   }
 
@@ -150,27 +142,21 @@ public final class DirectCall {
     }
   }
 
-  /// Like gRPC, it never calls the handler from within one of the handler's own calls.
-  private final class OnNodeLoop extends ServerCall<InputStream, Response> {
-    private final MethodDescriptor<InputStream, Response> method;
+  private final class OnNodeLoop extends ImitatedCall {
 
     OnNodeLoop(MethodDescriptor<InputStream, Response> method) {
-      this.method = method;
+      super(method);
     }
 
     @Override
-    public void request(int count) {
-      demand += count;
+    protected void onDemand() {
       if (!requests.isEmpty()) {
         toNode(DirectCall.this::deliver);
       }
     }
 
     @Override
-    public void sendHeaders(Metadata headers) {}
-
-    @Override
-    public void sendMessage(Response response) {
+    protected void send(Response response) {
       if (!isReported.get()) {
         unread.addAndGet(response.length());
         listener.onResponse(response.joined().toArray());
@@ -183,27 +169,19 @@ public final class DirectCall {
     }
 
     @Override
-    public boolean isReady() {
-      return !isClosed && unread.get() < window;
+    protected boolean hasRoom() {
+      return unread.get() < window;
     }
 
     @Override
-    public void close(Status status, Metadata trailers) {
-      if (!isClosed) {
-        isClosed = true;
-        report(status, trailers);
-        toNode(() -> requireNonNull(handler).onComplete());
-      }
+    protected void onClose(Status status, Metadata trailers) {
+      report(status, trailers);
+      toNode(this::complete);
     }
 
     @Override
     public boolean isCancelled() {
       return isReported.get();
-    }
-
-    @Override
-    public MethodDescriptor<InputStream, Response> getMethodDescriptor() {
-      return method;
     }
   }
 }

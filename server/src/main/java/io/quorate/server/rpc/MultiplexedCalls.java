@@ -4,11 +4,11 @@ import static java.util.Objects.requireNonNull;
 import static java.util.Objects.requireNonNullElse;
 
 import io.grpc.Metadata;
-import io.grpc.MethodDescriptor;
 import io.grpc.ServerCall;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.quorate.api.errors.Failure;
+import io.quorate.api.errors.WriteLimits;
 import io.quorate.api.quorate.CallResponse;
 import io.quorate.base.Bytes;
 import io.quorate.base.MalformedException;
@@ -23,7 +23,6 @@ import org.jspecify.annotations.Nullable;
 /// Serves one stream of `quorate.v1.Calls/Multiplex`, on the node loop. Each of its calls reaches
 /// the same handler as one with a stream of its own.
 final class MultiplexedCalls extends ServerCall.Listener<InputStream> {
-  static final int MAX_OPEN = 1_024;
   private static final int MAX_REQUEST_BYTES = 64 << 10;
 
   /// No further request is read while the client has not read this much.
@@ -47,7 +46,7 @@ final class MultiplexedCalls extends ServerCall.Listener<InputStream> {
   private long lastId;
   private boolean isPaused;
   private boolean hasLastRequest;
-  private boolean isClosed;
+  private boolean isOver;
 
   /// @param isDirect see [Caller#isDirect]
   MultiplexedCalls(ServerCall<InputStream, Response> stream, boolean isDirect, Starter starter) {
@@ -62,7 +61,7 @@ final class MultiplexedCalls extends ServerCall.Listener<InputStream> {
 
   @Override
   public void onMessage(InputStream message) {
-    if (isClosed) {
+    if (isOver) {
       return;
     }
     try {
@@ -90,8 +89,9 @@ final class MultiplexedCalls extends ServerCall.Listener<InputStream> {
       return;
     } else if (Long.compareUnsigned(request.id(), lastId) <= 0) {
       throw new MalformedException("the ids of calls must rise, from 1 on");
-    } else if (open.size() >= MAX_OPEN) {
-      throw new MalformedException("at most %s calls may be open".formatted(MAX_OPEN));
+    } else if (open.size() >= WriteLimits.MAX_MULTIPLEXED_CALLS) {
+      throw new MalformedException(
+          "at most %s calls may be open".formatted(WriteLimits.MAX_MULTIPLEXED_CALLS));
     }
     lastId = request.id();
     var answer = new Answer(request.id(), request.field());
@@ -108,7 +108,7 @@ final class MultiplexedCalls extends ServerCall.Listener<InputStream> {
 
   @Override
   public void onReady() {
-    if (isClosed || !stream.isReady()) {
+    if (isOver || !stream.isReady()) {
       return;
     }
     releaseUnread();
@@ -137,14 +137,14 @@ final class MultiplexedCalls extends ServerCall.Listener<InputStream> {
 
   /// Ends the stream, and cancels its open calls.
   void end(Status status) {
-    if (!isClosed) {
+    if (!isOver) {
       cancelOpen();
       stream.close(status, new Metadata());
     }
   }
 
   private void cancelOpen() {
-    isClosed = true;
+    isOver = true;
     var cancelled = List.copyOf(open.values());
     open.clear();
     cancelled.forEach(UnaryCall::onCancel);
@@ -162,7 +162,7 @@ final class MultiplexedCalls extends ServerCall.Listener<InputStream> {
   }
 
   /// Takes the place of a gRPC call, and sends its end as one response.
-  private final class Answer extends ServerCall<InputStream, Response> {
+  private final class Answer extends ImitatedCall {
     private final long id;
 
     /// A response has the number of its request's field.
@@ -171,24 +171,27 @@ final class MultiplexedCalls extends ServerCall.Listener<InputStream> {
     private @Nullable Response response;
 
     Answer(long id, int field) {
+      super(stream.getMethodDescriptor());
       this.id = id;
       this.field = field;
     }
 
     @Override
-    public void request(int count) {}
+    protected void onDemand() {}
 
     @Override
-    public void sendHeaders(Metadata headers) {}
+    protected boolean hasRoom() {
+      return true;
+    }
 
     @Override
-    public void sendMessage(Response message) {
+    protected void send(Response message) {
       response = message;
     }
 
     @Override
-    public void close(Status status, Metadata trailers) {
-      if (isClosed) {
+    protected void onClose(Status status, Metadata trailers) {
+      if (isOver) {
         return;
       }
       stream.sendMessage(encoded(status, trailers));
@@ -234,12 +237,7 @@ final class MultiplexedCalls extends ServerCall.Listener<InputStream> {
 
     @Override
     public boolean isCancelled() {
-      return isClosed;
-    }
-
-    @Override
-    public MethodDescriptor<InputStream, Response> getMethodDescriptor() {
-      return stream.getMethodDescriptor();
+      return isOver;
     }
   }
 }

@@ -11,6 +11,7 @@ import io.grpc.ServerMethodDefinition;
 import io.grpc.ServerServiceDefinition;
 import io.grpc.ServiceDescriptor;
 import io.quorate.api.KVGrpc;
+import io.quorate.api.errors.WriteLimits;
 import io.quorate.api.quorate.CallRequest;
 import io.quorate.api.quorate.CallsGrpc;
 import io.quorate.services.etcd.EtcdServices;
@@ -112,7 +113,7 @@ public final class RpcServices {
   /// @param maxStreams the limit for the open calls of a connection
   void addTo(ServerBuilder<?> server, long maxStreams) {
     server.addServices(services);
-    if (maxStreams > MultiplexedCalls.MAX_OPEN) { // one stream must not evade the limit
+    if (maxStreams > WriteLimits.MAX_MULTIPLEXED_CALLS) { // one stream must not evade the limit
       server.addService(multiplexing());
     }
     server.addStreamTracerFactory(unfinished);

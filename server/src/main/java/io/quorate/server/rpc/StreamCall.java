@@ -5,6 +5,7 @@ import io.grpc.ServerCall;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.quorate.base.Bytes;
+import io.quorate.services.rpc.Responder;
 import io.quorate.services.rpc.Rpc;
 import io.quorate.services.rpc.RpcError;
 import io.quorate.services.rpc.StreamRpc;
@@ -17,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 
 /// A call whose requests or responses are streams.
 final class StreamCall extends ServerCall.Listener<InputStream>
-    implements StreamRpc.Responses, Unread.Waiter {
+    implements StreamRpc.Responses, Unread.Waiter, Responder.Buffering {
   private final ServerCall<InputStream, Response> call;
   private final RpcCounters.Method counter;
   private final Executor node;

@@ -6,6 +6,7 @@ import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.quorate.api.errors.Failure;
 import io.quorate.base.Bytes;
+import io.quorate.services.rpc.Responder;
 import io.quorate.services.rpc.Rpc;
 import io.quorate.services.rpc.RpcError;
 import io.quorate.services.rpc.Unread;
@@ -16,7 +17,8 @@ import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /// A unary call.
-final class UnaryCall extends ServerCall.Listener<InputStream> implements Rpc.Reply {
+final class UnaryCall extends ServerCall.Listener<InputStream>
+    implements Rpc.Reply, Responder.Buffering {
   private final ServerCall<InputStream, Response> call;
   private final RpcCounters.Method counter;
   private final Executor node;

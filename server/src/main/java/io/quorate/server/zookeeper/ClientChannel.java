@@ -5,7 +5,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.grpc.Attributes;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
-import io.grpc.ServerCall;
 import io.grpc.Status;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
@@ -21,6 +20,7 @@ import io.quorate.base.MalformedException;
 import io.quorate.server.config.ZooKeeperConfig;
 import io.quorate.server.rpc.BytesMarshaller;
 import io.quorate.server.rpc.Caller;
+import io.quorate.server.rpc.ImitatedCall;
 import io.quorate.server.rpc.MetadataKeys;
 import io.quorate.server.rpc.Response;
 import io.quorate.server.rpc.UnfinishedRequests;
@@ -28,10 +28,8 @@ import io.quorate.server.tls.QuietLog;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.InetSocketAddress;
-import java.util.Map;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /// One connection of a ZooKeeper client. From its first frame on, it takes the place of a gRPC
@@ -43,15 +41,6 @@ final class ClientChannel extends ChannelInboundHandlerAdapter {
   /// The time that a client gets to read the last replies.
   private static final int CLOSE_SECONDS = 2;
 
-  /// Take the place of texts that are meant for etcd's clients.
-  private static final Map<String, String> ADVICE =
-      Map.of(
-          Failure.USER_EMPTY.text(),
-          "authentication is on, so the client needs a certificate, or the URL needs ?user=NAME",
-          Failure.PERMISSION_DENIED.text(),
-          "permission denied: its user must exist, and have a role with readwrite on all keys of"
-              + " the group");
-
   private final Channel channel;
   private final ZooKeeperConfig.Url url;
   private final ZooKeeperPort.Parts parts;
@@ -59,11 +48,10 @@ final class ClientChannel extends ChannelInboundHandlerAdapter {
   private final FrameBuffer input;
   private final UnfinishedRequests.Share memory;
 
-  /// Null before the first frame, and after the end of the call.
-  private ServerCall.@Nullable Listener<InputStream> handler;
+  /// Null before the first frame.
+  private @Nullable Call call;
 
   private @Nullable Future<?> timer;
-  private int demand;
   private boolean isOver;
 
   ClientChannel(Channel channel, ZooKeeperConfig.Url url, ZooKeeperPort.Parts parts, QuietLog log) {
@@ -121,12 +109,11 @@ final class ClientChannel extends ChannelInboundHandlerAdapter {
 
   private void deliver() {
     try {
-      if (!isOver && handler == null && input.hasFrames()) {
+      if (!isOver && call == null && input.hasFrames()) {
         start();
       }
-      if (handler != null && demand > 0 && input.hasFrames()) {
-        demand--;
-        handler.onMessage(BytesMarshaller.INSTANCE.stream(input.take()));
+      if (call != null && call.wantsRequest() && input.hasFrames()) {
+        call.pass(BytesMarshaller.INSTANCE.stream(input.take()));
       }
       channel.config().setAutoRead(!input.hasFrames());
       memory.hold(input.capacity());
@@ -144,8 +131,8 @@ final class ClientChannel extends ChannelInboundHandlerAdapter {
     cancelTimer();
     var headers = new Metadata();
     headers.put(MetadataKeys.named(Headers.GROUP), url.group());
-    handler =
-        method.getServerCallHandler().startCall(new Call(method.getMethodDescriptor()), headers);
+    call = new Call(method.getMethodDescriptor());
+    call.start(started -> method.getServerCallHandler().startCall(started, headers));
   }
 
   /// The protocol has no field for the reason, so the node logs it.
@@ -168,6 +155,18 @@ final class ClientChannel extends ChannelInboundHandlerAdapter {
                 why.replaceFirst("^(quorate|etcdserver): ", "")));
   }
 
+  /// Replaces the texts that are meant for etcd's clients.
+  private static String adviceFor(@Nullable Failure reason, String text) {
+    return switch (reason) {
+      case USER_EMPTY ->
+          "authentication is on, so the client needs a certificate, or the URL needs ?user=NAME";
+      case PERMISSION_DENIED ->
+          "permission denied: its user must exist, and have a role with readwrite on all keys of"
+              + " the group";
+      case null, default -> text;
+    };
+  }
+
   /// Takes no further input.
   private void end() {
     isOver = true;
@@ -180,15 +179,9 @@ final class ClientChannel extends ChannelInboundHandlerAdapter {
 
   @Override
   public void channelWritabilityChanged(ChannelHandlerContext context) {
-    if (channel.isWritable()) {
+    if (channel.isWritable() && call != null) {
       // The change may happen within a call of the handler.
-      channel.eventLoop().execute(() -> tell(ServerCall.Listener::onReady));
-    }
-  }
-
-  private void tell(Consumer<ServerCall.Listener<InputStream>> event) {
-    if (handler != null) {
-      event.accept(handler);
+      channel.eventLoop().execute(call::onResponsesRead);
     }
   }
 
@@ -196,8 +189,9 @@ final class ClientChannel extends ChannelInboundHandlerAdapter {
   public void channelInactive(ChannelHandlerContext context) {
     end();
     cancelTimer();
-    tell(ServerCall.Listener::onCancel);
-    handler = null;
+    if (call != null) {
+      call.cancel();
+    }
   }
 
   @Override
@@ -209,12 +203,10 @@ final class ClientChannel extends ChannelInboundHandlerAdapter {
     }
   }
 
-  /// Like gRPC, it never calls the handler from within one of the handler's own calls.
-  private final class Call extends ServerCall<InputStream, Response> {
-    private final MethodDescriptor<InputStream, Response> method;
+  private final class Call extends ImitatedCall {
 
     Call(MethodDescriptor<InputStream, Response> method) {
-      this.method = method;
+      super(method);
     }
 
     @Override
@@ -227,18 +219,14 @@ final class ClientChannel extends ChannelInboundHandlerAdapter {
     }
 
     @Override
-    public void request(int count) {
-      demand += count;
+    protected void onDemand() {
       if (!channel.config().isAutoRead()) {
         channel.eventLoop().execute(ClientChannel.this::deliver);
       }
     }
 
     @Override
-    public void sendHeaders(Metadata headers) {}
-
-    @Override
-    public void sendMessage(Response response) {
+    protected void send(Response response) {
       var frames = response.joined();
       channel.writeAndFlush(
           Unpooled.wrappedBuffer(frames.array(), frames.offset(), frames.length()),
@@ -251,20 +239,22 @@ final class ClientChannel extends ChannelInboundHandlerAdapter {
     }
 
     @Override
-    public boolean isReady() {
+    protected boolean hasRoom() {
       return !isOver && channel.isWritable();
     }
 
     @Override
-    public void close(Status status, Metadata trailers) {
+    protected void onClose(Status status, Metadata trailers) {
       if (isOver) {
         return;
       }
       var text = String.valueOf(status.getDescription());
+      var name = trailers.get(MetadataKeys.named(Headers.ERROR));
+      var reason = name == null ? null : Failure.of(name, text);
       if (!status.isOk()
           && status.getCode() != Status.Code.CANCELLED
-          && !text.equals(Failure.STOPPED.text())) {
-        warn(ADVICE.getOrDefault(text, text));
+          && reason != Failure.STOPPED) {
+        warn(adviceFor(reason, text));
       }
       end();
       if (channel.isWritable()) {
@@ -272,16 +262,6 @@ final class ClientChannel extends ChannelInboundHandlerAdapter {
       } else {
         closeIn(0); // the unread replies count in no account any more
       }
-    }
-
-    @Override
-    public boolean isCancelled() {
-      return isOver;
-    }
-
-    @Override
-    public MethodDescriptor<InputStream, Response> getMethodDescriptor() {
-      return method;
     }
   }
 }

@@ -17,6 +17,7 @@ import io.quorate.api.RangeResponse;
 import io.quorate.api.connection.ClientMark;
 import io.quorate.api.connection.Headers;
 import io.quorate.api.errors.Failure;
+import io.quorate.api.errors.WriteLimits;
 import io.quorate.api.mvcc.KeyValue;
 import io.quorate.api.quorate.CallRequest;
 import io.quorate.api.quorate.CallResponse;
@@ -216,12 +217,12 @@ class MultiplexedCallsTest {
   void tooManyOpenCallsEndTheStream() throws Exception {
     open();
 
-    for (int id = 1; id <= MultiplexedCalls.MAX_OPEN + 1; id++) {
+    for (int id = 1; id <= WriteLimits.MAX_MULTIPLEXED_CALLS + 1; id++) {
       stream.sendMessage(get(id).build());
     }
 
     assertThat(ended().getDescription()).contains("at most 1024 calls");
-    assertThat(asked).hasSize(MultiplexedCalls.MAX_OPEN);
+    assertThat(asked).hasSize(WriteLimits.MAX_MULTIPLEXED_CALLS);
   }
 
   @Test

@@ -1,6 +1,7 @@
 package io.quorate.simulation.runs;
 
 import static io.quorate.simulation.checks.ViolationException.check;
+import static java.util.Objects.requireNonNull;
 
 import io.quorate.simulation.checks.Checker;
 import io.quorate.simulation.checks.ViolationException;

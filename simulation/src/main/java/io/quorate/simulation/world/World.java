@@ -450,7 +450,7 @@ public final class World {
   }
 
   /// Whether a host's replica of a group takes part in it.
-  static boolean hasBegun(SimulatedHost host, int number) {
+  public static boolean hasBegun(SimulatedHost host, int number) {
     var group = replicaOf(host.node(), number);
     return group != null && group.replica().hasBegun();
   }

@@ -5,6 +5,7 @@ import io.quorate.api.errors.Failure;
 import io.quorate.base.Bytes;
 import io.quorate.services.rpc.ApiMethod;
 import io.quorate.services.rpc.Demand;
+import io.quorate.services.rpc.Responder;
 import io.quorate.services.rpc.Rpc;
 import io.quorate.services.rpc.RpcError;
 import org.jspecify.annotations.Nullable;
@@ -71,7 +72,9 @@ final class AuthorizedCall implements Rpc.Reply, Authorizer.Lasting {
 
   private void run() {
     caller.onRouted();
-    reply.chargeTo(caller.home());
+    if (reply instanceof Responder.Buffering buffer) {
+      buffer.chargeTo(caller.home());
+    }
     rpc.call(metadata.by(caller), request, this);
   }
 

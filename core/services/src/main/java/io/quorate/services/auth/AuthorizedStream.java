@@ -7,6 +7,7 @@ import io.quorate.base.Bytes;
 import io.quorate.services.rpc.ApiMethod;
 import io.quorate.services.rpc.Demand;
 import io.quorate.services.rpc.KeyUses;
+import io.quorate.services.rpc.Responder;
 import io.quorate.services.rpc.Rpc;
 import io.quorate.services.rpc.RpcError;
 import io.quorate.services.rpc.StreamRpc;
@@ -113,7 +114,9 @@ final class AuthorizedStream implements StreamRpc.Requests, Authorizer.Lasting {
 
   private void open() {
     caller.onRouted();
-    client.chargeTo(caller.home());
+    if (client instanceof Responder.Buffering buffer) {
+      buffer.chargeTo(caller.home());
+    }
     allowedIn = caller.permit().version();
     authorizer.add(this);
     service = rpc.open(metadata.by(caller), new Responses());

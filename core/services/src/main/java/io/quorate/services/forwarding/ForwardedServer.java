@@ -7,6 +7,7 @@ import io.quorate.base.FeatureLevel;
 import io.quorate.base.MalformedException;
 import io.quorate.node.Node;
 import io.quorate.node.calls.Call;
+import io.quorate.services.rpc.Responder;
 import io.quorate.services.rpc.Rpc;
 import io.quorate.services.rpc.RpcError;
 import io.quorate.services.rpc.RpcMethods;
@@ -182,7 +183,7 @@ public final class ForwardedServer implements Call.Receiver, Unread.Waiter {
     end(queue, status, Bytes.EMPTY, Bytes.EMPTY);
   }
 
-  private final class Reply implements Rpc.Reply {
+  private final class Reply implements Rpc.Reply, Responder.Buffering {
     private final ResponseQueue queue;
 
     Reply(ResponseQueue queue) {
@@ -229,7 +230,7 @@ public final class ForwardedServer implements Call.Receiver, Unread.Waiter {
     }
   }
 
-  private final class Responses implements StreamRpc.Responses {
+  private final class Responses implements StreamRpc.Responses, Responder.Buffering {
     private final ResponseQueue queue;
 
     Responses(ResponseQueue queue) {

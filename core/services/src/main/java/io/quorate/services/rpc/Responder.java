@@ -6,9 +6,6 @@ import io.quorate.node.requests.CallFailure;
 
 /// What the node's side of a unary call and of a stream have in common.
 public interface Responder {
-  /// Names the caller's home, against whose share of memory the unread responses count. It comes
-  /// before the first response. Only an end that keeps responses for its client needs it.
-  default void chargeTo(int group) {}
 
   /// Adds metadata that the client gets at the end of the call.
   default void metadata(String key, String value) {}
@@ -27,5 +24,12 @@ public interface Responder {
   /// Ends the call with an error that no program has to recognize.
   default void fail(Code code, String text) {
     fail(new RpcError(code, text));
+  }
+
+  /// A responder that keeps responses until its client reads them.
+  interface Buffering {
+    /// Names the caller's home, against whose share of memory the unread responses count. It comes
+    /// before the first response.
+    void chargeTo(int group);
   }
 }

@@ -67,6 +67,11 @@ public record CallError(
 
   /// A final failure without effect.
   public static CallError refused(Status code, String text) {
+    return of(code.withDescription(text), null, Consequence.REFUSED);
+  }
+
+  /// A node has cancelled a watch. In etcd's API, that response has only a text, and no name.
+  static CallError ofCancelledWatch(Status code, String text) {
     return of(code.withDescription(text), Failure.of(null, text), Consequence.REFUSED);
   }
 

@@ -143,7 +143,7 @@ public final class ResumingWatch {
           case "Unauthenticated" -> Status.UNAUTHENTICATED;
           default -> Status.INVALID_ARGUMENT;
         };
-    return Optional.of(CallError.refused(code, reason.group(2)));
+    return Optional.of(CallError.ofCancelledWatch(code, reason.group(2)));
   }
 
   private void onFailure(CallError why, boolean resumes) {
@@ -203,7 +203,7 @@ public final class ResumingWatch {
       } else if (response.getCanceled()) {
         var text = response.getCancelReason();
         end(
-            CallError.refused(
+            CallError.ofCancelledWatch(
                 Status.CANCELLED,
                 text.isEmpty() ? "the server ended the watch without a reason" : text),
             response.getCompactRevision());

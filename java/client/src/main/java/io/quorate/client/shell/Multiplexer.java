@@ -6,6 +6,7 @@ import io.quorate.api.KVGrpc;
 import io.quorate.api.PutRequest;
 import io.quorate.api.RangeRequest;
 import io.quorate.api.connection.Headers;
+import io.quorate.api.errors.WriteLimits;
 import io.quorate.api.quorate.CallRequest;
 import io.quorate.api.quorate.CallResponse;
 import io.quorate.api.quorate.CallsGrpc;
@@ -40,9 +41,6 @@ final class Multiplexer {
 
   /// After a failure or a larger response, no stream opens for this time.
   private static final long PAUSE = 10 * Loop.SECOND;
-
-  /// The node's limit for the calls of a stream.
-  private static final int MAX_OPEN = 1_024;
 
   /// Opens plain calls.
   interface Streams {
@@ -104,7 +102,9 @@ final class Multiplexer {
       return null;
     }
     shared.isUsed = true;
-    return shared.isConfirmed && shared.calls.size() < MAX_OPEN ? shared : null;
+    return shared.isConfirmed && shared.calls.size() < WriteLimits.MAX_MULTIPLEXED_CALLS
+        ? shared
+        : null;
   }
 
   private void pause(long nanos) {
