@@ -343,7 +343,11 @@ public final class Cluster implements AutoCloseable {
 
   /// @param name such as `STOP` or `CONT`
   public void signal(int node, String name) throws IOException, InterruptedException {
-    run(List.of("sh", "-c", "kill -%s %s".formatted(name, pid(node)))).success();
+    signalProcess(pid(node), name);
+  }
+
+  public static void signalProcess(long pid, String name) throws IOException, InterruptedException {
+    run(List.of("sh", "-c", "kill -%s %s".formatted(name, pid))).success();
   }
 
   /// SIGTERM.

@@ -3,6 +3,7 @@ package io.quorate.base;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
+import org.jspecify.annotations.Nullable;
 
 /// An immutable byte string: a view of an array that no longer changes.
 ///
@@ -156,5 +157,19 @@ public final class Bytes implements Comparable<Bytes> {
 
   public String toUtf8() {
     return new String(array, offset, length, StandardCharsets.UTF_8);
+  }
+
+  /// The first key after all that begin with these bytes; null if there is none.
+  public @Nullable Bytes endOfPrefix() {
+    int kept = length();
+    while (kept > 0 && at(kept - 1) == (byte) 0xff) {
+      kept--;
+    }
+    if (kept == 0) {
+      return null;
+    }
+    var end = slice(0, kept).toArray();
+    end[kept - 1]++;
+    return Bytes.of(end);
   }
 }

@@ -42,7 +42,7 @@ public final class DirectoryLock implements AutoCloseable {
     }
   }
 
-  private static boolean isTaken(FileChannel channel) throws IOException {
+  static boolean isTaken(FileChannel channel) throws IOException {
     try {
       return channel.tryLock() == null;
     } catch (OverlappingFileLockException e) {

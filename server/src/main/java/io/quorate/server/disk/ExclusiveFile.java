@@ -9,7 +9,6 @@ import io.quorate.server.config.UsageException;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
-import java.nio.channels.OverlappingFileLockException;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
@@ -84,9 +83,7 @@ public final class ExclusiveFile implements Closeable {
 
   private static boolean isTaken(FileChannel channel) {
     try {
-      return channel.tryLock() == null;
-    } catch (OverlappingFileLockException e) {
-      return true;
+      return DirectoryLock.isTaken(channel);
     } catch (IOException e) {
       return false; // some network file systems have no locks
     }

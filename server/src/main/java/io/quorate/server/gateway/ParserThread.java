@@ -4,12 +4,11 @@ import io.grpc.Status;
 import io.grpc.StatusOr;
 import io.quorate.base.Bytes;
 import io.quorate.base.MalformedException;
+import io.quorate.server.rpc.OnDemandThread;
 import io.quorate.server.rpc.Statuses;
+import java.time.Duration;
 import java.util.concurrent.Executor;
-import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.ThreadPoolExecutor;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -22,15 +21,7 @@ final class ParserThread {
   private static final int MOST_JSON_BYTES = 1_000 << 20;
 
   private final int maxMessageBytes;
-  private final ThreadPoolExecutor thread =
-      new ThreadPoolExecutor(
-          0,
-          1,
-          1,
-          TimeUnit.MINUTES,
-          new LinkedBlockingQueue<>(),
-          task -> Thread.ofPlatform().name("quorate-json").daemon().unstarted(task),
-          new ThreadPoolExecutor.DiscardPolicy());
+  private final OnDemandThread thread = new OnDemandThread("quorate-json", Duration.ofMinutes(1));
 
   /// @param maxMessageBytes the limit of an encoded request, as for gRPC
   ParserThread(int maxMessageBytes) {

@@ -6,10 +6,8 @@ import io.grpc.ServerCall;
 import io.grpc.ServerMethodDefinition;
 import io.grpc.Status;
 import java.io.InputStream;
+import java.time.Duration;
 import java.util.concurrent.Executor;
-import java.util.concurrent.LinkedBlockingQueue;
-import java.util.concurrent.ThreadPoolExecutor;
-import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /// Copies large responses of unary calls to the network buffers outside the loops, where other
@@ -18,14 +16,7 @@ final class LargeResponses {
   /// Copying less takes about as long as waking the thread.
   private static final int LARGE_BYTES = 512 << 10;
 
-  private final Executor thread =
-      new ThreadPoolExecutor(
-          0,
-          1,
-          2,
-          TimeUnit.SECONDS,
-          new LinkedBlockingQueue<>(),
-          task -> Thread.ofPlatform().name("quorate-responses").daemon().unstarted(task));
+  private final Executor thread = new OnDemandThread("quorate-responses", Duration.ofSeconds(2));
 
   ServerMethodDefinition<InputStream, Response> around(
       ServerMethodDefinition<InputStream, Response> method) {

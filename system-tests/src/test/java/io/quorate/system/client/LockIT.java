@@ -21,7 +21,6 @@ import io.quorate.system.Suite;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Executors;
@@ -184,10 +183,6 @@ class LockIT {
     next.unlock();
   }
 
-  private static void signal(String signal, Process process) throws Exception {
-    assertThat(Cluster.run(List.of("kill", "-" + signal, "" + process.pid())).exit()).isZero();
-  }
-
   /// The holder is paused for longer than its lease, in the middle of its writes.
   @Test
   @Tag(Suite.TIMING)
@@ -195,11 +190,11 @@ class LockIT {
     var holder = LockHolder.start(cluster.endpoint(1), "paused", "paused", SHORT_LEASE);
     try (var out = holder.inputReader()) {
       assertThat(out.readLine()).isEqualTo("held");
-      signal("STOP", holder);
+      Cluster.signalProcess(holder.pid(), "STOP");
       var next = second.lock("paused", LEASE, NOBODY);
       assertThat(next.tryLock(PATIENCE_SECONDS, TimeUnit.SECONDS)).isTrue();
       next.guarded().put("paused", "next");
-      signal("CONT", holder);
+      Cluster.signalProcess(holder.pid(), "CONT");
       assertThat(out.readLine()).isEqualTo("lost");
       assertThat(next.held().isHeld()).isTrue();
       next.unlock();
@@ -214,7 +209,7 @@ class LockIT {
     var holder = LockHolder.start(cluster.endpoint(1), "terminated", "terminated", LEASE);
     try (var out = holder.inputReader()) {
       assertThat(out.readLine()).isEqualTo("held");
-      signal("TERM", holder);
+      Cluster.signalProcess(holder.pid(), "TERM");
       holder.waitFor();
       assertThat(second.lock("terminated").tryLock(PATIENCE_SECONDS, TimeUnit.SECONDS)).isTrue();
     } finally {

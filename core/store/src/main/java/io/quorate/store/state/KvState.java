@@ -14,13 +14,16 @@ import io.quorate.store.state.apply.ApplyGate;
 import io.quorate.store.state.apply.Dispatcher;
 import io.quorate.store.state.apply.Fetcher;
 import io.quorate.store.state.snapshot.BulkImage;
+import io.quorate.store.state.snapshot.EngineImage;
 import io.quorate.store.state.snapshot.StoreImage;
 import io.quorate.store.storage.Storage;
 import io.quorate.store.storage.StoreLimits;
 import io.quorate.store.storage.StorePorts;
+import io.quorate.store.storage.engine.Engine;
 import io.quorate.store.storage.engine.SharedEngine;
 import io.quorate.store.zookeeper.TreeChange;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -90,16 +93,24 @@ public final class KvState {
   /// Takes an image in the format that all nodes can read.
   public void image(Consumer<Image> taken) {
     if (context.hasLevel(FeatureLevel.BULK_IMAGES)) {
-      storage.snapshot(
-          BulkImage::new, image -> taken.accept(image.using(storage.layers().engine())));
+      take(BulkImage::new, taken);
     } else {
       storeImage(taken::accept);
     }
   }
 
   public void storeImage(Consumer<StoreImage> taken) {
+    take(StoreImage::new, taken);
+  }
+
+  private <T extends EngineImage> void take(
+      Function<Engine.Snapshot, T> open, Consumer<? super T> taken) {
     storage.snapshot(
-        StoreImage::new, image -> taken.accept(image.using(storage.layers().engine())));
+        open,
+        image -> {
+          image.use(storage.layers().engine());
+          taken.accept(image);
+        });
   }
 
   public long digest() {

@@ -235,7 +235,7 @@ public final class DeleteWriter extends BackgroundJob {
 
   private DeleteSlice write(Engine to, long maxBytes, boolean isCompacted) {
     var state = layers.spans().view(to);
-    var slice = DeleteSlice.of(state, size.keys(), maxBytes, isCompacted);
+    var slice = DeleteSlice.of(state, new DeleteRules.Slice(size.keys(), maxBytes), isCompacted);
     layers.spans().beforeWrite(slice.newest().values(), state.revisions().newest());
     space.account.write(slice.batch(), slice.countedBytes());
     return slice;

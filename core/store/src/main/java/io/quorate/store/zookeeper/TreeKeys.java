@@ -61,7 +61,7 @@ public final class TreeKeys {
 
   /// The sweep keys from that of a path on.
   static KeyRange sweepFrom(Bytes path) {
-    return new KeyRange(sweep(path), KeyRange.endOfPrefix(sweep(ZnodePaths.ROOT)), false);
+    return new KeyRange(sweep(path), sweep(ZnodePaths.ROOT).endOfPrefix(), false);
   }
 
   static Bytes pathOfSweep(Bytes key) {
@@ -69,6 +69,6 @@ public final class TreeKeys {
   }
 
   private static KeyRange withPrefix(Bytes prefix) {
-    return new KeyRange(prefix, KeyRange.endOfPrefix(prefix), false);
+    return new KeyRange(prefix, prefix.endOfPrefix(), false);
   }
 }

@@ -271,14 +271,14 @@ public final class Write {
     int shared = 0;
     for (int most = first.length(); shared < most; ) {
       int length = (shared + most + 1) / 2;
-      var end = KeyRange.endOfPrefix(first.slice(0, length));
+      var end = first.slice(0, length).endOfPrefix();
       if (end == null || !keys.hasAttached(lease, new KeyRange(end, null, false))) {
         shared = length;
       } else {
         most = length - 1;
       }
     }
-    var range = new KeyRange(first, KeyRange.endOfPrefix(first.slice(0, shared)), false);
+    var range = new KeyRange(first, first.slice(0, shared).endOfPrefix(), false);
     addPending(PendingDelete.UNCOUNTED, range, lease);
     size++;
   }

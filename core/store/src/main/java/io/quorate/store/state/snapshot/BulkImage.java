@@ -5,11 +5,9 @@ import static io.quorate.base.InvariantException.require;
 import io.quorate.base.Bytes;
 import io.quorate.base.WireWriter;
 import io.quorate.replica.ports.StateMachine.Durable;
-import io.quorate.replica.ports.StateMachine.Image;
 import io.quorate.store.storage.engine.Engine;
 import io.quorate.store.storage.engine.Engine.Family;
 import io.quorate.store.storage.engine.EngineView;
-import io.quorate.store.storage.engine.SharedEngine;
 import io.quorate.store.storage.mvcc.Meta;
 import io.quorate.store.storage.values.StoredState;
 import java.util.List;
@@ -26,20 +24,17 @@ import org.jspecify.annotations.Nullable;
 /// | 01 | the number of a value file, and its next bytes |
 /// | 02, 03, 04 | key and value of an entry of `REV`, `IDX` or `META`, in the order of the keys |
 /// | 00 | the end |
-public final class BulkImage implements Image {
+public final class BulkImage extends EngineImage {
   static final int VERSION = 3;
   static final int END = 0;
   static final int FILE = 1;
   static final int FIRST_FAMILY = 2;
   static final List<Family> FAMILIES = List.of(Family.REV, Family.IDX, Family.META);
 
-  private final Engine.Snapshot snapshot;
   private final StoredState state;
   private final Durable at;
   private final PieceChain chain = new PieceChain();
-  private @Nullable SharedEngine user;
   private boolean hasBegun;
-  private boolean isClosed;
 
   /// An index into [#FAMILIES].
   private int family;
@@ -47,17 +42,10 @@ public final class BulkImage implements Image {
   private EngineView.@Nullable Cursor entries;
 
   public BulkImage(Engine.Snapshot snapshot) {
-    this.snapshot = snapshot;
+    super(snapshot);
     this.state = new StoredState(snapshot);
     this.at = Meta.applied(snapshot);
     require(at.appliedCommands() == 0, "the engine contains a part of an entry: %s", at);
-  }
-
-  /// Keeps the engine open until this image is closed.
-  public BulkImage using(SharedEngine engine) {
-    engine.retain();
-    user = engine;
-    return this;
   }
 
   @Override
@@ -65,10 +53,9 @@ public final class BulkImage implements Image {
     return at;
   }
 
-  // Synchronized, because a node that stops closes its images while the reader may use them.
   @Override
   public synchronized @Nullable Bytes next(int bytes) {
-    if (chain.hasEnded() || isClosed) {
+    if (chain.hasEnded() || isClosed()) {
       return null;
     }
     var out = chain.begin(bytes);
@@ -125,16 +112,9 @@ public final class BulkImage implements Image {
   }
 
   @Override
-  public synchronized void close() {
-    if (!isClosed) {
-      isClosed = true;
-      if (entries != null) {
-        entries.close();
-      }
-      snapshot.close();
-      if (user != null) {
-        user.release();
-      }
+  void closeCursors() {
+    if (entries != null) {
+      entries.close();
     }
   }
 }

@@ -5,7 +5,6 @@ import static io.quorate.base.InvariantException.require;
 import io.quorate.base.Bytes;
 import io.quorate.base.WireWriter;
 import io.quorate.replica.ports.StateMachine.Durable;
-import io.quorate.replica.ports.StateMachine.Image;
 import io.quorate.store.cluster.directory.ClusterPlan;
 import io.quorate.store.cluster.directory.Directory;
 import io.quorate.store.cluster.directory.GroupDirectory;
@@ -21,7 +20,6 @@ import io.quorate.store.etcd.session.SessionState;
 import io.quorate.store.etcd.session.StoredAnswer;
 import io.quorate.store.storage.engine.Engine;
 import io.quorate.store.storage.engine.EngineView;
-import io.quorate.store.storage.engine.SharedEngine;
 import io.quorate.store.storage.memtable.RecordType;
 import io.quorate.store.storage.mvcc.Keys;
 import io.quorate.store.storage.mvcc.Meta;
@@ -30,21 +28,18 @@ import io.quorate.store.storage.mvcc.StoreView;
 import org.jspecify.annotations.Nullable;
 
 /// An image in the [ImageFormat], read from an engine snapshot.
-public final class StoreImage implements Image {
-  private final Engine.Snapshot snapshot;
+public final class StoreImage extends EngineImage {
   private final ImageFormat.Head head;
   private Records records;
   private RetainedChanges content;
 
-  private @Nullable SharedEngine user;
   private boolean begun;
   private boolean ended;
-  private boolean closed;
   private long count;
   private PieceChain chain = new PieceChain();
 
   public StoreImage(Engine.Snapshot snapshot) {
-    this.snapshot = snapshot;
+    super(snapshot);
     var state = StoreView.of(snapshot);
     this.head =
         new ImageFormat.Head(
@@ -76,7 +71,7 @@ public final class StoreImage implements Image {
 
   /// Starts again with the first piece. The pieces will be the same. Not for the loop.
   synchronized void rewind() {
-    if (closed) {
+    if (isClosed()) {
       return;
     }
     records.close();
@@ -89,23 +84,14 @@ public final class StoreImage implements Image {
     chain = new PieceChain();
   }
 
-  /// Keeps the engine open until this image is closed.
-  public StoreImage using(SharedEngine engine) {
-    engine.retain();
-    user = engine;
-    return this;
-  }
-
   @Override
   public Durable at() {
     return head.at();
   }
 
-  // Synchronized, because a node that stops closes its images while the reader may use them.
-
   @Override
   public synchronized @Nullable Bytes next(int bytes) {
-    if (ended || closed) {
+    if (ended || isClosed()) {
       return null;
     }
     var out = chain.begin(bytes);
@@ -194,15 +180,8 @@ public final class StoreImage implements Image {
   }
 
   @Override
-  public synchronized void close() {
-    if (!closed) {
-      closed = true;
-      records.close();
-      content.close();
-      snapshot.close();
-      if (user != null) {
-        user.release();
-      }
-    }
+  void closeCursors() {
+    records.close();
+    content.close();
   }
 }

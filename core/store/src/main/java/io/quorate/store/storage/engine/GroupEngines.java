@@ -1,6 +1,6 @@
 package io.quorate.store.storage.engine;
 
-import static io.quorate.base.InvariantException.require;
+import static java.util.Objects.requireNonNull;
 
 import io.quorate.base.Bytes;
 import io.quorate.base.MalformedException;
@@ -92,16 +92,8 @@ public final class GroupEngines {
     return out.toBytes();
   }
 
-  /// The first key after all that begin with a prefix.
   private static Bytes after(Bytes prefix) {
-    var next = prefix.toArray();
-    int last = next.length - 1;
-    while (last >= 0 && next[last] == (byte) 0xff) {
-      last--;
-    }
-    require(last >= 0, "no key follows the prefix %s", prefix);
-    next[last]++;
-    return Bytes.of(next).slice(0, last + 1);
+    return requireNonNull(prefix.endOfPrefix(), "no key follows the prefix");
   }
 
   private final class OfGroup implements Engines {

@@ -7,6 +7,7 @@ import io.quorate.store.storage.engine.Batch;
 import io.quorate.store.storage.engine.Engine.Family;
 import io.quorate.store.storage.engine.EngineView;
 import io.quorate.store.storage.mvcc.Change;
+import io.quorate.store.storage.mvcc.DeleteRules;
 import io.quorate.store.storage.mvcc.EngineKeys;
 import io.quorate.store.storage.mvcc.KeyValues;
 import io.quorate.store.storage.mvcc.Keys.Found;
@@ -40,10 +41,10 @@ public final class DeleteSlice {
   }
 
   /// @param state has a pending delete
-  /// @param maxBytes limits the total length of the keys. A slice has at least one key
+  /// @param size a slice has at least one key, even if that exceeds the size
   /// @param isCompacted whether a compaction has discarded the delete, and all changes before its
   ///   revision are purged. The slice then removes the deleted versions, and writes no history
-  public static DeleteSlice of(StoreView state, int maxKeys, long maxBytes, boolean isCompacted) {
+  public static DeleteSlice of(StoreView state, DeleteRules.Slice size, boolean isCompacted) {
     var pending = state.keys().pending();
     var delete = pending.all().getFirst();
     var found = new ArrayList<Found>();
@@ -56,7 +57,7 @@ public final class DeleteSlice {
             "the engine has more keys than %s",
             delete);
         bytes += walk.key().length();
-        if (!found.isEmpty() && (found.size() == maxKeys || bytes > maxBytes)) {
+        if (!found.isEmpty() && !size.holds(found.size() + 1, bytes)) {
           rest = rest.plus(List.of(delete.after(found.size(), walk.key())));
           break;
         }

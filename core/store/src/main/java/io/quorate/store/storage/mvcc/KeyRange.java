@@ -37,20 +37,6 @@ public record KeyRange(Bytes from, @Nullable Bytes to, boolean isSingle) {
     return new KeyRange(key, rangeEnd.equals(ZERO) ? null : rangeEnd, false);
   }
 
-  /// The first key after all that begin with a prefix; null if there is none.
-  public static @Nullable Bytes endOfPrefix(Bytes prefix) {
-    int length = prefix.length();
-    while (length > 0 && prefix.at(length - 1) == (byte) 0xff) {
-      length--;
-    }
-    if (length == 0) {
-      return null;
-    }
-    var end = prefix.slice(0, length).toArray();
-    end[length - 1]++;
-    return Bytes.of(end);
-  }
-
   public boolean contains(Bytes key) {
     return from.compareTo(key) <= 0 && (to == null || key.compareTo(to) < 0);
   }
