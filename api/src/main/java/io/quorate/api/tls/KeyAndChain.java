@@ -20,7 +20,7 @@ public record KeyAndChain(PrivateKey key, List<X509Certificate> chain) {
 
   /// Reads both files, which may be the same. The certificates may be in any order.
   ///
-  /// @throws TlsFileException if a file is not usable, or the key is that of another certificate
+  /// @throws TlsFileException if a file is not usable, or the key belongs to another certificate
   public static KeyAndChain of(TlsFile certificates, TlsFile key) {
     var all = certificates.certificates();
     for (var certificate : all) {

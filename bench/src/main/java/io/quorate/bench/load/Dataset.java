@@ -94,7 +94,7 @@ public final class Dataset {
   }
 
   /// Creates or updates the next key, unless another client has changed it. Otherwise the
-  /// transaction reads the key, as those of Kubernetes do.
+  /// transaction reads the key, as the transactions of Kubernetes do.
   public Call<TxnRequest, TxnResponse> swap() {
     int number = nextToWrite();
     var key = key(prefix, number);

@@ -10,7 +10,7 @@ import io.quorate.api.RequestOp;
 import io.quorate.api.TxnRequest;
 
 /// A prefix that was used as a queue: many deleted keys, and a few live keys after them. The values
-/// are empty, like those of a lock's waiters.
+/// are empty, like the values of a lock's waiters.
 public final class WorkQueue {
   private static final String PREFIX = "/queue/";
   private static final int LIVE = 10;

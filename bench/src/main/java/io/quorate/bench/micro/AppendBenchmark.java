@@ -19,7 +19,7 @@ public class AppendBenchmark extends Micro {
   private final Bytes encoded = codec.encode(append);
   private final WireWriter out = new WireWriter(1 << 16);
 
-  /// Writes the message into a buffer that is reused, like that of a link.
+  /// Writes the message into a buffer that is reused, like the buffer of a link.
   @Benchmark
   public int encode() {
     out.clear();

@@ -7,8 +7,8 @@ import java.util.List;
 import java.util.Locale;
 import java.util.function.Predicate;
 
-/// The measurements of a run. A table reads and adds those of one column, and [#in] leads to the
-/// other columns. [Report] prints them.
+/// The measurements of a run. A table reads and adds the measurements of one column, and [#in]
+/// leads to the other columns. [Report] prints them.
 public final class Table {
   private final List<Sample> samples;
   private final Column column;
@@ -34,7 +34,7 @@ public final class Table {
     return new Table(samples, other, round);
   }
 
-  /// The same measurements, to which it adds those of another round.
+  /// The same measurements, to which it adds the measurements of another round.
   public Table inRound(int number) {
     return new Table(samples, column, number);
   }

@@ -219,7 +219,7 @@ public final class Application implements Workload {
     return queue;
   }
 
-  /// The CPU time of the lists would count as that of the calls, so the result has no count.
+  /// The CPU time of the lists would count as the time of the calls, so the result has no count.
   private Result besideList(Duration duration, Supplier<Call<?, ?>> calls)
       throws InterruptedException {
     try (var other = new RoundRobin(addresses)) {

@@ -21,7 +21,8 @@ public record WarmUp(Duration least, Duration most) {
   private static final Duration LAP = Duration.ofSeconds(10);
   private static final int MIN_LAPS = 3;
 
-  /// The rates are level if those of this many laps are hardly above those of the laps before.
+  /// The rates are level if the rates of this many laps are hardly above the rates of the laps
+  /// before.
   private static final int WINDOW = 6;
 
   private static final double RISE = 1.03;

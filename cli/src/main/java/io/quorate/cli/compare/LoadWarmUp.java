@@ -23,7 +23,7 @@ final class LoadWarmUp extends KVGrpc.KVImplBase {
 
   private LoadWarmUp() {}
 
-  /// @param each the duration of the puts, and that of the gets
+  /// @param each the duration of the puts, and the duration of the gets
   static void run(int clients, Duration each) throws IOException, InterruptedException {
     var server =
         NettyServerBuilder.forAddress(new InetSocketAddress(HOST, 0))

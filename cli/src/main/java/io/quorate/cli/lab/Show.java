@@ -12,7 +12,7 @@ import java.util.List;
 /// @param request what determines the run
 /// @param scenes the scenes that the user may choose; empty for a seed of the simulator
 /// @param view the protocol to show first, or `all`
-/// @param captions the title of each recording, if they are not those of their protocols
+/// @param captions the title of each recording, if they are not the names of their protocols
 /// @param delay the one-way delay between nodes in microseconds; 0 if it varies
 /// @param limit the length in microseconds to which the run can be extended; 0 if it cannot be
 ///   changed

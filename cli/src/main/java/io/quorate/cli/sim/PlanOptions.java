@@ -153,7 +153,7 @@ public final class PlanOptions {
 
   /// The options that give this plan.
   ///
-  /// @param left the faults to keep; null for those of `--keep`
+  /// @param left the faults to keep; null for the faults of `--keep`
   public String describe(Plan plan, @Nullable List<Integer> left) {
     var text =
         new StringBuilder(

@@ -37,7 +37,7 @@ public enum FeatureLevel {
   ACCOUNTS(12, "0.5.0"),
   /// Long leases keep their remaining time when the leader changes.
   LEASE_TICKS(13, "0.5.0"),
-  /// The terms of a restored group continue above those of the group that it replaces.
+  /// The terms of a restored group continue above the terms of the group that it replaces.
   CONTINUED_TERMS(14, "0.5.0"),
   /// A store applies further commands while it writes the changes of a large delete.
   BACKGROUND_DELETES(15, "0.5.0"),

@@ -1,8 +1,8 @@
 package io.quorate.node;
 
 /// Writes the checkpoints of all groups after a new journal segment has begun, and lets the journal
-/// delete older segments. A few groups at a time, because those of 1,000 groups at once would stop
-/// the node's loop.
+/// delete older segments. A few groups at a time, because the checkpoints of 1,000 groups at once
+/// would stop the node's loop.
 final class Checkpoints<R> {
   private static final int AT_ONCE = 16;
 

@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
 public enum Fitness {
   FIT,
 
-  /// Its journal or storage has not answered for seconds, although those of a quorum do.
+  /// Its journal or storage has not answered for seconds, although the disks of a quorum do.
   DISK_HANGS,
 
   /// It has stopped following, because its disk is full and its group can go on without it.

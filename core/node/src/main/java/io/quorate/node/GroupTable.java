@@ -49,7 +49,8 @@ public final class GroupTable<R> {
   /// The memory of messages that wait for their era.
   private static final long EARLY_BYTES = 8 << 20;
 
-  /// The undecided entries of all groups may take as much memory as those of this many full groups.
+  /// The undecided entries of all groups may take as much memory as the entries of this many full
+  /// groups.
   private static final int FULL_GROUPS = 4;
 
   /// If more groups are awake, they share the memory for decided entries of this many.

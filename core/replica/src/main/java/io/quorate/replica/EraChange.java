@@ -67,7 +67,7 @@ final class EraChange {
 
   // The first era of this start
 
-  /// Continues in the era of the journal, or in that of the state if it is later.
+  /// Continues in the era of the journal, or in the era of the state if it is later.
   void restore(JournalHistory history, StateMachine.Durable state) {
     var records = history.records();
     var ofState = state.metadata().isEmpty() ? era() : ReplicaMetadata.of(state).era();

@@ -35,7 +35,7 @@ record HangDetector(
   }
 
   /// When journal or storage will have been silent for this many election timeouts, and for much
-  /// longer than those of a quorum.
+  /// longer than the disks of a quorum.
   long deadline(int timeouts) {
     long usual = deadline();
     if (usual == Long.MAX_VALUE || replica.era().voters().size() == 1) {

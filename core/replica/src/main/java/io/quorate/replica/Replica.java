@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
 
 /// One replica of one group. Steps the era's consensus machine, journals its records, sends its
 /// messages once their records are durable, applies decided entries, and catches up when the
-/// machine is left behind. A decided stop-sign replaces the machine by that of the next era.
+/// machine is left behind. A decided stop-sign replaces the machine by the machine of the next era.
 ///
 /// Belongs to one loop, which calls [#step], then flushes the journal, then calls [#onDurable] as
 /// frames become durable, then [#apply]. All other methods only queue.

@@ -5,9 +5,10 @@ import io.quorate.replica.ports.Liveness;
 import java.util.List;
 
 /// How a replica acts if the disks of its group are slow. Slow service beats none, so a disk hangs
-/// only in comparison with those of a quorum, and an election waits for the flushes that it needs.
+/// only in comparison with the disks of a quorum, and an election waits for the flushes that it
+/// needs.
 final class SlowDisks {
-  /// A disk hangs only if it takes this many times as long as those of a quorum.
+  /// A disk hangs only if it takes this many times as long as the disks of a quorum.
   private static final int SLOWER_THAN_OTHERS = 3;
 
   /// The flushes that an election needs in a row. Each may wait for an earlier one.

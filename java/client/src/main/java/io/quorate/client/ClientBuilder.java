@@ -133,7 +133,7 @@ public final class ClientBuilder {
   }
 
   /// Lets the client follow changes of members. It lists them every five seconds, and soon after an
-  /// endpoint has failed. It adds the client URLs of voters to its endpoints, and drops those of
+  /// endpoint has failed. It adds the client URLs of voters to its endpoints, and drops the URLs of
   /// members that have left. Watches, leases and locks continue at other nodes.
   ///
   /// This is off by default, because the advertised URLs may be out of the client's reach. An

@@ -42,7 +42,7 @@ public interface Codec<T> {
     T read(DataInputStream in) throws IOException;
   }
 
-  /// Returns a codec of two functions, such as those of a JSON library.
+  /// Returns a codec of two functions, such as the functions of a JSON library.
   static <T> Codec<T> of(Function<T, byte[]> encoder, Function<byte[], T> decoder) {
     return new Codec<>() {
       @Override

@@ -49,7 +49,8 @@ public final class Consistency {
     return EVENTUAL;
   }
 
-  /// This level, and in addition the read sees a revision, such as that of another client's write.
+  /// This level, and in addition the read sees a revision, such as the revision of another client's
+  /// write.
   public Consistency atLeast(long revision) {
     if (revision < 0) {
       throw new IllegalArgumentException("the revision must not be negative: " + revision);

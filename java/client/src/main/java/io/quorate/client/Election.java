@@ -26,7 +26,7 @@ public final class Election {
   /// The leader of an election.
   ///
   /// @param value what the leader said about itself, such as its address
-  /// @param token its fencing token, larger than that of each earlier leader
+  /// @param token its fencing token, larger than the token of each earlier leader
   public record Leader(String value, long token) {}
 
   public String name() {

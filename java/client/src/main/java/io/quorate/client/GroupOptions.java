@@ -26,7 +26,7 @@ public final class GroupOptions {
 
   /// The size from which the group refuses puts.
   ///
-  /// @param bytes negative for no quota; 0 for that of each node's flags
+  /// @param bytes negative for no quota; 0 for the quota of each node's flags
   public GroupOptions quota(long bytes) {
     return new GroupOptions(settings.toBuilder().setQuotaBytes(bytes));
   }

@@ -43,7 +43,7 @@ public final class Groups {
   /// Creates a group with an owner or limits. Refused with `FAILED_PRECONDITION` if the user cannot
   /// be an owner.
   ///
-  /// @param protocol empty for that of the group `default`
+  /// @param protocol empty for the protocol of the group `default`
   public void create(String name, String protocol, GroupOptions options) {
     var response = calls.write(GroupsGrpc.getCreateMethod(), creation(name, protocol, options));
     if (!response.getHasSettings()) {

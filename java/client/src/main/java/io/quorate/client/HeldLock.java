@@ -19,7 +19,7 @@ public final class HeldLock implements AutoCloseable {
   private final LockListener listener;
   private final Events events = new Events();
 
-  /// A slow listener of another event must not delay that of the loss.
+  /// A slow listener of another event must not delay the report of the loss.
   private final ListenerQueue lossCalls;
 
   private final ListenerQueue otherCalls;
@@ -86,7 +86,7 @@ public final class HeldLock implements AutoCloseable {
     return returned;
   }
 
-  /// The fencing token. It is larger than that of each earlier holder.
+  /// The fencing token. It is larger than the token of each earlier holder.
   public long token() {
     return hold.token();
   }

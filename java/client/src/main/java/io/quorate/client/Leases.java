@@ -13,7 +13,7 @@ import java.time.Duration;
 import java.util.List;
 
 /// Leases. The keys attached to a lease are deleted when it expires or is revoked. Calls fail like
-/// those of [QuorateClient].
+/// the calls of [QuorateClient].
 public final class Leases {
   private final Calls calls;
 

@@ -15,8 +15,8 @@ import io.quorate.api.quorate.SaveBackupRequest;
 import java.io.IOException;
 import java.util.List;
 
-/// Operators' tasks. Calls fail like those of [QuorateClient]. Hashes and snapshots are those of
-/// the node that answers; choose it with [QuorateClient#only].
+/// Operators' tasks. Calls fail like the calls of [QuorateClient]. Hashes and snapshots are taken
+/// from the node that answers; choose it with [QuorateClient#only].
 public final class Maintenance {
 
   private final Calls calls;
@@ -35,7 +35,7 @@ public final class Maintenance {
     return calls.write(KVGrpc.getCompactMethod(), request).getHeader().getRevision();
   }
 
-  /// Returns the alarms that are raised in this client's group. [Groups#list] has those of all
+  /// Returns the alarms that are raised in this client's group. [Groups#list] has the alarms of all
   /// groups.
   public List<Alarm> alarms() {
     var request = AlarmRequest.newBuilder().setAction(AlarmRequest.AlarmAction.GET).build();

@@ -18,7 +18,7 @@ import io.quorate.client.core.CallError;
 import io.quorate.client.core.Promise;
 import java.util.List;
 
-/// Changes the members of a running cluster. Calls fail like those of [QuorateClient]. A change
+/// Changes the members of a running cluster. Calls fail like the calls of [QuorateClient]. A change
 /// that would lose the quorum is refused, and the message says why and what to do.
 ///
 /// Nodes before version 0.3.0 refuse all changes with `UNIMPLEMENTED`. An etcd server lacks only

@@ -181,7 +181,7 @@ final class Wire {
     return result(response, response.getHeader().getRevision());
   }
 
-  /// @param revision that of the outermost transaction, because nested ones report none
+  /// @param revision the revision of the outermost transaction, because nested ones report none
   private static TransactionResult result(TxnResponse response, long revision) {
     return new TransactionResult(
         response.getSucceeded(),

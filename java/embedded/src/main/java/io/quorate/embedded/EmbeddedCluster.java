@@ -155,8 +155,8 @@ public final class EmbeddedCluster implements AutoCloseable {
     return client().build();
   }
 
-  /// Returns the settings of a client that calls the nodes without gRPC and TLS, as that of an
-  /// [EmbeddedNode] does. On Java 17 to 24, it is the same as [#client()].
+  /// Returns the settings of a client that calls the nodes without gRPC and TLS, as the client of
+  /// an [EmbeddedNode] does. On Java 17 to 24, it is the same as [#client()].
   public ClientBuilder inProcessClient() {
     return client().inProcess(nodes::port);
   }

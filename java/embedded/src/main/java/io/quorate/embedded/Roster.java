@@ -27,7 +27,7 @@ final class Roster {
   private final boolean usesTls;
   private int lastNumber;
 
-  /// Reads the nodes of a directory, or chooses those of a new cluster.
+  /// Reads the nodes of a directory, or chooses the nodes of a new cluster.
   ///
   /// @param size for a kept cluster, its first or its present number of nodes
   Roster(Path directory, int size, boolean usesTls) throws IOException {

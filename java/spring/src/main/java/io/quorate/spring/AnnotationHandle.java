@@ -13,7 +13,7 @@ final class AnnotationHandle extends CacheHandle {
   private final ResolvableType type;
   private volatile @Nullable CacheLookup<ValueWrapper> miss;
 
-  /// @param type that of the values which the method returns
+  /// @param type the type of the values which the method returns
   AnnotationHandle(
       SharedCache<ValueWrapper> cache,
       AsyncClient threads,

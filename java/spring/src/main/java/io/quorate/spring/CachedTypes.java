@@ -99,7 +99,7 @@ final class CachedTypes implements BeanPostProcessor {
     }
   }
 
-  /// The methods of a JDK proxy have no generic types. Those of its interfaces have.
+  /// The methods of a JDK proxy have no generic types. The methods of its interfaces have.
   private static Method declaration(Class<?> bean, Method method) {
     if (Proxy.isProxyClass(bean)) {
       for (var each : bean.getInterfaces()) {

@@ -8,8 +8,8 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.springframework.util.ClassUtils;
 
-/// Converts values with Jackson 2 or 3. It has a mapper of its own, because that of the application
-/// may leave out fields, or accept class names in its input.
+/// Converts values with Jackson 2 or 3. It has a mapper of its own, because the mapper of the
+/// application may leave out fields, or accept class names in its input.
 interface Json {
   byte[] write(Object value, Type type);
 

@@ -93,7 +93,7 @@ final class ValueComparison {
     return Shapes.isOfJdk(value.getClass());
   }
 
-  /// Builders and atomic numbers have no `equals`, and that of a URL asks DNS.
+  /// Builders and atomic numbers have no `equals`, and the `equals` of a URL asks DNS.
   private static boolean areEqual(Object value, Object copy) {
     return (value instanceof CharSequence || value instanceof Number || value instanceof URL)
         ? value.toString().equals(copy.toString())

@@ -13,7 +13,8 @@ import org.jspecify.annotations.Nullable;
 
 /// Runs a [Machine] on a simulated cluster, in virtual time. Nodes and programs crash, pause and
 /// lose messages, while three copies apply random commands and load snapshots. All their answers
-/// and reads must equal those of one machine that applies the same commands without a snapshot.
+/// and reads must equal the answers of one machine that applies the same commands without a
+/// snapshot.
 ///
 /// ```java
 /// @Test
@@ -111,8 +112,8 @@ public final class MachineSimulation<M extends Machine<C, A>, C, A extends @Null
     new Trial<>(type, start, commands, reads, System.out).run(first, count);
   }
 
-  /// Runs one seed, such as that of a failure. A deterministic machine gets the same commands and
-  /// faults each time.
+  /// Runs one seed, such as the seed of a failure. A deterministic machine gets the same commands
+  /// and faults each time.
   public void replay(long seed) {
     runSeeds(seed, 1);
   }

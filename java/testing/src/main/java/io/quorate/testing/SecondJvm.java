@@ -115,7 +115,7 @@ final class SecondJvm {
     return Optional.empty();
   }
 
-  /// Searches the machine's class, and those of the callers.
+  /// Searches the machine's class, and the classes of the callers.
   private static Optional<Field> fieldWith(MachineType<?, ?, ?> type, Class<?> machineClass) {
     var classes = new ArrayList<Class<?>>(List.of(machineClass, machineClass.getNestHost()));
     StackWalker.getInstance(StackWalker.Option.RETAIN_CLASS_REFERENCE)

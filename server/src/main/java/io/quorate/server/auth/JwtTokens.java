@@ -40,7 +40,7 @@ final class JwtTokens implements AuthPorts.SignedTokens {
   /// Only the loop uses it. The token that was unused for longest comes first.
   private final LinkedHashMap<String, Verified> verified = new LinkedHashMap<>(16, 0.75f, true);
 
-  /// @param options those of `--auth-token`, by name
+  /// @param options the options of `--auth-token`, by name
   /// @throws UsageException if they or their files are not valid
   JwtTokens(Map<String, String> options) {
     for (var name : options.keySet()) {

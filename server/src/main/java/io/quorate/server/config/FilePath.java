@@ -12,7 +12,7 @@ public final class FilePath {
   private static final Pattern UNEXPANDED =
       Pattern.compile("(?s)~.*|\\$[A-Za-z_{(].*|(?!\\./).*(\\$\\{|\\$\\(|\\$[A-Z_]+\\b).*");
 
-  /// Marks that a shell would have removed, and those of word processors.
+  /// Marks that a shell would have removed, and the marks of word processors.
   private static final Pattern QUOTED = Pattern.compile("(?s)[\"'\u2018-\u201f\u00ab\u00bb].*");
 
   private static final String URL = "file:";

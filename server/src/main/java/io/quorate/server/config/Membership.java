@@ -35,7 +35,7 @@ public record Membership(Members members, long self) {
   private static final int VERSION = 1;
   private static final int MOST_BYTES = 1 << 20;
 
-  /// The stored members, or those of the flags if the directory has none.
+  /// The stored members, or the members that the flags name if the directory has none.
   public static Membership of(ServerConfig config, Disk disk) {
     var configured = config.cluster().members();
     var identity = identityOrNull(disk);

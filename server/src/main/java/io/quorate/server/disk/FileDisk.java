@@ -35,7 +35,7 @@ public final class FileDisk implements Disk {
   private final Executor loop;
   private final FlushTimes times = new FlushTimes();
 
-  /// The files that are open, and those of [#expect].
+  /// The files that are open, and the files that [#expect] has named.
   private final ExpectedFiles expected = new ExpectedFiles();
 
   /// Opens a directory and locks it against other processes.

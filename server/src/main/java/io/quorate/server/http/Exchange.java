@@ -22,7 +22,7 @@ public interface Exchange {
     /// The connection holds this many bytes of an incomplete WebSocket frame.
     default void onIncompleteFrame(int bytes) {}
 
-    /// The body has ended. That of a WebSocket never ends.
+    /// The body has ended. The body of a WebSocket never ends.
     default void onEnd() {}
 
     /// The client has gone before the response was written.

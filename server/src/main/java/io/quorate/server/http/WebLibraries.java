@@ -11,7 +11,7 @@ import java.util.Set;
 public final class WebLibraries {
   private static final String WEBJARS = "/META-INF/resources/webjars/";
 
-  /// The versions are those of `server/pom.xml`.
+  /// The versions must match `server/pom.xml`.
   private static final Map<String, String> FILES =
       Map.of(
           "preact.js", "preact/10.26.4/dist/preact.module.js",

@@ -45,7 +45,7 @@ final class WebSocketExchange extends SimpleChannelInboundHandler<WebSocketFrame
   /// How long the client has to confirm the end.
   private static final long CLOSE_MILLIS = 500;
 
-  /// That of the HTTP handler, which stays in the pipeline behind this one.
+  /// The context of the HTTP handler, which stays in the pipeline behind this one.
   private final ChannelHandlerContext context;
 
   private final HttpRequest request;

@@ -34,8 +34,8 @@ public record ClusterSnapshot(Path path, boolean skipHashCheck, Progress progres
   private static final String SNAPSHOT = ".db";
 
   /// Chooses the file for the next group that is saved to a directory. If its name differs only in
-  /// case from that of an earlier group, the file gets a suffix, because many file systems ignore
-  /// case.
+  /// case from the name of an earlier group, the file gets a suffix, because many file systems
+  /// ignore case.
   public static Path newFile(Path directory, String group, Set<String> earlier) throws IOException {
     var suffixed = suffixedFile(directory, group);
     if (earlier.stream().anyMatch(group::equalsIgnoreCase)) {

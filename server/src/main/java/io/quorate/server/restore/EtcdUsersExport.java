@@ -31,7 +31,7 @@ final class EtcdUsersExport {
         .count();
   }
 
-  /// Sorts the names by their UTF-8, whose order differs from that of strings.
+  /// Sorts the names by their UTF-8, whose order differs from the order of strings.
   private static <T> void fill(
       BoltWriter.Tree bucket,
       List<T> records,

@@ -208,7 +208,7 @@ public final class ForcedCluster {
     }
   }
 
-  /// The ids are random, because ids from the flags could be those of the old cluster.
+  /// The ids are random, because ids from the flags could be the ids of the old cluster.
   private Members newMembers(FileDisk disk, Identity old) {
     var stored = Membership.of(config, disk).members().nodes().get(old.node());
     var urls =

@@ -104,7 +104,7 @@ final class RocksEngine implements Engine {
   /// The keys whose files are rewritten. Null stands for an open end.
   private record Span(@Nullable Bytes from, @Nullable Bytes to) {}
 
-  /// @param sequence that of the last write before the request
+  /// @param sequence the sequence number of the last write before the request
   private record Request(long sequence, Consumer<Optional<String>> done) {}
 
   /// The spans that wait for their defragmentation.

@@ -30,7 +30,7 @@ public final class RocksEngines implements Engines, AutoCloseable {
   private final RocksSettings settings;
   private final StorageTimes times;
 
-  /// The engines that may still be open, including those of [#in].
+  /// The engines that may still be open, including the engines of [#in].
   private final Set<RocksEngine> opened;
 
   /// Engines with small limits, for work on the data of a node that is not running.

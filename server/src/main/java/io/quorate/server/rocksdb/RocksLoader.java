@@ -32,7 +32,7 @@ final class RocksLoader implements Engine.Loader {
   private @Nullable SstFileWriter file;
   private long fileBytes;
 
-  /// @param options those of the family. The loader closes them
+  /// @param options the options of the family. The loader closes them
   /// @param path where each file is until it is complete
   RocksLoader(
       RocksDB database,

@@ -14,7 +14,7 @@ import org.rocksdb.RocksIterator;
 import org.rocksdb.Slice;
 import org.rocksdb.Snapshot;
 
-/// Reads the newest state of a database or that of a snapshot.
+/// Reads the newest state of a database or the state of a snapshot.
 class RocksView implements EngineView {
   private final RocksEngine engine;
   private final @Nullable Snapshot snapshot;

@@ -13,7 +13,8 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 
 /// Serves clients in the node's own process, without a connection. Their calls reach the same
-/// handlers as those of gRPC, so they share rights, limits and counters. Any thread may call it.
+/// handlers as the calls of gRPC, so they share rights, limits and counters. Any thread may call
+/// it.
 public final class DirectPort {
   /// Receives the node's side of a call, mostly on the node loop. It must not block.
   public interface Listener {

@@ -103,7 +103,7 @@ public final class RpcCounters {
 
     /// Durations of calls.
     ///
-    /// @param ended whether to return those of successful or of failed calls
+    /// @param ended whether to return the figures of successful or of failed calls
     public DurationHistogram times(boolean ended) {
       return ended ? good : bad;
     }

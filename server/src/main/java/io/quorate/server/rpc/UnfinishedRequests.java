@@ -83,7 +83,7 @@ public final class UnfinishedRequests extends ServerStreamTracer.Factory {
 
     /// Sets how the call ends if its request is refused, or has been.
     ///
-    /// @param loop that of the call; runs a task after the current one
+    /// @param loop the loop of the call; runs a task after the current one
     public Share onRefusal(Executor loop, Consumer<RpcError> call) {
       synchronized (UnfinishedRequests.this) {
         refusal = () -> loop.execute(() -> call.accept(TOO_MANY));

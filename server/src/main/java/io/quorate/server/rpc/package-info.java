@@ -4,8 +4,9 @@
 /// that loop too, or on one of the [ClientLoops]. In that case, a [CrossingCall] links it to the
 /// handler.
 ///
-/// [UnfinishedRequests] limits the memory of requests that arrive, and `Unread` that of responses
-/// that clients have not read. Each may take a quarter of the maximum heap size, outside the heap.
+/// [UnfinishedRequests] limits the memory of requests that arrive, and `Unread` the memory of
+/// responses that clients have not read. Each may take a quarter of the maximum heap size, outside
+/// the heap.
 @NullMarked
 package io.quorate.server.rpc;
 

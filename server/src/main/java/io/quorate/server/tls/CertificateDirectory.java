@@ -132,7 +132,7 @@ public final class CertificateDirectory {
     }
   }
 
-  /// The end of a certificate's validity, which is not after that of the CA.
+  /// The end of a certificate's validity, which is not after the end of the CA's validity.
   public Instant limited(Instant end) {
     var last = issuer.ca().certificate().getNotAfter().toInstant();
     return end.isAfter(last) ? last : end;

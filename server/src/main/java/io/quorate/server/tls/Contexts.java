@@ -116,7 +116,7 @@ record Contexts(
     var own = Stream.concat(serving.stream(), separate.stream()).map(KeyAndChain::certificate);
     var provider = provider(config.engine(), side, own.toList(), trusted);
     var suites = CipherSuites.of(config.cipherSuites(), provider);
-    // Without a CA, a dialer relies on those of the JDK, unless all nodes sign for themselves.
+    // Without a CA, a dialer relies on the CAs of the JDK, unless all nodes sign for themselves.
     boolean verifies = !trusted.isEmpty() || (side.isForPeers() && !side.selfSigned());
     var check = verifies ? verifier(side, trusted, revoked) : null;
 
@@ -160,8 +160,8 @@ record Contexts(
   }
 
   /// A CA with a key that BoringSSL lacks suggests that the certificates of others have such keys.
-  /// A peer certificate without `digitalSignature` suggests that those of the other nodes lack it
-  /// too.
+  /// A peer certificate without `digitalSignature` suggests that the certificates of the other
+  /// nodes lack it too.
   private static SslProvider provider(
       TlsConfig.Engine engine,
       TlsConfig.Side side,

@@ -24,7 +24,7 @@ import java.util.Set;
 import java.util.function.Supplier;
 
 /// Checks the invariants that all protocols share, at every step and message of one era;
-/// `docs/internals/testing.md` lists them. Subclasses check those of one protocol.
+/// `docs/internals/testing.md` lists them. Subclasses check the invariants of one protocol.
 ///
 /// @param <F> the state that follows from a member's records
 public abstract class ConsensusChecker<F extends Fold<F>> {

@@ -53,7 +53,7 @@ final class GroupChecker implements Checker {
 
     long applied;
 
-    /// The index at which its state was last compared with that of others.
+    /// The index at which its state was last compared with the states of others.
     long compared;
 
     long term;

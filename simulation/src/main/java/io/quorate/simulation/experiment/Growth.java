@@ -62,7 +62,7 @@ public final class Growth {
 
   /// Starts a cluster, and waits until its replicas and leaders have come to rest.
   ///
-  /// @param replicas those of each group; 0 puts each group on all nodes
+  /// @param replicas the replicas of each group; 0 puts each group on all nodes
   public Growth(long seed, int nodes, Protocol protocol, int replicas) {
     var settings = World.Settings.ofProduction(nodes, protocol);
     cluster = new SimulatedCluster(seed, settings, SimulatedStores.ofProduction(), 0, Trace.NONE);

@@ -25,8 +25,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /// A key-value cluster in virtual time for experiments. It runs the real code of nodes with
-/// production limits and has no faults except those of the experiment. The same seed and experiment
-/// always give the same result.
+/// production limits and has no faults except the faults of the experiment. The same seed and
+/// experiment always give the same result.
 public final class Testbed extends NumberedCluster {
   /// The election timeout of all testbeds.
   public static final long ELECTION_TIMEOUT = Self.Timing.DEFAULT.electionNanos();
@@ -34,7 +34,7 @@ public final class Testbed extends NumberedCluster {
   private static final long MILLISECOND = 1_000_000;
   private static final long STEP = MILLISECOND / 10;
 
-  /// The totals of all nodes, or those of one.
+  /// The totals of all nodes, or of one node.
   ///
   /// @param messages number of messages to other nodes
   /// @param bytes size of their frames

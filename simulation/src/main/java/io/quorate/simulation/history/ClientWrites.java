@@ -28,7 +28,7 @@ public final class ClientWrites {
     writes.put(key, new Bounds(0, 0));
   }
 
-  /// @param versions those of all keys after the last write
+  /// @param versions the versions of all keys after the last write
   public void verify(Map<String, Long> versions) {
     writes.forEach((key, bounds) -> {
       long version = versions.getOrDefault(key, 0L);

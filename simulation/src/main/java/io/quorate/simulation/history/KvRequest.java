@@ -6,7 +6,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// A request: a transaction that executes the steps of `success` if all conditions hold, and
-/// otherwise those of `failure`. Simpler requests are transactions without conditions.
+/// otherwise the steps of `failure`. Simpler requests are transactions without conditions.
 ///
 /// @param consistency the consistency level; linearizable for requests that may write
 public record KvRequest(

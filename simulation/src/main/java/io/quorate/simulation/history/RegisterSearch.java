@@ -13,10 +13,10 @@ import java.util.TreeSet;
 /// Searches for a linearization of the operations on one register. It ignores revisions, so it is
 /// independent of [RevisionCheck].
 ///
-/// The algorithm is that of Wing and Gong ("Testing and verifying concurrent objects", 1993) with
-/// Lowe's memoization ("Testing for linearizability", 2017): each combination of completed
-/// operations and register value is explored once. Keys can be checked separately, because
-/// linearizability is local (Herlihy and Wing, 1990).
+/// The algorithm is by Wing and Gong ("Testing and verifying concurrent objects", 1993) with Lowe's
+/// memoization ("Testing for linearizability", 2017): each combination of completed operations and
+/// register value is explored once. Keys can be checked separately, because linearizability is
+/// local (Herlihy and Wing, 1990).
 ///
 /// Each value is written once, which reduces the search. An operation that only reads the current
 /// value comes next. A value is not replaced before every operation that read it. An operation of

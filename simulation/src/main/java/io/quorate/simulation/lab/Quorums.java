@@ -21,7 +21,7 @@ final class Quorums {
     final long term;
     final Set<Integer> supporters = new TreeSet<>();
 
-    /// The nodes that hold each undecided position, and that of `shown`.
+    /// The nodes that hold each undecided position, and the position of `shown`.
     final TreeMap<Long, Set<Integer>> holders = new TreeMap<>();
 
     /// The entry whose count was recorded last.

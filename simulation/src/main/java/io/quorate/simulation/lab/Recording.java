@@ -133,7 +133,7 @@ public record Recording(
   /// @param kind `lock`, or `phases` for fields that follow each other
   public record Board(long at, String kind, String title, List<Field> fields) {}
 
-  /// @param since the beginning of a time that runs out, such as that of a lease
+  /// @param since the beginning of a time that runs out, such as the time of a lease
   /// @param until its end; 0 if the field has no such time
   public record Field(String label, String text, Tone tone, long since, long until) {
     Field(String label, String text, Tone tone) {

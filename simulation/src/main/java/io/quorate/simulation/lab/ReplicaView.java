@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 
 /// The status of one replica and the end of its log, followed through the records that it journals.
 final class ReplicaView {
-  /// The number of entries that the page gets. It may hide those of the cluster itself.
+  /// The number of entries that the page gets. It may hide the entries of the cluster itself.
   private static final int SHOWN = 14;
 
   /// More are kept, because a truncation uncovers earlier ones.
@@ -90,7 +90,7 @@ final class ReplicaView {
     return leader != null && names.numberOf(leader) == node;
   }
 
-  /// Whether its next deadline is that of its election timer.
+  /// Whether its next deadline is the deadline of its election timer.
   boolean awaitsLeader() {
     return status.leadership().leader() == null
         ? words().waitsForTimer(status.role())

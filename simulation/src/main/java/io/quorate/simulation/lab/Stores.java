@@ -84,7 +84,7 @@ final class Stores {
     return contents.getOrDefault(new Replica(node, group), List.of());
   }
 
-  /// The keys that were written last, without those of locks, each as `key=value`.
+  /// The keys that were written last, without the keys of locks, each as `key=value`.
   List<String> pairs(int node, int group) {
     return keys(node, group).stream()
         .filter(key -> key.getLease() == 0)

@@ -82,7 +82,7 @@ final class TransactionScript {
                 + " decides. Each step is an entry in a replicated log. Both groups now say a=1.");
   }
 
-  /// The coordinator's leader dies before the decision of T1, and after that of T2.
+  /// The coordinator's leader dies before the decision of T1, and after the decision of T2.
   void withCrashes() {
     var clients = stage.clients;
     begin()

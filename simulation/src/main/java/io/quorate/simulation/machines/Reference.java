@@ -15,7 +15,7 @@ public final class Reference<M extends Machine<C, A>, C, A extends @Nullable Obj
   /// A copy has observed something else than the reference.
   public record Difference(Observation observed, String expected) {}
 
-  /// @param version that of the new machine
+  /// @param version the version of the new machine
   public Reference(MachineType<M, C, A> type, int version) {
     this.type = type;
     this.machine = type.create();

@@ -89,7 +89,7 @@ final class RaftElections {
   }
 
   /// R12 relies on this: a voter grants no vote within the lease duration after a message from its
-  /// leader, unless that leader transfers leadership. The duration is that of the fastest clock
+  /// leader, unless that leader transfers leadership. The duration is measured by the fastest clock
   /// that the era allows.
   void checkLeasedVoters(Member<RaftFold> member, List<Emission> emissions) {
     var options = members.era().options();

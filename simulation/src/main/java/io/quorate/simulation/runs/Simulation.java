@@ -158,8 +158,8 @@ public final class Simulation {
     }
   }
 
-  /// All faults that a plan draws, including omitted ones. Those of [BorderFaults] are not drawn in
-  /// advance, so they cannot be omitted.
+  /// All faults that a plan draws, including omitted ones. The faults of [BorderFaults] are not
+  /// drawn in advance, so they cannot be omitted.
   public static List<String> faults(Plan plan) {
     return new Simulation(plan, Trace.NONE, Checks.ALL, null)
         .faults.stream().map(Planned::toString).toList();

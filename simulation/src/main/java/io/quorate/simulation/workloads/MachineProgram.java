@@ -54,7 +54,7 @@ final class MachineProgram<M extends Machine<C, A>, C, A extends @Nullable Objec
 
   private long seen;
 
-  /// @param version that of its code
+  /// @param version the version of its code
   MachineProgram(
       MachineWorkload<M, C, A> workload,
       SimulatedCluster cluster,

@@ -88,7 +88,7 @@ public final class ZabChecker extends ConsensusChecker<ZabFold> {
     zabCoverage.onSend(member, message);
   }
 
-  /// C8: the epochs in each message are those of the sender's records.
+  /// C8: the epochs in each message are the epochs of the sender's records.
   private static void checkEpoch(Member<ZabFold> member, ZabMessage message) {
     var records = member.memory();
     boolean does =

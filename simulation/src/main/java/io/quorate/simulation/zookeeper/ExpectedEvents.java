@@ -61,7 +61,7 @@ final class ExpectedEvents {
 
   /// A reply has set a watch.
   ///
-  /// @param zxid that of the read; [Long#MAX_VALUE] if it is not known
+  /// @param zxid the zxid of the read; [Long#MAX_VALUE] if it is not known
   void add(Kind kind, String path, long zxid) {
     if (watches.stream().noneMatch(each -> each.kind == kind && each.path.equals(path))) {
       watches.add(new Watch(kind, path, positionAfter(zxid)));

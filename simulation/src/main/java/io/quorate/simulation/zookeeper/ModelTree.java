@@ -66,7 +66,7 @@ final class ModelTree {
 
   final long zxid;
 
-  /// Those of the write that has made this tree.
+  /// The events of the write that has made this tree.
   final List<Event> events = new ArrayList<>(0);
 
   private final TreeMap<String, Node> nodes;

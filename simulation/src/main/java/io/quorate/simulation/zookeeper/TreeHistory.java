@@ -92,7 +92,7 @@ public final class TreeHistory {
         });
   }
 
-  /// Later commands are not checked, such as those of a recovery.
+  /// Later commands are not checked, such as the commands of a recovery.
   public void end() {
     isOver = true;
   }

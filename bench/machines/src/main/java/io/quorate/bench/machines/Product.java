@@ -14,7 +14,7 @@ enum Product {
     this.label = label;
   }
 
-  /// @param protocol that of Quorate's group
+  /// @param protocol the protocol of Quorate's group
   Counter start(Place place, String protocol) throws IOException {
     return switch (this) {
       case QUORATE -> new QuorateCounter(place, protocol);

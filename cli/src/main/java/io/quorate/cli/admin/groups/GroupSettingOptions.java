@@ -125,7 +125,7 @@ public final class GroupSettingOptions {
     }
   }
 
-  /// @param voters the group's number of voters; 0 if it has those of `default`
+  /// @param voters the group's number of voters; 0 if it has the voters of `default`
   /// @param ofNodes the zone of each node
   /// @param wantsDefault whether the command has asked for the voters of `default`
   static List<String> zoneWarnings(

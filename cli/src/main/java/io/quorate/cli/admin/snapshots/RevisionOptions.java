@@ -3,7 +3,7 @@ package io.quorate.cli.admin.snapshots;
 import io.quorate.server.config.UsageException;
 import picocli.CommandLine.Option;
 
-/// The options that change the revisions of restored data, as those of etcdutl do.
+/// The options that change the revisions of restored data, as the options of etcdutl do.
 public final class RevisionOptions {
   @Option(
       names = "--bump-revision",

@@ -74,7 +74,7 @@ final class Epochs {
     return leader.equals(acceptedFrom);
   }
 
-  /// Sets the currentEpoch: the history is now that of the epoch's leader, and is already
+  /// Sets the currentEpoch: the history is now the history of the epoch's leader, and is already
   /// journaled.
   void enter(long epoch) {
     require(epoch == accepted, "synchronized in epoch %d, but accepted %d", epoch, accepted);

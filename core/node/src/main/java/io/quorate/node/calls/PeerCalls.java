@@ -27,7 +27,7 @@ public final class PeerCalls {
     /// Rises with each start of this node.
     long incarnation();
 
-    /// That of another node; empty if it is down, or if its version takes no calls.
+    /// The incarnation of another node; empty if it is down, or if its version takes no calls.
     OptionalLong incarnationOf(long node);
 
     /// See [io.quorate.consensus.Links#underWayNanos].

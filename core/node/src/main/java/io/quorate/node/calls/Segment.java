@@ -12,7 +12,7 @@ import io.quorate.base.WireWriter;
 /// @param received the number of pieces that the sender has received in order
 public record Segment(
     ConnectionId connection, boolean isFromCaller, long received, Content content) {
-  /// @param number higher than that of all earlier connections of the calling node
+  /// @param number higher than the numbers of all earlier connections of the calling node
   /// @param calleeIncarnation the life of the called node for which the connection is meant
   public record ConnectionId(long number, long calleeIncarnation) {}
 

@@ -9,8 +9,8 @@ import org.jspecify.annotations.Nullable;
 /// Keeps an empty founder from serving a second cluster in the place of a lost member.
 ///
 /// The nodes that know an address keep connecting to it, so their hellos are the sign of a running
-/// cluster. Its id need not be that of the flags: it may have been forced or restored, or the node
-/// may have moved.
+/// cluster. Its id need not be the id of the flags: it may have been forced or restored, or the
+/// node may have moved.
 public final class FoundingGuard {
   /// This empty file says that the node has founded a cluster where another one expects a member.
   /// It keeps the node out of service, also after a restart.

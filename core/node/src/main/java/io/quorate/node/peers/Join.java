@@ -58,7 +58,7 @@ public record Join(String name, List<String> peerUrls, DiskId disk, long underst
             return new Join(in.string(), in.strings(), DiskId.CODEC.read(in), in.count());
           });
 
-  /// The kinds differ from those of [Hello.Answer], with which an earlier version refuses the
+  /// The kinds differ from the kinds of [Hello.Answer], with which an earlier version refuses the
   /// request.
   public static final Codec<Answer> ANSWER_CODEC =
       new Codec<>() {

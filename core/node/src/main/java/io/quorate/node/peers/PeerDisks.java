@@ -118,7 +118,7 @@ public final class PeerDisks {
     out.u64(random);
     written.end();
     // Durable before the first hello. Otherwise a crash could erase a start that others have seen,
-    // and they would take the next start for that of an older copy.
+    // and they would take the next start for the start of an older copy.
     written.force();
   }
 

@@ -55,7 +55,7 @@ public final class Peers {
     this.ownName = own.name();
   }
 
-  /// This node has joined a cluster, whose ids replace those of the flags.
+  /// This node has joined a cluster, whose ids replace the ids of the flags.
   public void become(long id, Members joined) {
     self = id;
     first = withSelf(joined.cluster(), joined.nodes().values());

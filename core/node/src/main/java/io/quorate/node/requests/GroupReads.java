@@ -13,8 +13,8 @@ import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
 
-/// Carries the requests for read indexes between a group's nodes: it sends those of this node, and
-/// passes all that arrive to the replica.
+/// Carries the requests for read indexes between a group's nodes: it sends the requests of this
+/// node, and passes all that arrive to the replica.
 public final class GroupReads implements ReadRoute.Owner {
   /// Open barriers; further ones of other nodes are dropped, as if the network had lost them.
   private static final int MAX_BARRIERS = 10_000;

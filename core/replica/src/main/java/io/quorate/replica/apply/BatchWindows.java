@@ -35,14 +35,14 @@ final class BatchWindows {
 
   private final Map<ReplicaId, Window> windows = new TreeMap<>();
 
-  /// Those of a stored state.
+  /// The windows of a stored state.
   static BatchWindows of(StateMachine.Durable state) {
     return state.metadata().isEmpty() ? new BatchWindows() : ReplicaMetadata.of(state).windows();
   }
 
   /// The batch that takes effect with an entry; null if there is none.
   ///
-  /// @param era that of the entry. A batch from outside of it may have taken effect before its
+  /// @param era the era of the entry. A batch from outside of it may have taken effect before its
   ///   window was dropped
   Payload.@Nullable Batch effectOf(Entry entry, Era era) {
     return entry.payload() instanceof Payload.Batch batch

@@ -57,7 +57,7 @@ public final class TailReplay {
 
   /// Applies the entries that the state lacks, each batch once. One run must end before the next.
   ///
-  /// @param era that of all these entries
+  /// @param era the era of all these entries
   public void run(List<Entry> entries, Era era, Runnable then) {
     var left = new ArrayDeque<>(entries);
     left.removeIf(entry -> entry.index() <= applied.index());

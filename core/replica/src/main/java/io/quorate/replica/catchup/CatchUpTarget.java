@@ -32,7 +32,7 @@ public interface CatchUpTarget extends ReplicaMessage.Sender {
 
   void onImage(ImageEvent event);
 
-  /// Whether its image goes before those of other groups.
+  /// Whether its image goes before the images of other groups.
   boolean isUrgent();
 
   /// @param entries the entries after the last one that this replica has

@@ -137,7 +137,7 @@ public final class ImageLimits {
 
   /// The space that arriving images may take, if one of them has this size. A new replica keeps
   /// well out of the reserve. An image that replaces more than it takes may use the reserve, and so
-  /// may that of a full replica which its group needs.
+  /// may the image of a full replica which its group needs.
   private long roomFor(long bytes, Present present) {
     if (present.bytes < 0) {
       return space.roomBytes();

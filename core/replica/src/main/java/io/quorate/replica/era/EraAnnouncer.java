@@ -44,7 +44,7 @@ public final class EraAnnouncer {
     }
   }
 
-  /// Tells the members of the era, and those of the one before.
+  /// Tells the members of the era, and the members of the one before.
   public void tellAll(Era before) {
     var members = new TreeSet<>(before.members());
     members.addAll(replica.era().members());

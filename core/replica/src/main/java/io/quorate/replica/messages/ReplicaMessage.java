@@ -52,7 +52,7 @@ public sealed interface ReplicaMessage {
 
   /// The leader sleeps, and the receiver may do so too if it holds the same.
   ///
-  /// @param term that of the leader, as clients see it
+  /// @param term the term of the leader, as clients see it
   record Sleep(long era, long term, long decided) implements ReplicaMessage {}
 
   /// Tells the sender's era, so all earlier ones have ended. A receiver in an earlier era catches

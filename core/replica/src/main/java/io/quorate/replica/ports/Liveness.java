@@ -6,8 +6,8 @@ public interface Liveness {
   /// Whether a node has been silent for an election timeout. It may have ended, hang or be cut off.
   boolean isDown(long node);
 
-  /// Whether the replicas on a node stay asleep while another node is down. Those of version 0.2.0
-  /// wake up, and would miss the heartbeats of a sleeping leader.
+  /// Whether the replicas on a node stay asleep while another node is down. The replicas of version
+  /// 0.2.0 wake up, and would miss the heartbeats of a sleeping leader.
   boolean sleepsThroughOutages(long node);
 
   /// Whether a link to a node is open, and the node is not down.

@@ -73,8 +73,8 @@ public interface StateMachine<R> extends AutoCloseable {
   @Nullable R apply(Bytes command, boolean responseNeeded);
 
   /// An entry was applied completely, with or without commands. From now on the state may be
-  /// written as that of `point`, together with the metadata that `kept` returns at that time and
-  /// the number of commands applied since.
+  /// written as the state of `point`, together with the metadata that `kept` returns at that time
+  /// and the number of commands applied since.
   void onEntryApplied(Point point, Supplier<Bytes> metadata);
 
   /// Whether all applied changes were written to the storage, durably or not. If not, [#flush] is

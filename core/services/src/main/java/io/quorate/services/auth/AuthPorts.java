@@ -39,7 +39,7 @@ public record AuthPorts(
 
   /// What a signed token says.
   ///
-  /// @param revision that of the policy at the time of the login
+  /// @param revision the revision of the policy at the time of the login
   public record Claims(String user, long revision) {}
 
   /// One line of the audit log. It has no value, password or token.

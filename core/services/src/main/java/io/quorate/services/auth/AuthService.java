@@ -129,7 +129,7 @@ final class AuthService {
   private final AuthPorts.Passwords passwords;
   private final PasswordQueue queue;
 
-  /// @param served that of the group `default`
+  /// @param served the group `default`
   AuthService(
       ServedGroup served,
       MinPolicyVersions minVersions,

@@ -41,7 +41,7 @@ public final class Authorizer {
 
   /// Also offers etcd's `Auth`.
   ///
-  /// @param served that of the group `default`
+  /// @param served the group `default`
   public Authorizer(
       ServedGroup served, MinPolicyVersions minVersions, AuthPorts ports, int maxTxnOps) {
     this.node = served.node();

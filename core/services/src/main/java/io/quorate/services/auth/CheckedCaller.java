@@ -271,7 +271,7 @@ final class CheckedCaller implements Caller {
     return user != null && user.isOwner();
   }
 
-  /// Sets the name. The errors are those of etcd-A7.
+  /// Sets the name. The errors follow etcd-A7.
   private @Nullable Failure checkCertificate(Policy policy, Demand demand) {
     var commonName = credentials.commonName();
     if (commonName == null) {

@@ -27,7 +27,7 @@ final class LoginService {
   private final AuthPorts ports;
   private final PasswordQueue queue;
 
-  /// @param served that of the group `default`
+  /// @param served the group `default`
   LoginService(ServedGroup served, Logins logins, AuthPorts ports, PasswordQueue queue) {
     this.served = served;
     this.logins = logins;
@@ -85,7 +85,7 @@ final class LoginService {
     }
   }
 
-  /// An owner gets no term, because its client compares it with those of its home.
+  /// An owner gets no term, because its client compares it with the terms of its home.
   private void answer(User user, String token, Rpc.Reply reply) {
     var header = served.header(served.store().revision()).toBuilder();
     if (user.home() != User.NO_HOME) {

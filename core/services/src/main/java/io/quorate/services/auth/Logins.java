@@ -39,7 +39,7 @@ final class Logins {
   /// The hashes of the tokens that this node is extending.
   private final Set<Bytes> extending = new TreeSet<>();
 
-  /// @param served that of the group `default`
+  /// @param served the group `default`
   Logins(ServedGroup served, AuthPorts ports) {
     this.node = served.node();
     this.served = served;

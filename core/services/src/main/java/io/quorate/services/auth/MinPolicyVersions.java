@@ -45,7 +45,7 @@ public final class MinPolicyVersions {
   private long seenVersion;
   private boolean isPlanned;
 
-  /// @param ofDefault that of the group `default`
+  /// @param ofDefault the group `default`
   public MinPolicyVersions(ServedGroup ofDefault, GroupRegistry groups, Participants participants) {
     this.participants = participants;
     this.node = ofDefault.node();

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 
 /// Runs slow hashes off the loop, one at a time. The addresses of the callers take turns, so a
 /// flood of logins from one address delays others by only one hash each. The logins of a group's
-/// owner count as those of another address, because owners often share a host or a gateway.
+/// owner count as the logins of another address, because owners often share a host or a gateway.
 ///
 /// If many jobs of an address wait, the newest runs first. The callers of the oldest are about to
 /// give up, so nobody would get an answer in time.

@@ -67,7 +67,7 @@ final class ConsistentCut {
   private Runnable resume = () -> {};
   private boolean isOver;
 
-  /// @param then takes the parts, with that of `default` first, and has to close them
+  /// @param then takes the parts, with the part of `default` first, and has to close them
   /// @param failed takes the reason if there is no cut
   ConsistentCut(
       ServedGroup ofDefault,

@@ -59,7 +59,7 @@ public final class RestoreService {
   private final ServedGroup served;
   private final GroupRegistry groups;
 
-  /// @param served that of the group `default`
+  /// @param served the group `default`
   public RestoreService(ServedGroup served, GroupRegistry groups) {
     this.served = served;
     this.groups = groups;

@@ -53,7 +53,7 @@ public final class LastTransactions {
     this.lost = lost;
   }
 
-  /// @param transactions those of the surviving replica
+  /// @param transactions the transactions of the surviving replica
   /// @param then takes the writes of the prepared transactions that are committed
   public void end(
       Transactions transactions, Consumer<List<Request.Txn>> then, Consumer<RpcError> failed) {
@@ -79,7 +79,7 @@ public final class LastTransactions {
   }
 
   /// A participant without a quorum needs the decision for its own recovery. A coordinator's name
-  /// comes before those of its participants, so two groups never wait for each other.
+  /// comes before the names of its participants, so two groups never wait for each other.
   private void deliver(Committed decision, PreparedGroup prepared, Runnable done) {
     int number = prepared.group();
     if (lost.apply(number) != null) {

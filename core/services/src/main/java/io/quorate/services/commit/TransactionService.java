@@ -75,7 +75,7 @@ public final class TransactionService {
   private final TransactionLatencies latencies;
   private final EtcdServices.Settings settings;
 
-  /// @param served that of the group `default`
+  /// @param served the group `default`
   public TransactionService(
       ServedGroup served,
       GroupRegistry groups,

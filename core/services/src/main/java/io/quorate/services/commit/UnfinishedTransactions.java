@@ -54,7 +54,7 @@ public final class UnfinishedTransactions {
   private final GroupRegistry groups;
   private final Participants participants;
 
-  /// @param served that of the group `default`
+  /// @param served the group `default`
   public UnfinishedTransactions(
       ServedGroup served, GroupRegistry groups, Participants participants) {
     this.served = served;

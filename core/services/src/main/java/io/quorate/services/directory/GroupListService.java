@@ -40,7 +40,7 @@ public final class GroupListService {
   private final GroupRegistry groups;
   private final GroupLimits ofNode;
 
-  /// @param served that of the group `default`
+  /// @param served the group `default`
   /// @param ofNode the limits of groups that have none of their own
   public GroupListService(
       ServedGroup served, GroupRegistry groups, Forwarder forwarder, GroupLimits ofNode) {

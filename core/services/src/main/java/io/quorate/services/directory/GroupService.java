@@ -201,7 +201,7 @@ public final class GroupService {
         reply);
   }
 
-  /// @param setup that of the command
+  /// @param setup the setup of the command
   private void propose(
       Caller caller,
       Command command,

@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 public final class NewGroups {
   private final ServedGroup served;
 
-  /// @param served that of the group `default`
+  /// @param served the group `default`
   public NewGroups(ServedGroup served) {
     this.served = served;
   }
@@ -79,7 +79,7 @@ public final class NewGroups {
 
   /// The named voter leads without an election.
   ///
-  /// @param protocol empty for that of the group `default`, with the same options
+  /// @param protocol empty for the protocol of the group `default`, with the same options
   private Era firstEra(
       String protocol, Era own, List<ReplicaId> voters, List<ReplicaId> learners, Zoning zoning) {
     boolean isSame = protocol.isEmpty() || protocol.equals(own.protocol());

@@ -43,7 +43,7 @@ public final class OverviewService {
   /// The encoded [NodeActivity] of each node. Its process gives that answer.
   private final Survey<Bytes> activity;
 
-  /// @param served that of the group `default`
+  /// @param served the group `default`
   public OverviewService(ServedGroup served, LeaderHistory history, RecentWork work) {
     this.served = served;
     this.history = history;

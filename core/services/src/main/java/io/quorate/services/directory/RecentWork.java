@@ -52,7 +52,7 @@ public final class RecentWork {
 
   /// Joins the reports of all nodes.
   ///
-  /// @param names those of the groups that the caller may use
+  /// @param names the names of the groups that the caller may use
   OverviewResponse join(Map<Long, NodeProgress> byNode, Set<String> names, boolean withMoves) {
     var all = OverviewResponse.newBuilder();
     byNode.forEach((id, progress) -> {

@@ -102,11 +102,11 @@ public final class EtcdServices {
   /// What a running node offers to the clients of one group, except locks, elections and queues.
   /// Those are built on it, by `io.quorate.services.queue.QueueServices`.
   ///
-  /// @param name that of the group
+  /// @param name the name of the group
   /// @param hub sends the store's changes to watchers
-  /// @param watchMemory that of all watchers of the node
+  /// @param watchMemory the memory of all watchers of the node
   /// @param times records the latencies of reads
-  /// @param warnings gives those of the process, for the status
+  /// @param warnings gives the warnings of the process, for the status
   public static ServedGroup of(
       Node<Outcome> node,
       String name,

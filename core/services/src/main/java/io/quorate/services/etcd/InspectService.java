@@ -32,7 +32,7 @@ final class InspectService {
   private final String version;
   private final Supplier<List<String>> warnings;
 
-  /// @param warnings gives those of the process and of its disk
+  /// @param warnings gives the warnings of the process and of its disk
   InspectService(ServedGroup served, String version, Supplier<List<String>> warnings) {
     this.served = served;
     this.version = version;

@@ -76,7 +76,7 @@ final class WatchStream implements StreamRpc.Watchers, EventSink {
   /// Whether the next request is withheld because the client does not read.
   private boolean isPaused;
 
-  /// @param memory that of all watchers of the node
+  /// @param memory the memory of all watchers of the node
   /// @param ticks ticks per interval of progress notifications
   /// @param closed called when the stream has ended
   WatchStream(

@@ -19,7 +19,7 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// Serves one call that another node has forwarded, like that of a client.
+/// Serves one call that another node has forwarded, like the call of a client.
 public final class ForwardedServer implements Call.Receiver, Unread.Waiter {
   private static final RpcError OK = new RpcError(Code.OK, "");
 

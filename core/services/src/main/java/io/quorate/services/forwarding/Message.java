@@ -20,7 +20,7 @@ sealed interface Message {
   /// Begins a call.
   ///
   /// @param group the number of the group whose replica the call needs
-  /// @param request that of a unary method; empty for a stream
+  /// @param request the request of a unary method; empty for a stream
   record Open(String method, int group, Rpc.Metadata metadata, Bytes request) implements Message {}
 
   /// A request of a stream. Each follows a [Next].
@@ -60,7 +60,7 @@ sealed interface Message {
   /// Ends a call.
   ///
   /// @param status with the code `OK` for success
-  /// @param response that of a unary method; otherwise empty
+  /// @param response the response of a unary method; otherwise empty
   record End(RpcError status, SortedMap<String, String> metadata, Bytes response)
       implements Message {
     /// The encoding of an end, without the bytes of its response, which follow.

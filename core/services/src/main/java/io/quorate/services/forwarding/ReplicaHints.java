@@ -62,7 +62,7 @@ public final class ReplicaHints {
       var header = ResponseHeader.newBuilder();
       in.readMessage(header, ExtensionRegistryLite.getEmptyRegistry());
       voters.forEach(voter -> header.addAllReplicaUrls(clientUrlsOf(voter)));
-      // All these responses encode their header as that of a put does.
+      // All these responses encode their header as the response of a put does.
       var head = PutResponse.newBuilder().setHeader(header).build().toByteArray();
       int end = in.getTotalBytesRead();
       return new Response(Bytes.of(head), response.slice(end, response.length() - end));

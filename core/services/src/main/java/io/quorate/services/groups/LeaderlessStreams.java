@@ -35,7 +35,7 @@ public final class LeaderlessStreams {
   /// All open streams, also those that need no leader; null while one is being opened.
   private final Map<StreamRpc.Responses, StreamRpc.@Nullable Requests> all = new LinkedHashMap<>();
 
-  /// Those of them that read only this replica's present state.
+  /// The streams that read only this replica's present state.
   private final Set<StreamRpc.Responses> local = new LinkedHashSet<>();
 
   private final List<Consumer<RpcError>> endListeners = new ArrayList<>();

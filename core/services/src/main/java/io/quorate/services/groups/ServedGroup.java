@@ -212,7 +212,7 @@ public final class ServedGroup {
         .build();
   }
 
-  /// The group's number in headers. That of the default group is left out, as in etcd.
+  /// The group's number in headers. The number of the default group is left out, as in etcd.
   private int shownNumber() {
     return group().number() == Node.DEFAULT_GROUP ? 0 : group().number();
   }

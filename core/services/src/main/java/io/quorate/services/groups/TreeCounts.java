@@ -1,6 +1,6 @@
 package io.quorate.services.groups;
 
-/// The figures of a group that is a tree. Connections and watches are those of this replica.
+/// The figures of a group that is a tree. Connections and watches are counted for this replica.
 public final class TreeCounts {
   private long znodes;
   private long connections;

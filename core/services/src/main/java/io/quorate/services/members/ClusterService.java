@@ -52,7 +52,7 @@ final class ClusterService {
   private final int maxLearners;
   private final BooleanSupplier isRemoved;
 
-  /// @param served that of the group which the calls name; it only gives the headers
+  /// @param served the group which the calls name; it only gives the headers
   /// @param isRemoved whether another node has told this one that it is removed
   ClusterService(
       ServedGroup served,

@@ -51,7 +51,7 @@ public final class MemberServices {
   private boolean isRemoved;
   private boolean hadItsRole;
 
-  /// @param ofDefault that of the group `default`
+  /// @param ofDefault the group `default`
   /// @param groups gives the groups that the node serves
   /// @param info takes log lines about normal operation
   public MemberServices(

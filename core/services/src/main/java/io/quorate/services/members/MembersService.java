@@ -57,7 +57,7 @@ final class MembersService {
   private final JoinService joins;
   private final PlacerTask placer;
 
-  /// @param served that of the group `default`
+  /// @param served the group `default`
   MembersService(ServedGroup served, Planner planner, JoinService joins, PlacerTask placer) {
     this.placer = placer;
     this.served = served;

@@ -21,7 +21,7 @@ final class PlacementRequests implements Planner.Result {
   private final Consumer<String> info;
   private boolean isBusy;
 
-  /// @param store that of the group `default`
+  /// @param store the store of the group `default`
   /// @param zone empty for none
   PlacementRequests(
       Node<Outcome> node, ClusterView store, Planner planner, String zone, Consumer<String> info) {

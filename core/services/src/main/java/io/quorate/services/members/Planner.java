@@ -59,7 +59,7 @@ final class Planner {
   private final Reports reports;
   private final Set<Waiter> waiters = new LinkedHashSet<>();
 
-  /// @param served that of the group `default`
+  /// @param served the group `default`
   Planner(ServedGroup served, Reports reports) {
     this.node = served.node();
     this.served = served;
@@ -103,7 +103,8 @@ final class Planner {
     return PeerUrls.checkFree(urls, staying(), owner, node.members());
   }
 
-  /// The name of a node. A replacement has that of its predecessor until it has published its own.
+  /// The name of a node. A replacement has the name of its predecessor until it has published its
+  /// own.
   String nameOf(NodeEntry entry) {
     var seat = store.plan().seats().get(entry.id());
     var known = node.members().nodes().get(entry.id());

@@ -16,7 +16,7 @@ import java.util.ArrayList;
 
 /// `Members/Retire`: see [Retirement].
 ///
-/// @param served that of the group `default`
+/// @param served the group `default`
 record RetireService(ServedGroup served) {
   static final MethodTable<RetireService> METHODS =
       MethodTable.of(

@@ -38,7 +38,7 @@ final class SwitchService {
   private final ServedGroup served;
   private final Planner planner;
 
-  /// @param served that of the group `default`
+  /// @param served the group `default`
   SwitchService(ServedGroup served, Planner planner) {
     this.served = served;
     this.planner = planner;

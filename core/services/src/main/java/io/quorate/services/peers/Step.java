@@ -36,8 +36,8 @@ public sealed interface Step {
   /// Looks for prepares after a barrier. The answer has a byte for each: 1 if it is still held.
   record FindHeld(List<Decided> prepares) implements Step {}
 
-  /// Asks one replica of a coordinator for a decision, without a quorum. The answer is that of
-  /// [Settle], but 0 only means that this replica knows none.
+  /// Asks one replica of a coordinator for a decision, without a quorum. It answers like [Settle],
+  /// but 0 only means that this replica knows none.
   record Recall(TransactionId id, int participant) implements Step {}
 
   /// Asks for the open transactions of a group, after a barrier if the group has a leader.

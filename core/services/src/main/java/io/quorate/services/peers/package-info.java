@@ -1,4 +1,4 @@
-/// How the services of one node ask those of others.
+/// How the services of one node ask the services of others.
 ///
 /// - A [NodeMethod] is a call to one node. [NodeApi] declares all of them, with the codecs of their
 ///   messages. These formats must not change, because clusters upgrade node by node.

@@ -26,7 +26,7 @@ final class Disks {
   /// The size of the replicas that each node has yet to get.
   private final Map<Long, Long> coming = new TreeMap<>();
 
-  /// @param reports those of the nodes that are up
+  /// @param reports the reports of the nodes that are up
   Disks(ClusterPlan plan, Map<Long, NodeReport> reports) {
     this.plan = plan;
     var largest = new TreeMap<Integer, Long>();

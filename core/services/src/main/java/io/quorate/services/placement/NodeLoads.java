@@ -12,8 +12,8 @@ import java.util.TreeSet;
 import java.util.function.LongPredicate;
 import java.util.function.Predicate;
 
-/// The number of voters that the plan wants on each node, without those of `default`. It counts
-/// what is planned and not what exists, so a move under way causes no second one.
+/// The number of voters that the plan wants on each node, without the voters of `default`. It
+/// counts what is planned and not what exists, so a move under way causes no second one.
 public final class NodeLoads {
   private final ClusterPlan plan;
   private final Map<Long, Integer> loads = new TreeMap<>();

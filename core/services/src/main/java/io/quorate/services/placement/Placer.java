@@ -36,9 +36,9 @@ public final class Placer {
   /// What the placer knows.
   ///
   /// @param down the nodes that do not answer
-  /// @param dead those of them that have been down for so long that they should be replaced
+  /// @param dead those among them that have been down for so long that they should be replaced
   /// @param full the nodes whose disk is full, so that their replicas stop following
-  /// @param reports those of the nodes that are up
+  /// @param reports the reports of the nodes that are up
   public record View(
       ClusterPlan plan,
       GroupDirectory directory,

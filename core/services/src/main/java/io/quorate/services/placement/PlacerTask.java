@@ -176,7 +176,7 @@ public final class PlacerTask {
 
   /// Why groups move or wait, as this node sees it. It need not lead.
   ///
-  /// @param reports those of the nodes that are up
+  /// @param reports the reports of the nodes that are up
   public Map<Integer, Reason> explain(Map<Long, NodeReport> reports) {
     return store.plan().topology().isInUse()
         ? Placer.explain(viewOf(situation(), reports))

@@ -63,7 +63,7 @@ final class LiveQueue implements EventSink {
   /// The waiting calls, by the create revisions of their keys.
   private final TreeMap<Long, Set<Waiter>> waiters = new TreeMap<>();
 
-  /// The keys are those of this revision; 0 until they are read.
+  /// The revision at which the keys were read; 0 until they are read.
   private long revision;
 
   private @Nullable Watcher watcher;

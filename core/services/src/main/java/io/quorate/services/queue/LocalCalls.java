@@ -24,8 +24,8 @@ import java.util.Map;
 import java.util.function.Consumer;
 
 /// Calls the node's own services for services that are built on them. These calls have the same
-/// limits and errors as those of clients. Their rights follow from those of the call that causes
-/// them.
+/// limits and errors as the calls of clients. Their rights follow from the rights of the call that
+/// causes them.
 final class LocalCalls {
   private final Map<String, Rpc> rpcs;
   private final Caller caller;

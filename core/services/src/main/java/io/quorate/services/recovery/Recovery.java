@@ -39,7 +39,7 @@ final class Recovery {
           "quorate: the chosen replica has left its group, or the group was deleted: see quorate"
               + " status");
 
-  /// @param served that of the group `default`
+  /// @param served the group `default`
   /// @param clientApi gives the methods as clients call them
   record Ports(
       ServedGroup served,
@@ -56,7 +56,7 @@ final class Recovery {
   private final RestoreCalls restore;
   private final RecoverGroupResponse.Builder response = RecoverGroupResponse.newBuilder();
 
-  /// The transactions and the snapshot must both be those of this index.
+  /// The transactions and the snapshot must both come from this index.
   private final long applied;
 
   /// The parts that wait to be sent.

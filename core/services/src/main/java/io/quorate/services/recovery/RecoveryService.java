@@ -38,7 +38,7 @@ public final class RecoveryService {
   private final Recovery.Ports ports;
   private long attempts;
 
-  /// @param served that of the group `default`
+  /// @param served the group `default`
   /// @param clientApi gives the methods as clients call them
   public RecoveryService(
       ServedGroup served,

@@ -22,7 +22,7 @@ import java.util.Objects;
 import java.util.function.Consumer;
 
 /// Makes the calls of one restore as `quorate group restore` does, with the operator's credentials.
-/// So they are checked, audited and forwarded like those of that command.
+/// So they are checked, audited and forwarded like the calls of that command.
 final class RestoreCalls {
   private static final int ATTEMPTS = 10;
   private static final long PAUSE_NANOS = 500_000_000;

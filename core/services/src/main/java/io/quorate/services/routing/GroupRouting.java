@@ -36,7 +36,7 @@ public final class GroupRouting {
 
   /// The methods of all groups.
   ///
-  /// @param ofDefault those of the group `default`
+  /// @param ofDefault the methods of the group `default`
   public static RpcMethods of(
       Node<Outcome> node,
       RpcMethods ofDefault,

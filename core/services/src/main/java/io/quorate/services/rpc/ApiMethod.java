@@ -87,7 +87,8 @@ public final class ApiMethod<Q> {
     return new ApiMethod<>(descriptor, reader, scope, right);
   }
 
-  /// Sets etcd's JSON paths, below `/v3/`. Those of Quorate's own methods follow from their names.
+  /// Sets etcd's JSON paths, below `/v3/`. The paths of Quorate's own methods follow from their
+  /// names.
   public ApiMethod<Q> at(String... etcdPaths) {
     paths = List.of(etcdPaths);
     return this;
@@ -124,7 +125,7 @@ public final class ApiMethod<Q> {
     return this;
   }
 
-  /// Sets the groups that the audit log names for a request, in place of that of the scope.
+  /// Sets the groups that the audit log names for a request, in place of the group of the scope.
   public ApiMethod<Q> auditGroups(BiFunction<Q, GroupDirectory, List<String>> ofRequest) {
     groups = ofRequest;
     return this;

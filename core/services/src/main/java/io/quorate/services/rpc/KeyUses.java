@@ -39,7 +39,7 @@ public final class KeyUses {
     return read(keys).write(keys);
   }
 
-  /// Both branches of a transaction count, also those of nested ones.
+  /// Both branches of a transaction count, also the branches of nested ones.
   public KeyUses add(Request.Op op) {
     switch (op) {
       case Request.Range range -> read(range.keys());

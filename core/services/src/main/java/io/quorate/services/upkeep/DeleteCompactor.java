@@ -11,9 +11,9 @@ import java.util.TreeSet;
 
 /// Completes a compaction that would not make room.
 ///
-/// An operator deletes keys, and compacts the newest revision, which is that of the delete. Such a
-/// compaction keeps the deletions (etcd-93), and with long keys they take as much space as the keys
-/// did. So if a disk needs that space, a node compacts one revision more.
+/// An operator deletes keys, and compacts the newest revision, which is the revision of the delete.
+/// Such a compaction keeps the deletions (etcd-93), and with long keys they take as much space as
+/// the keys did. So if a disk needs that space, a node compacts one revision more.
 final class DeleteCompactor {
   /// Deletions are worth a further compaction above this fraction of the group, and this size.
   private static final int KEPT_PART = 8;

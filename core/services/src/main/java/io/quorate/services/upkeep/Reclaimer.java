@@ -35,7 +35,7 @@ public final class Reclaimer {
     this.groups = groups;
   }
 
-  /// @param tasks those of the group `default`
+  /// @param tasks the tasks of the group `default`
   public void addTo(GroupTasks tasks) {
     tasks.every(INTERVAL_NANOS, () -> true, this::run);
   }

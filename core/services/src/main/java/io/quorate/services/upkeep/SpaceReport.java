@@ -46,7 +46,7 @@ public final class SpaceReport {
     node.table().onImage(this::onImage);
   }
 
-  /// @param tasks those of the group `default`
+  /// @param tasks the tasks of the group `default`
   public void addTo(GroupTasks tasks) {
     tasks.every(INTERVAL_NANOS, () -> true, this::logChanges);
   }

@@ -43,7 +43,7 @@ public final class EventList extends AbstractList<Event> {
   private long packedBytes;
 
   /// @param unpacked the first events
-  /// @param revision that of all packed events
+  /// @param revision the revision of all packed events
   EventList(List<Event> unpacked, long revision) {
     this.unpacked = unpacked;
     this.revision = revision;

@@ -22,7 +22,7 @@ final class EventPacker {
     private @Nullable EventChunk chunk;
     private long change = -1;
 
-    /// A chunk whose last event is that of this change.
+    /// A chunk that ends with the event of this change.
     EventChunk endingWith(long number, Bytes encoded) {
       if (chunk != null && change == number) {
         return chunk;

@@ -13,8 +13,8 @@ public interface EventSink {
 
   /// Takes consecutive events with whole revisions.
   ///
-  /// @param revision the store's revision, at least that of the events; later events may still
-  ///   follow
+  /// @param revision the store's revision, at least the revision of the events; later events may
+  ///   still follow
   void onEvents(Watcher watcher, List<Event> events, long revision);
 
   /// The watcher's next events were compacted, so it was closed.

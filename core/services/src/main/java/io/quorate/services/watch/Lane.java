@@ -1,7 +1,7 @@
 package io.quorate.services.watch;
 
 /// What a replay may spend on one revision. The lanes run beside each other, so a replay waits only
-/// for those of its own kind.
+/// for the replays of its own kind.
 ///
 /// The cost is not known in advance. So a watcher begins in the first lane, moves on at a revision
 /// that needs more, and returns afterwards.

@@ -122,7 +122,7 @@ final class Replay implements HeldHistory.Walk {
   /// The batches that the current revision has filled.
   private final List<Batch> full = new ArrayList<>();
 
-  /// That of the current revision.
+  /// The packer of the current revision.
   private EventPacker packer = new EventPacker();
 
   /// The number of batches that take further events.

@@ -61,11 +61,11 @@ final class Connection implements StreamRpc.Requests, Watches.Client {
 
   private long newestNumber;
 
-  /// That of the session.
+  /// The timeout of the session.
   private long timeoutNanos;
 
-  /// That of the last read or write. Other replies repeat it: a client that has seen a higher one
-  /// would miss events when it sets its watches again.
+  /// The zxid of the last read or write. Other replies repeat it: a client that has seen a higher
+  /// one would miss events when it sets its watches again.
   private long lastZxid;
 
   private boolean isStepping = true;

@@ -13,8 +13,8 @@ import io.quorate.store.etcd.request.Request;
 /// Disarms the alarm `NOSPACE` of a tree that has shrunk below three quarters of its quota, because
 /// ZooKeeper's clients cannot.
 ///
-/// Each node disarms its own alarm. The leader also disarms those of nodes that are down or have no
-/// replica any more.
+/// Each node disarms its own alarm. The leader also disarms the alarms of nodes that are down or
+/// have no replica any more.
 final class SpaceAlarms {
   private static final long INTERVAL_NANOS = 1_000_000_000;
 

@@ -79,7 +79,7 @@ public final class TreeService {
 
   /// Offers the method, and starts the tasks that the group needs once it is a tree.
   ///
-  /// @param watchMemory that of all watchers of the node
+  /// @param watchMemory the memory of all watchers of the node
   public static void addTo(
       ServedGroup services, Unread unread, Shares watchMemory, Settings settings) {
     var service = new TreeService(services, unread, watchMemory, settings);

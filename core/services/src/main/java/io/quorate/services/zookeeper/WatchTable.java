@@ -62,7 +62,7 @@ final class WatchTable {
 
   private Link last = new Link(null, 0);
 
-  /// @param memory that of all watchers of the node
+  /// @param memory the memory of all watchers of the node
   WatchTable(Shares memory, TreeCounts counts) {
     this.memory = memory;
     this.counts = counts;

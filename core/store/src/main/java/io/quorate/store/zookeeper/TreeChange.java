@@ -8,7 +8,7 @@ import java.util.function.Consumer;
 /// What a command has done in a tree. The changed keys would not tell: they hide a znode that one
 /// multi creates and deletes.
 public sealed interface TreeChange {
-  /// @param acl that of the znode. A watcher needs its permission to read
+  /// @param acl the ACL of the znode. A watcher needs its permission to read
   record Event(long zxid, EventType type, Bytes path, Acl acl) implements TreeChange {}
 
   /// A session has got a new connection, which has this number.

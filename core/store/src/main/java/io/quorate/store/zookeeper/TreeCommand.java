@@ -125,7 +125,7 @@ public sealed interface TreeCommand extends Action.Writing {
 
   /// Deletes containers and znodes with a TTL, which the leader has found due.
   record Sweep(List<Due> znodes) implements TreeCommand {
-    /// @param revision that of the last change of its stat key
+    /// @param revision the revision of the last change of its stat key
     public record Due(Bytes path, long revision) {}
 
     static Sweep read(Bytes request) throws MalformedException {

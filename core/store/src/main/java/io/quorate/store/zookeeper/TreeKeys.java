@@ -59,7 +59,7 @@ public final class TreeKeys {
     return SWEEP.concat(path);
   }
 
-  /// The sweep keys from that of a path on.
+  /// The sweep keys from the key of a path on.
   static KeyRange sweepFrom(Bytes path) {
     return new KeyRange(sweep(path), sweep(ZnodePaths.ROOT).endOfPrefix(), false);
   }

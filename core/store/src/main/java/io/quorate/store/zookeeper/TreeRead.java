@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 
 /// Consecutive reads of a connection, which all see one state.
 ///
-/// @param lastZxid that of the connection's last reply
+/// @param lastZxid the zxid of the connection's last reply
 /// @param packets each has an [Operation.Read]
 /// @param known earlier lists of children, by the path of their parent
 /// @param stepBytes once the replies have this size, the remaining requests wait for the next state
@@ -30,9 +30,9 @@ public record TreeRead(
 
   public record Watch(Bytes path, WatchKind kind) {}
 
-  /// @param revision that of the state
+  /// @param revision the revision of the state
   /// @param answered how many of the requests have their reply
-  /// @param lastZxid that of the last of these replies
+  /// @param lastZxid the zxid of the last of these replies
   /// @param frames the replies, and the events that `setWatches` has fired
   /// @param watches begin at the revision
   /// @param scanned the lists of children that were read from the state

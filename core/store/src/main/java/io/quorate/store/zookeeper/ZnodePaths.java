@@ -62,7 +62,7 @@ public final class ZnodePaths {
     return false;
   }
 
-  /// The root is its own parent, and that of a path without a slash.
+  /// The root is its own parent, and the parent of a path without a slash.
   public static Bytes parent(Bytes path) {
     int slash = lastSlash(path);
     return slash <= 0 ? ROOT : path.slice(0, slash);

@@ -34,7 +34,7 @@ public final class Bank {
 
   /// Opens a branch, unless it is open.
   ///
-  /// @param protocol `raft`, `paxos` or `zab`; empty for that of the group `default`
+  /// @param protocol `raft`, `paxos` or `zab`; empty for the protocol of the group `default`
   public void openBranch(String name, String protocol) {
     try {
       quorate.groups().create(name, protocol);

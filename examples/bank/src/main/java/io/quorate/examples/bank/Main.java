@@ -55,7 +55,7 @@ public final class Main {
   }
 
   /// Connects to the cluster that the variable names. All keys get a prefix, so that they do not
-  /// mix with those of other programs.
+  /// mix with the keys of other programs.
   private static QuorateClient connect() {
     var named = System.getenv().getOrDefault("QUORATE_ENDPOINTS", "").strip().split("[\\s,]+");
     return QuorateClient.builder()

@@ -30,7 +30,7 @@ final class Layout {
     directory = Files.createTempDirectory("quorate-counter");
   }
 
-  /// The flags of a node. They are those of `quorate server`.
+  /// The flags of a node. `quorate server` has the same ones.
   List<String> flags(String name) {
     var urls = nodes.get(name);
     var cluster =

@@ -14,7 +14,7 @@ import java.util.Locale;
 public final class Instance {
   private Instance() {}
 
-  /// @param flags those of `quorate server`
+  /// @param flags the flags of `quorate server`
   public static void main(String[] flags) throws IOException {
     try (var node = EmbeddedNode.start(flags);
         var quorate = node.client().retryFor(Duration.ofMinutes(1)).build();

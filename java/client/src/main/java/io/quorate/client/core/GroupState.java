@@ -111,7 +111,7 @@ public final class GroupState {
     verifyHistory(task, ByteString.EMPTY);
   }
 
-  /// @param readable the key to read if the user may not read that of the probe; empty for none
+  /// @param readable the key to read if the user may not read the key of the probe; empty for none
   void verifyHistory(Task task, ByteString readable) {
     var checked = history;
     long seen = checked.seenRevision();

@@ -14,8 +14,8 @@ import java.util.function.Function;
 /// Only a linearizable list drops endpoints, because a node that is cut off may list members that
 /// have left. Its list can still add the address of a node that has a quorum.
 ///
-/// A given address stays unless a member has advertised it. It may be that of a load balancer, or
-/// the only one within the client's reach.
+/// A given address stays unless a member has advertised it. It may be the address of a load
+/// balancer, or the only one within the client's reach.
 final class MemberFollower {
   /// The shortest time between two lists that failures cause.
   private static final long MIN_PAUSE = Loop.SECOND;

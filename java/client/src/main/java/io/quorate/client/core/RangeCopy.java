@@ -36,7 +36,7 @@ public final class RangeCopy {
     revision = Math.max(revision, reached);
   }
 
-  /// @param events all those of one or more revisions
+  /// @param events all events of one or more revisions
   /// @return the same with the previous state of each key
   synchronized List<Event> apply(List<Event> events) {
     var changes = new ArrayList<Event>();

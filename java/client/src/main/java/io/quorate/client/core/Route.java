@@ -76,7 +76,8 @@ final class Route {
     return replica == Endpoints.NONE ? endpoints.first(caller) : replica;
   }
 
-  /// Probes the replicas if all are in doubt. An answer ends the doubt, as that of any call does.
+  /// Probes the replicas if all are in doubt. An answer ends the doubt, as the answer of any call
+  /// does.
   void probeIfLost() {
     if (find(view, any -> true) != Endpoints.NONE) {
       return;

@@ -152,7 +152,7 @@ public final class Task {
   }
 
   /// Makes a call that may be repeated, and that a node answers when a group's era has changed. Its
-  /// deadline is later than that of this task.
+  /// deadline is later than the deadline of this task.
   public <Q, A> Promise<A> change(MethodDescriptor<Q, A> method, Q request) {
     return until(deadline + CHANGE_WAIT)
         .call(Call.Kind.IDEMPOTENT_WRITE, method, request)

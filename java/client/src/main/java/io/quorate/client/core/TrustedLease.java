@@ -258,7 +258,7 @@ public final class TrustedLease {
     return freeNumbers.isEmpty() ? ++lastNumber : freeNumbers.removeFirst();
   }
 
-  /// @param number that of a key which no request can change any more
+  /// @param number the number of a key which no request can change any more
   public void returnNumber(int number) {
     freeNumbers.addLast(number);
   }

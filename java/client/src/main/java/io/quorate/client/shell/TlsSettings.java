@@ -6,8 +6,8 @@ import org.jspecify.annotations.Nullable;
 
 /// What a program has said about TLS.
 ///
-/// @param authorities the CAs that sign the nodes' certificates; null for those of the JDK
-/// @param certificate that of the client; null if it has none
+/// @param authorities the CAs that sign the nodes' certificates; null for the CAs of the JDK
+/// @param certificate the certificate of the client; null if it has none
 /// @param skipsVerification whether any certificate of a node is accepted
 public record TlsSettings(
     @Nullable Path authorities,

@@ -16,8 +16,8 @@ import org.springframework.test.context.TestContextAnnotationUtils;
 
 /// Starts the node of an application context whose test has [EmbeddedQuorate].
 ///
-/// Contexts do not share a node. Spring keeps those of earlier tests running, and their jobs and
-/// candidates would compete with those of the present one.
+/// Contexts do not share a node. Spring keeps the contexts of earlier tests running, and their jobs
+/// and candidates would compete with the jobs and candidates of the present one.
 final class NodeCustomizerFactory implements ContextCustomizerFactory {
   private static final String CLUSTER_BEAN = "quorateEmbeddedCluster";
 

@@ -26,13 +26,13 @@ final class Replay {
   private long session;
   private long time;
 
-  /// @param zxid that of the snapshot
+  /// @param zxid the zxid of the snapshot
   Replay(ImportedTree tree, long zxid) {
     this.tree = tree;
     this.zxid = zxid;
   }
 
-  /// That of the last transaction, or of the snapshot.
+  /// The zxid of the last transaction, or of the snapshot.
   long zxid() {
     return zxid;
   }

@@ -34,7 +34,7 @@ import org.jspecify.annotations.Nullable;
 /// A program that uses the real Java client at random. It takes locks, writes, reads its writes,
 /// watches and registers itself. Some of its calls are interrupted.
 public final class ClientProgram {
-  /// Keeps its keys away from those of other clients.
+  /// Keeps its keys away from the keys of other clients.
   static final Keys NAMESPACE = new Keys(bytes("z/"), bytes("z0"));
 
   static final View VIEW = View.DEFAULT.inside(new Namespace(NAMESPACE.key(), NAMESPACE.end()));

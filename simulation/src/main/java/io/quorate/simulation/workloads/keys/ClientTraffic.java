@@ -41,7 +41,7 @@ final class ClientTraffic implements ClientNetwork.Tap {
     return (double) (timeline.now() - last.sent) / last.ttl;
   }
 
-  /// That of the last response which shows a place in a queue.
+  /// The revision of the last response which shows a place in a queue.
   long lastRevision() {
     return lastRevision;
   }

@@ -211,7 +211,7 @@ public record ClusterPlan(
         && Placement.of(its.confirmed()).equals(placement(group));
   }
 
-  /// The nodes that may have votes: those of the role voter that are not drained.
+  /// The nodes that may have votes: the nodes that have the role voter and are not drained.
   public NavigableSet<Long> undrainedVoters() {
     var nodes = nodes(Seat::isVoter);
     nodes.removeAll(topology.drained());

@@ -16,7 +16,7 @@ import java.util.function.Consumer;
 /// needs [FeatureLevel#PLACEMENT].
 ///
 /// @param zones by node, for the nodes that have one
-/// @param drained the nodes that should have no replicas, except that of `default`
+/// @param drained the nodes that should have no replicas, except the replica of `default`
 /// @param voters by group, the nodes on which it should vote. It has `default` as soon as the
 ///   cluster uses placement
 /// @param learners by group, the nodes that follow it for its [Zoning#learners]. [ClusterPlan]
@@ -36,7 +36,7 @@ public record Topology(
     learners = Collections.unmodifiableSortedMap(new TreeMap<>(learners));
   }
 
-  /// Whether a text can name a zone, or is empty. The limit is that of a label in Kubernetes.
+  /// Whether a text can name a zone, or is empty. A label in Kubernetes has the same limit.
   public static boolean isZone(String name) {
     return name.matches("\\P{Cc}{0,63}");
   }

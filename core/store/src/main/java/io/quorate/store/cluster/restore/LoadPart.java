@@ -64,7 +64,7 @@ public record LoadPart(long index, List<Lease> leases, List<KeyChange> changes, 
     }
   }
 
-  /// @param revisions those of the complete store
+  /// @param revisions the revisions of the complete store
   /// @param markCompacted whether to compact up to the newest revision. The log of a machine is
   ///   kept
   public record End(Meta.Revisions revisions, boolean markCompacted) {

@@ -30,7 +30,7 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// Users, roles, and whether authentication is on (etcd-A1, A11, A15, A17). Only the group
-/// `default` has a policy. That of other groups stays empty.
+/// `default` has a policy. The policy of other groups stays empty.
 public final class Policy {
   /// Maximum size of an encoded user or role.
   public static final int MAX_RECORD_BYTES = 1 << 20;

@@ -42,7 +42,7 @@ public final class RestoredPolicy {
 
   /// Stores the users and roles of another system in an engine without a policy.
   ///
-  /// @param revision that of the other system's users and roles
+  /// @param revision the revision of the other system's users and roles
   /// @param users their ids and password versions do not matter
   /// @return whether there is a policy. If so, the store needs the feature level of users
   public static boolean imported(

@@ -19,7 +19,7 @@ public record Token(Bytes hash, String user, long expiresMillis) {
 
   /// The request of [UserCommands#ISSUE_TOKEN].
   ///
-  /// @param passwordVersion that of the password which the node has checked
+  /// @param passwordVersion the version of the password which the node has checked
   /// @param nowMillis tokens that have expired by this time are deleted
   public record Issue(Token token, long passwordVersion, long nowMillis) {
     public static final Codec<Issue> CODEC =

@@ -6,7 +6,7 @@ import java.util.List;
 
 /// What a command says about who has sent it.
 ///
-/// @param version that of the policy which allowed the command
+/// @param version the version of the policy which allowed the command
 /// @param user the user's id; 0 if authentication was off
 /// @param writable the ranges that the user may write, if the command names a lease
 public record Authority(long version, long user, boolean isRoot, List<KeyRange> writable) {

@@ -25,8 +25,8 @@ public sealed interface TransactionRecord {
 
   /// The transaction is prepared in this group, which is not its coordinator.
   ///
-  /// @param position that of the command which prepared it. A transaction may be prepared several
-  ///   times, and its decision names the prepares that count
+  /// @param position the position of the command which prepared it. A transaction may be prepared
+  ///   several times, and its decision names the prepares that count
   /// @param leases those that must not end before the transaction, because of its keys
   record Prepared(
       TransactionId id, long position, long acknowledged, List<Long> leases, TransactionPart part)

@@ -330,7 +330,7 @@ public final class Transactions implements ApplyContext.Locks, Subject.Digested 
   /// The decision of a coordinator. A failure means "aborted", unless an alarm is the reason.
   ///
   /// @param session the client's session
-  /// @param number that of the command in the session
+  /// @param number the number of the command in the session
   Outcome decide(Decide asked) {
     long session = context.command().session();
     long number = context.command().sequence();

@@ -34,7 +34,7 @@ public final class Write {
   private final DeleteRules rules;
   private final List<PendingDelete> pendingDeletes = new ArrayList<>();
 
-  /// The number of changes, including those of pending deletes.
+  /// The number of changes, including the changes of pending deletes.
   private int size;
 
   /// The length of the keys that deletes have found.
@@ -75,7 +75,7 @@ public final class Write {
     return size > 0;
   }
 
-  /// The changes of this write, in order, without those of its pending deletes.
+  /// The changes of this write, in order, without the changes of its pending deletes.
   public List<Change> changes() {
     return memtable.changes().subList(firstChange, memtable.size());
   }

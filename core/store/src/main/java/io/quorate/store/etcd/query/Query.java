@@ -15,7 +15,7 @@ public interface Query<T> {
 
   /// Has no side effects, because it may be aborted and run again.
   ///
-  /// @param revision that of the state
+  /// @param revision the revision of the state
   T answer(Keys state, long revision);
 
   /// The size of a result, if it may be large. A worker holds only few large ones at a time.

@@ -49,7 +49,7 @@ public final class RangeQuery {
 
   /// Encodes the response without its header.
   ///
-  /// @param revision to read at; that of the request is ignored
+  /// @param revision to read at; the revision of the request is ignored
   /// @return null if the response exceeds its budget
   public static @Nullable Bytes body(
       Request.Range request, Keys keys, long revision, ResponseBudget budget) {
@@ -126,7 +126,7 @@ public final class RangeQuery {
     return more || (cutsByKey() && toSort.size() > limit);
   }
 
-  /// Whether the requested order differs from that of the keys.
+  /// Whether the requested order differs from the order of the keys.
   private boolean isSorted() {
     return request.target() != SortTarget.KEY || request.order() == SortOrder.DESCEND;
   }

@@ -8,7 +8,8 @@ import io.quorate.base.WireWriter;
 
 /// The result of a request.
 public sealed interface Outcome {
-  /// @param revision for the response header: that of the write, or the store's when it was read
+  /// @param revision for the response header: the revision of the write, or the store's when it was
+  ///   read
   /// @param body the encoded response without its header, which the answering node adds
   record Done(long revision, Bytes body) implements Outcome {
     /// The outcome of a command that answers with a position in the log.

@@ -24,8 +24,8 @@ public final class Event {
   private @Nullable Bytes withPrevious;
 
   /// @param keyValue the encoded `mvccpb.KeyValue`
-  /// @param previous that of the key before this revision; null if the key did not exist, or if it
-  ///   is not needed
+  /// @param previous the key-value of the key before this revision; null if the key did not exist,
+  ///   or if it is not needed
   Event(long revision, boolean isDelete, Bytes keyValue, @Nullable Bytes previous) {
     this.revision = revision;
     this.isDelete = isDelete;

@@ -17,7 +17,7 @@ public final class WriteEvent {
   private final Memtable within;
   private final Keys keys;
 
-  /// @param changes without those of the pending deletes
+  /// @param changes without the changes of the pending deletes
   /// @param within a memtable that contains them, and possibly others
   /// @param keys the state after the write
   public WriteEvent(

@@ -44,7 +44,7 @@ public record PreparedCommand(
     Memtable changes, List<AppliedWrite> writes, List<TreeChange> inTree, Outcome outcome) {
   /// The changes of one revision.
   ///
-  /// @param changes without those of the pending deletes
+  /// @param changes without the changes of the pending deletes
   public record AppliedWrite(long revision, List<Change> changes, List<PendingDelete> pending) {
     static AppliedWrite of(Write write) {
       return new AppliedWrite(

@@ -43,7 +43,7 @@ public final class ReadSet implements Action.Reads {
     this.observer = observer;
   }
 
-  /// Those of some keys whose values are not in memory.
+  /// The read set of some keys whose values are not in memory.
   public static ReadSet values(LayeredKeys inMemory, List<Bytes> keys) {
     var readSet = new ReadSet(inMemory, null);
     keys.forEach(readSet::valueOf);

@@ -12,8 +12,9 @@ import java.util.function.Consumer;
 
 /// Turns the snapshot of a surviving replica into the parts that fill the recovered group.
 ///
-/// The revision jumps beyond those of lost writes. The writes of committed transactions follow, and
-/// then the sessions end. The history is compacted, so that no watch skips the lost writes unaware.
+/// The revision jumps beyond the revisions of lost writes. The writes of committed transactions
+/// follow, and then the sessions end. The history is compacted, so that no watch skips the lost
+/// writes unaware.
 public final class RecoveredParts {
   private static final Version ABSENT = Version.deleted(0, 0);
 

@@ -126,7 +126,7 @@ public final class SnapshotReader {
   /// cluster end, and their leases and keys with them. Transactions across groups that were not
   /// finished are dropped.
   ///
-  /// @param trailer that of the file, which identifies the snapshot
+  /// @param trailer the trailer of the file, which identifies the snapshot
   /// @param bump added to the newest revision
   /// @param markCompacted whether to compact up to the new revision. The log of a machine is kept
   /// @param groups the restored groups beside `default`, if this is `default`

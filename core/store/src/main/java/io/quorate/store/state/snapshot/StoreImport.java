@@ -89,9 +89,9 @@ public final class StoreImport {
   /// Makes the state durable.
   ///
   /// @param checksum identifies the imported file
-  /// @param revisions those of the new store
+  /// @param revisions the revisions of the new store
   /// @param purged the last compaction whose discarded versions were not imported. The node deletes
-  ///   those of a later one
+  ///   the versions of a later one
   public Restored finish(Bytes checksum, Meta.Revisions revisions, long purged, Users users) {
     boolean hasPolicy =
         RestoredPolicy.imported(engine, users.isEnabled, users.revision, users.users, users.roles);

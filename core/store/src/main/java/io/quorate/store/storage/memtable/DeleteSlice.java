@@ -134,7 +134,8 @@ public final class DeleteSlice {
     return newest;
   }
 
-  /// The sum of [Version#countedBytes] over its changes, less that of the versions that it removes.
+  /// The sum of [Version#countedBytes] over its changes, less the size of the versions that it
+  /// removes.
   public long countedBytes() {
     return countedBytes;
   }

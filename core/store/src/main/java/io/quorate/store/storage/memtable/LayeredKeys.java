@@ -81,7 +81,7 @@ public final class LayeredKeys implements Keys {
     if (range.isSingle() || range.isEmpty() || !(engine instanceof SpannedKeys)) {
       return Keys.super.count(range, revision);
     }
-    // Spanned keys are those of a snapshot, so no flush changes them meanwhile.
+    // Spanned keys come from a snapshot, so no flush changes them meanwhile.
     long count = engine.count(range, revision);
     for (var key : memtables.keys(range)) {
       count += live(key, revision) == null ? 0 : 1;

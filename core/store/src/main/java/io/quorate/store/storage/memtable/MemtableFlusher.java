@@ -120,8 +120,8 @@ public final class MemtableFlusher {
     withinCommand = false;
   }
 
-  /// The position of the current command in the log, as one number: that of its entry, and its
-  /// place within the entry. The same on all replicas.
+  /// The position of the current command in the log, as one number: the position of its entry, and
+  /// its place within the entry. The same on all replicas.
   public long commandPosition() {
     require(begun < 1 << PLACE_BITS, "an entry has %s commands", begun);
     return ((applied.index() + 1) << PLACE_BITS) | begun;

@@ -7,7 +7,7 @@ import io.quorate.base.proto.ProtoWriter;
 import io.quorate.store.storage.engine.EngineException;
 
 /// Encodes and decodes `mvccpb.KeyValue` messages. The store keeps one for each change and copies
-/// it into responses unchanged. That of a delete contains only the key and the revision.
+/// it into responses unchanged. The key-value of a delete contains only the key and the revision.
 public final class KeyValues {
   private static final int KEY = 1;
   private static final int CREATE = 2;

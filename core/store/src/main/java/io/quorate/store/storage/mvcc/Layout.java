@@ -18,8 +18,8 @@ import io.quorate.store.storage.engine.EngineException;
 ///
 /// Numbers are big-endian, so that they sort as bytes. Revision and position in the history are
 /// bitwise inverted, so that the newest superseded version comes first. Escaping puts FF after each
-/// 00 of a key. This keeps the order of keys, and separates the entries of a key from those of
-/// longer keys.
+/// 00 of a key. This keeps the order of keys, and separates the entries of a key from the entries
+/// of longer keys.
 public final class Layout {
   /// The length of a key in `REV`.
   public static final int REVISION_LENGTH = 12;

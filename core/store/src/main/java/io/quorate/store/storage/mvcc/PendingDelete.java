@@ -8,7 +8,7 @@ import java.util.List;
 /// Keys that an applied write has deleted, and whose changes are not written yet. The engine still
 /// has them as live keys, and [PendingDeletes] hides them.
 ///
-/// @param revision that of the write
+/// @param revision the revision of the write
 /// @param sub position of the first key's change within the revision. The others follow in key
 ///   order
 /// @param count the number of keys, at least 1; or [#UNCOUNTED]

@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 
 /// The place of a record in a file. Its encoding begins with 00, which no protobuf message does.
 ///
-/// @param length that of the whole record
+/// @param length the length of the whole record
 record Pointer(long file, long position, int length) {
   private static final int MAX_LENGTH = 32;
 

@@ -3,8 +3,8 @@
 /// A connection carries [Frames]. The first is a [ConnectRequest], and each later one is a
 /// [Packet]. [Replies] encodes the node's side. All of them use the types of [Jute].
 ///
-/// Paths and names stay bytes. ZooKeeper's own jars are not used, because they would clash with
-/// those of a program that embeds a node.
+/// Paths and names stay bytes. ZooKeeper's own jars are not used, because they would clash with the
+/// jars of a program that embeds a node.
 @NullMarked
 package io.quorate.store.zookeeper.wire;
 

@@ -39,7 +39,7 @@ final class Founding {
     this.type = type;
   }
 
-  /// @param protocol that of a new group; empty for the protocol of `default`
+  /// @param protocol the protocol of a new group; empty for the protocol of `default`
   static Promise<Head.Stored> findOrCreate(Task task, String protocol, MachineType<?, ?, ?> type) {
     var founding = new Founding(task, protocol, type);
     return Head.find(task)

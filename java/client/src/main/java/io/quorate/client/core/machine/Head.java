@@ -10,8 +10,8 @@ import java.util.Optional;
 
 /// Names the latest snapshot of a machine. A new machine has an empty one at the log's start.
 ///
-/// @param keep the store compacts up to this revision, and no further. It is that of the previous
-///   snapshot, so that a copy which lags a little need not load the latest one
+/// @param keep the store compacts up to this revision, and no further. It is the revision of the
+///   previous snapshot, so that a copy which lags a little need not load the latest one
 /// @param place what the snapshot includes
 record Head(long keep, String type, Place place, Content content) {
   private static final int FORMAT = 1;

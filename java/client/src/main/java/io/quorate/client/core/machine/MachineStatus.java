@@ -29,7 +29,7 @@ public record MachineStatus(
 
   /// @param version the highest one that its code supports; 0 if its key is unreadable
   /// @param host its host and process; empty if its client is older than 0.5.0
-  /// @param position that of the log while the copy keeps up; empty for such an old client
+  /// @param position the position of the log while the copy keeps up; empty for such an old client
   public record RunningCopy(String id, int version, String host, OptionalLong position) {}
 
   /// @param head the value of [#HEAD_KEY]

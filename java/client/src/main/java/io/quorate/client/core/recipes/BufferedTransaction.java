@@ -48,10 +48,10 @@ public final class BufferedTransaction {
     /// All reads are at the revision of the first one; 0 before it.
     long revision;
 
-    /// That of the group from which the reads came; 0 for the group `default`.
+    /// The number of the group from which the reads came; 0 for the group `default`.
     int number;
 
-    /// That of the first read.
+    /// The revision of the first read.
     @Nullable History history;
 
     GroupPart encode(String group) {
@@ -78,7 +78,7 @@ public final class BufferedTransaction {
     }
   }
 
-  /// @param number that of the commit
+  /// @param number the number of the commit
   private record Reservation(NumberedWrite number, List<String> groups) {}
 
   /// By the name of the group. The first one decides the transaction.

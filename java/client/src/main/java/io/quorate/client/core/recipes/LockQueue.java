@@ -16,7 +16,7 @@ public record LockQueue(String directory, boolean isShared) implements Acquirabl
   private static final String ELECTIONS = "quorate/election/";
 
   /// The keys of shared attempts begin with this. It sorts after all keys of exclusive ones, which
-  /// begin with a hexadecimal digit, as those of etcd's clients do.
+  /// begin with a hexadecimal digit, as the keys of etcd's clients do.
   private static final String SHARED = "read-";
 
   public static LockQueue ofLock(String name, boolean isShared) {

@@ -110,7 +110,7 @@ final class OwnedKey implements TrustedLease.User {
         .build();
   }
 
-  /// @param revision that of the outermost transaction
+  /// @param revision the revision of the outermost transaction
   static long createRevision(TxnResponse response, long revision) {
     return response.getSucceeded()
         ? revision
