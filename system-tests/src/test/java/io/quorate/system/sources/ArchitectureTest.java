@@ -49,6 +49,10 @@ class ArchitectureTest {
   private static final List<String> DETERMINISTIC =
       List.of("base", "journal", "consensus", "replica", "node", "store", "services", "simulation");
 
+  /// The parts of the store in order. Each imports only parts above it.
+  private static final List<String> PARTS_OF_THE_STORE =
+      List.of("storage", "etcd", "cluster", "zookeeper", "state");
+
   /// The deterministic part of the module `client`.
   private static final String CLIENT_CORE = "io.quorate.client.core";
 
@@ -150,6 +154,30 @@ class ArchitectureTest {
                   "are implemented outside of the client", ArchitectureTest::isPortOfTheClient))
           .check(classesOf(module));
     }
+  }
+
+  @Test
+  void partsOfTheStoreImportOnlyLowerParts() {
+    var found = new TreeSet<String>();
+    for (var type : classesOf("store")) {
+      for (var dependency : type.getDirectDependenciesFromSelf()) {
+        var target = dependency.getTargetClass().getBaseComponentType();
+        if (moduleOf(target).equals("store") && placeInTheStore(target) > placeInTheStore(type)) {
+          found.add(dependency.getDescription());
+        }
+      }
+    }
+    assertThat(found).isEmpty();
+  }
+
+  /// The classes at the top of the store come after all parts.
+  private static int placeInTheStore(JavaClass type) {
+    var names = type.getPackageName().split("[.]", -1);
+    if (names.length == 3) {
+      return PARTS_OF_THE_STORE.size();
+    }
+    assertThat(PARTS_OF_THE_STORE).as("the part of %s", type.getName()).contains(names[3]);
+    return PARTS_OF_THE_STORE.indexOf(names[3]);
   }
 
   /// The inner packages of the client use these interfaces, which are released and cannot move.

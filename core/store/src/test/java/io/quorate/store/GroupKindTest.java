@@ -1,0 +1,34 @@
+package io.quorate.store;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.base.FeatureLevel;
+import io.quorate.store.etcd.command.GroupKind;
+import io.quorate.store.etcd.command.MachineHead;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+class GroupKindTest {
+  private final StoreHarness harness = new StoreHarness();
+
+  /// With many other keys, the delete is pending, and lists no changes.
+  @ParameterizedTest
+  @ValueSource(ints = {0, 3_000})
+  void kindFollowsTheHeadOfAMachine(int otherKeys) {
+    harness.put(MachineHead.KEY.toUtf8(), "keep 1\n");
+    assertThat(harness.store.kind()).as("below the feature level").isEqualTo(GroupKind.PLAIN);
+
+    StoreHarness.raiseLevel(FeatureLevel.UNDERSTOOD)
+        .forEach(each -> harness.store.apply(each, false));
+    assertThat(harness.store.kind()).isEqualTo(GroupKind.MACHINE_LOG);
+
+    for (int i = 0; i < otherKeys; i++) {
+      harness.put("a" + i, "");
+    }
+    harness.delete(StoreHarness.deleteOf("a", "z"));
+    assertThat(harness.store.kind()).isEqualTo(GroupKind.PLAIN);
+
+    harness.put(MachineHead.KEY.toUtf8(), "keep 1\n");
+    assertThat(harness.store.kind()).isEqualTo(GroupKind.MACHINE_LOG);
+  }
+}
