@@ -1,6 +1,6 @@
 package io.quorate.simulation.trials;
 
-import io.quorate.simulation.workloads.MachineWorkload;
+import io.quorate.simulation.workloads.machines.MachineWorkload;
 import io.quorate.simulation.world.SimulatedCluster;
 import io.quorate.simulation.world.Site;
 import io.quorate.simulation.zookeeper.TreeWorkload;

@@ -1,4 +1,4 @@
-package io.quorate.simulation.workloads;
+package io.quorate.simulation.workloads.machines;
 
 import static io.quorate.client.core.Loop.MILLISECOND;
 import static io.quorate.client.core.Loop.SECOND;
@@ -9,6 +9,7 @@ import io.quorate.client.Machine;
 import io.quorate.client.core.CallError;
 import io.quorate.client.core.ReadLevel;
 import io.quorate.simulation.machines.MachineHistory;
+import io.quorate.simulation.workloads.Workload;
 import io.quorate.simulation.world.Draw;
 import io.quorate.simulation.world.SimulatedCluster;
 import io.quorate.simulation.world.World;

@@ -1,4 +1,4 @@
-package io.quorate.simulation.workloads;
+package io.quorate.simulation.workloads.machines;
 
 import static io.quorate.client.core.Loop.MILLISECOND;
 import static io.quorate.client.core.Loop.SECOND;

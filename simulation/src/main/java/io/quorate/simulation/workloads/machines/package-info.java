@@ -1,0 +1,5 @@
+/// Copies of a user's state machine.
+@NullMarked
+package io.quorate.simulation.workloads.machines;
+
+import org.jspecify.annotations.NullMarked;
