@@ -231,12 +231,10 @@ public final class Replica<R> {
       case ReplicaMessage.OfCounting message -> parts.counting.onMessage(from, message);
       case ReplicaMessage.Pull pull -> {
         if (hasBegun()) {
-          parts.catchUpSource.onPull(
-              era(), from, pull, parts.applier.decided().index(), parts::send);
+          parts.catchUpSource.onPull(era(), from, pull, parts.applier.decided().index(), parts);
         }
       }
-      case ReplicaMessage.PullPiece pull ->
-          parts.catchUpSource.onPullPiece(from, pull, parts::send);
+      case ReplicaMessage.PullPiece pull -> parts.catchUpSource.onPullPiece(from, pull, parts);
       case ReplicaMessage.Pulled answer -> parts.catchUp.onPulled(from, answer);
       case ReplicaMessage.Offer offer -> parts.catchUp.onOffer(from, offer);
       case ReplicaMessage.InEra(long era, long base) -> parts.eraChange.onOtherEra(from, era, base);

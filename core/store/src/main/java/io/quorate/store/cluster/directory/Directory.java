@@ -190,7 +190,6 @@ public final class Directory implements Subject.Digested {
 
   // The plan
 
-  /// @param level the feature level of the state
   @Nullable Failure change(PlanChange change) {
     long level = context.storage().featureLevel();
     boolean needsPlan =

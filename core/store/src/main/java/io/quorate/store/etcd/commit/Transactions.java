@@ -328,9 +328,6 @@ public final class Transactions implements ApplyContext.Locks, Subject.Digested 
   }
 
   /// The decision of a coordinator. A failure means "aborted", unless an alarm is the reason.
-  ///
-  /// @param session the client's session
-  /// @param number the number of the command in the session
   Outcome decide(Decide asked) {
     long session = context.command().session();
     long number = context.command().sequence();
@@ -389,8 +386,6 @@ public final class Transactions implements ApplyContext.Locks, Subject.Digested 
   }
 
   /// Refuses all further transactions, unless some are not finished.
-  ///
-  /// @param isFinal see [Closed]
   Outcome close() {
     if (!isIdle()) {
       return new Outcome.Failed(Failure.TRANSACTIONS_LEFT);
