@@ -10,7 +10,7 @@ public interface KeyView {
   /// The revision of the last write that changed something; 1 if there was none.
   long revision();
 
-  /// The compacted revision: older versions cannot be read any more. -1 if nothing was compacted.
+  /// The compacted revision: older versions cannot be read any more. -1 before any compaction.
   long compacted();
 
   GroupKind kind();

@@ -240,7 +240,7 @@ public final class KvStore implements StateMachine<Outcome>, KeyView, LeaseView,
     return state.context().get(type);
   }
 
-  /// Sets the observer that a subject tells of its changes. It stays when the state is replaced.
+  /// Sets the observer to which a subject reports its changes. It stays when the state is replaced.
   public <T> void observe(Class<T> type, T observer) {
     observers.put(type, observer);
   }

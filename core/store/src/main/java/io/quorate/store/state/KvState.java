@@ -37,7 +37,7 @@ public final class KvState {
 
   /// What all states of a store share.
   ///
-  /// @param observers are told of changes
+  /// @param observers are notified of changes
   /// @param deletion gives the failure of all reads once the store is deleted, and null before
   public record Shared(
       StorePorts ports,

@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 
 /// Checks the [Authority] of commands and lease renewals against the state of one group.
 public final class CommandAuthorizer implements Sessions.Owners, Subject.Digested {
-  /// Is told when the minimum version may have risen. In `default`, it rises with the policy.
+  /// Is notified when the minimum version may have risen. In `default`, it rises with the policy.
   public interface Observer {
     void onMinVersion();
   }

@@ -144,7 +144,7 @@ public final class ApplyContext {
     return storage.limits().responseBytes() - entryResponseBytes;
   }
 
-  /// What a reader has computed for the command; null if that is nothing of this class.
+  /// What a reader has computed for the command; null if there is no result of this class.
   public <T> @Nullable T prepared(Class<T> type) {
     return type.isInstance(prepared) ? type.cast(prepared) : null;
   }

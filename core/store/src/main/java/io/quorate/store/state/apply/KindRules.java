@@ -17,8 +17,8 @@ import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// The rules that depend on the [GroupKind]. They stand here, so that etcd's model need not know
-/// trees.
+/// The rules that depend on the [GroupKind]. They are collected here, so that etcd's model need not
+/// know trees.
 final class KindRules {
   private KindRules() {}
 
