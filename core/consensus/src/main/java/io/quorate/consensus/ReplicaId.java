@@ -19,6 +19,18 @@ public record ReplicaId(long node, long era) implements Comparable<ReplicaId> {
     return byNode != 0 ? byNode : Long.compare(era, other.era);
   }
 
+  /// Each message is compared several times. The generated method goes through method handles,
+  /// which took 2 % of a busy node's time in its first minute.
+  @Override
+  public boolean equals(Object other) {
+    return other instanceof ReplicaId id && node == id.node && era == id.era;
+  }
+
+  @Override
+  public int hashCode() {
+    return 31 * Long.hashCode(node) + Long.hashCode(era);
+  }
+
   @Override
   public String toString() {
     return Long.toHexString(node) + "." + era;

@@ -28,13 +28,14 @@ final class KindRules {
       return request instanceof TreeCommand ? Failure.MALFORMED_REQUEST : null;
     }
     boolean isTree = context.kind() == GroupKind.TREE;
-    return switch (request) {
-      case KeyWrite(var op) -> refusal(op, isTree);
-      case Action.OfPart ofPart -> refusal(ofPart.part().writes(), isTree);
-      case Request.LeaseGrant _, TransactionCommands.Reserve _ ->
-          isTree ? Failure.WRITE_IN_TREE : null;
-      case null, default -> null;
-    };
+    if (request instanceof KeyWrite(var op)) {
+      return refusal(op, isTree);
+    } else if (request instanceof Action.OfPart ofPart) {
+      return refusal(ofPart.part().writes(), isTree);
+    }
+    boolean isOfEtcd =
+        request instanceof Request.LeaseGrant || request instanceof TransactionCommands.Reserve;
+    return isTree && isOfEtcd ? Failure.WRITE_IN_TREE : null;
   }
 
   private static @Nullable Failure refusal(Request.Op op, boolean isTree) {
