@@ -1,7 +1,7 @@
 /// The state machine of a key-value group. [KvStore] is the entry point for other modules.
 ///
-/// The store has four parts, and the state machine that joins them. Each uses only those above it
-/// in this table.
+/// The store has four parts, and the state machine that joins them. Each may use only the earlier
+/// ones in this table.
 ///
 /// | package | content |
 /// | --- | --- |
@@ -22,7 +22,7 @@
 ///
 /// No request may use more memory than a node has. What a command may change is limited by
 /// constants, because all replicas must agree: see [io.quorate.api.errors.WriteLimits]. The size of
-/// a response depends on the node's own heap: see [StoreLimits]. `docs/limits.md` lists the limits
+/// a response depends on the node's own heap: see `StoreLimits`. `docs/limits.md` lists the limits
 /// that clients notice.
 @NullMarked
 package io.quorate.store;

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.quorate.base.FeatureLevel;
 import io.quorate.store.etcd.command.GroupKind;
 import io.quorate.store.etcd.command.MachineHead;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -30,5 +31,21 @@ class GroupKindTest {
 
     harness.put(MachineHead.KEY.toUtf8(), "keep 1\n");
     assertThat(harness.store.kind()).isEqualTo(GroupKind.MACHINE_LOG);
+  }
+
+  /// Replicas of 0.5.0 stay a tree too, until they restart.
+  @Test
+  void treeStaysOneIfTheLeaseOfAnEarlyMarkEnds() {
+    harness.grant(7, 60);
+    harness.put(
+        StoreHarness.putOf(GroupKind.TREE_MARK.toUtf8(), GroupKind.TREE_MARK_VALUE.toUtf8())
+            .setLease(7));
+    harness.entry(StoreHarness.raiseLevel(FeatureLevel.UNDERSTOOD));
+    assertThat(harness.store.kind()).isEqualTo(GroupKind.TREE);
+
+    harness.revoke(7);
+
+    assertThat(harness.store.leases().ttls()).isEmpty();
+    assertThat(harness.store.kind()).isEqualTo(GroupKind.TREE);
   }
 }

@@ -106,9 +106,9 @@ final class JsonCall extends ImitatedCall
 
   @Override
   public void onBroken() {
+    cancel();
     stopInput();
     responses.drop();
-    cancel();
   }
 
   @Override
@@ -139,8 +139,8 @@ final class JsonCall extends ImitatedCall
       return;
     }
     boolean hasStarted = hasHandler();
-    stopInput();
     cancel();
+    stopInput();
     if (hasStarted) {
       responses.finish(why);
     } else {

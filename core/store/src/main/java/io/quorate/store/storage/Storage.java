@@ -202,9 +202,7 @@ public final class Storage {
     layers
         .flusher()
         .whenFlushedBetweenEntries(() -> {
-          // The snapshot is taken now: by the time the reader runs, the engine may hold a part of
-          // an
-          // entry.
+          // Take it now: when the reader runs, the engine may hold a part of an entry.
           var snapshot = engine.engine().snapshot();
           engine.run(ports.readers().background(), _ -> open.apply(snapshot), then);
         });

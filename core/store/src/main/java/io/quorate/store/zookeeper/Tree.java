@@ -123,6 +123,7 @@ public final class Tree {
     if (!exists()) {
       draft.put(GroupKind.TREE_MARK, GroupKind.TREE_MARK_VALUE, 0);
       BuiltIn.ZNODES.forEach((path, znode) -> draft.putZnode(path, znode, Bytes.EMPTY));
+      context.becomeTree();
     }
     return connect(open.session(), session, draft);
   }

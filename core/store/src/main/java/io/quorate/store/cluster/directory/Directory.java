@@ -24,9 +24,9 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/// The nodes, the groups and the plan of a cluster, and the commands that change them. A method
-/// that applies a command returns its failure, or null if it took effect. Alarms and the quota do
-/// not apply, because a change of members may be their cure.
+/// The nodes, groups, plan and feature level of a cluster, and the commands that change them. A
+/// method that can fail returns the failure, or null if its command took effect. Alarms and the
+/// quota do not apply, because a change of members may be their cure.
 ///
 /// The node that takes a request checks it against what it knows, which may be outdated. So the
 /// checks here are those that safety depends on.

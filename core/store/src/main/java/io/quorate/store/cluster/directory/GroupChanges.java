@@ -11,8 +11,8 @@ import io.quorate.store.etcd.command.Subject;
 import io.quorate.store.etcd.request.Outcome;
 import org.jspecify.annotations.Nullable;
 
-/// Applies the commands that change the directory of groups and the users together. A method
-/// returns the failure of its command, or null if the command took effect.
+/// Applies the commands that change the directory of groups and the users together. A failure of
+/// null means that the command took effect.
 public final class GroupChanges {
   public static final Subject<GroupChanges> SUBJECT =
       new Subject<>(GroupChanges.class, GroupChanges::new);

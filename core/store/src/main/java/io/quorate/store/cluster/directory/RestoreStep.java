@@ -31,7 +31,7 @@ public sealed interface RestoreStep {
                     in.u32()));
   }
 
-  /// Gives a group its name. The group's last [LoadPart] must be decided.
+  /// Gives a group its name. The group's last `LoadPart` must be decided.
   record Finish(int group) implements RestoreStep {}
 
   /// Deletes a group, unless it has got its name.

@@ -54,7 +54,10 @@ public final class ApplyContext {
   public <T> T get(Class<T> type) {
     var part = parts.find(type);
     if (part == null) {
-      throw new IllegalStateException(type.getName() + " is used before it is opened");
+      throw new IllegalStateException(
+          type.getSimpleName()
+              + " is not open: list its subject in CommandTable.SUBJECTS, before those that use"
+              + " it");
     }
     return part;
   }
@@ -100,9 +103,22 @@ public final class ApplyContext {
     return kind;
   }
 
-  /// Is called when a marker key or the feature level may have changed.
+  /// Is called when the feature level has risen, or a restore may have brought a marker.
   public void updateKind() {
     kind = GroupKind.of(keys(), storage.featureLevel());
+  }
+
+  /// A write may have changed the [MachineHead]. No such write makes or ends a tree, because
+  /// earlier versions would apply the next commands differently.
+  public void onHeadWritten() {
+    if (kind != GroupKind.TREE) {
+      kind = GroupKind.ofOtherThanTree(keys(), storage.featureLevel());
+    }
+  }
+
+  /// The command writes the mark of a tree.
+  public void becomeTree() {
+    kind = GroupKind.TREE;
   }
 
   // The command

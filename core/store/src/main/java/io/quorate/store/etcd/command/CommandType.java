@@ -43,7 +43,7 @@ public final class CommandType {
       var decoded = row.decoder.decode(request);
       require(
           !(decoded instanceof Action) || row.actionClass.isInstance(decoded),
-          "the command %s names keys, but was declared without them",
+          "the command %s names keys, so its declaration needs withKeys",
           this);
       return decoded;
     } catch (MalformedException e) {

@@ -27,14 +27,14 @@ public enum GroupKind {
     if (mark != null && KeyValues.value(keys.keyValue(TREE_MARK, mark)).equals(TREE_MARK_VALUE)) {
       return TREE;
     }
+    return ofOtherThanTree(keys, featureLevel);
+  }
+
+  static GroupKind ofOtherThanTree(Keys keys, long featureLevel) {
     return FeatureLevel.MACHINES.isReachedAt(featureLevel)
             && keys.live(MachineHead.KEY, Keys.NEWEST) != null
         ? MACHINE_LOG
         : PLAIN;
-  }
-
-  public static boolean isMarker(Bytes key) {
-    return key.equals(TREE_MARK) || key.equals(MachineHead.KEY);
   }
 
   /// Whether replicas keep a hash from before each compaction. A tree is compacted every few

@@ -8,6 +8,7 @@ import io.quorate.store.etcd.command.Action;
 import io.quorate.store.etcd.command.ApplyContext;
 import io.quorate.store.etcd.command.CommandType;
 import io.quorate.store.etcd.command.GroupKind;
+import io.quorate.store.etcd.command.MachineHead;
 import io.quorate.store.etcd.command.Subject;
 import io.quorate.store.etcd.lease.Leases;
 import io.quorate.store.etcd.query.ResponseBudget;
@@ -117,8 +118,8 @@ public final class KeyCommands {
     storage.setRevisions(new Meta.Revisions(revision, before.compacted()));
     counts.add(changes, pending);
     storage.deletes().add(pending);
-    if (mayChangeKind(changes, pending)) {
-      context.updateKind();
+    if (mayChangeHead(changes, pending)) {
+      context.onHeadWritten();
     }
     var observer = context.observers().find(WriteObserver.class);
     if (observer != null) {
@@ -127,12 +128,12 @@ public final class KeyCommands {
     }
   }
 
-  private boolean mayChangeKind(List<Change> changes, List<PendingDelete> pending) {
+  private boolean mayChangeHead(List<Change> changes, List<PendingDelete> pending) {
     for (var change : changes) {
-      if (GroupKind.isMarker(change.key())) {
+      if (change.key().equals(MachineHead.KEY)) {
         return true;
       }
     }
-    return !pending.isEmpty() && context.kind() != GroupKind.PLAIN;
+    return !pending.isEmpty() && context.kind() == GroupKind.MACHINE_LOG;
   }
 }

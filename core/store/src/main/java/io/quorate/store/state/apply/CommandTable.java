@@ -48,8 +48,10 @@ public final class CommandTable {
 
   static {
     for (var type : types()) {
-      require(BY_NUMBER[type.number()] == null, "two commands have the number %s", type.number());
-      BY_NUMBER[type.number()] = type;
+      int number = type.number();
+      require(number > 0 && number < BY_NUMBER.length, "%s needs a number from 1 to 255", type);
+      require(BY_NUMBER[number] == null, "%s and %s have the same number", BY_NUMBER[number], type);
+      BY_NUMBER[number] = type;
     }
   }
 

@@ -10,8 +10,8 @@ public final class Tidier extends BackgroundJob {
   public Tidier(SharedEngine engine, Worker storage) {
     this.engine = engine;
     this.storage = storage;
-    engine.afterEachUse(
-        this::startIfNeeded); // a write may cause work, and so may the end of a read
+    // A write may cause work, and so may the end of a read.
+    engine.afterEachUse(this::startIfNeeded);
   }
 
   @Override

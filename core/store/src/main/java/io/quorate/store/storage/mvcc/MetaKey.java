@@ -1,9 +1,12 @@
 package io.quorate.store.storage.mvcc;
 
+import static io.quorate.base.InvariantException.require;
+
 import io.quorate.base.Bytes;
 import io.quorate.base.WireWriter;
 
-/// The first byte of each kind of key in the family `META`. The numbers must never change.
+/// The first byte of each kind of key in the family `META`. The numbers must never change, and a
+/// new kind takes the next one.
 ///
 /// The rest of a key follows in parentheses. The package of a subject has the codecs of its values.
 public enum MetaKey {
@@ -52,6 +55,7 @@ public enum MetaKey {
   private final int number;
 
   MetaKey(int number) {
+    require(number == ordinal(), "%s needs the number %s", name(), ordinal());
     this.number = number;
   }
 
