@@ -63,7 +63,7 @@ class ActionTest {
         request[at] = (byte) random.nextInt(random.nextInt(4) == 0 ? 256 : 3);
       }
       var action = CommandTable.actionOf(Command.of(type, Bytes.of(request)).encode());
-      assertThat(action == Action.NONE || type.is(action.getClass())).isTrue();
+      assertThat(action.equals(Action.NONE) || type.is(action.getClass())).isTrue();
     }
   }
 
