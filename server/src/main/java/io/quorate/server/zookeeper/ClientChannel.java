@@ -12,6 +12,7 @@ import io.netty.channel.Channel;
 import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.netty.channel.ChannelOption;
 import io.netty.channel.WriteBufferWaterMark;
 import io.netty.handler.ssl.SslHandler;
 import io.quorate.api.connection.Headers;
@@ -98,6 +99,8 @@ final class ClientChannel extends ChannelInboundHandlerAdapter {
   }
 
   private void answer(String word) {
+    // A probe such as `nc -N` ends its output after the word, and still waits for the answer.
+    channel.config().setOption(ChannelOption.ALLOW_HALF_CLOSURE, true);
     end();
     parts
         .node()

@@ -1,5 +1,6 @@
 package io.quorate.system.zookeeper;
 
+import static io.quorate.test.Patience.PATIENCE_MILLIS;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -67,6 +68,7 @@ class TreeGuardsIT {
       sendAndAwaitClose(port, new byte[] {-1, -1, -1, -1});
       sendAndAwaitClose(port, new byte[] {0, 0, 0, 1, 7});
       assertThat(cluster.ask(1, "dump")).contains("not in the whitelist");
+      probeWithHalfClosedConnections(port);
       refuseWrongRequests(port);
       sendDamagedRequests(port);
       cutOffAClientThatReadsNothing(port, bystander);
@@ -86,12 +88,25 @@ class TreeGuardsIT {
     }
   }
 
+  private static void probeWithHalfClosedConnections(int port) throws IOException {
+    for (int i = 0; i < 50; i++) {
+      try (var socket = new Socket(InetAddress.getLoopbackAddress(), port)) {
+        socket.setSoTimeout(PATIENCE_MILLIS);
+        socket.getOutputStream().write("ruok".getBytes(UTF_8));
+        socket.shutdownOutput();
+        assertThat(socket.getInputStream().readAllBytes()).asString(UTF_8).isEqualTo("imok");
+      }
+    }
+  }
+
   private static void refuseWrongRequests(int port) throws IOException {
     var session = new RawSession(port);
     assertThat(session.call(OpCode.create, new SyncRequest("/cut")).header().getErr())
         .isEqualTo(-5);
     assertThat(session.call(OpCode.reconfig).header().getErr()).isEqualTo(-123);
-    assertThat(session.call(OpCode.sasl).header().getErr()).isEqualTo(-115);
+    var ofSasl = session.call(OpCode.sasl);
+    assertThat(ofSasl.header().getErr()).isEqualTo(-115);
+    assertThat(ofSasl.body().readBuffer("token")).isNull();
     RawSession.awaitClosed(session.socket());
 
     assertThat(session.connect(port)).isPositive();

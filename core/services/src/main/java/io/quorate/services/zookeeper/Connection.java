@@ -343,13 +343,14 @@ final class Connection implements StreamRpc.Requests, Watches.Client {
         if (identities.add(secret)) {
           reply(xid, ErrorCode.OK);
         } else {
-          refuse(xid, ErrorCode.AUTH_FAILED);
+          refuse(xid, ErrorCode.AUTH_FAILED, false);
         }
       }
       case Operation.WhoAmI _ -> reply(xid, identities::write);
       case Operation.Ping _ -> reply(xid, ErrorCode.OK);
       case Operation.CloseSession _ -> closeSession(xid);
-      case Operation.Refused(var error, boolean closes) when closes -> refuse(xid, error);
+      case Operation.Refused(var error, boolean closes) when closes ->
+          refuse(xid, error, error == ErrorCode.AUTH_FAILED);
       case Operation.Refused refused -> reply(xid, refused.error());
     }
   }
@@ -367,8 +368,15 @@ final class Connection implements StreamRpc.Requests, Watches.Client {
   }
 
   /// Answers a request, and closes the connection.
-  private void refuse(int xid, ErrorCode error) {
-    Replies.empty(xid, lastZxid, error, outbox.writer());
+  ///
+  /// @param hasToken whether it is a step of SASL. Clients read its token even after an error
+  private void refuse(int xid, ErrorCode error, boolean hasToken) {
+    var out = outbox.writer();
+    int frame = Replies.begin(xid, lastZxid, error, out);
+    if (hasToken) {
+      Jute.write(null, out);
+    }
+    Frames.end(out, frame);
     flush();
     close(error == ErrorCode.AUTH_FAILED ? Closing.NOT_AUTHENTICATED : Closing.UNSUPPORTED);
   }
