@@ -52,10 +52,17 @@ public enum MetaKey {
   /// The count of ticks for long leases; absent if it is 0.
   LEASE_TICKS(0x15);
 
+  static {
+    int next = 0;
+    for (var kind : values()) {
+      require(kind.number == next, "%s needs the number %s", kind, next);
+      next++;
+    }
+  }
+
   private final int number;
 
   MetaKey(int number) {
-    require(number == ordinal(), "%s needs the number %s", name(), ordinal());
     this.number = number;
   }
 
