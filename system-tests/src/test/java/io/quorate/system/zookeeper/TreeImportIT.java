@@ -29,8 +29,11 @@ import org.apache.jute.Record;
 import org.apache.zookeeper.CreateMode;
 import org.apache.zookeeper.ZooDefs.Ids;
 import org.apache.zookeeper.ZooDefs.OpCode;
+import org.apache.zookeeper.data.ACL;
+import org.apache.zookeeper.data.Id;
 import org.apache.zookeeper.data.Stat;
 import org.apache.zookeeper.proto.CreateRequest;
+import org.apache.zookeeper.server.ZooKeeperServer;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -136,7 +139,7 @@ class TreeImportIT {
         "--zookeeper-super-digest=" + RealZooKeeper.digestOf(RealZooKeeper.SUPER_SECRET);
     try (var cluster =
         new TreeCluster(1, "import", superDigest, "--zookeeper-sweep-interval=24h")) {
-      for (var snapshot : files(folder).reversed()) {
+      for (int left = files(folder).size(); left >= 0; left--) {
         cluster
             .nodes
             .command(
@@ -147,8 +150,10 @@ class TreeImportIT {
                 "--zookeeper-log-dir=" + logs,
                 "--replace")
             .success();
-        assertThat(walk(cluster.addresses())).as("from %s", snapshot).isEqualTo(expected);
-        Files.delete(snapshot);
+        assertThat(walk(cluster.addresses())).as("with %s snapshots", left).isEqualTo(expected);
+        if (left > 0) {
+          Files.delete(files(folder).getLast());
+        }
       }
       try (var client = TreeCluster.connect(cluster.addresses())) {
         var stat = new Stat();
@@ -186,13 +191,48 @@ class TreeImportIT {
   }
 
   @Test
+  void endOfASessionMayLackItsEphemerals(@TempDir Path own) throws Exception {
+    ZooKeeperServer.setCloseSessionTxnEnabled(false);
+    try (var real = new RealZooKeeper(own, own);
+        var session = new RawSession(real.port())) {
+      session.call(OpCode.create, new CreateRequest("/gone", null, Ids.OPEN_ACL_UNSAFE, 1));
+      session.call(OpCode.create, new CreateRequest("/kept", null, Ids.OPEN_ACL_UNSAFE, 0));
+      session.call(OpCode.closeSession);
+    } finally {
+      ZooKeeperServer.setCloseSessionTxnEnabled(true);
+    }
+
+    assertThat(read(own, own).znodes()).isEqualTo(5);
+  }
+
+  @Test
+  void digestOfAnotherHashGivesAWarning(@TempDir Path own) throws Exception {
+    var ofSha256 = new Id("digest", "ann:" + "A".repeat(43) + "=");
+    var ofSha1 = new Id("digest", RealZooKeeper.digestOf("bob:secret"));
+    try (var real = new RealZooKeeper(own, own);
+        var session = new RawSession(real.port())) {
+      session.call(
+          OpCode.create, new CreateRequest("/ann", null, List.of(new ACL(31, ofSha256)), 0));
+      session.call(OpCode.create, new CreateRequest("/bob", null, List.of(new ACL(31, ofSha1)), 0));
+    }
+
+    assertThat(read(own, own).warnings())
+        .singleElement()
+        .asString()
+        .contains("1 znodes", "/ann", "SHA-1");
+  }
+
+  @Test
   void missingOrCompressedFilesFailTheImport(@TempDir Path copies) throws Exception {
     var snapshots = copy(data, copies.resolve("data"));
     var transactions = copy(logs, copies.resolve("logs"));
     assertThatThrownBy(() -> read(snapshots, snapshots))
         .hasMessageContaining("--zookeeper-log-dir");
+    var firstLog = files(transactions).getFirst();
+    var aside = Files.move(firstLog, copies.resolve("aside"));
     assertThatThrownBy(() -> read(transactions, transactions))
         .hasMessageContaining("has no snapshot");
+    Files.move(aside, firstLog);
     var old = Files.copy(files(transactions).getFirst(), snapshots.resolve("log.1"));
     assertThatThrownBy(() -> new ZooKeeperData(snapshots, null, Progress.NONE))
         .hasMessageContaining("end before the snapshot");

@@ -16,7 +16,9 @@ import io.quorate.store.zookeeper.wire.Identity;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /// The znodes of a ZooKeeper, in memory. Their children are counted only in [#finish].
@@ -27,6 +29,8 @@ final class ImportedTree {
       new Acl(List.of(new Acl.Entry(0, new Identity(Bytes.EMPTY, Bytes.EMPTY))));
 
   private static final Bytes QUOTAS = Bytes.utf8("/zookeeper/quota/");
+
+  private static final Pattern SHA_1_DIGEST = Pattern.compile("[^:]*:[A-Za-z0-9+/]{27}=");
 
   private record Stored(Znode znode, Bytes data) {}
 
@@ -62,8 +66,7 @@ final class ImportedTree {
     znodes.values().removeIf(ImportedTree::isEphemeral);
     // It lists the old servers, to which some clients would return.
     znodes.remove(BuiltIn.CONFIG);
-    BuiltIn.ZNODES.forEach((path, znode) ->
-        znodes.putIfAbsent(path, new Stored(znode.with(new Znode.Children(0, 0, 0)), Bytes.EMPTY)));
+    addBuiltIn();
     for (var each : znodes.entrySet()) {
       var path = each.getKey();
       if (!ZnodePaths.isValid(path)) {
@@ -75,6 +78,12 @@ final class ImportedTree {
         throw new MalformedException("the parent of %s is missing".formatted(path));
       }
     }
+  }
+
+  /// Adds those znodes of an empty ZooKeeper that are missing.
+  void addBuiltIn() {
+    BuiltIn.ZNODES.forEach((path, znode) ->
+        znodes.putIfAbsent(path, new Stored(znode.with(new Znode.Children(0, 0, 0)), Bytes.EMPTY)));
   }
 
   private static boolean isEphemeral(Stored stored) {
@@ -97,10 +106,21 @@ final class ImportedTree {
 
   /// The znodes whose ACL names a scheme that no client of a tree can have, such as `sasl`.
   List<Bytes> withUnsupportedAcl() {
+    return naming(identity -> !Access.isValid(identity));
+  }
+
+  /// The znodes whose ACL has a digest that is not made with SHA-1.
+  List<Bytes> withOtherDigest() {
+    return naming(identity ->
+        identity.scheme().equals(Identity.DIGEST)
+            && !SHA_1_DIGEST.matcher(identity.id().toUtf8()).matches());
+  }
+
+  private List<Bytes> naming(Predicate<Identity> test) {
     return znodes.entrySet().stream()
         .filter(each ->
             each.getValue().znode.acl().entries().stream()
-                .anyMatch(entry -> !Access.isValid(entry.identity())))
+                .anyMatch(entry -> test.test(entry.identity())))
         .map(Map.Entry::getKey)
         .toList();
   }

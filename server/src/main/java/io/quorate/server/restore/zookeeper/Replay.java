@@ -20,6 +20,8 @@ final class Replay {
   /// The parent's number of created children, in a transaction that does not state it.
   private static final int NOT_STATED = -1;
 
+  private static final int DIGEST_BYTES = Integer.BYTES + Long.BYTES;
+
   private final ImportedTree tree;
   private long zxid;
   private long lastLogged;
@@ -83,9 +85,10 @@ final class Replay {
         tree.change(path, znode -> znode.with(acl, version));
       }
       case OpCode.CLOSE_SESSION -> {
-        // Before version 3.6, it names no ephemerals. They are dropped in the end.
-        if (in.remaining() > 0) {
-          Jute.list(in, Jute::string).forEach(this::delete);
+        // If it names no ephemerals, they are dropped in the end.
+        var rest = in.raw(in.remaining());
+        if (namesEphemerals(rest)) {
+          Jute.list(new WireReader(rest), Jute::string).forEach(this::delete);
         }
       }
       case OpCode.MULTI -> {
@@ -97,6 +100,13 @@ final class Replay {
       case OPEN_SESSION, OpCode.CHECK, OpCode.RECONFIG, OpCode.ERROR -> {}
       default -> throw new MalformedException("a transaction has the unknown type " + opCode);
     }
+  }
+
+  /// The end of a session has no list before version 3.6, and with `closeSessionTxn.enabled=false`.
+  /// The digest of the transaction may follow in its place. That begins with its version, which is
+  /// at least 2, while a list of the same length could hold only one path.
+  private static boolean namesEphemerals(Bytes body) throws MalformedException {
+    return !body.isEmpty() && (body.length() != DIGEST_BYTES || new WireReader(body).u32() == 1);
   }
 
   private void applyMulti(WireReader in) throws MalformedException {

@@ -66,7 +66,8 @@ public final class ZooKeeperData {
     this.progress = progress;
     var snapshots = list(data, SNAPSHOT);
     var logFiles = list(logs, LOG);
-    if (snapshots.isEmpty()) {
+    // ZooKeeper 3.4 writes its first snapshot only after many transactions.
+    if (snapshots.isEmpty() && !logFiles.containsKey(1L)) {
       throw new UsageException(
           "%s has no snapshot of ZooKeeper: name its dataDir, and its dataLogDir with --zookeeper-log-dir"
               .formatted(data));
@@ -75,7 +76,7 @@ public final class ZooKeeperData {
           "%s has no log of ZooKeeper, and a snapshot alone is incomplete: name its dataLogDir with --zookeeper-log-dir"
               .formatted(logs));
     }
-    var intact = newestIntact(snapshots);
+    var intact = snapshots.isEmpty() ? emptyTree() : newestIntact(snapshots);
     tree = intact.getValue();
     replay = new Replay(tree, intact.getKey());
     replay(
@@ -89,7 +90,7 @@ public final class ZooKeeperData {
       warnings.add(text);
     }
     try {
-      requireReached(snapshots.lastKey());
+      requireReached(snapshots.isEmpty() ? 0 : snapshots.lastKey());
       tree.finish();
     } catch (MalformedException e) {
       throw damaged(data, e);
@@ -116,6 +117,12 @@ public final class ZooKeeperData {
     } catch (IOException e) {
       throw unreadable(directory, e);
     }
+  }
+
+  private static Map.Entry<Long, ImportedTree> emptyTree() {
+    var empty = new ImportedTree();
+    empty.addBuiltIn();
+    return Map.entry(0L, empty);
   }
 
   /// The tree, with the zxid of its snapshot.
@@ -184,6 +191,12 @@ public final class ZooKeeperData {
       warnings.add(
           "The ACLs of %s znodes, such as %s, name a scheme like sasl or x509, which no client can use here. Change them with --zookeeper-super-digest."
               .formatted(locked.size(), locked.getFirst()));
+    }
+    var hashed = tree.withOtherDigest();
+    if (!hashed.isEmpty()) {
+      warnings.add(
+          "The ACLs of %s znodes, such as %s, have a digest that is not made with SHA-1, so no password matches it here. Change them with --zookeeper-super-digest."
+              .formatted(hashed.size(), hashed.getFirst()));
     }
     if (tree.hasQuotas()) {
       warnings.add(
