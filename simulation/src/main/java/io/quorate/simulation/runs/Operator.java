@@ -144,7 +144,8 @@ final class Operator {
       }
       world.run(SECOND / 2);
       unfinished = isIdle() ? cluster.unfinished() : "the operator is busy";
-    } while (!unfinished.isEmpty());
+      // The last command may have set zones while the members were asked.
+    } while (!unfinished.isEmpty() || !zoned.isEmpty());
     isOver = true;
     cluster.sites(Use.RETIRED).forEach(site -> site.host.switchOff());
   }
