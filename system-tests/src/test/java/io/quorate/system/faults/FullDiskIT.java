@@ -124,8 +124,11 @@ class FullDiskIT {
     try (var cluster = Cluster.of(3, "one-full", SMALL_JOURNAL)) {
       useSmallDisk(cluster, 3);
       cluster.startAll();
+      var ballast = disks.getFirst().directory().resolve("ballast");
       try (var node = Node.at(cluster.endpoint(1))) {
         fillWithValues(node, () -> cluster.log(3).contains("has stopped following"));
+        // Otherwise the node may have room again as soon as it trims its journal.
+        Files.write(ballast, new byte[8 << 20]);
         for (int i = 0; i < 60; i++) {
           putLargeValue(node); // more than the reserve
         }
@@ -136,6 +139,7 @@ class FullDiskIT {
           .contains("the disk of n3 (", "lacking a replica: default")
           .doesNotContain("with all replicas");
 
+      Files.delete(ballast);
       deleteAndCompact(cluster, 1);
 
       awaitPut(cluster, 3);
