@@ -39,6 +39,7 @@ class CatchUpTest {
   private long decided;
   private boolean isEmpty;
   private boolean isOfSuccessor;
+  private boolean isReceiving;
 
   private final class Target implements CatchUpTarget {
     @Override
@@ -53,7 +54,7 @@ class CatchUpTest {
 
     @Override
     public boolean isReceivingFrom(ReplicaId other) {
-      return false;
+      return isReceiving;
     }
 
     @Override
@@ -178,6 +179,15 @@ class CatchUpTest {
     waitInVain();
     assertThat(asked())
         .containsExactly("1: entries from 1, request 1", "2: entries from 1, request 2");
+  }
+
+  @Test
+  void answerThatIsStillArrivingIsAwaited() {
+    catchUp.onBehind(FIRST, 2);
+    isReceiving = true;
+    waitInVain();
+    waitInVain();
+    assertThat(asked()).containsExactly("1: entries from 1, request 1");
   }
 
   @Test
