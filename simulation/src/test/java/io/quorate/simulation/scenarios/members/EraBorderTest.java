@@ -28,15 +28,24 @@ class EraBorderTest {
     scenario.lead(first, Node.DEFAULT_GROUP);
     scenario.lead(former, GROUP_A);
     var cuts = Stream.of(1, 2, 3).map(each -> scenario.cut(scenario.site(each), reader)).toList();
+    var leaving = scenario.group(former, GROUP_A).replica();
+    // The reader's clock almost stops, so that it does not give up its leader before the read.
+    reader.host.clock().drift(-990_000);
     var fromFormer = scenario.cut(former, reader);
     scenario.planRemoval(first, former);
+    // It must not learn that the new era is confirmed, or it would delete its replica.
+    scenario.world.runUntil(leaving::hasLeft, SECOND / 100_000, 5 * SECOND);
+    scenario.withhold(former, Node.DEFAULT_GROUP);
+    Stream.of(1, 2, 3).forEach(each -> scenario.cut(scenario.site(each), former));
     scenario.until("the leader has left", () -> scenario.voters(GROUP_A).size() == 4);
-    scenario.withhold(former, Node.DEFAULT_GROUP); // so that it keeps its replica
     scenario.calls.await(scenario.put(first, "a"));
 
+    assertThat(scenario.group(reader, GROUP_A).leadership().leader()).isEqualTo(leaving.id());
+    reader.host.clock().drift(0);
     fromFormer.run();
     var read = scenario.calls.readAll(reader, "a");
     scenario.world.run(2 * SECOND);
+    assertThat(scenario.group(reader, GROUP_A).replica().era().voters()).hasSize(4);
     cuts.forEach(Runnable::run);
     assertThat(scenario.calls.await(read).getCount()).isEqualTo(scenario.keys(first, "a").size());
   }
