@@ -390,9 +390,7 @@ public final class Replica<R> {
   ///
   /// @return whether the segment lacked it
   public boolean writeCheckpointIfDue() {
-    boolean isDue = parts.log.isCheckpointDue();
-    parts.writeCheckpointIfDue();
-    return isDue;
+    return parts.writeCheckpointIfDue();
   }
 
   /// Lets the journal delete the segments before a new checkpoint, once that is durable.
@@ -489,12 +487,12 @@ public final class Replica<R> {
 
   /// The index of the last entry that the state machine holds.
   public long applied() {
-    return parts.applier.applied().index();
+    return parts.applied();
   }
 
   /// The highest index that is known here to be decided.
   public long decided() {
-    return parts.applier.decided().index();
+    return parts.decided();
   }
 
   /// The consensus machine's own view. Its role is `waiting` until the era is entered.

@@ -177,10 +177,13 @@ final class ReplicaParts<R> implements CatchUpTarget, Sleeper.Subject, EraAnnoun
     return eras.after(applied());
   }
 
-  void writeCheckpointIfDue() {
-    if (log.isCheckpointDue()) {
+  /// See [Replica#writeCheckpointIfDue].
+  boolean writeCheckpointIfDue() {
+    boolean isDue = log.isCheckpointDue();
+    if (isDue) {
       log.writeCheckpoint(participation.consensus(), applier.decided());
     }
+    return isDue;
   }
 
   boolean canStep() {
@@ -251,9 +254,8 @@ final class ReplicaParts<R> implements CatchUpTarget, Sleeper.Subject, EraAnnoun
   @Override
   public void onAsleep() {
     readers.clear();
-    participation
-        .consensus()
-        .limitWindow(0); // a replica that is down will catch up from the journal
+    // A replica that is down will catch up from the journal.
+    participation.consensus().limitWindow(0);
     listener.onSleepChange();
   }
 

@@ -109,8 +109,8 @@ public record Restore(ServerConfig config, long bump, boolean markCompacted) {
       boolean whole = false;
       try {
         Directories.delete(config.warmUpDir()); // of a warm-up that was killed
-        Directories.delete(
-            building); // left by a restore that was killed: this process has the lock
+        // This process has the lock, so only a restore that was killed can have left it.
+        Directories.delete(building);
         var restored = filling.fill(building);
         moveUp(building, place);
         if (!isThere) {

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 /// Carries requests about leases between a group's nodes: it asks the lessor, and serves the others
 /// while this node is the lessor.
 public final class GroupLeases {
-  /// Open lease requests of other nodes; further ones are dropped in the same way.
+  /// Open lease requests of other nodes; further ones are dropped, as if the network had lost them.
   private static final int MAX_LEASE_REQUESTS = 100_000;
 
   /// A request as the node that sent it knows it.

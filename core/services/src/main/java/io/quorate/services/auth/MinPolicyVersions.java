@@ -55,8 +55,8 @@ public final class MinPolicyVersions {
 
   /// Follows the minimum version of a group, and raises it whenever this node leads the group.
   public void serve(ServedGroup group) {
-    raising.remove(
-        group.number()); // an earlier replica may have stopped while it raised the minimum version
+    // An earlier replica may have stopped while it raised the minimum version.
+    raising.remove(group.number());
     group.store().observe(CommandAuthorizer.Observer.class, () -> onMinVersion(group));
     group.group().onLeadership(_ -> raiseIfLeader(group));
     onMinVersion(group);

@@ -103,7 +103,7 @@ final class Replay {
   }
 
   /// The end of a session has no list before version 3.6, and with `closeSessionTxn.enabled=false`.
-  /// The digest of the transaction may follow in its place. That begins with its version, which is
+  /// The digest of the transaction may follow instead. A digest begins with its version, which is
   /// at least 2, while a list of the same length could hold only one path.
   private static boolean namesEphemerals(Bytes body) throws MalformedException {
     return !body.isEmpty() && (body.length() != DIGEST_BYTES || new WireReader(body).u32() == 1);

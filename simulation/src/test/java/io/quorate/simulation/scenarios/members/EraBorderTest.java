@@ -29,7 +29,7 @@ class EraBorderTest {
     scenario.lead(former, GROUP_A);
     var cuts = Stream.of(1, 2, 3).map(each -> scenario.cut(scenario.site(each), reader)).toList();
     var leaving = scenario.group(former, GROUP_A).replica();
-    // The reader's clock almost stops, so that it does not give up its leader before the read.
+    // The reader's clock almost stops, so that it still follows its leader during the read.
     reader.host.clock().drift(-990_000);
     var fromFormer = scenario.cut(former, reader);
     scenario.planRemoval(first, former);

@@ -6,6 +6,7 @@ import io.quorate.store.etcd.request.Request;
 import io.quorate.store.etcd.request.TransactionPart;
 import java.util.Set;
 import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
 
 /// The decoded request of a [Command] that names keys or leases. It states them here. The checks of
 /// rights, the waits for locks and backups, and the fetching of keys rely on that alone.
@@ -14,6 +15,11 @@ import java.util.TreeSet;
 public sealed interface Action {
   /// Stands for a request that is malformed, or that names no key and no lease that exists.
   Action NONE = new Naming() {};
+
+  /// The action of a decoded request; [#NONE] if the request is no action.
+  static Action of(@Nullable Object request) {
+    return request instanceof Action action ? action : NONE;
+  }
 
   /// Reports the keys that are read when it is applied.
   void declareReads(Reads reads);

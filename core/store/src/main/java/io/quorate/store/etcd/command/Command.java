@@ -59,7 +59,7 @@ public record Command(
 
   /// The keys and leases that the request names.
   public Action action() {
-    return decodedRequest() instanceof Action action ? action : Action.NONE;
+    return Action.of(decodedRequest());
   }
 
   public Bytes encode() {

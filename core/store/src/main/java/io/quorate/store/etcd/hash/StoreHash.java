@@ -8,7 +8,7 @@ import io.quorate.store.storage.mvcc.StoreView;
 /// after a restart, no matter how many compacted versions have been purged.
 ///
 /// @param hash CRC-32C
-/// @param compacted the compacted revision; -1 if nothing was compacted
+/// @param compacted the compacted revision; -1 before the first compaction
 /// @param revision the last included revision. Hashes are comparable only if `compacted` and
 ///   `revision` are the same
 /// @param newest the store's newest revision at that moment

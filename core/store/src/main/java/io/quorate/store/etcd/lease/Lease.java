@@ -6,6 +6,8 @@ import io.quorate.store.storage.memtable.RecordType;
 import io.quorate.store.storage.mvcc.MetaKey;
 import org.jspecify.annotations.Nullable;
 
+/// The stored record of a lease.
+///
 /// @param start see [LeaseTime]. It is stored only if it is not 0
 public record Lease(long ttlSeconds, long start) {
   private static final Codec<Lease> CODEC =

@@ -44,10 +44,16 @@ public final class CommandTable {
           GroupLoader.SUBJECT,
           Tree.SUBJECT);
 
+  private static final List<CommandType> TYPES =
+      SUBJECTS.stream()
+          .flatMap(subject -> subject.commands().stream())
+          .sorted(Comparator.comparingInt(CommandType::number))
+          .toList();
+
   private static final @Nullable CommandType[] BY_NUMBER = new CommandType[1 << Byte.SIZE];
 
   static {
-    for (var type : types()) {
+    for (var type : TYPES) {
       int number = type.number();
       require(number > 0 && number < BY_NUMBER.length, "%s needs a number from 1 to 255", type);
       require(BY_NUMBER[number] == null, "%s and %s have the same number", BY_NUMBER[number], type);
@@ -59,10 +65,7 @@ public final class CommandTable {
 
   /// All types of commands, by number.
   public static List<CommandType> types() {
-    return SUBJECTS.stream()
-        .flatMap(subject -> subject.commands().stream())
-        .sorted(Comparator.comparingInt(CommandType::number))
-        .toList();
+    return TYPES;
   }
 
   /// The type of an encoded command; empty if this version does not know it.
@@ -91,6 +94,6 @@ public final class CommandTable {
 
   /// The keys and leases that an encoded command names.
   public static Action actionOf(Bytes command) {
-    return requestOf(command) instanceof Action action ? action : Action.NONE;
+    return Action.of(requestOf(command));
   }
 }

@@ -62,7 +62,7 @@ public final class Dispatcher {
       return new Outcome.Failed(Failure.MALFORMED_REQUEST);
     }
     var request = command.decodedRequest();
-    var refusal = authorizer.refusal(command, request instanceof Action keys ? keys : Action.NONE);
+    var refusal = authorizer.refusal(command, Action.of(request));
     if (refusal == null) {
       refusal = KindRules.refusal(context, request);
     }

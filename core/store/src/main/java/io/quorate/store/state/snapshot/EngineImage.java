@@ -7,8 +7,8 @@ import org.jspecify.annotations.Nullable;
 
 /// An image that is read from a snapshot of an engine.
 ///
-/// Its methods are synchronized, because a node that stops closes its images while the reader may
-/// use them.
+/// A subclass must synchronize its reads, because a node that stops closes its images while the
+/// reader may use them.
 public abstract class EngineImage implements Image {
   final Engine.Snapshot snapshot;
   private @Nullable SharedEngine user;

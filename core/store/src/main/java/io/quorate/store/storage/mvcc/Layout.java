@@ -39,7 +39,11 @@ public final class Layout {
 
   /// The entry that attaches a key to a lease.
   public static Bytes attached(long lease, Bytes key) {
-    return MetaKey.ATTACHED.with(lease).concat(key);
+    var out = new WireWriter(NUMBERED_LENGTH + key.length());
+    out.u8(MetaKey.ATTACHED.number());
+    out.u64(lease);
+    out.raw(key);
+    return Bytes.of(out.array());
   }
 
   /// The end of a lease's attached keys, exclusive.

@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
 public final class Meta {
   /// @param newest the revision of the last write that changed something; 1 if there was none
   ///   (etcd-1)
-  /// @param compacted older versions are discarded; -1 if nothing was compacted (etcd-90)
+  /// @param compacted older versions are discarded; -1 before the first compaction (etcd-90)
   public record Revisions(long newest, long compacted) {
     static final Revisions FIRST = new Revisions(1, -1);
 

@@ -66,6 +66,10 @@ public enum MetaKey {
     this.number = number;
   }
 
+  int number() {
+    return number;
+  }
+
   /// The key that consists of this byte alone. It is also the start of all keys of this kind.
   public Bytes key() {
     return Bytes.of(new byte[] {(byte) number});
