@@ -20,7 +20,7 @@ import org.awaitility.Awaitility;
 ///
 /// Its configuration turns off all lookups in DNS. Java reads it from the system property
 /// `java.security.krb5.conf`, and programs in C need [#environment].
-final class Kdc implements AutoCloseable {
+public final class Kdc implements AutoCloseable {
   static final String REALM = "EXAMPLE.TEST";
 
   /// Where `.ci/tools` unpacks Debian's packages.
@@ -82,15 +82,14 @@ final class Kdc implements AutoCloseable {
   /// Starts it with an empty realm, and waits until it serves.
   ///
   /// @param directory for its files and its log; its earlier content is deleted
-  static Kdc start(Path directory) throws IOException, InterruptedException {
+  public static Kdc start(Path directory) throws IOException, InterruptedException {
     var root =
         Stream.of(UNPACKED, Path.of("/"))
             .filter(each -> Files.isExecutable(each.resolve("usr/sbin/kadmin.local")))
             .findFirst()
-            .orElseThrow(
-                () ->
-                    Tools.missing(
-                        "KDC", "run .ci/tools as root, or install krb5-kdc and krb5-admin-server"));
+            .orElseThrow(() ->
+                Tools.missing(
+                    "KDC", "run .ci/tools as root, or install krb5-kdc and krb5-admin-server"));
     var kdc = new Kdc(root, Directories.recreate(directory.toAbsolutePath()));
     try {
       Awaitility.await("the KDC")
@@ -114,23 +113,27 @@ final class Kdc implements AutoCloseable {
     }
   }
 
-  Path krb5Conf() {
+  public Path krb5Conf() {
     return directory.resolve("krb5.conf");
   }
 
   /// The variables with which MIT's library uses this realm, and no file of the host.
   Map<String, String> environment() {
     return Map.of(
-        "KRB5_CONFIG", krb5Conf().toString(),
-        "KRB5_KDC_PROFILE", directory.resolve("kdc.conf").toString(),
-        "KRB5CCNAME", "FILE:" + directory.resolve("no-tickets"),
-        "KRB5_CLIENT_KTNAME", "FILE:" + directory.resolve("no-keys"));
+        "KRB5_CONFIG",
+        krb5Conf().toString(),
+        "KRB5_KDC_PROFILE",
+        directory.resolve("kdc.conf").toString(),
+        "KRB5CCNAME",
+        "FILE:" + directory.resolve("no-tickets"),
+        "KRB5_CLIENT_KTNAME",
+        "FILE:" + directory.resolve("no-keys"));
   }
 
   /// Writes a new keytab. It creates the principals that are new, and changes no key.
   ///
   /// @param principals without the realm, such as `zookeeper/localhost`
-  synchronized Path keytab(String... principals) throws IOException, InterruptedException {
+  public synchronized Path keytab(String... principals) throws IOException, InterruptedException {
     var keytab = Files.createTempDirectory(directory, "keys").resolve("keytab");
     for (var principal : principals) {
       if (known.add(principal)) {
@@ -139,6 +142,22 @@ final class Kdc implements AutoCloseable {
       run("sbin/kadmin.local", "ktadd", "-norandkey", "-k", keytab.toString(), principal);
     }
     return keytab;
+  }
+
+  /// Writes a new JAAS file, with one section that logs a principal in from a new keytab.
+  ///
+  /// @param section `Server` or `Client`
+  public Path jaasFile(String section, String principal) throws IOException, InterruptedException {
+    var keytab = keytab(principal);
+    return Files.writeString(
+        keytab.resolveSibling("jaas.conf"),
+        """
+        %s {
+          com.sun.security.auth.module.Krb5LoginModule required
+            useKeyTab=true keyTab="%s" storeKey=true useTicketCache=false principal="%s@%s";
+        };
+        """
+            .formatted(section, keytab, principal, REALM));
   }
 
   /// Logs a principal in with `kinit`, and creates it if it is new.
