@@ -34,21 +34,19 @@ final class PaxosElection {
   }
 
   long nextDeadline() {
-    return timer.nextDeadline(mayBid() || isFollowingLearner());
-  }
-
-  /// A learner never bids. But it must notice that its leader is silent.
-  private boolean isFollowingLearner() {
-    return !paxos.isVoter() && !paxos.log.ended() && paxos.leader() != null;
+    return timer.nextDeadline(!paxos.log.ended() && (paxos.isVoter() || paxos.leader() != null));
   }
 
   void tick(long now, Effects out) {
     var leader = paxos.leader();
     timer.awaitBacklog(now, leader);
-    if (leader != null && isFollowingLearner() && timer.isDue(now)) {
-      paxos.stepDown(now, timer.causeOfExpiry(now, leader), out);
-    }
-    if (!timer.isDue(now) || !mayBid()) {
+    if (!timer.isDue(now) || paxos.log.ended()) {
+      return;
+    } else if (!paxos.isVoter()) {
+      // A learner starts no election. It only notices that its leader is silent.
+      if (leader != null) {
+        paxos.stepDown(now, timer.causeOfExpiry(now, leader), out);
+      }
       return;
     }
     if (paxos.isImpaired()) {

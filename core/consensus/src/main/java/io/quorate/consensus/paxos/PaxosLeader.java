@@ -13,6 +13,7 @@ import io.quorate.consensus.ReplicaId;
 import io.quorate.consensus.Standing;
 import io.quorate.consensus.Status;
 import io.quorate.consensus.shared.DecisionNotices;
+import io.quorate.consensus.shared.LeaderTransfer;
 import io.quorate.consensus.shared.QuorumContact;
 import io.quorate.consensus.shared.ReadIndexRounds;
 import io.quorate.consensus.shared.TransferTarget;
@@ -20,7 +21,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.NavigableMap;
 import java.util.function.Predicate;
-import org.jspecify.annotations.Nullable;
 
 /// The distinguished proposer after phase 1. It runs phase 2 for any number of slots at a time
 /// ("Paxos Made Simple" 3), and counts acceptances as the distinguished learner (2.3). It steps
@@ -60,12 +60,11 @@ final class PaxosLeader implements PaxosRole {
 
   private long now;
 
-  private @Nullable ReplicaId transferTo;
-  private long transferToldAt;
-  private long transferEnds;
+  private final LeaderTransfer transfer;
 
   PaxosLeader(MultiPaxos paxos, long now) {
     this.paxos = paxos;
+    this.transfer = new LeaderTransfer(paxos.self.timing());
     this.ballot = paxos.promised();
     this.now = now;
     this.next = paxos.log.decided() + 1;
@@ -115,7 +114,7 @@ final class PaxosLeader implements PaxosRole {
     long undecided = paxos.log.undecidedBytes() + freshBytes;
     if (ending) {
       out.refused(payload, Refusal.ENDING);
-    } else if (transferTo != null) {
+    } else if (transfer.isUnderWay()) {
       out.refused(payload, Refusal.TRANSFERRING);
     } else if (undecided > 0 && undecided + payload.size() > paxos.self.limits().undecidedBytes()) {
       out.refused(payload, Refusal.FULL);
@@ -130,7 +129,7 @@ final class PaxosLeader implements PaxosRole {
     var noOp = new Payload.NoOp();
     while (next <= upTo
         && !ending
-        && transferTo == null
+        && !transfer.isUnderWay()
         && paxos.log.undecidedBytes() + freshBytes + noOp.size()
             <= paxos.self.limits().undecidedBytes()) {
       propose(noOp);
@@ -217,8 +216,8 @@ final class PaxosLeader implements PaxosRole {
     if (log.decided() > before) {
       acceptedHere.addUpTo(log.decided());
       replicator.decidedUpTo(log.decided());
-      replicator.tellOrigins(before + 1, out);
-      notices.onDecided(now);
+      long from = Math.max(before, log.base()) + 1;
+      notices.onDecided(now, from, log.decided(), log::entry, id -> replicator.tellOrigin(id, out));
     }
   }
 
@@ -258,9 +257,8 @@ final class PaxosLeader implements PaxosRole {
       peer.round = answered;
       reads.confirm(paxos.quorum, this::followed, out);
     }
-    if (from.equals(transferTo) && now - transferToldAt >= paxos.self.timing().heartbeatNanos()) {
-      tellToTakeOver(from, out); // it still follows this ballot, so it has missed the order
-    }
+    transfer.onFollowing(from, now);
+    tellToTakeOver(out);
     return peer;
   }
 
@@ -276,8 +274,7 @@ final class PaxosLeader implements PaxosRole {
       paxos.stepDown(now, Reason.NO_QUORUM.cause(), out);
       return;
     }
-    if (transferTo != null && now >= transferEnds) {
-      transferTo = null;
+    if (transfer.expire(now)) {
       if (paxos.isImpaired()) {
         paxos.stepDown(now, Reason.IMPAIRED.cause(), out);
         return;
@@ -321,7 +318,7 @@ final class PaxosLeader implements PaxosRole {
     long deadline =
         Math.min(
             replicator.nextDeadline(), Math.min(contact.nextDeadline(), notices.nextDeadline()));
-    return transferTo == null ? deadline : Math.min(deadline, transferEnds);
+    return Math.min(deadline, transfer.nextDeadline());
   }
 
   // Leadership transfer and end
@@ -330,21 +327,23 @@ final class PaxosLeader implements PaxosRole {
   /// passed. The other's phase 1 brings whatever it lacks.
   void transfer(ReplicaId to, Effects out) {
     if (paxos.era.voters().contains(to) && !to.equals(paxos.self.id())) {
-      transferTo = to;
-      transferEnds = now + paxos.self.timing().electionNanos();
-      tellToTakeOver(to, out);
+      transfer.begin(to, now);
+      tellToTakeOver(out);
     }
   }
 
-  private void tellToTakeOver(ReplicaId to, Effects out) {
-    transferToldAt = now;
-    out.send(to, new PaxosMessage.TakeOver(ballot));
+  private void tellToTakeOver(Effects out) {
+    var successor = transfer.untold();
+    if (successor != null) {
+      transfer.onTold(now);
+      out.send(successor, new PaxosMessage.TakeOver(ballot));
+    }
   }
 
   /// Transfers leadership because this member is impaired, or steps down if no other voter is
   /// heard.
   void onImpaired(Effects out) {
-    if (transferTo == null) {
+    if (!transfer.isUnderWay()) {
       var successor = TransferTarget.among(paxos.era, peers(), paxos.self.timing().electionNanos());
       if (successor == null) {
         paxos.stepDown(now, Reason.IMPAIRED.cause(), out);
@@ -366,7 +365,7 @@ final class PaxosLeader implements PaxosRole {
   }
 
   String phase() {
-    if (transferTo != null) {
+    if (transfer.isUnderWay()) {
       return "transferring leadership, ballot " + ballot;
     }
     return (paxos.log.decided() < firstOwn ? "taking over, ballot " : "ballot ") + ballot;

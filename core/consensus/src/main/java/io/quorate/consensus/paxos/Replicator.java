@@ -2,7 +2,6 @@ package io.quorate.consensus.paxos;
 
 import io.quorate.consensus.Effects;
 import io.quorate.consensus.Entry;
-import io.quorate.consensus.Payload;
 import io.quorate.consensus.ReplicaId;
 import io.quorate.consensus.Status;
 import java.util.ArrayList;
@@ -141,18 +140,10 @@ final class Replicator {
     progress.values().forEach(peer -> tellChosen(peer, out));
   }
 
-  /// Notifies the origins of these slots' batches, because clients wait there.
-  void tellOrigins(long from, Effects out) {
-    for (var proposal : paxos.log.from(from).values()) {
-      if (proposal.entry().index() > paxos.log.decided()) {
-        break;
-      }
-      if (proposal.entry().payload() instanceof Payload.Batch batch) {
-        var origin = progress.get(batch.id().origin());
-        if (origin != null) {
-          tellChosen(origin, out);
-        }
-      }
+  void tellOrigin(ReplicaId id, Effects out) {
+    var origin = progress.get(id);
+    if (origin != null) {
+      tellChosen(origin, out);
     }
   }
 

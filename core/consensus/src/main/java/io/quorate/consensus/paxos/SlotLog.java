@@ -1,6 +1,7 @@
 package io.quorate.consensus.paxos;
 
 import static io.quorate.base.InvariantException.require;
+import static java.util.Objects.requireNonNull;
 
 import io.quorate.consensus.Entry;
 import io.quorate.consensus.Payload;
@@ -77,6 +78,11 @@ final class SlotLog {
   boolean isOpen(long slot, Ballot ballot) {
     var proposal = slots.get(slot);
     return proposal != null && proposal.ballot().equals(ballot);
+  }
+
+  /// The entry of a slot that has a proposal.
+  Entry entry(long slot) {
+    return requireNonNull(slots.get(slot)).entry();
   }
 
   /// Returns the proposals from a slot on, in order.

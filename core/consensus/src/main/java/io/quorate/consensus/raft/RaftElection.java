@@ -33,25 +33,19 @@ final class RaftElection {
   }
 
   long nextDeadline() {
-    return timer.nextDeadline(mayStand() || isFollowingLearner());
-  }
-
-  private boolean mayStand() {
-    return raft.isVoter() && !raft.ended();
-  }
-
-  /// A learner starts no election. But it must notice that its leader is silent.
-  private boolean isFollowingLearner() {
-    return !raft.isVoter() && !raft.ended() && raft.leader() != null;
+    return timer.nextDeadline(!raft.ended() && (raft.isVoter() || raft.leader() != null));
   }
 
   void tick(long now, Effects out) {
     var leader = raft.leader();
     timer.awaitBacklog(now, leader);
-    if (leader != null && isFollowingLearner() && timer.isDue(now)) {
-      raft.stepDown(now, raft.term(), timer.causeOfExpiry(now, leader), out);
-    }
-    if (!timer.isDue(now) || !mayStand()) {
+    if (!timer.isDue(now) || raft.ended()) {
+      return;
+    } else if (!raft.isVoter()) {
+      // A learner starts no election. It only notices that its leader is silent.
+      if (leader != null) {
+        raft.stepDown(now, raft.term(), timer.causeOfExpiry(now, leader), out);
+      }
       return;
     }
     if (raft.isImpaired()) {

@@ -12,6 +12,7 @@ import io.quorate.consensus.ReplicaId;
 import io.quorate.consensus.Standing;
 import io.quorate.consensus.Status;
 import io.quorate.consensus.shared.DecisionNotices;
+import io.quorate.consensus.shared.LeaderTransfer;
 import io.quorate.consensus.shared.QuorumContact;
 import io.quorate.consensus.shared.ReadIndexRounds;
 import io.quorate.consensus.shared.TransferTarget;
@@ -20,7 +21,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Predicate;
-import org.jspecify.annotations.Nullable;
 
 /// A leader: appends proposals, replicates and decides them (thesis 3.5, 3.6.2), steps down if no
 /// quorum answers (6.2), and transfers leadership (3.10).
@@ -48,13 +48,11 @@ final class RaftLeader implements RaftRole {
 
   private long now;
 
-  private @Nullable ReplicaId transferTo;
-  private boolean transferTold;
-  private long transferToldAt;
-  private long transferEnds;
+  private final LeaderTransfer transfer;
 
   RaftLeader(Raft raft, long now) {
     this.raft = raft;
+    this.transfer = new LeaderTransfer(raft.self.timing());
     this.now = now;
     this.journaled = raft.log.lastIndex();
     this.firstIndex = journaled + 1;
@@ -86,7 +84,7 @@ final class RaftLeader implements RaftRole {
   void propose(Payload payload, Effects out) {
     if (ending()) {
       out.refused(payload, Refusal.ENDING);
-    } else if (transferTo != null) {
+    } else if (transfer.isUnderWay()) {
       out.refused(payload, Refusal.TRANSFERRING);
     } else if (raft.log.undecidedBytes() + payload.size() > raft.self.limits().undecidedBytes()
         && raft.log.undecidedBytes() > 0) {
@@ -108,7 +106,7 @@ final class RaftLeader implements RaftRole {
 
   /// Whether a lease allows to answer reads without a round (thesis 6.4.1).
   private boolean mayAnswerAlone() {
-    return lease.holds(now) && transferTo == null && raft.log.decided() >= firstIndex;
+    return lease.holds(now) && !transfer.isUnderWay() && raft.log.decided() >= firstIndex;
   }
 
   Standing standing() {
@@ -132,9 +130,7 @@ final class RaftLeader implements RaftRole {
     }
     var peer = recordAnswer(from, answer.round(), out);
     peer.onAcknowledged(Math.min(answer.matched(), raft.log.lastIndex()));
-    if (from.equals(transferTo) && now - transferToldAt >= heartbeat()) {
-      transferTold = false; // it is still in this term, so it has missed the order
-    }
+    transfer.onFollowing(from, now);
     decide(out);
   }
 
@@ -206,23 +202,16 @@ final class RaftLeader implements RaftRole {
     if (upTo >= firstIndex && upTo > raft.log.decided()) {
       long before = raft.log.decided();
       raft.decideUpTo(upTo, out);
-      noticeDecided(before + 1, out);
+      long from = Math.max(before, raft.log.base().index()) + 1;
+      notices.onDecided(now, from, raft.log.decided(), raft.log::entry, id -> tellOrigin(id, out));
     }
   }
 
-  /// Notifies the origins of decided batches at once. Other members learn it soon, or with their
-  /// next entries.
-  private void noticeDecided(long from, Effects out) {
-    long decided = raft.log.decided();
-    for (long index = Math.max(from, raft.log.base().index() + 1); index <= decided; index++) {
-      if (raft.log.entry(index).payload() instanceof Payload.Batch batch) {
-        var origin = progress.get(batch.id().origin());
-        if (origin != null) {
-          tellDecided(origin, out);
-        }
-      }
+  private void tellOrigin(ReplicaId id, Effects out) {
+    var origin = progress.get(id);
+    if (origin != null) {
+      tellDecided(origin, out);
     }
-    notices.onDecided(now);
   }
 
   void onAwaits(Input.Awaits wish) {
@@ -243,8 +232,7 @@ final class RaftLeader implements RaftRole {
       raft.stepDown(now, raft.term(), Reason.NO_QUORUM.cause(), out);
       return;
     }
-    if (transferTo != null && now >= transferEnds) {
-      transferTo = null;
+    if (transfer.expire(now)) {
       if (raft.isImpaired()) {
         raft.stepDown(now, raft.term(), Reason.IMPAIRED.cause(), out);
         return;
@@ -273,11 +261,11 @@ final class RaftLeader implements RaftRole {
       replicate(peer, out);
     }
     notices.tellAwaiting(log.decided(), id -> tellDecided(peer(id), out));
-    if (transferTo != null && !transferTold && peer(transferTo).matched == log.lastIndex()) {
-      transferTold = true;
-      transferToldAt = now;
+    var successor = transfer.untold();
+    if (successor != null && peer(successor).matched == log.lastIndex()) {
+      transfer.onTold(now);
       lease.giveUp();
-      out.send(transferTo, new RaftMessage.TimeoutNow(raft.term()));
+      out.send(successor, new RaftMessage.TimeoutNow(raft.term()));
     }
   }
 
@@ -358,7 +346,7 @@ final class RaftLeader implements RaftRole {
     for (var peer : progress.values()) {
       deadline = Math.min(deadline, peer.lastSent + heartbeat());
     }
-    return transferTo == null ? deadline : Math.min(deadline, transferEnds);
+    return Math.min(deadline, transfer.nextDeadline());
   }
 
   // Leadership transfer and end
@@ -367,16 +355,14 @@ final class RaftLeader implements RaftRole {
   /// an election timeout has passed (thesis 3.10).
   void transfer(ReplicaId to) {
     if (raft.era.voters().contains(to) && !to.equals(raft.self.id())) {
-      transferTo = to;
-      transferTold = false;
-      transferEnds = now + raft.self.timing().electionNanos();
+      transfer.begin(to, now);
     }
   }
 
   /// Transfers leadership because this member is impaired, or steps down if no other voter is
   /// heard.
   void onImpaired(Effects out) {
-    if (transferTo == null) {
+    if (!transfer.isUnderWay()) {
       var successor = TransferTarget.among(raft.era, peers(), raft.self.timing().electionNanos());
       if (successor == null) {
         raft.stepDown(now, raft.term(), Reason.IMPAIRED.cause(), out);
@@ -403,7 +389,7 @@ final class RaftLeader implements RaftRole {
   }
 
   String phase() {
-    if (transferTo != null) {
+    if (transfer.isUnderWay()) {
       return "transferring leadership";
     }
     return raft.log.decided() < firstIndex ? "taking over" : "";

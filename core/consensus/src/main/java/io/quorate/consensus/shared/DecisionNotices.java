@@ -1,10 +1,13 @@
 package io.quorate.consensus.shared;
 
+import io.quorate.consensus.Entry;
 import io.quorate.consensus.Input;
+import io.quorate.consensus.Payload;
 import io.quorate.consensus.ReplicaId;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import java.util.function.LongFunction;
 
 /// When a leader tells the other members what is decided.
 ///
@@ -24,7 +27,17 @@ public final class DecisionNotices {
     awaited.put(wish.member(), wish.upTo());
   }
 
-  public void onDecided(long now) {
+  /// Notifies the origins of newly decided batches at once, because clients wait there.
+  ///
+  /// @param entries gives the entry at an index from `from` to `upTo`
+  /// @param tell sends a notice, unless the replica is no member or knows the decided index
+  public void onDecided(
+      long now, long from, long upTo, LongFunction<Entry> entries, Consumer<ReplicaId> tell) {
+    for (long index = from; index <= upTo; index++) {
+      if (entries.apply(index).payload() instanceof Payload.Batch batch) {
+        tell.accept(batch.id().origin());
+      }
+    }
     dueAt = Math.min(dueAt, now + DELAY);
   }
 

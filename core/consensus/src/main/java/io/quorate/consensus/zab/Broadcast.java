@@ -79,16 +79,14 @@ final class Broadcast {
     return learner == null ? 0 : learner.acked;
   }
 
-  /// Notifies the origins of committed batches at once. Other members learn it soon, or with their
-  /// next entries.
   private void notice(long from, Effects out) {
-    long decided = zab.history.decided();
-    for (long i = Math.max(from, zab.history.base().index() + 1); i <= decided; i++) {
-      if (zab.history.entry(i).payload() instanceof Payload.Batch batch) {
-        tellCommitted(learners.get(batch.id().origin()), out);
-      }
-    }
-    notices.onDecided(zab.now());
+    var history = zab.history;
+    notices.onDecided(
+        zab.now(),
+        Math.max(from, history.base().index() + 1),
+        history.decided(),
+        history::entry,
+        id -> tellCommitted(learners.get(id), out));
   }
 
   void onAwaits(Input.Awaits wish) {

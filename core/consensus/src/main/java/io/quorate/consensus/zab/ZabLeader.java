@@ -9,6 +9,7 @@ import io.quorate.consensus.Refusal;
 import io.quorate.consensus.ReplicaId;
 import io.quorate.consensus.Standing;
 import io.quorate.consensus.Status;
+import io.quorate.consensus.shared.LeaderTransfer;
 import io.quorate.consensus.shared.QuorumContact;
 import io.quorate.consensus.shared.ReadIndexRounds;
 import io.quorate.consensus.shared.TransferTarget;
@@ -52,11 +53,11 @@ final class ZabLeader implements ZabRole {
 
   private final long began;
   private final QuorumContact contact;
-  private @Nullable ReplicaId transferTo;
-  private long transferEnds;
+  private final LeaderTransfer transfer;
 
   ZabLeader(Zab zab) {
     this.zab = zab;
+    this.transfer = new LeaderTransfer(zab.self.timing());
     this.discovery = new Discovery(zab);
     this.began = zab.now();
     this.discoveryEnds = began + zab.self.timing().electionNanos();
@@ -204,7 +205,7 @@ final class ZabLeader implements ZabRole {
   void propose(Payload payload, Effects out) {
     if (broadcast == null) {
       out.refused(payload, Refusal.NOT_LEADER);
-    } else if (transferTo != null && !broadcast.isEnding()) {
+    } else if (transfer.isUnderWay() && !broadcast.isEnding()) {
       out.refused(payload, Refusal.TRANSFERRING);
     } else {
       broadcast.propose(payload, out);
@@ -359,8 +360,7 @@ final class ZabLeader implements ZabRole {
       zab.look(null, Reason.NO_QUORUM.cause(), out);
       return;
     }
-    if (transferTo != null && zab.now() >= transferEnds) {
-      transferTo = null;
+    if (transfer.expire(zab.now())) {
       if (zab.isImpaired()) {
         zab.look(null, Reason.IMPAIRED.cause(), out);
         return;
@@ -383,15 +383,14 @@ final class ZabLeader implements ZabRole {
   /// Rejects proposals until the target has all entries, or an election timeout has passed.
   void transfer(ReplicaId to) {
     if (broadcast != null && zab.era.voters().contains(to) && !to.equals(zab.self.id())) {
-      transferTo = to;
-      transferEnds = zab.now() + zab.self.timing().electionNanos();
+      transfer.begin(to, zab.now());
     }
   }
 
   /// Transfers leadership because this member is impaired. Returns to the election if no other
   /// voter is heard or the epoch is not established.
   void onImpaired(Effects out) {
-    if (transferTo == null) {
+    if (!transfer.isUnderWay()) {
       var successor = TransferTarget.among(zab.era, peers(), zab.self.timing().electionNanos());
       if (broadcast == null || successor == null) {
         zab.look(null, Reason.IMPAIRED.cause(), out);
@@ -405,10 +404,11 @@ final class ZabLeader implements ZabRole {
   /// its followers join it, and names the preferred winner. A more recent history still takes
   /// precedence, so no entry is lost.
   private void handOver(Effects out) {
-    if (transferTo == null) {
+    var successor = transfer.target();
+    if (successor == null) {
       return;
     }
-    var target = learner(transferTo);
+    var target = learner(successor);
     if (target.state == LearnerHandler.State.BROADCASTING
         && target.acked == zab.history.lastIndex()) {
       zab.look(target.id, Reason.TRANSFER.cause(target.id), out);
@@ -441,7 +441,7 @@ final class ZabLeader implements ZabRole {
     if (broadcast != null) {
       deadline = Math.min(deadline, broadcast.nextDeadline());
     }
-    return transferTo == null ? deadline : Math.min(deadline, transferEnds);
+    return Math.min(deadline, transfer.nextDeadline());
   }
 
   @Override

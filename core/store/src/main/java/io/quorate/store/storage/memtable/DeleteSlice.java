@@ -69,7 +69,7 @@ public final class DeleteSlice {
     require(!slice.isLast || found.size() >= delete.count(), "the engine lacks keys of %s", delete);
     slice.uncountedKeys = delete.isCounted() ? 0 : found.size();
     slice.add(delete, found);
-    rest.store(state.engine(), slice.batch);
+    rest.store(pending, slice.batch);
     return slice;
   }
 

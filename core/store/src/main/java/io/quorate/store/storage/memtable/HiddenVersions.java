@@ -25,14 +25,12 @@ final class HiddenVersions {
   /// @param engine the state before the batch
   /// @return the last change of each key, with the version that it replaces in the engine
   static Collection<Change> replace(Memtable memtable, EngineView engine, Batch batch) {
-    var pending =
-        PendingDeletes.of(engine)
-            .plus(memtable.pendingDeletes())
-            .withReused(memtable.reusedLeases());
+    var before = PendingDeletes.of(engine);
+    var pending = before.plus(memtable.pendingDeletes()).withReused(memtable.reusedLeases());
     if (pending.isEmpty()) {
       return memtable.newest().values();
     }
-    pending.store(engine, batch);
+    pending.store(before, batch);
     var stored = new EngineKeys(engine);
     var changes = new ArrayList<Change>(memtable.newest().size());
     for (var change : memtable.newest().values()) {

@@ -25,8 +25,8 @@ public record PendingDeletes(List<PendingDelete> all) {
   }
 
   /// Adds the changes to a batch by which these deletes replace the stored ones.
-  public void store(EngineView view, Batch batch) {
-    var stored = Meta.pendingDeletes(view);
+  public void store(PendingDeletes before, Batch batch) {
+    var stored = before.all.reversed();
     var wanted = all.reversed(); // so the end of a delete changes no other number
     for (int number = 0; number < Math.max(stored.size(), wanted.size()); number++) {
       var delete = number < wanted.size() ? wanted.get(number) : null;
