@@ -12,10 +12,7 @@ public final class Failures {
   /// Where to look further. `quorate status` covers all groups.
   private static String remedy(QuorateException failure) {
     return switch (Failure.of(failure.reason(), "")) {
-      case UNREACHABLE ->
-          String.valueOf(failure.getMessage()).contains("nodes cannot be reached")
-              ? ". Without a majority of its nodes, a cluster has no quorum. See quorate status."
-              : ". Is a node running there? See --endpoints.";
+      case UNREACHABLE -> ". Is a node running there? See --endpoints.";
       case NO_ANSWER -> ". Does the cluster have a leader? See quorate status.";
       case UNKNOWN_AUTHORITY -> ". See --cacert.";
       case CERTIFICATE_REFUSED -> ". See --cert and --key.";

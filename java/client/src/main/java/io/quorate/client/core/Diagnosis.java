@@ -68,7 +68,7 @@ final class Diagnosis {
       var fact = "%s of %s nodes cannot be reached".formatted(unreachable, endpoints);
       long witnesses =
           count(Finding.WITHOUT_QUORUM) + count(Finding.LEADERLESS) + count(Finding.TIMED_OUT);
-      return witnesses > 0 ? "no quorum: " + fact : fact;
+      return witnesses > 0 ? "no quorum: " + fact : fact + ", and a quorum needs a majority";
     }
     var isolated = firstWith(Finding.WITHOUT_QUORUM);
     if (isolated.isPresent()) {
