@@ -23,6 +23,7 @@ import io.quorate.server.rpc.RpcServices;
 import io.quorate.server.tls.TlsSide;
 import io.quorate.server.zookeeper.FourLetterWords;
 import io.quorate.server.zookeeper.ZooKeeperPort;
+import io.quorate.server.zookeeper.sasl.SaslAcceptor;
 import io.quorate.services.rpc.RpcMethods;
 import io.quorate.services.rpc.Unread;
 import io.quorate.services.zookeeper.TreeService;
@@ -44,6 +45,7 @@ final class ClientListeners {
 
   private final ServerConfig config;
   private final TlsSide tls;
+  private final Optional<SaslAcceptor> sasl;
   private final ClientLoops loops;
   private final NodeLoop loop;
   private final RpcCounters calls = new RpcCounters();
@@ -62,7 +64,13 @@ final class ClientListeners {
   private volatile @Nullable ZooKeeperPort zooKeeper;
   private @Nullable Gateway gateway;
 
-  ClientListeners(ServerConfig config, TlsSide tls, ClientLoops loops, NodeLoop loop) {
+  ClientListeners(
+      ServerConfig config,
+      TlsSide tls,
+      Optional<SaslAcceptor> sasl,
+      ClientLoops loops,
+      NodeLoop loop) {
+    this.sasl = sasl;
     this.tls = tls;
     this.config = config;
     this.loops = loops;
@@ -71,6 +79,7 @@ final class ClientListeners {
   }
 
   /// @param metrics writes all metrics in the Prometheus format
+  /// @param knowsIdentities as in [ZooKeeperPort.Parts]
   /// @param turnsAway whether etcd's clients should use other nodes at present; asked on any loop
   /// @throws IOException if an address is not available; the message names it
   void open(
@@ -79,6 +88,7 @@ final class ClientListeners {
       Supplier<String> metrics,
       Supplier<String> groupMetrics,
       FourLetterWords words,
+      BooleanSupplier knowsIdentities,
       Unread unread,
       BooleanSupplier turnsAway)
       throws IOException {
@@ -102,11 +112,13 @@ final class ClientListeners {
     openPages("HTTP", "listen-client-http-urls", config.urls().listenHttp(), all);
     openPages("metrics", "listen-metrics-urls", config.urls().listenMetrics(), toWatch);
     if (!config.zooKeeper().listen().isEmpty()) {
-      openZooKeeper(services, words);
+      openZooKeeper(services, words, knowsIdentities);
     }
   }
 
-  private void openZooKeeper(RpcServices services, FourLetterWords words) throws IOException {
+  private void openZooKeeper(
+      RpcServices services, FourLetterWords words, BooleanSupplier knowsIdentities)
+      throws IOException {
     var port =
         new ZooKeeperPort(
             loops.group(),
@@ -115,8 +127,11 @@ final class ClientListeners {
                 services.unfinished(),
                 words,
                 this::onNode,
+                knowsIdentities,
+                config.zooKeeper(),
                 config.calls().maxRequestBytes(),
-                config.tls().client().certAuth()));
+                config.tls().client().certAuth()),
+            sasl);
     zooKeeper = port;
     for (var url : config.zooKeeper().listen()) {
       var at = List.of(url.endpoint());

@@ -9,6 +9,7 @@ import io.quorate.services.etcd.EtcdServices;
 import io.quorate.services.placement.PlacerTask;
 import io.quorate.services.zookeeper.TreeService;
 import io.quorate.store.cluster.directory.Retention;
+import io.quorate.store.zookeeper.TreeRead;
 
 /// Translates the flags of a server into the settings of its groups.
 final class GroupSettings {
@@ -33,7 +34,8 @@ final class GroupSettings {
         new TreeService.Settings(
             (int) config.zooKeeper().maxSessionTimeout().toMillis(),
             config.zooKeeper().superDigest(),
-            config.zooKeeper().sweepInterval().toNanos()));
+            config.zooKeeper().sweepInterval().toNanos(),
+            Math.max(config.zooKeeper().maxRequestBytes(), TreeRead.USUAL_CLIENT_BYTES)));
   }
 
   private static Retention retention(AutoCompaction compaction) {

@@ -23,6 +23,7 @@ import io.quorate.server.rocksdb.RocksEngines;
 import io.quorate.server.rpc.ClientLoops;
 import io.quorate.server.tls.PeerGuard;
 import io.quorate.server.tls.Tls;
+import io.quorate.server.zookeeper.sasl.SaslAcceptor;
 import io.quorate.services.groups.KvStores;
 import io.quorate.services.rpc.Unread;
 import io.quorate.store.etcd.request.Outcome;
@@ -71,6 +72,7 @@ final class Parts {
   ///
   /// @param failed called if the node must stop
   Parts(ServerConfig config, Consumer<Throwable> failed) {
+    var sasl = config.zooKeeper().sasl().map(SaslAcceptor::new);
     tls = new Tls(config);
     auth = new ServerAuth(config.auth());
     var sockets = Sockets.ofThisMachine();
@@ -135,7 +137,7 @@ final class Parts {
     var connections = new ClientLoops(loops, clientLoops);
     // Netty may use as much direct memory as the maximum heap size.
     unread = new Unread(Runtime.getRuntime().maxMemory() / 4, connections.node()::execute);
-    listeners = new ClientListeners(config, tls.clients(), connections, loop);
+    listeners = new ClientListeners(config, tls.clients(), sasl, connections, loop);
   }
 
   /// The peer URLs of a node by the directory, and by the members at the start.

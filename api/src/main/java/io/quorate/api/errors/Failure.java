@@ -53,6 +53,11 @@ public enum Failure {
       REFUSED_FOR_NOW,
       "quorate: the cluster supports the clients of ZooKeeper once all nodes have started with a"
           + " version that does"),
+  /// Some nodes run an earlier version.
+  NO_SASL_YET(
+      Code.UNAVAILABLE,
+      REFUSED_FOR_NOW,
+      "quorate: SASL needs version 0.6.0 on all nodes: finish the upgrade"),
   LEASE_NOT_FOUND(Code.NOT_FOUND, "etcdserver: requested lease not found"),
   LEASE_EXISTS(Code.FAILED_PRECONDITION, "etcdserver: lease already exists"),
   LEASE_TTL_TOO_LARGE(Code.OUT_OF_RANGE, "etcdserver: too large lease TTL"),

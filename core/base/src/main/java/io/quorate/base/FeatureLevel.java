@@ -50,7 +50,10 @@ public enum FeatureLevel {
   FULL_DISKS(18, "0.6.0"),
   /// Far nodes count acknowledgements and confirm reads themselves. A group may have a home in some
   /// zones.
-  DISTANCES(19, "0.6.0");
+  DISTANCES(19, "0.6.0"),
+  /// A tree's ACLs may have the schemes `sasl` and `x509`. The password of a session names the
+  /// connection that has handed it out.
+  SASL(20, "0.6.0");
 
   /// The number of the highest level that this version supports. A node does not join an era, nor
   /// open a state, with a higher one.

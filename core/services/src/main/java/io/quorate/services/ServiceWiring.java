@@ -66,12 +66,13 @@ import io.quorate.store.cluster.directory.GroupEntry;
 import io.quorate.store.cluster.directory.GroupLimits;
 import io.quorate.store.cluster.directory.Publication;
 import io.quorate.store.cluster.directory.Retention;
+import io.quorate.store.cluster.users.Rights;
 import io.quorate.store.etcd.command.GroupKind;
 import io.quorate.store.etcd.request.Outcome;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
-import java.util.stream.Stream;
 
 /// Starts the services and background tasks of each group of a node.
 public final class ServiceWiring {
@@ -306,7 +307,9 @@ public final class ServiceWiring {
     var compactor = new AutoCompactor(tasks, services.group(), store);
     Consumer<GroupLimits> follow =
         own -> {
-          var limits = own.effective(store.kind() == GroupKind.TREE, settings.limits());
+          boolean isTree = store.kind() == GroupKind.TREE;
+          var limits = own.effective(isTree, settings.limits());
+          services.quota().setCompactsEarly(isTree && own.retention() instanceof Retention.OfNode);
           services.quota().setLimit(limits.quotaBytes());
           compactor.retain(limits.retention());
         };
@@ -316,8 +319,13 @@ public final class ServiceWiring {
         () -> follow.accept(ofDefault.store().groups().limitsOf(services.number())));
   }
 
-  private List<String> allWarnings() {
-    return Stream.concat(space.warnings().stream(), warnings.get().stream()).toList();
+  private List<String> allWarnings(Rights rights) {
+    var all = new ArrayList<>(space.warnings());
+    all.addAll(warnings.get());
+    if (rights.isRoot()) {
+      registry.all().forEach(each -> all.addAll(each.warningsForRoot()));
+    }
+    return all;
   }
 
   private String nameOf(ReplicaId replica) {

@@ -352,6 +352,54 @@ final class ServerFlags {
       flag("zookeeper-sweep-interval", duration(Duration.ofMillis(100), Duration.ofMinutes(1)))
           .byDefault("1m")
           .help("interval at which empty containers and expired znodes are deleted");
+  static final Flag<Integer> ZOOKEEPER_MAX_REQUEST_BYTES =
+      flag(
+              "zookeeper-max-request-bytes",
+              bytes(1 << 10, Network.MAX_COMMAND_BYTES)
+                  .map(Math::toIntExact)
+                  .or(String::isBlank, 0))
+          .help(
+              "lower limit than --max-request-bytes for ZooKeeper's clients, like jute.maxbuffer");
+  static final Flag<Integer> ZOOKEEPER_MAX_CLIENT_CONNECTIONS =
+      flag("zookeeper-max-client-connections", count(0, Integer.MAX_VALUE))
+          .byDefault("0")
+          .help(
+              "connections that one address may have to a port, like maxClientCnxns; 0: any"
+                  + " number");
+  static final Flag<Optional<Path>> ZOOKEEPER_JAAS_FILE =
+      flag("zookeeper-jaas-file", FILE)
+          .help("ZooKeeper's JAAS file, with a keytab or with passwords; turns SASL on");
+  static final Flag<String> ZOOKEEPER_JAAS_SECTION =
+      flag("zookeeper-jaas-section", text("NAME"))
+          .byDefault("Server")
+          .help("section of the JAAS file");
+  static final Flag<Optional<Path>> ZOOKEEPER_KRB5_CONF =
+      flag("zookeeper-krb5-conf", FILE).help("configuration of Kerberos (default /etc/krb5.conf)");
+  static final Flag<String> ZOOKEEPER_AUTH_TO_LOCAL =
+      flag("zookeeper-auth-to-local", text("RULES"))
+          .byDefault("DEFAULT")
+          .help("rules that shorten the name of a Kerberos principal");
+  static final Flag<Boolean> ZOOKEEPER_REMOVE_HOST =
+      flag("zookeeper-remove-host-from-principal", SWITCH)
+          .byDefault("false")
+          .help("whether a sasl identity leaves out the principal's host");
+  static final Flag<Boolean> ZOOKEEPER_REMOVE_REALM =
+      flag("zookeeper-remove-realm-from-principal", SWITCH)
+          .byDefault("false")
+          .help("whether a sasl identity leaves out the principal's realm");
+  static final Flag<List<String>> ZOOKEEPER_SASL_SUPER_USERS =
+      flag("zookeeper-sasl-super-users", list("NAME")).help("sasl identities that pass all ACLs");
+  static final Flag<String> ZOOKEEPER_X509_SUPER_USER =
+      flag("zookeeper-x509-super-user", text("SUBJECT").parsedBy(ZooKeeperConfig::subject))
+          .help("subject of the certificate that passes all ACLs");
+  static final Flag<Boolean> ZOOKEEPER_REQUIRE_SASL =
+      flag("zookeeper-require-sasl", SWITCH)
+          .byDefault("false")
+          .help("whether ZooKeeper's clients must log in with SASL");
+  static final Flag<Boolean> ZOOKEEPER_ALLOW_FAILED_SASL =
+      flag("zookeeper-allow-failed-sasl", SWITCH)
+          .byDefault("false")
+          .help("whether a client stays connected, without an identity, after its SASL has failed");
   static final Flag<Boolean> ENABLE_GRPC_GATEWAY =
       flag("enable-grpc-gateway", SWITCH)
           .byDefault("true")

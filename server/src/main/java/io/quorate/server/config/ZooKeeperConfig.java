@@ -11,12 +11,24 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.regex.Pattern;
+import javax.security.auth.x500.X500Principal;
 
 /// The settings for the clients of ZooKeeper.
 ///
 /// @param superDigest the digest that passes all ACLs; empty if there is none
+/// @param superSubject the same for the subject of a certificate
+/// @param maxRequestBytes 0 if only the limit of all clients applies
+/// @param maxClientConnections for each address and port; 0 for any number
+/// @param sasl empty if SASL is off
 public record ZooKeeperConfig(
-    List<Url> listen, Duration maxSessionTimeout, String superDigest, Duration sweepInterval) {
+    List<Url> listen,
+    Duration maxSessionTimeout,
+    String superDigest,
+    String superSubject,
+    Duration sweepInterval,
+    int maxRequestBytes,
+    int maxClientConnections,
+    Optional<SaslConfig> sasl) {
   private static final String EXAMPLE = "tcp://0.0.0.0:2181/solr";
   private static final Pattern URL =
       Pattern.compile("(tcp|tls)://([^/?]*)(?:/([^?]*))?(?:\\?(.*))?");
@@ -30,11 +42,21 @@ public record ZooKeeperConfig(
   public record Url(Endpoint endpoint, String group, Optional<String> user) {}
 
   static ZooKeeperConfig of(Flags flags) {
+    int maxRequestBytes = flags.get(ServerFlags.ZOOKEEPER_MAX_REQUEST_BYTES);
+    if (maxRequestBytes > flags.get(ServerFlags.MAX_REQUEST_BYTES)) {
+      throw new UsageException(
+          "--zookeeper-max-request-bytes is above --max-request-bytes: raise that flag to %s too"
+              .formatted(maxRequestBytes));
+    }
     return new ZooKeeperConfig(
         flags.get(ServerFlags.LISTEN_ZOOKEEPER_URLS),
         flags.get(ServerFlags.ZOOKEEPER_MAX_SESSION_TIMEOUT),
         flags.get(ServerFlags.ZOOKEEPER_SUPER_DIGEST),
-        flags.get(ServerFlags.ZOOKEEPER_SWEEP_INTERVAL));
+        flags.get(ServerFlags.ZOOKEEPER_X509_SUPER_USER),
+        flags.get(ServerFlags.ZOOKEEPER_SWEEP_INTERVAL),
+        maxRequestBytes,
+        flags.get(ServerFlags.ZOOKEEPER_MAX_CLIENT_CONNECTIONS),
+        SaslConfig.of(flags));
   }
 
   public List<Endpoint> endpoints() {
@@ -106,6 +128,16 @@ public record ZooKeeperConfig(
               .formatted(flag));
     }
     return digest;
+  }
+
+  /// The subject in the form of RFC 2253, which identities have.
+  static String subject(String flag, String text) {
+    try {
+      return new X500Principal(text.strip()).getName();
+    } catch (IllegalArgumentException e) {
+      throw UsageException.mustBe(
+          flag, "the subject of a certificate, such as CN=admin,O=Example", text);
+    }
   }
 
   static Duration sessionTimeout(String flag, String text) {

@@ -17,6 +17,7 @@ import io.netty.channel.WriteBufferWaterMark;
 import io.netty.handler.ssl.SslHandler;
 import io.quorate.api.connection.Headers;
 import io.quorate.api.errors.Failure;
+import io.quorate.api.tls.Certificates;
 import io.quorate.base.MalformedException;
 import io.quorate.server.config.ZooKeeperConfig;
 import io.quorate.server.rpc.BytesMarshaller;
@@ -29,24 +30,31 @@ import io.quorate.server.tls.QuietLog;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.InetSocketAddress;
+import java.security.cert.X509Certificate;
+import java.util.List;
 import java.util.concurrent.Future;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /// One connection of a ZooKeeper client. From its first frame on, it takes the place of a gRPC
 /// call. So it shares the client loops, the limits and the counters of other calls.
-final class ClientChannel extends ChannelInboundHandlerAdapter {
+final class ClientChannel extends ChannelInboundHandlerAdapter implements Authentication.Client {
   /// The time for the first frame, including a TLS handshake.
   static final int FIRST_FRAME_SECONDS = 10;
 
   /// The time that a client gets to read the last replies.
   private static final int CLOSE_SECONDS = 2;
 
+  /// The time in which the last requests of a client that has left may still take effect.
+  private static final int LAST_REQUESTS_SECONDS = 10;
+
   private final Channel channel;
   private final ZooKeeperConfig.Url url;
   private final ZooKeeperPort.Parts parts;
   private final QuietLog log;
   private final FrameBuffer input;
+  private final Authentication authentication;
   private final UnfinishedRequests.Share memory;
 
   /// Null before the first frame.
@@ -55,12 +63,25 @@ final class ClientChannel extends ChannelInboundHandlerAdapter {
   private @Nullable Future<?> timer;
   private boolean isOver;
 
-  ClientChannel(Channel channel, ZooKeeperConfig.Url url, ZooKeeperPort.Parts parts, QuietLog log) {
+  /// The client has asked to end its session, and has closed the connection without waiting.
+  private boolean hasLeft;
+
+  ClientChannel(
+      Channel channel,
+      ZooKeeperConfig.Url url,
+      ZooKeeperPort.Parts parts,
+      @Nullable SaslSteps sasl,
+      QuietLog log) {
     this.channel = channel;
     this.url = url;
     this.parts = parts;
     this.log = log;
-    this.input = new FrameBuffer(parts.maxFrameBytes());
+    int ownLimit = parts.config().maxRequestBytes();
+    this.input =
+        ownLimit == 0
+            ? new FrameBuffer(parts.maxRequestBytes(), "max-request-bytes")
+            : new FrameBuffer(ownLimit, "zookeeper-max-request-bytes");
+    this.authentication = new Authentication(this, parts, sasl);
     this.memory =
         parts.unfinished().newShare().onRefusal(channel.eventLoop(), why -> abort(why.text()));
   }
@@ -115,14 +136,65 @@ final class ClientChannel extends ChannelInboundHandlerAdapter {
       if (!isOver && call == null && input.hasFrames()) {
         start();
       }
-      if (call != null && call.wantsRequest() && input.hasFrames()) {
-        call.pass(BytesMarshaller.INSTANCE.stream(input.take()));
+      if (!isOver && call != null && call.wantsRequest()) {
+        passNext(call);
       }
-      channel.config().setAutoRead(!input.hasFrames());
-      memory.hold(input.capacity());
+      boolean hasPassedAll = !input.hasFrames() && authentication.isIdle();
+      channel.config().setAutoRead(hasPassedAll);
+      memory.hold(isOver ? 0 : input.capacity() + authentication.heldBytes());
+      if (hasLeft && hasPassedAll && call != null) {
+        call.halfClose();
+      }
     } catch (MalformedException e) {
       abort(e.getMessage());
     }
+  }
+
+  private void passNext(Call to) throws MalformedException {
+    if (authentication.isIdle() && input.hasFrames()) {
+      authentication.add(input.take());
+    }
+    var message = authentication.next();
+    if (message != null) {
+      to.pass(BytesMarshaller.INSTANCE.stream(message));
+    }
+  }
+
+  @Override
+  public String address() {
+    return channel.remoteAddress() instanceof InetSocketAddress from
+        ? from.getHostString()
+        : "an unknown address";
+  }
+
+  @Override
+  public @Nullable String subject() {
+    var tls = channel.pipeline().get(SslHandler.class);
+    var chain =
+        tls == null ? List.<X509Certificate>of() : Certificates.chainOf(tls.engine().getSession());
+    return chain.isEmpty() ? null : chain.getFirst().getSubjectX500Principal().getName();
+  }
+
+  @Override
+  public void resume(Runnable task) {
+    try {
+      channel
+          .eventLoop()
+          .execute(() -> {
+            if (!isOver) {
+              task.run();
+              deliver();
+            }
+          });
+    } catch (RejectedExecutionException e) {
+      // The node has stopped.
+    }
+  }
+
+  @Override
+  public void after(int seconds, Runnable task) {
+    var planned = channel.eventLoop().schedule(task, seconds, TimeUnit.SECONDS);
+    channel.closeFuture().addListener(_ -> planned.cancel(false));
   }
 
   private void start() {
@@ -139,23 +211,22 @@ final class ClientChannel extends ChannelInboundHandlerAdapter {
   }
 
   /// The protocol has no field for the reason, so the node logs it.
-  private void abort(String why) {
+  @Override
+  public void abort(String why) {
     if (!isOver) {
-      warn(why);
+      warn("closed", why);
       end();
       channel.close();
     }
   }
 
   /// Leaves out the port of the client, so that its attempts give the same line.
-  private void warn(String why) {
-    var from = (InetSocketAddress) channel.remoteAddress();
+  @Override
+  public void warn(String what, String why) {
     log.warn(
-        "closed a connection from %s to %s: %s"
+        "%s a connection from %s to %s: %s"
             .formatted(
-                from == null ? "an unknown address" : from.getHostString(),
-                url.endpoint(),
-                why.replaceFirst("^(quorate|etcdserver): ", "")));
+                what, address(), url.endpoint(), why.replaceFirst("^(quorate|etcdserver): ", "")));
   }
 
   /// Replaces the texts that are meant for etcd's clients.
@@ -190,6 +261,16 @@ final class ClientChannel extends ChannelInboundHandlerAdapter {
 
   @Override
   public void channelInactive(ChannelHandlerContext context) {
+    if (!isOver && call != null && input.endsSession()) {
+      hasLeft = true;
+      timer = channel.eventLoop().schedule(this::cancel, LAST_REQUESTS_SECONDS, TimeUnit.SECONDS);
+      deliver();
+    } else {
+      cancel();
+    }
+  }
+
+  private void cancel() {
     end();
     cancelTimer();
     if (call != null) {
@@ -230,6 +311,9 @@ final class ClientChannel extends ChannelInboundHandlerAdapter {
 
     @Override
     protected void send(Response response) {
+      if (hasLeft) {
+        return;
+      }
       var frames = response.joined();
       channel.writeAndFlush(
           Unpooled.wrappedBuffer(frames.array(), frames.offset(), frames.length()),
@@ -257,10 +341,12 @@ final class ClientChannel extends ChannelInboundHandlerAdapter {
       if (!status.isOk()
           && status.getCode() != Status.Code.CANCELLED
           && reason != Failure.STOPPED) {
-        warn(adviceFor(reason, text));
+        warn("closed", adviceFor(reason, text));
       }
       end();
-      if (channel.isWritable()) {
+      if (hasLeft) {
+        channel.eventLoop().execute(ClientChannel.this::cancel);
+      } else if (channel.isWritable()) {
         channel.writeAndFlush(Unpooled.EMPTY_BUFFER).addListener(ChannelFutureListener.CLOSE);
       } else {
         closeIn(0); // the unread replies count in no account any more

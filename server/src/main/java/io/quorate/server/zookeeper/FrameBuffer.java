@@ -5,6 +5,8 @@ import static java.nio.charset.StandardCharsets.US_ASCII;
 import io.netty.buffer.ByteBuf;
 import io.quorate.base.Bytes;
 import io.quorate.base.MalformedException;
+import io.quorate.store.zookeeper.wire.OpCode;
+import io.quorate.store.zookeeper.wire.Packet;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.Optional;
@@ -17,6 +19,7 @@ final class FrameBuffer {
   private static final byte[] NONE = new byte[0];
 
   private final int maxFrameBytes;
+  private final String flag;
   private byte[] array = NONE;
   private int length;
 
@@ -24,8 +27,11 @@ final class FrameBuffer {
   private int whole;
 
   private boolean hasHadFrame;
+  private boolean endsSession;
 
-  FrameBuffer(int maxFrameBytes) {
+  /// @param flag the name of the flag that sets the limit
+  FrameBuffer(int maxFrameBytes, String flag) {
+    this.flag = flag;
     this.maxFrameBytes = maxFrameBytes;
   }
 
@@ -60,15 +66,21 @@ final class FrameBuffer {
         throw new MalformedException("it does not speak ZooKeeper's protocol");
       } else if (stated > maxFrameBytes) {
         throw new MalformedException(
-            "a request has %s bytes, and --max-request-bytes is %s"
-                .formatted(stated, maxFrameBytes));
+            "a request has %s bytes, and --%s is %s".formatted(stated, flag, maxFrameBytes));
       } else if (stated > length - whole - Integer.BYTES) {
         break;
       }
+      var frame = Bytes.of(array, whole + Integer.BYTES, stated);
+      endsSession |= hasHadFrame && Packet.hasOpCode(frame, OpCode.CLOSE_SESSION);
       whole += Integer.BYTES + stated;
       hasHadFrame = true;
     }
     return whole > 0;
+  }
+
+  /// Whether [#hasFrames] has ever found a request to end the session.
+  boolean endsSession() {
+    return endsSession;
   }
 
   /// Takes the whole frames that [#hasFrames] has found.

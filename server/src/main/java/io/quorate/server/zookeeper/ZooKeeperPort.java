@@ -15,6 +15,7 @@ import io.quorate.server.rpc.ClientPort;
 import io.quorate.server.rpc.Response;
 import io.quorate.server.rpc.UnfinishedRequests;
 import io.quorate.server.tls.QuietLog;
+import io.quorate.server.zookeeper.sasl.SaslAcceptor;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.SocketAddress;
@@ -22,6 +23,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executor;
+import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
 
 /// The listeners for ZooKeeper's clients.
@@ -30,17 +33,22 @@ public final class ZooKeeperPort {
   ///
   /// @param method serves a connection; empty if the node is out of service
   /// @param node runs a task on the node loop
+  /// @param knowsIdentities whether all nodes take a `Verdict`; asked on the node loop
+  /// @param maxRequestBytes the limit of all clients
   /// @param certificatesNameUsers whether `--client-cert-auth` is set
   public record Parts(
       Optional<ServerMethodDefinition<InputStream, Response>> method,
       UnfinishedRequests unfinished,
       FourLetterWords words,
       Executor node,
-      int maxFrameBytes,
+      BooleanSupplier knowsIdentities,
+      ZooKeeperConfig config,
+      int maxRequestBytes,
       boolean certificatesNameUsers) {}
 
   private final EventLoopGroup loops;
   private final Parts parts;
+  private final @Nullable SaslSteps sasl;
   private final QuietLog log = new QuietLog(LoggerFactory.getLogger(ZooKeeperPort.class));
   private final List<Channel> listening = new CopyOnWriteArrayList<>();
 
@@ -48,7 +56,9 @@ public final class ZooKeeperPort {
   private final ChannelGroup connections;
 
   /// @param loops own the connections
-  public ZooKeeperPort(EventLoopGroup loops, Parts parts) {
+  /// @param acceptor empty if SASL is off
+  public ZooKeeperPort(EventLoopGroup loops, Parts parts, Optional<SaslAcceptor> acceptor) {
+    this.sasl = acceptor.map(SaslSteps::new).orElse(null);
     this.loops = loops;
     this.parts = parts;
     this.connections = new DefaultChannelGroup(loops.next(), true);
@@ -61,6 +71,8 @@ public final class ZooKeeperPort {
   public SocketAddress listen(
       ZooKeeperConfig.Url url, ChannelFactory<? extends ServerChannel> listeners)
       throws IOException {
+    int most = parts.config.maxClientConnections();
+    var open = new AddressLimit(most == 0 ? Integer.MAX_VALUE : most, Integer.MAX_VALUE);
     var binding =
         new ServerBootstrap()
             .group(loops)
@@ -72,8 +84,7 @@ public final class ZooKeeperPort {
                 new ChannelInitializer<Channel>() {
                   @Override
                   protected void initChannel(Channel channel) {
-                    connections.add(channel);
-                    channel.pipeline().addLast(new ClientChannel(channel, url, parts, log));
+                    accept(channel, url, open);
                   }
                 })
             .bind(url.endpoint().bindAddress())
@@ -83,6 +94,20 @@ public final class ZooKeeperPort {
     }
     listening.add(binding.channel());
     return binding.channel().localAddress();
+  }
+
+  private void accept(Channel channel, ZooKeeperConfig.Url url, AddressLimit open) {
+    connections.add(channel);
+    var client = new ClientChannel(channel, url, parts, sasl, log);
+    channel.pipeline().addLast(client);
+    var address = client.address();
+    if (open.acquire(address)) {
+      channel.closeFuture().addListener(_ -> open.release(address));
+    } else {
+      client.abort(
+          "the address has %s connections already, the limit of --zookeeper-max-client-connections"
+              .formatted(parts.config.maxClientConnections()));
+    }
   }
 
   /// Accepts no more connections. Open ones remain.

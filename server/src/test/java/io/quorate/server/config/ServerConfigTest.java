@@ -15,6 +15,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -38,6 +39,12 @@ class ServerConfigTest {
   private record Example(List<String> arguments, Function<ServerConfig, Object> part, Object is) {
     static Example of(String argument, Function<ServerConfig, Object> part, Object is) {
       return new Example(List.of(argument), part, is);
+    }
+
+    static Example ofSasl(String argument, Function<SaslConfig, Object> part, Object is) {
+      var arguments = Stream.of(argument, "--zookeeper-jaas-file=x").distinct().toList();
+      return new Example(
+          arguments, config -> part.apply(config.zooKeeper().sasl().orElseThrow()), is);
     }
 
     String flag() {
@@ -260,6 +267,38 @@ class ServerConfigTest {
               "--zookeeper-sweep-interval=5s",
               config -> config.zooKeeper().sweepInterval(),
               Duration.ofSeconds(5)),
+          Example.of(
+              "--zookeeper-max-request-bytes=1MiB",
+              config -> config.zooKeeper().maxRequestBytes(),
+              1 << 20),
+          Example.of(
+              "--zookeeper-max-client-connections=60",
+              config -> config.zooKeeper().maxClientConnections(),
+              60),
+          Example.ofSasl("--zookeeper-jaas-file=x", SaslConfig::jaasFile, Path.of("x")),
+          Example.ofSasl("--zookeeper-jaas-section=Other", SaslConfig::section, "Other"),
+          Example.ofSasl(
+              "--zookeeper-krb5-conf=y", SaslConfig::krb5Conf, Optional.of(Path.of("y"))),
+          Example.ofSasl(
+              "--zookeeper-auth-to-local=RULE:[1:b]",
+              sasl -> sasl.names().nameOf("a@R", "R"),
+              "b@R"),
+          Example.ofSasl(
+              "--zookeeper-remove-host-from-principal",
+              sasl -> sasl.names().nameOf("a/h@R", "R"),
+              "a@R"),
+          Example.ofSasl(
+              "--zookeeper-remove-realm-from-principal",
+              sasl -> sasl.names().nameOf("a/h@R", "R"),
+              "a/h"),
+          Example.ofSasl(
+              "--zookeeper-sasl-super-users=a,b", SaslConfig::superUsers, List.of("a", "b")),
+          Example.of(
+              "--zookeeper-x509-super-user=cn=a, o=b",
+              config -> config.zooKeeper().superSubject(),
+              "CN=a,O=b"),
+          Example.ofSasl("--zookeeper-require-sasl", SaslConfig::isRequired, true),
+          Example.ofSasl("--zookeeper-allow-failed-sasl", SaslConfig::keepsFailedClients, true),
           Example.of("--enable-grpc-gateway=false", config -> config.gateway().enabled(), false),
           Example.of("--cors=a,b", config -> config.gateway().cors(), List.of("a", "b")),
           Example.of(

@@ -24,6 +24,7 @@ import io.quorate.store.storage.engine.GroupEngines;
 import io.quorate.store.storage.engine.HeapEngines;
 import io.quorate.store.storage.values.PointerCache;
 import io.quorate.store.storage.values.ValueLog;
+import io.quorate.store.zookeeper.TreeRead;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
@@ -47,7 +48,7 @@ public final class SimulatedStores {
 
   /// Sweeps are frequent, so that they meet the writes of clients.
   private static final TreeService.Settings TREES =
-      new TreeService.Settings(40_000, "", 700_000_000);
+      new TreeService.Settings(40_000, "", 700_000_000, TreeRead.USUAL_CLIENT_BYTES);
 
   private final StoreLimits limits;
 

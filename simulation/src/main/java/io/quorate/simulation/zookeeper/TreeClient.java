@@ -114,6 +114,11 @@ public final class TreeClient {
   private long syncedZxid;
 
   private long frozenUntil;
+
+  /// Whether it sends requests right behind its request to reconnect, as ZooKeeper's client with
+  /// Netty does.
+  private boolean isEager;
+
   private int answered;
   private int unknown;
   private int notified;
@@ -143,7 +148,7 @@ public final class TreeClient {
     if (now() < frozenUntil) {
       return;
     } else if (link == null) {
-      connect();
+      connect(0);
     } else if (now() - link.heardAt >= READ_TIMEOUT) {
       world.coverage().record("client of a tree leaves a silent node");
       disconnect();
@@ -153,12 +158,20 @@ public final class TreeClient {
     }
   }
 
-  private void connect() {
+  private void connect(long delayNanos) {
     var out = new WireWriter();
     new ConnectRequest(lastZxid, (int) (TIMEOUT / MILLISECOND), session, password, false)
         .write(out);
     link = new Link(hosts.get());
+    link.socket.holdRequests(delayNanos);
     link.socket.send(out.toBytes());
+    if (sendsEarly()) {
+      send(events.onReconnect(lastZxid));
+    }
+  }
+
+  private boolean sendsEarly() {
+    return isEager && session != 0;
   }
 
   // What a workload or a scenario does
@@ -189,6 +202,19 @@ public final class TreeClient {
     return notified;
   }
 
+  /// From now on, it does not wait for the reply to a reconnect before it sends requests.
+  public void beEager() {
+    isEager = true;
+  }
+
+  /// Begins a new connection now, whose requests arrive only after this time.
+  public void reconnect(long delayNanos) {
+    if (now() >= frozenUntil) {
+      disconnect();
+      connect(delayNanos);
+    }
+  }
+
   /// Later connections go to this host.
   public void use(SimulatedHost host) {
     hosts = () -> host;
@@ -196,7 +222,7 @@ public final class TreeClient {
 
   /// Does nothing without a connection.
   public void send(TreeRequest request) {
-    if (link != null && link.isConnected && now() >= frozenUntil) {
+    if (link != null && (link.isConnected || sendsEarly()) && now() >= frozenUntil) {
       int xid = ++lastXid;
       if (request instanceof TreeRequest.Write write) {
         history.onSent(session, xid, write, link);
@@ -311,7 +337,9 @@ public final class TreeClient {
     history.onSession(session, this);
     if (!isNew) {
       world.coverage().record("session of a tree continued on a new connection");
-      send(events.onReconnect(lastZxid));
+      if (!isEager) {
+        send(events.onReconnect(lastZxid));
+      }
     }
   }
 

@@ -58,6 +58,9 @@ public final class TreeWorkload implements Workload {
   public void begin(long until) {
     while (clients.size() < CLIENTS) {
       clients.add(newClient());
+      if (clients.size() % 2 == 0) {
+        clients.getLast().beEager();
+      }
     }
     long gap = (long) draw.magnitude(5 * MILLISECOND, 60 * MILLISECOND);
     long faultGap = (long) draw.magnitude(150 * MILLISECOND, 3 * SECOND);
@@ -135,6 +138,15 @@ public final class TreeWorkload implements Workload {
         // These requests arrive when the client has reconnected.
         client.holdRequests(draw.below(300 * MILLISECOND));
         act(client);
+        client.disconnect();
+      }
+      case 9, 10 -> {
+        // This request to reconnect arrives after the next one, and the connection's end even
+        // later.
+        long delay = draw.below(500 * MILLISECOND);
+        client.reconnect(delay);
+        act(client);
+        client.holdRequests(delay + draw.below(300 * MILLISECOND));
         client.disconnect();
       }
       default -> client.disconnect();

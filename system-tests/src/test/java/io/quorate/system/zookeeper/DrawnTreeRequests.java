@@ -158,6 +158,10 @@ final class DrawnTreeRequests {
                   new Id("digest", "ann"),
                   new Id("digest", "a:b:c"),
                   new Id("sasl", "ann"),
+                  new Id("sasl", "bob"),
+                  new Id("sasl", "a@b@c"),
+                  new Id("x509", "CN=ann"),
+                  new Id("x509", "ann"),
                   new Id("super", "")));
     };
   }

@@ -13,14 +13,24 @@ import java.net.SocketException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.UnaryOperator;
 import javax.net.SocketFactory;
+import javax.security.auth.callback.CallbackHandler;
+import javax.security.auth.callback.NameCallback;
+import javax.security.auth.callback.PasswordCallback;
+import javax.security.sasl.RealmCallback;
+import javax.security.sasl.Sasl;
+import javax.security.sasl.SaslClient;
 import org.apache.jute.BinaryInputArchive;
 import org.apache.jute.BinaryOutputArchive;
 import org.apache.jute.Record;
+import org.apache.zookeeper.ZooDefs.OpCode;
 import org.apache.zookeeper.proto.ConnectRequest;
 import org.apache.zookeeper.proto.ConnectResponse;
+import org.apache.zookeeper.proto.GetSASLRequest;
 import org.apache.zookeeper.proto.ReplyHeader;
 import org.apache.zookeeper.proto.WatcherEvent;
+import org.apache.zookeeper.proto.WhoAmIResponse;
 
 /// A session that sends any request, with ZooKeeper's own encoder. ZooKeeper's client would refuse
 /// many of them.
@@ -35,7 +45,7 @@ final class RawSession implements AutoCloseable {
   private final SocketFactory sockets;
   private Socket socket;
   private DataInputStream in;
-  private ConnectResponse granted = new ConnectResponse(0, 40_000, 0, new byte[16], false);
+  private ConnectResponse granted;
   private int xid;
 
   RawSession(int port) throws IOException {
@@ -43,6 +53,11 @@ final class RawSession implements AutoCloseable {
   }
 
   RawSession(int port, SocketFactory sockets) throws IOException {
+    this(port, sockets, 40_000);
+  }
+
+  RawSession(int port, SocketFactory sockets, int timeoutMillis) throws IOException {
+    this.granted = new ConnectResponse(0, timeoutMillis, 0, new byte[16], false);
     this.sockets = sockets;
     connect(port);
   }
@@ -59,6 +74,54 @@ final class RawSession implements AutoCloseable {
     granted = new ConnectResponse();
     granted.deserialize(frame(), "");
     return granted.getTimeOut();
+  }
+
+  /// Runs an exchange of SASL.
+  ///
+  /// @param damage changes each token
+  /// @return the error of the last reply
+  int logIn(SaslClient client, UnaryOperator<byte[]> damage) throws IOException {
+    var token = client.hasInitialResponse() ? client.evaluateChallenge(new byte[0]) : new byte[0];
+    while (true) {
+      var reply = call(OpCode.sasl, new GetSASLRequest(damage.apply(token)));
+      var challenge = reply.body.readBuffer("");
+      if (challenge == null) {
+        return reply.header.getErr();
+      }
+      token = client.evaluateChallenge(challenge);
+      if (token == null) {
+        return reply.header.getErr();
+      }
+    }
+  }
+
+  /// Logs in with DIGEST-MD5, and returns the error.
+  int logIn(String user, String password) throws IOException {
+    CallbackHandler answers =
+        questions -> {
+          for (var question : questions) {
+            switch (question) {
+              case NameCallback name -> name.setName(user);
+              case PasswordCallback secret -> secret.setPassword(password.toCharArray());
+              case RealmCallback realm -> realm.setText(realm.getDefaultText());
+              default -> {}
+            }
+          }
+        };
+    return logIn(
+        Sasl.createSaslClient(
+            new String[] {"DIGEST-MD5"}, null, "zookeeper", "zk-sasl-md5", null, answers),
+        token -> token);
+  }
+
+  /// The identities of the connection, without its address.
+  List<String> identities() throws IOException {
+    var reply = new WhoAmIResponse();
+    reply.deserialize(call(OpCode.whoAmI).body, "");
+    return reply.getClientInfo().stream()
+        .filter(each -> !each.getAuthScheme().equals("ip"))
+        .map(each -> each.getAuthScheme() + ":" + each.getUser())
+        .toList();
   }
 
   long id() {

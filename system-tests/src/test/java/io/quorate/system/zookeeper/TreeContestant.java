@@ -9,6 +9,7 @@ import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Set;
 import java.util.TreeMap;
+import javax.net.SocketFactory;
 import org.apache.jute.BinaryInputArchive;
 import org.apache.jute.Record;
 import org.apache.zookeeper.ZooDefs.OpCode;
@@ -21,21 +22,33 @@ import org.apache.zookeeper.proto.SyncRequest;
 /// and events without what may differ: a zxid becomes the number of the request that has made it,
 /// and a session's id becomes its number.
 final class TreeContestant implements AutoCloseable {
+  /// How the session with an index proves who it is.
+  interface Credentials {
+    Credentials NONE = _ -> SocketFactory.getDefault();
+
+    SocketFactory sockets(int session) throws IOException;
+
+    default void logIn(int session, RawSession connection) throws IOException {}
+  }
+
   private final List<Integer> ports;
+  private final Credentials credentials;
   private final List<RawSession> sessions = new ArrayList<>();
   private final Map<Long, Integer> sessionNumbers = new HashMap<>(Map.of(0L, 0));
   private final Map<Long, Integer> requestOf = new HashMap<>(Map.of(0L, 0, -1L, -1));
   private final NavigableMap<Integer, Long> zxidOf = new TreeMap<>(Map.of(0, 0L));
 
-  TreeContestant(List<Integer> ports, int count) throws IOException {
+  TreeContestant(List<Integer> ports, int count, Credentials credentials) throws IOException {
+    this.credentials = credentials;
     this.ports = ports;
     while (sessions.size() < count) {
-      sessions.add(open(sessions.size()));
+      sessions.add(open(sessions.size(), sessions.size()));
     }
   }
 
-  private RawSession open(int choice) throws IOException {
-    var session = new RawSession(ports.get(choice % ports.size()));
+  private RawSession open(int index, int choice) throws IOException {
+    var session = new RawSession(ports.get(choice % ports.size()), credentials.sockets(index));
+    credentials.logIn(index, session);
     sessionNumbers.put(session.id(), sessionNumbers.size());
     return session;
   }
@@ -71,7 +84,7 @@ final class TreeContestant implements AutoCloseable {
   void replace(int session, int number) throws IOException {
     call(session, number, new DrawnTreeRequests.Drawn(OpCode.closeSession));
     RawSession.awaitClosed(sessions.get(session).socket());
-    sessions.set(session, open(number));
+    sessions.set(session, open(session, number));
   }
 
   /// Continues a session on a new connection, and sets watches as of an earlier request.
@@ -81,6 +94,7 @@ final class TreeContestant implements AutoCloseable {
     var old = raw.socket();
     int timeout = raw.connect(ports.get(number % ports.size()));
     RawSession.awaitClosed(old);
+    credentials.logIn(session, raw);
     var watches =
         new SetWatches2(
             zxidOf.floorEntry(since).getValue(),

@@ -36,6 +36,7 @@ import org.apache.zookeeper.proto.GetDataRequest;
 import org.apache.zookeeper.proto.MultiHeader;
 import org.apache.zookeeper.proto.SetDataRequest;
 import org.apache.zookeeper.proto.SyncRequest;
+import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -58,7 +59,9 @@ class TreeGuardsIT {
 
   @Test
   void badInputHarmsNoOtherClient() throws Exception {
-    try (var cluster = TreeCluster.withGroup(1, "input", Suite.CLIENT_LOOPS);
+    try (var cluster =
+            TreeCluster.withGroup(
+                1, "input", Suite.CLIENT_LOOPS, "--zookeeper-max-session-timeout=1h");
         var bystander = TreeCluster.connect(cluster.addresses())) {
       int port = cluster.port(1);
       var silent = new Socket(InetAddress.getLoopbackAddress(), port);
@@ -71,6 +74,7 @@ class TreeGuardsIT {
       probeWithHalfClosedConnections(port);
       refuseWrongRequests(port);
       sendDamagedRequests(port);
+      closeSessionsWithoutWaiting(port, bystander);
       cutOffAClientThatReadsNothing(port, bystander);
       RawSession.awaitClosed(silent);
 
@@ -80,7 +84,7 @@ class TreeGuardsIT {
           List.of(
               "it does not speak ZooKeeper's protocol",
               "--max-request-bytes is",
-              "not SASL",
+              "only with --zookeeper-jaas-file",
               "does not read its events")) {
         cluster.nodes.awaitLog(1, reason);
       }
@@ -121,6 +125,21 @@ class TreeGuardsIT {
     session.forgePassword();
     assertThat(session.connect(port)).isZero();
     RawSession.awaitClosed(session.socket());
+  }
+
+  /// The sessions last an hour, so only their requests can end them in time.
+  private static void closeSessionsWithoutWaiting(int port, ZooKeeper observer) throws Exception {
+    for (int i = 0; i < 10; i++) {
+      var path = "/lock" + i;
+      try (var session = new RawSession(port, SocketFactory.getDefault(), 3_600_000)) {
+        session.call(OpCode.create, new CreateRequest(path, null, Ids.OPEN_ACL_UNSAFE, 1));
+        session.send(OpCode.create, RawSession.encode(creation(path + "-last", 1)));
+        session.send(OpCode.closeSession, new byte[0]);
+        session.socket().shutdownOutput();
+        Awaitility.await().until(() -> observer.exists(path, false) == null);
+      }
+      assertThat(observer.exists(path + "-last", false)).isNotNull();
+    }
   }
 
   /// Each request gets a reply, whatever its body is.
@@ -182,10 +201,62 @@ class TreeGuardsIT {
       cluster.awaitLog(1, "too many large replies are unread");
 
       assertThat(bystander.call(OpCode.exists, get).header().getErr()).isZero();
+      // A large read waits for room, and keeps its connection.
+      bystander.send(OpCode.getData, RawSession.encode(get));
       for (var hog : hogs) {
         hog.close();
       }
+      assertThat(bystander.reply().header().getErr()).isZero();
       assertThat(cluster.isUp(1)).isTrue();
+    }
+  }
+
+  @Test
+  void operatorCanSetZooKeepersLimits() throws Exception {
+    try (var cluster =
+            TreeCluster.withGroup(
+                1,
+                "limits",
+                "--zookeeper-max-request-bytes=1048575",
+                "--zookeeper-max-client-connections=5");
+        var first = new RawSession(cluster.port(1))) {
+      int port = cluster.port(1);
+      assertThat(first.call(OpCode.create, creation("/fits", 1_000_000)).header().getErr())
+          .isZero();
+      assertThatThrownBy(() -> first.call(OpCode.create, creation("/large", 1_200_000)))
+          .isInstanceOf(IOException.class);
+      cluster.nodes.awaitLog(1, "--zookeeper-max-request-bytes is 1048575");
+
+      var open = new ArrayList<RawSession>();
+      assertThatThrownBy(
+              () -> {
+                while (open.size() <= 5) {
+                  open.add(new RawSession(port));
+                }
+              })
+          .isInstanceOf(IOException.class);
+      cluster.nodes.awaitLog(1, "has 5 connections already");
+      open.getFirst().close();
+      cluster.awaitServing(1);
+    }
+  }
+
+  @Test
+  void statusNamesAZnodeThatClientsCannotRead() throws Exception {
+    try (var cluster = TreeCluster.withGroup(1, "large");
+        var session = new RawSession(cluster.port(1))) {
+      session.call(OpCode.create, creation("/large", 1_200_000));
+
+      cluster.nodes.awaitLog(1, "the znode /large needs a reply of 1200088 bytes");
+      assertThat(cluster.nodes.command("status").success()).contains("/large", "jute.maxbuffer");
+      session.call(OpCode.setData, new SetDataRequest("/large", new byte[1], -1));
+      assertThat(cluster.nodes.command("status").success()).doesNotContain("/large");
+
+      for (int i = 0; i < 11; i++) {
+        session.call(OpCode.create, creation("/large/" + i + "n".repeat(100_000), 0));
+      }
+      session.call(OpCode.getChildren, new GetDataRequest("/large", false));
+      cluster.nodes.awaitLog(1, "the list of the children of /large needs a reply");
     }
   }
 
@@ -294,7 +365,7 @@ class TreeGuardsIT {
     }
   }
 
-  private static SocketFactory socketsOf(CertificateDirectory certificates, String user)
+  static SocketFactory socketsOf(CertificateDirectory certificates, String user)
       throws IOException {
     var context =
         SslContextBuilder.forClient()

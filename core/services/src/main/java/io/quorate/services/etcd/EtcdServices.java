@@ -32,9 +32,10 @@ import io.quorate.services.rpc.Shares;
 import io.quorate.services.rpc.StreamRpc;
 import io.quorate.services.watch.WatchHub;
 import io.quorate.store.KvStore;
+import io.quorate.store.cluster.users.Rights;
 import io.quorate.store.etcd.request.Outcome;
 import java.util.List;
-import java.util.function.Supplier;
+import java.util.function.Function;
 
 /// Assembles the services of one group.
 public final class EtcdServices {
@@ -117,7 +118,7 @@ public final class EtcdServices {
       LockWaits locks,
       Lessor lessor,
       ReadLatencies times,
-      Supplier<List<String>> warnings,
+      Function<Rights, List<String>> warnings,
       Settings settings) {
     var served =
         new ServedGroup(

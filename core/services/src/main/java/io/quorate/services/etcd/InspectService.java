@@ -15,7 +15,7 @@ import io.quorate.services.rpc.Rpc;
 import io.quorate.services.rpc.Scope;
 import io.quorate.store.cluster.users.Rights;
 import java.util.List;
-import java.util.function.Supplier;
+import java.util.function.Function;
 
 /// Quorate's own API in addition to etcd's: the state of this node in the terms of its protocol.
 final class InspectService {
@@ -30,10 +30,10 @@ final class InspectService {
 
   private final ServedGroup served;
   private final String version;
-  private final Supplier<List<String>> warnings;
+  private final Function<Rights, List<String>> warnings;
 
   /// @param warnings gives the warnings of the process and of its disk
-  InspectService(ServedGroup served, String version, Supplier<List<String>> warnings) {
+  InspectService(ServedGroup served, String version, Function<Rights, List<String>> warnings) {
     this.served = served;
     this.version = version;
     this.warnings = warnings;
@@ -79,7 +79,7 @@ final class InspectService {
     if (rights.isRoot()) {
       served.sessions().room().warning().ifPresent(response::addWarnings);
     }
-    response.addAllWarnings(warnings.get());
+    response.addAllWarnings(warnings.apply(rights));
   }
 
   private ReplicaStatus replica() {

@@ -55,6 +55,8 @@ public final class Quota {
   private final ServedGroup served;
   private final int maxValueBytes;
   private long limitBytes;
+  private final EarlyCompaction earlyCompaction;
+  private boolean compactsEarly;
   private final List<Runnable> refused = new ArrayList<>();
   private boolean isRaisingAlarm;
   private @Nullable FirstDelete deletesSince;
@@ -73,6 +75,7 @@ public final class Quota {
   /// @param maxValueBytes the size that a stored value may have
   public Quota(ServedGroup served, long bytes, int maxValueBytes) {
     this.served = served;
+    this.earlyCompaction = new EarlyCompaction(served);
     this.limitBytes = bytes;
     this.maxValueBytes = maxValueBytes;
   }
@@ -85,6 +88,11 @@ public final class Quota {
   /// A raised alarm stays until somebody disarms it.
   public void setLimit(long bytes) {
     limitBytes = bytes;
+  }
+
+  /// Sets whether the group gives up its history before it refuses a write.
+  public void setCompactsEarly(boolean isOn) {
+    compactsEarly = isOn;
   }
 
   /// The size up to which a conversion of old data may let the storage grow. Writes keep a quarter
@@ -170,13 +178,17 @@ public final class Quota {
     if (lacksDiskSpace()) {
       write.refuse.run();
     } else {
-      served.group().barrier(Callback.of(_ -> judge(write), _ -> write.refuse.run()));
+      served
+          .group()
+          .barrier(Callback.of(_ -> judge(write, compactsEarly), _ -> write.refuse.run()));
     }
   }
 
-  private void judge(Doubtful write) {
+  private void judge(Doubtful write, boolean mayCompact) {
     if (takeRoom(write.cost, write.mostBytes)) {
       write.admit.run();
+    } else if (mayCompact && !lacksDiskSpace() && served.store().alarms().hasSpace()) {
+      earlyCompaction.run(() -> judge(write, false));
     } else if (lacksDiskSpace() || served.store().disk().isPurging()) {
       write.refuse.run();
     } else {

@@ -27,7 +27,9 @@ import io.quorate.store.etcd.command.GroupKind;
 import io.quorate.store.etcd.request.Outcome;
 import io.quorate.store.etcd.request.Request;
 import io.quorate.store.etcd.request.Validation;
+import java.util.List;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 
 /// One group on this node, as its services use it: proposes the commands of callers, waits for
 /// barriers and feature levels, and encodes answers with the group's header.
@@ -60,6 +62,7 @@ public final class ServedGroup {
   private final LeaderlessStreams leaderless;
   private final GroupLoad load = new GroupLoad();
   private final TreeCounts treeCounts = new TreeCounts();
+  private Supplier<List<String>> warningsForRoot = List::of;
   private long termsBefore;
 
   /// @param maxRequestBytes maximum size of a command
@@ -99,6 +102,15 @@ public final class ServedGroup {
   /// Logs something about the group.
   public void log(String text) {
     node.log(GroupEntry.logLine(name, text));
+  }
+
+  /// Sets the warnings that `status` shows only to `root`, because they name keys of the group.
+  public void warnRootOf(Supplier<List<String>> warnings) {
+    warningsForRoot = warnings;
+  }
+
+  public List<String> warningsForRoot() {
+    return warningsForRoot.get();
   }
 
   public SessionService sessions() {

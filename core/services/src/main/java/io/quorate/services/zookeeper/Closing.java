@@ -27,16 +27,23 @@ final class Closing {
               + " heap");
   static final RpcError UNREAD_EVENTS =
       of(Code.RESOURCE_EXHAUSTED, "the client does not read its events or replies");
-  static final RpcError TOO_MUCH_UNREAD =
-      of(
-          Code.RESOURCE_EXHAUSTED,
-          "too many large replies are unread: find the clients that do not read, or give the node a"
-              + " larger heap");
   static final RpcError NOT_AUTHENTICATED =
       of(
           Code.UNAUTHENTICATED,
-          "the client's authentication has failed: only the schemes digest and ip are supported,"
-              + " not SASL");
+          "the client's addauth has failed: it takes the schemes digest and ip, and x509 with a"
+              + " certificate");
+  static final RpcError NO_SASL =
+      of(
+          Code.UNAUTHENTICATED,
+          "the client has begun SASL, which this node offers only with --zookeeper-jaas-file");
+  static final RpcError TOO_MANY_IDENTITIES =
+      of(Code.UNAUTHENTICATED, "the client's identities are too long");
+
+  /// The listener has logged the cause.
+  static final RpcError REFUSED = of(Code.CANCELLED, "the client has not authenticated");
+
+  static final RpcError MAY_BE_ABANDONED =
+      of(Code.CANCELLED, "the client may have given up this connection before its write");
   static final RpcError UNSUPPORTED =
       of(Code.UNIMPLEMENTED, "the client has sent a request with an unknown opcode");
 

@@ -16,16 +16,18 @@ import io.quorate.store.zookeeper.TreeChange;
 import io.quorate.store.zookeeper.TreeCommand;
 import io.quorate.store.zookeeper.TreeKeys;
 import io.quorate.store.zookeeper.TreeRead;
-import io.quorate.store.zookeeper.TreeSession;
 import io.quorate.store.zookeeper.wire.Acl;
 import io.quorate.store.zookeeper.wire.ConnectRequest;
 import io.quorate.store.zookeeper.wire.ErrorCode;
 import io.quorate.store.zookeeper.wire.Frames;
 import io.quorate.store.zookeeper.wire.Jute;
+import io.quorate.store.zookeeper.wire.OpCode;
 import io.quorate.store.zookeeper.wire.Operation;
 import io.quorate.store.zookeeper.wire.Packet;
 import io.quorate.store.zookeeper.wire.Replies;
+import io.quorate.store.zookeeper.wire.Verdict;
 import java.util.List;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -50,6 +52,9 @@ final class Connection implements StreamRpc.Requests, Watches.Client {
   private final Outbox outbox;
   private final Watches watches;
 
+  /// Follows the requests in the inbox. No further request is taken until it is handled.
+  private @Nullable Verdict verdict;
+
   /// 0 before the first frame.
   private long session;
 
@@ -67,6 +72,15 @@ final class Connection implements StreamRpc.Requests, Watches.Client {
   /// The zxid of the last read or write. Other replies repeat it: a client that has seen a higher
   /// one would miss events when it sets its watches again.
   private long lastZxid;
+
+  /// Whether the client may have moved to another connection before this one was accepted. A ping
+  /// proves that it has not, because clients ping only after the reply to their handshake.
+  private boolean mayBeAbandoned;
+
+  private boolean hasOpenedSession;
+
+  /// The client has asked to end its session, and has left. Its requests still take effect.
+  private boolean hasLeft;
 
   private boolean isStepping = true;
   private boolean isAdvancing;
@@ -95,22 +109,31 @@ final class Connection implements StreamRpc.Requests, Watches.Client {
   public void onRequest(Bytes message) {
     hasAsked = false;
     try {
-      for (var frame : Frames.split(message)) {
-        if (isClosed) {
-          return;
-        } else if (session == 0) {
-          connect(ConnectRequest.decode(frame));
-        } else if (renewals != null && Packet.isPing(frame)) {
-          sendAtOnce(out -> Replies.ping(lastZxid, out));
-        } else {
-          inbox.add(frame);
-        }
+      if (session != 0 && Verdict.isOne(message)) {
+        verdict = Verdict.decode(message);
+      } else {
+        takeFrames(message);
       }
     } catch (MalformedException e) {
       close(Closing.MALFORMED);
     }
     renew();
     advance();
+  }
+
+  private void takeFrames(Bytes message) throws MalformedException {
+    for (var frame : Frames.split(message)) {
+      if (isClosed) {
+        return;
+      } else if (session == 0) {
+        connect(ConnectRequest.decode(frame));
+      } else if (renewals != null && Packet.hasOpCode(frame, OpCode.PING)) {
+        mayBeAbandoned = false;
+        sendAtOnce(out -> Replies.ping(lastZxid, out));
+      } else {
+        inbox.add(frame);
+      }
+    }
   }
 
   private void renew() {
@@ -126,7 +149,7 @@ final class Connection implements StreamRpc.Requests, Watches.Client {
     }
     isAdvancing = true;
     flush();
-    while (!isClosed && !isStepping && !inbox.isEmpty() && outbox.hasRoom()) {
+    while (!isClosed && !isStepping && (!inbox.isEmpty() || verdict != null) && outbox.hasRoom()) {
       step();
       flush();
     }
@@ -139,11 +162,14 @@ final class Connection implements StreamRpc.Requests, Watches.Client {
   }
 
   private void flush() {
+    if (hasLeft) {
+      outbox.clear();
+    }
     outbox.flush(renewals != null && renewals.maySend());
   }
 
   private void askForMore() {
-    if (!hasAsked && !isClosed && inbox.hasRoom()) {
+    if (!hasAsked && !isClosed && verdict == null && inbox.hasRoom()) {
       hasAsked = true;
       responses.requestNext();
     }
@@ -151,10 +177,17 @@ final class Connection implements StreamRpc.Requests, Watches.Client {
 
   private void step() {
     isStepping = true;
+    if (verdict != null && inbox.isEmpty()) {
+      var next = verdict;
+      verdict = null;
+      follow(next);
+      return;
+    }
     try {
       var packets = inbox.takeStep();
       tree.services().load().onCalls(served.node().now(), packets.size());
       switch (packets.getFirst().operation()) {
+        case Operation.Write _ when mayBeAbandoned -> close(Closing.MAY_BE_ABANDONED);
         case Operation.Write _ -> write(packets);
         case Operation.Read _ -> read(packets);
         case Operation.Other other -> answer(packets.getFirst().xid(), other);
@@ -164,7 +197,7 @@ final class Connection implements StreamRpc.Requests, Watches.Client {
     }
   }
 
-  private void endStep() {
+  void endStep() {
     isStepping = false;
     advance();
   }
@@ -208,7 +241,10 @@ final class Connection implements StreamRpc.Requests, Watches.Client {
         () -> commands.propose(handshake.command(tree.settings()), call));
   }
 
-  private void onConnected(Handshake handshake, TreeSession granted, long began) {
+  private void onConnected(Handshake handshake, TreeCommand.Connected connected, long began) {
+    var granted = connected.session();
+    mayBeAbandoned = connected.mayBeAbandoned();
+    hasOpenedSession = handshake.isNew();
     number = granted.connection();
     timeoutNanos = granted.timeoutMillis() * 1_000_000L;
     if (newestNumber > number) {
@@ -244,12 +280,33 @@ final class Connection implements StreamRpc.Requests, Watches.Client {
     }
   }
 
-  private void closeSession(int xid) {
+  /// @param lastFrame takes the revision at which the session has ended
+  private void closeSession(BiConsumer<Long, WireWriter> lastFrame) {
     isEndingSession = true;
     watches.clear();
     commands.propose(
         new TreeCommand.Close(session, number),
-        whenDone(done -> finish(out -> Replies.empty(xid, done.revision(), ErrorCode.OK, out))));
+        whenDone(done -> finish(out -> lastFrame.accept(done.revision(), out))));
+  }
+
+  private void follow(Verdict next) {
+    if (next.ends() == Verdict.End.NEW_SESSION && hasOpenedSession) {
+      closeSession((_, out) -> out.raw(next.reply()));
+    } else if (next.ends() != Verdict.End.NOTHING) {
+      refuse(out -> out.raw(next.reply()), Closing.REFUSED);
+    } else {
+      served.whenSupported(
+          FeatureLevel.SASL, Failure.NO_SASL_YET, whenDone(_ -> {}), () -> accept(next));
+    }
+  }
+
+  private void accept(Verdict next) {
+    if (!identities.add(next.identities())) {
+      close(Closing.TOO_MANY_IDENTITIES);
+    } else if (!isClosed) {
+      outbox.add(next.reply());
+      endStep();
+    }
   }
 
   // Steps
@@ -288,6 +345,7 @@ final class Connection implements StreamRpc.Requests, Watches.Client {
   private void read(List<Packet> packets) {
     var store = served.store();
     int room = outbox.roomBytes();
+    long maxReplyBytes = store.reads().responseBytes() / REPLY_PART;
     watches.pause();
     store
         .reads()
@@ -299,14 +357,17 @@ final class Connection implements StreamRpc.Requests, Watches.Client {
                 packets,
                 tree.childLists().askedFor(packets),
                 room,
-                store.reads().responseBytes() / REPLY_PART),
+                maxReplyBytes),
             () -> isClosed,
             result -> {
               if (result == null || isClosed) {
                 close(Closing.READ_REFUSED);
               } else if (!outbox.admits(result.frames(), room)) {
-                close(Closing.TOO_MUCH_UNREAD);
+                inbox.putBack(packets);
+                tree.waitingReads().add(this, result.frames().length());
+                watches.resume();
               } else {
+                result.large().forEach(each -> tree.largeZnodes().add(each, maxReplyBytes));
                 inbox.putBack(packets.subList(result.answered(), packets.size()));
                 onRead(result);
               }
@@ -343,14 +404,19 @@ final class Connection implements StreamRpc.Requests, Watches.Client {
         if (identities.add(secret)) {
           reply(xid, ErrorCode.OK);
         } else {
-          refuse(xid, ErrorCode.AUTH_FAILED, false);
+          refuse(
+              out -> Replies.empty(xid, lastZxid, ErrorCode.AUTH_FAILED, out),
+              Closing.NOT_AUTHENTICATED);
         }
       }
       case Operation.WhoAmI _ -> reply(xid, identities::write);
       case Operation.Ping _ -> reply(xid, ErrorCode.OK);
-      case Operation.CloseSession _ -> closeSession(xid);
+      case Operation.CloseSession _ ->
+          closeSession((zxid, out) -> Replies.empty(xid, zxid, ErrorCode.OK, out));
+      case Operation.Sasl _ ->
+          refuse(out -> Replies.sasl(xid, ErrorCode.AUTH_FAILED, null, out), Closing.NO_SASL);
       case Operation.Refused(var error, boolean closes) when closes ->
-          refuse(xid, error, error == ErrorCode.AUTH_FAILED);
+          refuse(out -> Replies.empty(xid, lastZxid, error, out), Closing.UNSUPPORTED);
       case Operation.Refused refused -> reply(xid, refused.error());
     }
   }
@@ -368,17 +434,10 @@ final class Connection implements StreamRpc.Requests, Watches.Client {
   }
 
   /// Answers a request, and closes the connection.
-  ///
-  /// @param hasToken whether it is a step of SASL. Clients read its token even after an error
-  private void refuse(int xid, ErrorCode error, boolean hasToken) {
-    var out = outbox.writer();
-    int frame = Replies.begin(xid, lastZxid, error, out);
-    if (hasToken) {
-      Jute.write(null, out);
-    }
-    Frames.end(out, frame);
+  private void refuse(Consumer<WireWriter> reply, RpcError why) {
+    reply.accept(outbox.writer());
     flush();
-    close(error == ErrorCode.AUTH_FAILED ? Closing.NOT_AUTHENTICATED : Closing.UNSUPPORTED);
+    close(why);
   }
 
   // Events
@@ -428,7 +487,12 @@ final class Connection implements StreamRpc.Requests, Watches.Client {
 
   @Override
   public void onEnd() {
-    close(Closing.CLIENT_LEFT);
+    if (isEndingSession || inbox.endsSession()) {
+      hasLeft = true;
+      advance();
+    } else {
+      close(Closing.CLIENT_LEFT);
+    }
   }
 
   @Override

@@ -9,12 +9,20 @@ import io.quorate.store.state.snapshot.SnapshotFormat;
 import io.quorate.store.zookeeper.TreeCommand;
 import io.quorate.store.zookeeper.TreeSession;
 import io.quorate.store.zookeeper.wire.ConnectRequest;
+import java.nio.ByteBuffer;
 
 /// Opens the session of a connection, or reconnects to it. Both are commands. So when the node
 /// answers, it has applied all that the client has seen at other nodes.
+///
+/// A request to reconnect can arrive after a later one of the same client, with writes behind it
+/// that the client has given up. To find such requests, each reply to a reconnect ends the password
+/// with the number of its connection. Clients send the password of the last reply that they have
+/// got.
 final class Handshake {
   /// Each session stays on the heap of every replica. Those that are being opened can exceed this.
   static final int MAX_SESSIONS = 100_000;
+
+  private static final int SECRET_BYTES = ConnectRequest.PASSWORD_BYTES - Integer.BYTES;
 
   private final ServedGroup served;
   private final ConnectRequest request;
@@ -56,32 +64,50 @@ final class Handshake {
             TreeService.Settings.MIN_TIMEOUT_MILLIS,
             settings.maxTimeoutMillis());
     return isNew()
-        ? new TreeCommand.Open(session, passwordHash(), timeout)
-        : new TreeCommand.Reconnect(session, passwordHash());
+        ? new TreeCommand.Open(session, hash(password), timeout)
+        : new TreeCommand.Reconnect(session, hash(password), hash(secret()), knownConnection());
+  }
+
+  private Bytes secret() {
+    return hasUsualLength() ? password.slice(0, SECRET_BYTES) : password;
+  }
+
+  private int knownConnection() {
+    return hasUsualLength() ? ByteBuffer.wrap(password.toArray()).getInt(SECRET_BYTES) : 0;
+  }
+
+  private boolean hasUsualLength() {
+    return password.length() == ConnectRequest.PASSWORD_BYTES;
   }
 
   /// The hash also covers the cluster and the group. A session in a restored tree may have missed
   /// writes that its client has seen, so it has to count as expired.
-  private Bytes passwordHash() {
+  private Bytes hash(Bytes secret) {
     var text = new WireWriter();
     text.u64(served.node().members().cluster());
     text.u64(served.store().origin());
     text.u32(served.group().number());
-    text.raw(password);
+    text.raw(secret);
     return Bytes.of(SnapshotFormat.digest().digest(text.toBytes().array()));
   }
 
-  /// The session as the command has left it.
-  static TreeSession resultOf(Outcome.Done done) {
+  static TreeCommand.Connected resultOf(Outcome.Done done) {
     try {
-      return TreeSession.CODEC.decode(done.body());
+      return TreeCommand.Connected.CODEC.decode(done.body());
     } catch (MalformedException e) {
       throw new IllegalStateException("the store returned an invalid session: " + done.body(), e);
     }
   }
 
   void accept(TreeSession granted, WireWriter out) {
-    request.accept(granted.timeoutMillis(), session, password, out);
+    var next = password;
+    if (granted.passwordHash().equals(hash(secret()))) {
+      var numbered = new WireWriter();
+      numbered.raw(secret());
+      numbered.u32((int) granted.connection());
+      next = numbered.toBytes();
+    }
+    request.accept(granted.timeoutMillis(), session, next, out);
   }
 
   void refuse(WireWriter out) {

@@ -33,15 +33,22 @@ final class Identities {
   ///
   /// @return false if the scheme is not supported, or if the connection has too many identities
   boolean add(Operation.Authenticate request) {
-    if (!request.scheme().equals(Identity.DIGEST)) {
-      return request.scheme().equals(Identity.IP);
+    var scheme = request.scheme();
+    if (!scheme.equals(Identity.DIGEST)) {
+      // The connection has these identities from its start.
+      return scheme.equals(Identity.IP)
+          || (scheme.equals(Identity.X509)
+              && access.identities().stream().anyMatch(own -> own.scheme().equals(scheme)));
     }
     var proved = Identity.ofSecret(request.secret());
+    boolean isSuper = MessageDigest.isEqual(proved.id().toArray(), superDigest.toArray());
+    return add(isSuper ? List.of(proved, Identity.SUPER) : List.of(proved));
+  }
+
+  /// @return false if the connection has too many identities
+  boolean add(List<Identity> proved) {
     var all = new LinkedHashSet<>(access.identities());
-    all.add(proved);
-    if (MessageDigest.isEqual(proved.id().toArray(), superDigest.toArray())) {
-      all.add(Identity.SUPER);
-    }
+    all.addAll(proved);
     access = new Access(List.copyOf(all));
     return all.stream().mapToLong(Identity::length).sum() <= MAX_BYTES;
   }

@@ -2,6 +2,7 @@ package io.quorate.services.zookeeper;
 
 import io.quorate.base.Bytes;
 import io.quorate.base.MalformedException;
+import io.quorate.store.zookeeper.wire.OpCode;
 import io.quorate.store.zookeeper.wire.Operation;
 import io.quorate.store.zookeeper.wire.Packet;
 import java.util.ArrayDeque;
@@ -29,6 +30,11 @@ final class Inbox {
 
   boolean isEmpty() {
     return frames.isEmpty();
+  }
+
+  /// Whether the client has asked to end its session.
+  boolean endsSession() {
+    return frames.stream().anyMatch(frame -> Packet.hasOpCode(frame, OpCode.CLOSE_SESSION));
   }
 
   boolean hasRoom() {

@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 /// The frames that a connection has not sent yet. They count as unread responses.
 ///
 /// A full account would stop all connections, and their sessions would expire. So from half of its
-/// limit on, steps are small, and large replies are refused.
+/// limit on, steps are small, and large replies wait: see [WaitingReads].
 final class Outbox {
   /// Above this size, the connection begins no further step.
   private static final int ROOM_BYTES = 256 << 10;
@@ -56,18 +56,23 @@ final class Outbox {
   }
 
   int roomBytes() {
-    return fitsAccount(0) ? ROOM_BYTES : TIGHT_ROOM_BYTES;
+    return fits(unread, 0, 0) ? ROOM_BYTES : TIGHT_ROOM_BYTES;
   }
 
-  private boolean fitsAccount(int bytes) {
-    return unread.bytes() + bytes <= unread.limit() / 2;
+  /// Whether a reply fits into the account. Even the largest one does if the account is nearly
+  /// empty.
+  ///
+  /// @param promisedBytes the size of other replies that are about to be counted
+  static boolean fits(Unread unread, long promisedBytes, int replyBytes) {
+    return unread.bytes() + promisedBytes + Math.min(replyBytes, unread.limit() / 4)
+        <= unread.limit() / 2;
   }
 
   /// Whether the replies of a step may wait for the client.
   ///
   /// @param roomBytes as at the start of the step
   boolean admits(Bytes replies, int roomBytes) {
-    return replies.length() <= roomBytes + FEW_BYTES || fitsAccount(replies.length());
+    return replies.length() <= roomBytes + FEW_BYTES || fits(unread, 0, replies.length());
   }
 
   /// Whether the client has read nothing for this time, although frames wait.

@@ -52,7 +52,9 @@ public final class TreeService {
   /// @param maxTimeoutMillis the longest timeout that a session gets
   /// @param superDigest the digest that passes all ACLs; empty if there is none
   /// @param sweepNanos the interval at which containers and znodes with a TTL are deleted
-  public record Settings(int maxTimeoutMillis, String superDigest, long sweepNanos) {
+  /// @param clientBytes the largest reply that clients are expected to take
+  public record Settings(
+      int maxTimeoutMillis, String superDigest, long sweepNanos, int clientBytes) {
     public static final int MIN_TIMEOUT_MILLIS = 4_000;
   }
 
@@ -61,6 +63,8 @@ public final class TreeService {
   private final Settings settings;
   private final WatchTable watches;
   private final ZnodeCounter znodes;
+  private final LargeZnodes largeZnodes;
+  private final WaitingReads waitingReads;
   private final ChildLists childLists = new ChildLists();
 
   /// By session. One has several while its client reconnects.
@@ -75,6 +79,8 @@ public final class TreeService {
     this.settings = settings;
     this.watches = new WatchTable(watchMemory, services.treeCounts());
     this.znodes = new ZnodeCounter(services.store(), services.treeCounts());
+    this.largeZnodes = new LargeZnodes(services, settings.clientBytes);
+    this.waitingReads = new WaitingReads(services, unread);
   }
 
   /// Offers the method, and starts the tasks that the group needs once it is a tree.
@@ -86,6 +92,7 @@ public final class TreeService {
     services.offer(METHODS, service);
     services.store().observe(TreeChange.Observer.class, service::onChange);
     services.group().onProgress(service::onProgress);
+    services.warnRootOf(service.largeZnodes::warnings);
     service.znodes.addTo(services.tasks());
     new Sweeper(services).addTo(services.tasks(), settings.sweepNanos);
     new SpaceAlarms(services).addTo(services.tasks());
@@ -127,6 +134,14 @@ public final class TreeService {
     return childLists;
   }
 
+  LargeZnodes largeZnodes() {
+    return largeZnodes;
+  }
+
+  WaitingReads waitingReads() {
+    return waitingReads;
+  }
+
   void add(long session, Connection connection) {
     connections.computeIfAbsent(session, _ -> new ArrayList<>(1)).add(connection);
     services.treeCounts().addConnections(1);
@@ -140,6 +155,7 @@ public final class TreeService {
       connections.remove(session);
     }
     notified.remove(connection);
+    waitingReads.remove(connection);
     services.treeCounts().addConnections(-1);
   }
 
@@ -152,6 +168,7 @@ public final class TreeService {
     switch (change) {
       case TreeChange.Event event -> {
         znodes.onEvent(event);
+        largeZnodes.onEvent(event);
         watches.onEvent(event);
       }
       case TreeChange.Reconnection(long session, long number) ->
@@ -161,6 +178,7 @@ public final class TreeService {
       case TreeChange.Replacement _ -> {
         znodes.countAgain();
         childLists.clear();
+        largeZnodes.clear();
         // Their clients set the watches again, and so get the events that the image hides.
         connections.values().stream()
             .flatMap(List::stream)

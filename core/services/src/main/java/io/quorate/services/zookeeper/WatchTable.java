@@ -128,7 +128,8 @@ final class WatchTable {
             + event.path().length()
             + (long) ACL_ENTRY_BYTES * event.acl().entries().size();
     var kept =
-        new TreeChange.Event(event.zxid(), event.type(), event.path().compact(), event.acl());
+        new TreeChange.Event(
+            event.zxid(), event.type(), event.path().compact(), event.acl(), event.dataBytes());
     last.next = new Link(kept, last.totalBytes + bytes);
     last = last.next;
     while (!paused.isEmpty() && last.totalBytes - paused.firstEntry().getValue() > MAX_KEPT_BYTES) {

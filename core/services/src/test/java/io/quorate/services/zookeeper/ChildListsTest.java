@@ -15,7 +15,8 @@ class ChildListsTest {
 
   private void scan(String parent, int bytes) {
     var list = new ChildList(Bytes.utf8(parent), 1, Bytes.of(new byte[bytes]));
-    lists.learnFrom(new TreeRead.Result(1, 1, 1, Bytes.EMPTY, List.of(), List.of(list), null));
+    lists.learnFrom(
+        new TreeRead.Result(1, 1, 1, Bytes.EMPTY, List.of(), List.of(list), List.of(), null));
   }
 
   private boolean knows(String parent) {

@@ -7,6 +7,7 @@ import io.quorate.store.zookeeper.wire.Identity;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.regex.Pattern;
 
 /// What the identities of a connection allow.
 public record Access(List<Identity> identities) {
@@ -14,6 +15,18 @@ public record Access(List<Identity> identities) {
   static final int MAX_ACL_BYTES = 2 << 10;
 
   private static final Bytes HIDDEN_HASH = Bytes.utf8(":x");
+
+  /// Matches each entry with the scheme `sasl`.
+  private static final Identity SASL_SUPER = new Identity(Identity.SASL, Bytes.utf8("super"));
+
+  private static final List<Bytes> PROVED = List.of(Identity.DIGEST, Identity.SASL, Identity.X509);
+  private static final Pattern PRINCIPAL = Pattern.compile("[^@]*|[^/@]*(/[^/@]*)?@[^/@]*");
+
+  /// Checks only the first attribute. The JDK's parser may differ between the nodes' versions.
+  private static final Pattern SUBJECT =
+      Pattern.compile(
+          "(?is)|\\s*(CN|C|L|S|ST|O|OU|T|IP|STREET|DC|DNQ|DNQUALIFIER|SURNAME|GIVENNAME|INITIALS"
+              + "|GENERATION|EMAIL|EMAILADDRESS|UID|SERIALNUMBER|(OID\\.)?[0-9][0-9.]*)\\s*=.*");
 
   /// @param permissions one of them is enough
   public boolean allows(Acl acl, int permissions) {
@@ -31,7 +44,9 @@ public record Access(List<Identity> identities) {
 
   private boolean isMeant(Identity named) {
     if (!named.scheme().equals(Identity.IP)) {
-      return named.equals(Identity.ANYONE) || identities.contains(named);
+      return named.equals(Identity.ANYONE)
+          || identities.contains(named)
+          || (named.scheme().equals(Identity.SASL) && identities.contains(SASL_SUPER));
     }
     var range = IpRange.parse(named.id());
     for (var own : identities) {
@@ -44,7 +59,9 @@ public record Access(List<Identity> identities) {
   }
 
   /// Checks an ACL that a client sets. Drops repeated entries, and replaces the scheme `auth`.
-  Acl complete(Acl asked) throws TreeException {
+  ///
+  /// @param knowsSasl whether the schemes `sasl` and `x509` are valid
+  Acl complete(Acl asked, boolean knowsSasl) throws TreeException {
     if (asked.equals(Acl.OPEN)) {
       return Acl.OPEN;
     }
@@ -53,7 +70,8 @@ public record Access(List<Identity> identities) {
     var entries = new ArrayList<Acl.Entry>();
     int bytes = Integer.BYTES;
     for (var entry : asked.entries()) {
-      for (var identity : seen.add(entry) ? meantBy(entry.identity()) : List.<Identity>of()) {
+      var meant = seen.add(entry) ? meantBy(entry.identity(), knowsSasl) : List.<Identity>of();
+      for (var identity : meant) {
         entries.add(new Acl.Entry(entry.permissions(), identity));
         bytes += entries.getLast().length();
         TreeException.check(bytes <= MAX_ACL_BYTES, ErrorCode.BAD_ARGUMENTS);
@@ -62,17 +80,24 @@ public record Access(List<Identity> identities) {
     return new Acl(entries);
   }
 
-  private List<Identity> meantBy(Identity named) throws TreeException {
+  private List<Identity> meantBy(Identity named, boolean knowsSasl) throws TreeException {
     if (!named.scheme().equals(Identity.AUTH)) {
-      TreeException.check(isValid(named), ErrorCode.INVALID_ACL);
+      TreeException.check(
+          isValid(named) || (knowsSasl && isPrincipalOrSubject(named)), ErrorCode.INVALID_ACL);
       return List.of(named);
     }
-    var digests = identities.stream().filter(own -> own.scheme().equals(Identity.DIGEST)).toList();
-    TreeException.check(!digests.isEmpty(), ErrorCode.INVALID_ACL);
-    return digests;
+    var proved = identities.stream().filter(own -> PROVED.contains(own.scheme())).toList();
+    TreeException.check(!proved.isEmpty(), ErrorCode.INVALID_ACL);
+    return proved;
   }
 
-  /// Whether a client may name this identity in an ACL.
+  private static boolean isPrincipalOrSubject(Identity named) {
+    var id = named.id().toUtf8();
+    return (named.scheme().equals(Identity.SASL) && PRINCIPAL.matcher(id).matches())
+        || (named.scheme().equals(Identity.X509) && SUBJECT.matcher(id).matches());
+  }
+
+  /// Whether this is a valid identity with the scheme `world`, `digest` or `ip`.
   public static boolean isValid(Identity named) {
     if (named.scheme().equals(Identity.DIGEST)) {
       // As in ZooKeeper, colons at the end do not count.

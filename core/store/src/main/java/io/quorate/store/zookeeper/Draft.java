@@ -104,7 +104,7 @@ final class Draft extends TreeView {
   }
 
   void report(EventType type, Bytes path, Znode znode) {
-    report(new TreeChange.Event(zxid(), type, path, znode.acl()));
+    report(new TreeChange.Event(zxid(), type, path, znode.acl(), znode.content().length()));
   }
 
   void report(TreeChange change) {

@@ -5,12 +5,16 @@ import io.quorate.store.etcd.query.Query;
 import io.quorate.store.storage.mvcc.Keys;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.NavigableMap;
 import org.jspecify.annotations.Nullable;
 
 /// Finds the containers and the znodes with a TTL that a sweep deletes, one page at a time.
 ///
 /// @param from the first path to look at
-public record DueZnodes(Bytes from, long nowMillis) implements Query<DueZnodes.Page> {
+/// @param arrivals by revision: a time before which this node has not applied it, nor a later one.
+///   A TTL does not begin earlier, even if a slow clock has set the znode's `mtime`
+public record DueZnodes(Bytes from, long nowMillis, NavigableMap<Long, Long> arrivals)
+    implements Query<DueZnodes.Page> {
   private static final int PAGE_ZNODES = 500;
   private static final int PAGE_BYTES = 256 << 10;
 
@@ -44,7 +48,11 @@ public record DueZnodes(Bytes from, long nowMillis) implements Query<DueZnodes.P
 
   private boolean isDue(TreeView view, Bytes path) {
     try {
-      return view.get(path).isDue(nowMillis);
+      var znode = view.get(path);
+      var arrival = arrivals.floorEntry(znode.content().mzxid());
+      long lagMillis =
+          arrival == null ? 0 : Math.max(0, arrival.getValue() - znode.content().mtime());
+      return znode.isDue(nowMillis - lagMillis);
     } catch (TreeException e) {
       return false;
     }

@@ -2,6 +2,7 @@ package io.quorate.store.zookeeper;
 
 import io.quorate.api.errors.Failure;
 import io.quorate.base.Bytes;
+import io.quorate.base.FeatureLevel;
 import io.quorate.store.etcd.alarm.Alarms;
 import io.quorate.store.etcd.command.Action;
 import io.quorate.store.etcd.command.ApplyContext;
@@ -109,7 +110,7 @@ public final class Tree {
     }
   }
 
-  /// Opens a session. The first one makes the store a tree. The response is the [TreeSession].
+  /// Opens a session. The first one makes the store a tree.
   private Outcome open(TreeCommand.Open open) {
     var session = new TreeSession(open.timeoutMillis(), open.passwordHash(), 1, 0, 0);
     var failure =
@@ -125,22 +126,29 @@ public final class Tree {
       BuiltIn.ZNODES.forEach((path, znode) -> draft.putZnode(path, znode, Bytes.EMPTY));
       context.becomeTree();
     }
-    return connect(open.session(), session, draft);
+    return connect(open.session(), new TreeCommand.Connected(session, false), draft);
   }
 
-  /// The response is the [TreeSession], with the number of the new connection.
   private Outcome reconnect(TreeCommand.Reconnect reconnect) {
     var session = session(reconnect.session());
-    return session == null || !session.passwordHash().equals(reconnect.passwordHash())
-        ? new Outcome.Failed(Failure.SESSION_ENDED)
-        : connect(reconnect.session(), session.reconnected(), new Draft(writes));
+    var nextHash =
+        context.hasLevel(FeatureLevel.SASL) ? reconnect.secretHash() : reconnect.passwordHash();
+    if (session == null
+        || !List.of(reconnect.passwordHash(), nextHash).contains(session.passwordHash())) {
+      return new Outcome.Failed(Failure.SESSION_ENDED);
+    }
+    boolean knowsLastConnection =
+        session.passwordHash().equals(reconnect.passwordHash())
+            || reconnect.knownConnection() == (int) session.connection();
+    var connected = new TreeCommand.Connected(session.reconnected(nextHash), !knowsLastConnection);
+    return connect(reconnect.session(), connected, new Draft(writes));
   }
 
-  private Outcome connect(long id, TreeSession session, Draft draft) {
-    draft.putSession(id, session);
-    draft.report(new TreeChange.Reconnection(id, session.connection()));
+  private Outcome connect(long id, TreeCommand.Connected connected, Draft draft) {
+    draft.putSession(id, connected.session());
+    draft.report(new TreeChange.Reconnection(id, connected.session().connection()));
     draft.commit(observer);
-    return done(TreeSession.CODEC.encode(session));
+    return done(TreeCommand.Connected.CODEC.encode(connected));
   }
 
   private @Nullable TreeSession session(long id) {
@@ -158,8 +166,9 @@ public final class Tree {
   ///
   /// @param hasSpace false under the alarm `NOSPACE`
   private Outcome write(TreeCommand.Writes command, boolean hasSpace) {
-    return done(
-        new ZnodeWrites(writes, command, hasSpace && command.hasSpace(), observer).applyAll());
+    var rules =
+        new ZnodeWrites.Rules(hasSpace && command.hasSpace(), context.hasLevel(FeatureLevel.SASL));
+    return done(new ZnodeWrites(writes, command, rules, observer).applyAll());
   }
 
   /// Deletes the znodes whose stat keys have not changed since the leader has read them.

@@ -9,7 +9,9 @@ import java.util.function.Consumer;
 /// multi creates and deletes.
 public sealed interface TreeChange {
   /// @param acl the ACL of the znode. A watcher needs its permission to read
-  record Event(long zxid, EventType type, Bytes path, Acl acl) implements TreeChange {}
+  /// @param dataBytes the size of the znode's data
+  record Event(long zxid, EventType type, Bytes path, Acl acl, int dataBytes)
+      implements TreeChange {}
 
   /// A session has got a new connection, which has this number.
   record Reconnection(long session, long connection) implements TreeChange {}

@@ -1,6 +1,7 @@
 package io.quorate.store.zookeeper;
 
 import io.quorate.base.Bytes;
+import io.quorate.base.Codec;
 import io.quorate.base.MalformedException;
 import io.quorate.base.WireReader;
 import io.quorate.base.WireWriter;
@@ -47,10 +48,22 @@ public sealed interface TreeCommand extends Action.Writing {
   }
 
   /// Gives a session its next connection.
-  record Reconnect(long session, Bytes passwordHash) implements TreeCommand {
+  ///
+  /// A password consists of a secret and of the number of the connection that has handed it out.
+  /// The first reconnect replaces the stored hash of the whole password by the hash of the secret.
+  ///
+  /// @param passwordHash the hash of the whole password
+  /// @param knownConnection the number in the password
+  record Reconnect(long session, Bytes passwordHash, Bytes secretHash, int knownConnection)
+      implements TreeCommand {
     static Reconnect read(Bytes request) throws MalformedException {
       var in = new WireReader(request);
-      return new Reconnect(in.u64(), in.bytes());
+      long session = in.u64();
+      var passwordHash = in.bytes();
+      // The command of version 0.5.0 ends here, and that version ignores the rest.
+      return in.remaining() == 0
+          ? new Reconnect(session, passwordHash, passwordHash, 0)
+          : new Reconnect(session, passwordHash, in.bytes(), in.u32());
     }
 
     @Override
@@ -58,8 +71,24 @@ public sealed interface TreeCommand extends Action.Writing {
       var out = new WireWriter();
       out.u64(session);
       out.bytes(passwordHash);
+      out.bytes(secretHash);
+      out.u32(knownConnection);
       return Command.of(Tree.RECONNECT, out.toBytes());
     }
+  }
+
+  /// The response to [Open] and [Reconnect].
+  ///
+  /// @param mayBeAbandoned whether the client did not know the connection before this one. Then it
+  ///   may have sent this request first, and have given it up
+  record Connected(TreeSession session, boolean mayBeAbandoned) {
+    public static final Codec<Connected> CODEC =
+        Codec.of(
+            (connected, out) -> {
+              TreeSession.CODEC.write(connected.session, out);
+              out.bool(connected.mayBeAbandoned);
+            },
+            in -> new Connected(TreeSession.CODEC.read(in), in.bool()));
   }
 
   /// Consecutive writes of a connection.

@@ -30,6 +30,14 @@ public record TreeRead(
 
   public record Watch(Bytes path, WatchKind kind) {}
 
+  /// The most bytes in a reply that ZooKeeper's Java client takes by default.
+  public static final int USUAL_CLIENT_BYTES = (1 << 20) - 1;
+
+  /// A reply about one znode that is larger than [#USUAL_CLIENT_BYTES].
+  ///
+  /// @param bytes its size. It has not been sent if that is above `maxReplyBytes`
+  public record LargeReply(Bytes path, boolean isList, long bytes) {}
+
   /// @param revision the revision of the state
   /// @param answered how many of the requests have their reply
   /// @param lastZxid the zxid of the last of these replies
@@ -44,6 +52,7 @@ public record TreeRead(
       Bytes frames,
       List<Watch> watches,
       List<ChildList> scanned,
+      List<LargeReply> large,
       @Nullable Bytes outdated) {}
 
   @Override

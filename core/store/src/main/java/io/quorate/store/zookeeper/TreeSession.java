@@ -33,8 +33,8 @@ public record TreeSession(
     return Math.ceilDiv(timeoutMillis, 1000) + 2L;
   }
 
-  TreeSession reconnected() {
-    return new TreeSession(timeoutMillis, passwordHash, connection + 1, ephemerals, pathBytes);
+  TreeSession reconnected(Bytes nextHash) {
+    return new TreeSession(timeoutMillis, nextHash, connection + 1, ephemerals, pathBytes);
   }
 
   /// @param count 1 for a new ephemeral, and -1 for a deleted one

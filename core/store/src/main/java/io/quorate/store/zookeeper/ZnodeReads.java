@@ -31,6 +31,7 @@ final class ZnodeReads {
   private final List<TreeRead.Watch> watches = new ArrayList<>();
 
   private final List<ChildList> scanned = new ArrayList<>();
+  private final List<TreeRead.LargeReply> large = new ArrayList<>();
   private @Nullable Bytes outdated;
 
   /// Where the current reply begins.
@@ -69,6 +70,7 @@ final class ZnodeReads {
         Bytes.of(out.array(), 0, out.length()),
         watches,
         scanned,
+        large,
         outdated);
   }
 
@@ -92,9 +94,21 @@ final class ZnodeReads {
         default -> throw new IllegalArgumentException("not a read: " + packet.frame());
       }
       Frames.end(out, frame);
+      noteSize(packet);
     } catch (TreeException e) {
+      noteSize(packet);
       out.truncate(frame);
       Replies.empty(packet.xid(), revision, e.error(), out);
+    }
+  }
+
+  private void noteSize(Packet packet) {
+    int bytes = out.length() - frame - Integer.BYTES;
+    if (bytes > TreeRead.USUAL_CLIENT_BYTES
+        && packet.operation() instanceof Operation.SingleRead single) {
+      large.add(
+          new TreeRead.LargeReply(
+              single.path().compact(), single instanceof Operation.GetChildren, bytes));
     }
   }
 

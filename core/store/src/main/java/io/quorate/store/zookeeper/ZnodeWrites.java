@@ -22,24 +22,24 @@ import java.util.function.Consumer;
 /// Applies the writes of one connection, each at a revision of its own. The checks have ZooKeeper's
 /// order, because clients see only the first error.
 final class ZnodeWrites {
+  /// @param knowsSasl whether an ACL may have the schemes `sasl` and `x509`
+  record Rules(boolean hasSpace, boolean knowsSasl) {}
+
   private final KvWrites writes;
   private final TreeCommand.Writes command;
   private final Access access;
-  private final boolean hasSpace;
+  private final Rules rules;
   private final Consumer<TreeChange> observer;
 
   /// The body of the current reply.
   private final WireWriter body = new WireWriter(128);
 
   ZnodeWrites(
-      KvWrites writes,
-      TreeCommand.Writes command,
-      boolean hasSpace,
-      Consumer<TreeChange> observer) {
+      KvWrites writes, TreeCommand.Writes command, Rules rules, Consumer<TreeChange> observer) {
     this.writes = writes;
     this.command = command;
     this.access = new Access(command.identities());
-    this.hasSpace = hasSpace;
+    this.rules = rules;
     this.observer = observer;
   }
 
@@ -134,13 +134,13 @@ final class ZnodeWrites {
         requireVersion(version, znode.content().version());
       }
     }
-    check(hasSpace || !write.needsSpace(), ErrorCode.QUOTA_EXCEEDED);
+    check(rules.hasSpace || !write.needsSpace(), ErrorCode.QUOTA_EXCEEDED);
   }
 
   private void create(Operation.Create create, Draft draft) throws TreeException {
     var lifetime = lifetime(create);
     check(ZnodePaths.namesParent(create.path()), ErrorCode.BAD_ARGUMENTS);
-    var acl = access.complete(create.acl());
+    var acl = access.complete(create.acl(), rules.knowsSasl);
     var parent = draft.get(ZnodePaths.parent(create.path()));
     access.require(parent, Acl.CREATE);
     var path = create.isSequential() ? numbered(create.path(), parent) : create.path();
@@ -209,7 +209,7 @@ final class ZnodeWrites {
 
   private void setAcl(Operation.SetAcl set, Draft draft) throws TreeException {
     requireValid(set.path());
-    var acl = access.complete(set.acl());
+    var acl = access.complete(set.acl(), rules.knowsSasl);
     var before = draft.get(set.path());
     access.require(before, Acl.ADMIN);
     var after = before.with(acl, nextVersion(set.version(), before.aversion()));

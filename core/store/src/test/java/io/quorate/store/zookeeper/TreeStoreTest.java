@@ -189,9 +189,13 @@ class TreeStoreTest {
   @Test
   void onlyTheNewestConnectionWrites() throws Exception {
     open(harness);
-    assertThat(apply(harness, new TreeCommand.Reconnect(SESSION, Bytes.utf8("other"))).failure())
+    assertThat(
+            apply(
+                    harness,
+                    new TreeCommand.Reconnect(SESSION, Bytes.utf8("other"), Bytes.utf8("other"), 0))
+                .failure())
         .isEqualTo(Failure.SESSION_ENDED);
-    apply(harness, new TreeCommand.Reconnect(SESSION, HASH));
+    apply(harness, new TreeCommand.Reconnect(SESSION, HASH, HASH, 0));
 
     assertThat(apply(harness, writes(1, create("/a", 0))).failure())
         .isEqualTo(Failure.SESSION_ENDED);

@@ -22,8 +22,11 @@ import io.quorate.simulation.zookeeper.TreeRequest;
 import io.quorate.simulation.zookeeper.TreeWorkload;
 import io.quorate.store.KvStore;
 import io.quorate.store.cluster.directory.GroupEntry;
+import io.quorate.store.zookeeper.wire.Acl;
 import io.quorate.store.zookeeper.wire.ConnectRequest;
 import io.quorate.store.zookeeper.wire.ErrorCode;
+import io.quorate.store.zookeeper.wire.Frames;
+import io.quorate.store.zookeeper.wire.Jute;
 import io.quorate.store.zookeeper.wire.OpCode;
 import io.quorate.store.zookeeper.wire.Operation;
 import java.nio.ByteBuffer;
@@ -108,6 +111,98 @@ class TreeTest {
     world.run(3 * SECOND);
 
     assertThat(store().revision()).isEqualTo(revision);
+  }
+
+  @Test
+  void writeBehindAnAbandonedReconnectHasNoEffect() {
+    start();
+    var client = clientAt(follower);
+    client.beEager();
+    client.reconnect(SECOND);
+    client.send(create("/late"));
+    client.holdRequests(2 * SECOND);
+    client.use(leader.host);
+    client.reconnect(0);
+    scenario.until("it has reconnected", client::isIdle);
+    long session = client.session();
+
+    world.run(3 * SECOND);
+
+    scenario.until("it is connected", client::isIdle);
+    // The abandoned request has taken the session, so the client has missed a connection.
+    client.ping();
+    int answered = client.answered();
+    call(client, create("/late"));
+    assertThat(client.answered()).isEqualTo(answered + 1);
+    assertThat(client.session()).isEqualTo(session);
+  }
+
+  @Test
+  void writeBehindTheLatestReconnectTakesEffect() {
+    start();
+    var client = clientAt(follower);
+    client.beEager();
+    for (int i = 1; i <= 3; i++) {
+      client.reconnect(0);
+      call(client, create("/n" + i));
+
+      // Each connection also sets the watches again.
+      assertThat(client.answered()).isEqualTo(2 * i);
+    }
+  }
+
+  @Test
+  void sessionEndsAlthoughItsClientDoesNotWaitForTheReplies() {
+    start();
+    history.end();
+    var connection = new RawConnection(follower.host);
+    long revision = store().revision();
+
+    connection.send(
+        create("/last").frame(1).concat(new TreeRequest.Empty(OpCode.CLOSE_SESSION).frame(2)));
+    follower.host.onLoop(connection.call::onHalfClose);
+    world.run(SECOND);
+
+    assertThat(store().leases().ttls()).isEmpty();
+    assertThat(store().revision()).isEqualTo(revision + 2);
+  }
+
+  @Test
+  void historyDoesNotFillTheQuota() {
+    scenario.cluster.machines.quota(200_000);
+    start();
+    history.end();
+    var connection = new RawConnection(follower.host);
+    connection.call(create("/a"));
+
+    for (int i = 0; i < 100; i++) {
+      assertThat(connection.call(set("/a", 20_000))).as("write %s", i).isZero();
+    }
+    assertThat(store().alarms().raised()).isEmpty();
+  }
+
+  @Test
+  void slowClockOfAFollowerDoesNotShortenATtl() {
+    start();
+    history.end();
+    follower.host.shiftWallClock(-600 * SECOND);
+    var connection = new RawConnection(follower.host);
+    var out = new WireWriter();
+    int frame = Frames.begin(out);
+    out.u32(1);
+    out.u32(OpCode.CREATE_TTL);
+    Jute.write(Bytes.utf8("/brief"), out);
+    Jute.write(null, out);
+    Acl.CODEC.write(Acl.OPEN, out);
+    out.u32(Operation.Create.WITH_TTL);
+    out.u64(10_000);
+    Frames.end(out, frame);
+    connection.exchange(out.toBytes());
+
+    world.run(8 * SECOND);
+    assertThat(connection.call(watch("/brief"))).isZero();
+    world.run(4 * SECOND);
+    assertThat(connection.call(watch("/brief"))).isEqualTo(ErrorCode.NO_NODE.number());
   }
 
   @Test

@@ -20,6 +20,7 @@ public enum ErrorCode {
   AUTH_FAILED(-115),
   NO_WATCHER(-121),
   RECONFIG_DISABLED(-123),
+  SASL_REQUIRED(-124),
   QUOTA_EXCEEDED(-125);
 
   private final int number;

@@ -11,8 +11,10 @@ public record Identity(Bytes scheme, Bytes id) {
   public static final Bytes WORLD = Bytes.utf8("world");
   public static final Bytes DIGEST = Bytes.utf8("digest");
   public static final Bytes IP = Bytes.utf8("ip");
+  public static final Bytes SASL = Bytes.utf8("sasl");
+  public static final Bytes X509 = Bytes.utf8("x509");
 
-  /// Stands for the digests of the connection that sets an ACL.
+  /// Stands for all that the connection which sets an ACL has proved.
   public static final Bytes AUTH = Bytes.utf8("auth");
 
   public static final Identity ANYONE = new Identity(WORLD, Bytes.utf8("anyone"));

@@ -118,6 +118,9 @@ public sealed interface Operation {
 
   record Authenticate(Bytes scheme, Bytes secret) implements Other {}
 
+  /// A step of SASL. A listener that offers SASL replaces it by a [Verdict].
+  record Sasl() implements Other {}
+
   record WhoAmI() implements Other {}
 
   record Ping() implements Other {}

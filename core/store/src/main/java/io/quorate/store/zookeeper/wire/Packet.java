@@ -34,10 +34,10 @@ public record Packet(int xid, Operation operation, Bytes frame) {
     }
   }
 
-  /// Whether a frame is a ping. This needs no decoding.
-  public static boolean isPing(Bytes frame) {
+  /// Whether a frame has this opcode. This needs no decoding.
+  public static boolean hasOpCode(Bytes frame, int opCode) {
     return frame.length() >= HEADER_BYTES
-        && frame.asByteBuffer().getInt(frame.offset() + Integer.BYTES) == OpCode.PING;
+        && frame.asByteBuffer().getInt(frame.offset() + Integer.BYTES) == opCode;
   }
 
   private static Operation operation(int opCode, WireReader in) throws MalformedException {
@@ -73,7 +73,7 @@ public record Packet(int xid, Operation operation, Bytes frame) {
       case OpCode.WHO_AM_I -> new Operation.WhoAmI();
       case OpCode.PING -> new Operation.Ping();
       case OpCode.CLOSE_SESSION -> new Operation.CloseSession();
-      case OpCode.SASL -> new Operation.Refused(ErrorCode.AUTH_FAILED, true);
+      case OpCode.SASL -> new Operation.Sasl();
       case OpCode.RECONFIG -> new Operation.Refused(ErrorCode.RECONFIG_DISABLED, false);
       default -> new Operation.Refused(ErrorCode.UNIMPLEMENTED, true);
     };

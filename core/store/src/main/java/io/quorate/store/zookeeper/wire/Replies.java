@@ -3,6 +3,7 @@ package io.quorate.store.zookeeper.wire;
 import io.quorate.base.Bytes;
 import io.quorate.base.WireWriter;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /// Encodes replies and events as frames.
 public final class Replies {
@@ -33,6 +34,13 @@ public final class Replies {
   public static void success(int xid, long zxid, Consumer<WireWriter> body, WireWriter out) {
     int frame = begin(xid, zxid, ErrorCode.OK, out);
     body.accept(out);
+    Frames.end(out, frame);
+  }
+
+  /// Writes the reply to a step of SASL. Clients read its token even after an error.
+  public static void sasl(int xid, ErrorCode error, @Nullable Bytes token, WireWriter out) {
+    int frame = begin(xid, 0, error, out);
+    Jute.write(token, out);
     Frames.end(out, frame);
   }
 

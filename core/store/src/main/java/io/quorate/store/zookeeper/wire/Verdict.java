@@ -1,0 +1,52 @@
+package io.quorate.store.zookeeper.wire;
+
+import io.quorate.base.Bytes;
+import io.quorate.base.MalformedException;
+import io.quorate.base.WireReader;
+import io.quorate.base.WireWriter;
+import java.util.List;
+
+/// What the node with the socket has found out about its client: from the certificate, or in a step
+/// of SASL. It is a message of its own in the connection's stream, and takes the place of the
+/// request that it answers.
+///
+/// A client cannot forge it. It begins like a frame with a negative length, and the listeners of
+/// all versions refuse such frames.
+///
+/// @param identities those that the connection gains
+/// @param reply the frames for the client; may be empty
+/// @param ends what ends after the reply
+public record Verdict(List<Identity> identities, Bytes reply, End ends) {
+  private static final int MARK = -1;
+
+  public enum End {
+    NOTHING,
+    CONNECTION,
+    /// Also the session, if this connection has opened it.
+    NEW_SESSION
+  }
+
+  /// Whether a message of the stream is a verdict. All others consist of frames.
+  public static boolean isOne(Bytes message) {
+    return !message.isEmpty() && message.at(0) == MARK;
+  }
+
+  public Bytes encode() {
+    var out = new WireWriter();
+    out.u32(MARK);
+    out.list(identities, Identity.CODEC::write);
+    out.bytes(reply);
+    out.bool(ends != End.NOTHING);
+    out.bool(ends == End.NEW_SESSION);
+    return out.toBytes();
+  }
+
+  public static Verdict decode(Bytes message) throws MalformedException {
+    var in = new WireReader(message);
+    in.u32();
+    var identities = in.list(1, Identity.CODEC::read);
+    var reply = in.bytes();
+    var ends = in.bool() ? End.CONNECTION : End.NOTHING;
+    return new Verdict(identities, reply, in.bool() ? End.NEW_SESSION : ends);
+  }
+}

@@ -1,0 +1,44 @@
+package io.quorate.server.config;
+
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+
+/// The settings for SASL on the ports for ZooKeeper's clients.
+///
+/// @param superUsers the identities that pass all ACLs
+/// @param isRequired whether a connection without a `sasl` identity can do nothing
+/// @param keepsFailedClients whether a connection outlives its failed exchange
+public record SaslConfig(
+    Path jaasFile,
+    String section,
+    Optional<Path> krb5Conf,
+    PrincipalNames names,
+    List<String> superUsers,
+    boolean isRequired,
+    boolean keepsFailedClients) {
+
+  static Optional<SaslConfig> of(Flags flags) {
+    var jaasFile = flags.get(ServerFlags.ZOOKEEPER_JAAS_FILE);
+    boolean isRequired = flags.get(ServerFlags.ZOOKEEPER_REQUIRE_SASL);
+    if (isRequired && jaasFile.isEmpty()) {
+      throw new UsageException(
+          "--zookeeper-require-sasl needs --zookeeper-jaas-file, or no client could log in");
+    }
+    var names =
+        PrincipalNames.parse(
+            flags.get(ServerFlags.ZOOKEEPER_AUTH_TO_LOCAL),
+            flags.get(ServerFlags.ZOOKEEPER_REMOVE_HOST),
+            flags.get(ServerFlags.ZOOKEEPER_REMOVE_REALM));
+    return jaasFile.map(file ->
+        new SaslConfig(
+            file,
+            flags.get(ServerFlags.ZOOKEEPER_JAAS_SECTION).strip(),
+            flags.get(ServerFlags.ZOOKEEPER_KRB5_CONF),
+            names,
+            flags.get(ServerFlags.ZOOKEEPER_SASL_SUPER_USERS),
+            isRequired,
+            // As in ZooKeeper, the requirement wins.
+            flags.get(ServerFlags.ZOOKEEPER_ALLOW_FAILED_SASL) && !isRequired));
+  }
+}

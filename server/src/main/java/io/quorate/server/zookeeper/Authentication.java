@@ -1,0 +1,242 @@
+package io.quorate.server.zookeeper;
+
+import io.quorate.base.Bytes;
+import io.quorate.base.MalformedException;
+import io.quorate.base.WireReader;
+import io.quorate.base.WireWriter;
+import io.quorate.server.zookeeper.sasl.SaslExchange;
+import io.quorate.store.zookeeper.wire.ErrorCode;
+import io.quorate.store.zookeeper.wire.Identity;
+import io.quorate.store.zookeeper.wire.Jute;
+import io.quorate.store.zookeeper.wire.OpCode;
+import io.quorate.store.zookeeper.wire.Packet;
+import io.quorate.store.zookeeper.wire.Replies;
+import io.quorate.store.zookeeper.wire.Verdict;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// Authenticates one connection. It passes the client's frames on to the tree, adds the identity of
+/// its certificate, and replaces each step of SASL by a [Verdict]. Used on the connection's loop.
+final class Authentication {
+  /// The time for an exchange. Where SASL is required, it counts from the request to connect. A
+  /// client may have to ask its KDC in that time.
+  private static final int SECONDS = 30;
+
+  /// The client's connection.
+  interface Client {
+    String address();
+
+    /// The subject of the verified certificate; null without one.
+    @Nullable String subject();
+
+    /// Runs a task on the connection's loop, and then asks for the next message. Any thread may
+    /// call it.
+    void resume(Runnable task);
+
+    /// Runs a task on the connection's loop after this time, unless the connection has ended.
+    void after(int seconds, Runnable task);
+
+    void warn(String what, String why);
+
+    void abort(String why);
+  }
+
+  private final Client client;
+  private final ZooKeeperPort.Parts parts;
+  private final @Nullable SaslSteps sasl;
+
+  /// Whole frames that are not passed on yet.
+  private Bytes frames = Bytes.EMPTY;
+
+  private @Nullable Verdict verdict;
+
+  /// Null unless an exchange is under way. A connection has only one.
+  private @Nullable SaslExchange exchange;
+
+  private boolean hasConnected;
+  private boolean hasBegunExchange;
+  private boolean hasLoggedIn;
+
+  /// The size of the request for which another thread prepares a verdict; 0 if there is none.
+  private int busyBytes;
+
+  /// Whether a verdict ends the connection.
+  private boolean isRefused;
+
+  /// @param sasl null if SASL is off
+  Authentication(Client client, ZooKeeperPort.Parts parts, @Nullable SaslSteps sasl) {
+    this.client = client;
+    this.parts = parts;
+    this.sasl = sasl;
+  }
+
+  /// Whether it has passed on all frames, and takes further ones.
+  boolean isIdle() {
+    return frames.isEmpty() && verdict == null && busyBytes == 0 && !isRefused;
+  }
+
+  int heldBytes() {
+    return busyBytes + (frames.isEmpty() ? 0 : frames.array().length);
+  }
+
+  /// Must be called only while it is idle.
+  void add(Bytes wholeFrames) {
+    frames = wholeFrames;
+  }
+
+  /// The next message for the tree; null if none is ready.
+  @Nullable Bytes next() throws MalformedException {
+    if (verdict != null) {
+      var message = verdict.encode();
+      verdict = null;
+      return message;
+    } else if (frames.isEmpty() || busyBytes > 0 || isRefused) {
+      return null;
+    } else if (!hasConnected) {
+      return connect();
+    } else if (sasl == null) {
+      return take(frames.length());
+    }
+    var in = new WireReader(frames);
+    while (in.remaining() > 0) {
+      int start = frames.length() - in.remaining();
+      var frame = in.raw(in.u32());
+      if (!passes(frame, sasl)) {
+        if (start > 0) {
+          return take(start);
+        }
+        take(frames.length() - in.remaining());
+        answer(frame, sasl);
+        return next();
+      }
+    }
+    return take(frames.length());
+  }
+
+  private Bytes take(int bytes) {
+    var taken = frames.slice(0, bytes);
+    frames = bytes == frames.length() ? Bytes.EMPTY : frames.from(bytes);
+    return taken;
+  }
+
+  private Bytes connect() throws MalformedException {
+    hasConnected = true;
+    if (sasl != null && sasl.config().isRequired()) {
+      client.after(SECONDS, this::requireLogin);
+    }
+    var request = take(Integer.BYTES + new WireReader(frames).u32());
+    var subject = client.subject();
+    if (subject != null) {
+      busyBytes = request.length();
+      parts
+          .node()
+          .execute(() -> {
+            // A node with an earlier version would close the connection for the verdict.
+            boolean isSupported = parts.knowsIdentities().getAsBoolean();
+            client.resume(() -> {
+              busyBytes = 0;
+              if (isSupported) {
+                boolean isSuper =
+                    !subject.isEmpty() && subject.equals(parts.config().superSubject());
+                decide(
+                    identities(Identity.X509, subject, isSuper),
+                    new WireWriter(),
+                    Verdict.End.NOTHING);
+              }
+            });
+          });
+    }
+    return request;
+  }
+
+  private void requireLogin() {
+    if (!hasLoggedIn) {
+      client.abort("the client has not logged in with SASL within %s seconds".formatted(SECONDS));
+    }
+  }
+
+  private boolean passes(Bytes frame, SaslSteps steps) {
+    return !Packet.hasOpCode(frame, OpCode.SASL)
+        && (hasLoggedIn || !steps.config().isRequired() || Packet.hasOpCode(frame, OpCode.AUTH));
+  }
+
+  private void answer(Bytes frame, SaslSteps steps) throws MalformedException {
+    var in = new WireReader(frame);
+    int xid = in.u32();
+    if (in.u32() != OpCode.SASL) {
+      client.warn(
+          "closed",
+          "the client has not logged in with SASL, which --zookeeper-require-sasl demands");
+      var reply = new WireWriter();
+      Replies.empty(xid, 0, ErrorCode.SASL_REQUIRED, reply);
+      decide(List.of(), reply, Verdict.End.NEW_SESSION);
+      return;
+    }
+    var token = Jute.string(in).toArray();
+    if (!hasBegunExchange) {
+      hasBegunExchange = true;
+      exchange = steps.newExchange();
+      client.after(SECONDS, this::requireEndOfExchange);
+    }
+    if (exchange == null) {
+      onStep(xid, new SaslExchange.Failed("the client has begun a second exchange"), steps);
+    } else if (steps.run(
+        client.address(), exchange, token, step -> client.resume(() -> onStep(xid, step, steps)))) {
+      busyBytes = frame.length();
+    } else {
+      // The client would take an error as final. After a lost connection, it tries again.
+      client.abort("too many clients log in with SASL at once");
+    }
+  }
+
+  private void requireEndOfExchange() {
+    if (exchange != null) {
+      requireLogin();
+    }
+  }
+
+  private void onStep(int xid, SaslExchange.Step step, SaslSteps steps) {
+    busyBytes = 0;
+    var config = steps.config();
+    var reply = new WireWriter();
+    switch (step) {
+      case SaslExchange.Passed(var token, var name) -> {
+        Replies.sasl(xid, ErrorCode.OK, token == null ? null : Bytes.of(token), reply);
+        if (name == null) {
+          decide(List.of(), reply, Verdict.End.NOTHING);
+        } else {
+          exchange = null;
+          hasLoggedIn = true;
+          decide(
+              identities(Identity.SASL, name, config.superUsers().contains(name)),
+              reply,
+              Verdict.End.NOTHING);
+        }
+      }
+      case SaslExchange.Failed(var why) -> {
+        exchange = null;
+        client.warn(config.keepsFailedClients() ? "kept" : "closed", "SASL has failed: " + why);
+        if (config.keepsFailedClients()) {
+          Replies.sasl(xid, ErrorCode.OK, null, reply);
+          decide(List.of(), reply, Verdict.End.NOTHING);
+        } else if (config.isRequired() && !hasLoggedIn) {
+          Replies.sasl(xid, ErrorCode.SASL_REQUIRED, null, reply);
+          decide(List.of(), reply, Verdict.End.NEW_SESSION);
+        } else {
+          Replies.sasl(xid, ErrorCode.AUTH_FAILED, null, reply);
+          decide(List.of(), reply, Verdict.End.CONNECTION);
+        }
+      }
+    }
+  }
+
+  private static List<Identity> identities(Bytes scheme, String name, boolean isSuper) {
+    var own = new Identity(scheme, Bytes.utf8(name));
+    return isSuper ? List.of(own, Identity.SUPER) : List.of(own);
+  }
+
+  private void decide(List<Identity> identities, WireWriter reply, Verdict.End ends) {
+    verdict = new Verdict(identities, reply.toBytes(), ends);
+    isRefused = ends != Verdict.End.NOTHING;
+  }
+}

@@ -1,0 +1,72 @@
+package io.quorate.server.zookeeper.sasl;
+
+import io.quorate.server.config.SaslConfig;
+import io.quorate.server.config.UsageException;
+import io.quorate.server.tls.QuietLog;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.util.Arrays;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Begins the exchanges of a node, each with the present content of the JAAS file.
+public final class SaslAcceptor {
+  private static final Logger LOG = LoggerFactory.getLogger(SaslAcceptor.class);
+
+  private final SaslConfig config;
+  private final QuietLog log = new QuietLog(LOG);
+
+  /// The last valid content of the file.
+  private byte[] bytes;
+
+  private JaasSection section;
+
+  /// @throws UsageException if a file is missing or wrong; the message has the cause
+  public SaslAcceptor(SaslConfig config) {
+    this.config = config;
+    if (config.krb5Conf().isPresent()) {
+      var file = config.krb5Conf().orElseThrow();
+      if (!Files.isRegularFile(file) || !Files.isReadable(file)) {
+        throw new UsageException(
+            "cannot read --zookeeper-krb5-conf %s: check its path and its permissions"
+                .formatted(file));
+      }
+      // The JDK has one configuration of Kerberos for the whole process.
+      System.setProperty("java.security.krb5.conf", file.toString());
+    }
+    try {
+      bytes = JaasSection.bytesOf(config.jaasFile());
+      section = JaasSection.read(config, bytes);
+    } catch (IOException e) {
+      throw new UsageException(describe(config, e));
+    }
+  }
+
+  private static String describe(SaslConfig config, IOException failure) {
+    return "cannot use --zookeeper-jaas-file %s: %s"
+        .formatted(config.jaasFile(), failure.getMessage());
+  }
+
+  public SaslConfig config() {
+    return config;
+  }
+
+  public SaslExchange newExchange() {
+    return new SaslExchange(this, config.names());
+  }
+
+  /// Reads the file again. A wrong change has no effect, so that clients can still log in.
+  synchronized JaasSection currentSection() {
+    try {
+      var now = JaasSection.bytesOf(config.jaasFile());
+      if (!Arrays.equals(now, bytes)) {
+        section = JaasSection.read(config, now);
+        bytes = now;
+        LOG.info("read the changed JAAS file {}", config.jaasFile());
+      }
+    } catch (IOException e) {
+      log.warn("the earlier JAAS file stays in use: " + describe(config, e));
+    }
+    return section;
+  }
+}

@@ -1,0 +1,151 @@
+package io.quorate.server.zookeeper.sasl;
+
+import io.quorate.api.tls.Certificates;
+import io.quorate.server.config.PrincipalNames;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import javax.security.auth.Subject;
+import javax.security.auth.callback.Callback;
+import javax.security.auth.callback.NameCallback;
+import javax.security.auth.callback.PasswordCallback;
+import javax.security.sasl.AuthorizeCallback;
+import javax.security.sasl.Sasl;
+import javax.security.sasl.SaslException;
+import javax.security.sasl.SaslServer;
+import org.jspecify.annotations.Nullable;
+
+/// One client's exchange of tokens. Its steps may block, and run one after the other.
+///
+/// The protocol does not negotiate a mechanism. The first token tells: it is empty for DIGEST-MD5.
+public final class SaslExchange {
+  static final String SERVICE = "zookeeper";
+  private static final String DIGEST_REALM = "zk-sasl-md5";
+
+  /// Tickets of Active Directory have up to 64 KiB.
+  private static final int MAX_TOKEN_BYTES = 128 << 10;
+
+  /// Both mechanisms take two or three.
+  private static final int MAX_STEPS = 4;
+
+  /// What to do about the errors of Kerberos, by a part of the JDK's text, which is all it offers.
+  private static final Map<String, String> ADVICE =
+      Map.of(
+          "Clock skew", "set the clocks of the client and of this node",
+          "Ticket expired", "renew the client's ticket, and check the clocks",
+          "Checksum failed", "the ticket is for another principal or key than the keytab has",
+          "Cannot find key", "the keytab lacks the ticket's principal or its type of key",
+          "Specified version of key", "the keytab is older or newer than the client's ticket");
+
+  /// The result of a step.
+  public sealed interface Step {}
+
+  /// @param name the client's identity; null if further steps follow
+  @SuppressWarnings("ArrayRecordComponent") // it only passes the JDK's token on
+  public record Passed(byte @Nullable [] token, @Nullable String name) implements Step {}
+
+  /// @param why for the log. It has no secret
+  public record Failed(String why) implements Step {}
+
+  private final SaslAcceptor acceptor;
+  private final PrincipalNames names;
+
+  /// Both are null before the first step.
+  private @Nullable JaasSection section;
+
+  private @Nullable SaslServer server;
+  private @Nullable Subject subject;
+  private int steps;
+
+  /// The user that a client of DIGEST-MD5 has named.
+  private @Nullable String claimedUser;
+
+  /// Who the client has proved to be. The name that it asks to act as is ignored.
+  private @Nullable String principal;
+
+  SaslExchange(SaslAcceptor acceptor, PrincipalNames names) {
+    this.acceptor = acceptor;
+    this.names = names;
+  }
+
+  public Step step(byte[] token) {
+    if (token.length > MAX_TOKEN_BYTES) {
+      return new Failed("a token is larger than 128 KiB");
+    } else if (++steps > MAX_STEPS) {
+      return new Failed("the exchange has too many steps");
+    }
+    var secrets = section == null ? acceptor.currentSection() : section;
+    section = secrets;
+    try {
+      var mechanism = server == null ? begin(secrets, token.length == 0) : server;
+      server = mechanism;
+      var challenge = Subject.callAs(subject, () -> mechanism.evaluateResponse(token));
+      if (!mechanism.isComplete()) {
+        return new Passed(challenge, null);
+      }
+      var realm = secrets.kerberos().map(JaasSection.Kerberos::defaultRealm).orElse("");
+      return new Passed(challenge, names.nameOf(Objects.requireNonNull(principal), realm));
+    } catch (SaslException | RuntimeException e) {
+      // The JDK's parsers also throw unchecked exceptions for damaged tokens.
+      return new Failed(describe(e, secrets));
+    }
+  }
+
+  private SaslServer begin(JaasSection secrets, boolean isDigest) throws SaslException {
+    if (isDigest) {
+      if (!secrets.hasPasswords()) {
+        throw new SaslException("the client uses DIGEST-MD5, but the JAAS file has no user_NAME");
+      }
+      return Sasl.createSaslServer("DIGEST-MD5", SERVICE, DIGEST_REALM, null, this::answer);
+    }
+    var kerberos =
+        secrets
+            .kerberos()
+            .orElseThrow(() ->
+                new SaslException("the client uses Kerberos, but the JAAS file has no keytab"));
+    subject = kerberos.subject();
+    // Without a host name, the JDK takes the principals of the subject, and asks no DNS.
+    return Subject.callAs(
+        subject,
+        () -> Sasl.createSaslServer("GSSAPI", kerberos.service(), null, null, this::answer));
+  }
+
+  private void answer(Callback[] questions) {
+    for (var question : questions) {
+      switch (question) {
+        case NameCallback name -> claimedUser = name.getDefaultName();
+        case PasswordCallback password ->
+            Optional.ofNullable(claimedUser)
+                .flatMap(Objects.requireNonNull(section)::passwordOf)
+                .ifPresent(secret -> password.setPassword(secret.toCharArray()));
+        case AuthorizeCallback proved -> {
+          principal = proved.getAuthenticationID();
+          proved.setAuthorized(true);
+        }
+        default -> {}
+      }
+    }
+  }
+
+  private String describe(Exception failure, JaasSection secrets) {
+    if (claimedUser != null) {
+      var user = Certificates.printable(claimedUser);
+      return secrets.passwordOf(claimedUser).isPresent()
+          ? "the password of the user \"%s\" is wrong".formatted(user)
+          : "the JAAS file has no user \"%s\"".formatted(user);
+    }
+    Throwable cause = failure;
+    while (cause.getCause() != null) {
+      cause = cause.getCause();
+    }
+    if (cause instanceof RuntimeException || cause.getMessage() == null) {
+      return "the client has sent a malformed token";
+    }
+    var text = Certificates.printable(cause.getMessage());
+    return ADVICE.entrySet().stream()
+        .filter(each -> text.contains(each.getKey()))
+        .findAny()
+        .map(each -> text + ": " + each.getValue())
+        .orElse(text);
+  }
+}
