@@ -248,9 +248,9 @@ class TreeGuardsIT {
       session.call(OpCode.create, creation("/large", 1_200_000));
 
       cluster.nodes.awaitLog(1, "the znode /large needs a reply of 1200088 bytes");
-      assertThat(cluster.nodes.command("status").success()).contains("/large", "jute.maxbuffer");
+      assertThat(cluster.nodes.command("status").err()).contains("/large", "jute.maxbuffer");
       session.call(OpCode.setData, new SetDataRequest("/large", new byte[1], -1));
-      assertThat(cluster.nodes.command("status").success()).doesNotContain("/large");
+      assertThat(cluster.nodes.command("status").err()).doesNotContain("/large");
 
       for (int i = 0; i < 11; i++) {
         session.call(OpCode.create, creation("/large/" + i + "n".repeat(100_000), 0));
