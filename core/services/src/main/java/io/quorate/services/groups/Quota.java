@@ -90,7 +90,7 @@ public final class Quota {
     limitBytes = bytes;
   }
 
-  /// Sets whether the group gives up its history before it refuses a write.
+  /// Sets whether the group compacts its history before it refuses a write.
   public void setCompactsEarly(boolean isOn) {
     compactsEarly = isOn;
   }

@@ -14,10 +14,9 @@ import java.nio.ByteBuffer;
 /// Opens the session of a connection, or reconnects to it. Both are commands. So when the node
 /// answers, it has applied all that the client has seen at other nodes.
 ///
-/// A request to reconnect can arrive after a later one of the same client, with writes behind it
-/// that the client has given up. To find such requests, each reply to a reconnect ends the password
-/// with the number of its connection. Clients send the password of the last reply that they have
-/// got.
+/// A request to reconnect can arrive after a later one of the same client, followed by writes that
+/// the client has given up. To find such requests, each reply to a reconnect ends the password with
+/// the number of its connection. Clients send the password of the last reply that they have got.
 final class Handshake {
   /// Each session stays on the heap of every replica. Those that are being opened can exceed this.
   static final int MAX_SESSIONS = 100_000;

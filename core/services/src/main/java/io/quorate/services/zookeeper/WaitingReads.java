@@ -12,7 +12,7 @@ import java.util.Map;
 final class WaitingReads {
   private static final long INTERVAL_NANOS = 10_000_000;
 
-  /// The log explains a wait that has lasted so long without any progress.
+  /// The log explains a wait after two seconds without progress.
   private static final long LONG_WAIT_NANOS = 2_000_000_000L;
 
   private final ServedGroup served;

@@ -15,7 +15,7 @@ import javax.security.sasl.SaslException;
 import javax.security.sasl.SaslServer;
 import org.jspecify.annotations.Nullable;
 
-/// One client's exchange of tokens. Its steps may block, and run one after the other.
+/// One client's exchange of tokens. Its steps may block, and never overlap.
 ///
 /// The protocol does not negotiate a mechanism. The first token tells: it is empty for DIGEST-MD5.
 public final class SaslExchange {
