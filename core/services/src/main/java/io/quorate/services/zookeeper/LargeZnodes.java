@@ -78,7 +78,7 @@ final class LargeZnodes {
     return reply.bytes() > maxReplyBytes - Integer.BYTES
         ? "%s is refused, because this node's heap allows replies of %s bytes: delete children, or give the node a larger heap"
             .formatted(subject, maxReplyBytes)
-        : "%s needs a reply of %s bytes, so Java clients lose their connection when they read it: make it smaller, or raise jute.maxbuffer in the clients"
+        : "%s needs a reply of %s bytes, so ZooKeeper's Java client loses its connection when it reads that: make it smaller, or raise jute.maxbuffer in the clients"
             .formatted(subject, reply.bytes());
   }
 

@@ -204,6 +204,54 @@ class TreeStoreTest {
     assertThat(apply(harness, writes(2, create("/a", 0))).failure()).isNull();
   }
 
+  @ParameterizedTest
+  @CsvSource({"sasl, nn/host@REALM", "x509, 'CN=ann,O=Example'"})
+  void schemeNeedsItsFeatureLevel(String scheme, String id) throws Exception {
+    var identity = new Identity(Bytes.utf8(scheme), Bytes.utf8(id));
+    var acl = new Acl(List.of(new Acl.Entry(Acl.ALL, identity)));
+    var create = frame(OpCode.CREATE, creation("/a", acl, 0));
+    open(harness);
+    assertThat(write(create)).isEqualTo(ErrorCode.INVALID_ACL.number());
+
+    raiseToSasl();
+    assertThat(write(create)).isZero();
+  }
+
+  private void raiseToSasl() {
+    int level = FeatureLevel.SASL.number();
+    harness.entry(
+        List.of(
+            new Publication(1, "", List.of(), "", level).command(),
+            StoreHarness.raiseLevel(level).getLast()));
+  }
+
+  private TreeCommand.Connected reconnect(String password, int knownConnection)
+      throws MalformedException {
+    var command =
+        new TreeCommand.Reconnect(
+            SESSION, Bytes.utf8(password), Bytes.utf8("secret"), knownConnection);
+    return TreeCommand.Connected.CODEC.decode(apply(harness, command).body());
+  }
+
+  @Test
+  void sessionOfAnEarlierVersionGetsNumberedPasswords() throws Exception {
+    open(harness);
+    var released = new WireWriter();
+    released.u64(SESSION);
+    released.bytes(HASH);
+    var command = Command.of(Tree.RECONNECT, released.toBytes()).encode();
+    assertThat(harness.entry(List.of(command)).getFirst().failure()).isNull();
+    assertThat(reconnect("hash", 0).session().passwordHash()).isEqualTo(HASH);
+
+    raiseToSasl();
+    var first = reconnect("hash", 0);
+    assertThat(first.mayBeAbandoned()).isFalse();
+    assertThat(first.session().connection()).isEqualTo(4);
+    assertThat(reconnect("numbered", 4).mayBeAbandoned()).isFalse();
+    assertThat(reconnect("numbered", 4).mayBeAbandoned()).isTrue();
+    assertThat(reconnect("hash", 0).mayBeAbandoned()).isTrue();
+  }
+
   @Test
   void largestSessionEndsInOneRevision() throws Exception {
     open(harness);
