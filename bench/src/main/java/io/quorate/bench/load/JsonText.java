@@ -9,7 +9,7 @@ import java.util.SplittableRandom;
 
 /// Makes values that compress like the objects of an application. Their fields have names from a
 /// small vocabulary, and contain words, numbers or random ids. Not thread-safe.
-final class JsonText {
+public final class JsonText {
   private static final byte[][] WORDS =
       Arrays.stream(
               """
@@ -35,12 +35,12 @@ final class JsonText {
   private int length;
 
   /// @param size bytes of each value, at least 2
-  JsonText(int size) {
+  public JsonText(int size) {
     this.size = size;
   }
 
   /// A new JSON object. Spaces fill the bytes that are too few for another field.
-  ByteString next() {
+  public ByteString next() {
     text = new byte[size];
     length = 0;
     add('{');

@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 
 /// One key with many watchers.
 public final class WatchedKey implements AutoCloseable {
-  private static final int WATCHERS = 1_000;
+  public static final int WATCHERS = 1_000;
   private static final int STREAMS = 30;
   private static final int WAIT_SECONDS = 30;
   private static final ByteString KEY = ByteString.copyFromUtf8("/watched");

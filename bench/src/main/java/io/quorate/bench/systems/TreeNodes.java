@@ -50,6 +50,11 @@ public final class TreeNodes implements Ensemble {
     return IntStream.range(0, Contender.NODES).mapToObj(TreeNodes::address).toList();
   }
 
+  /// The ports for etcd's clients.
+  public List<String> clientAddresses() {
+    return nodes.addresses();
+  }
+
   @Override
   public long[] pids() {
     return nodes.hosts().stream().mapToLong(each -> each.process().process().pid()).toArray();

@@ -22,10 +22,12 @@ class ScriptsIT {
         ".build/report",
         ".build/set-version",
         ".build/stamp",
+        "bench/counts",
         "compat/etcd/check",
         "compat/etcd/find",
         "compat/released/build",
         "packaging/archive",
+        "packaging/build",
         "packaging/install"
       })
   void scriptHasNoLint(String script) throws Exception {
