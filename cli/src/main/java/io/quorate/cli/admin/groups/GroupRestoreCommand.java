@@ -1,14 +1,18 @@
 package io.quorate.cli.admin.groups;
 
+import io.quorate.api.errors.Failure;
 import io.quorate.cli.admin.snapshots.RevisionOptions;
 import io.quorate.cli.admin.snapshots.SnapshotOptions;
 import io.quorate.cli.options.ClusterCommand;
 import io.quorate.cli.options.ProtocolNames;
+import io.quorate.cli.output.Failures;
 import io.quorate.cli.output.Json;
 import io.quorate.client.GroupRestore;
+import io.quorate.client.QuorateClient;
 import io.quorate.client.QuorateException;
 import io.quorate.server.config.UsageException;
 import io.quorate.server.restore.SnapshotFile;
+import io.quorate.server.restore.zookeeper.LargestZnode;
 import io.quorate.server.restore.zookeeper.ZooKeeperData;
 import io.quorate.store.cluster.directory.GroupEntry;
 import io.quorate.store.state.snapshot.PartWriter;
@@ -28,8 +32,9 @@ import picocli.CommandLine.Parameters;
       "Creates a group from a snapshot while the cluster runs.",
       "FILE is a snapshot of Quorate or of etcd 3.4 to 3.7. Keys, their history and leases are"
           + " restored. Users and roles are not.",
-      "FILE may also be the dataDir of a stopped ZooKeeper leader. The group then is a tree with"
-          + " its znodes and ACLs, without sessions and ephemerals.",
+      "FILE may also be the dataDir of a stopped ZooKeeper leader, or a snapshot of ZooKeeper, such"
+          + " as the file of its backup command. The group then is a tree with its znodes and"
+          + " ACLs, without sessions and ephemerals.",
       "The group appears when it is complete. A restore that fails or is interrupted leaves nothing"
           + " behind, and replaces nothing."
     },
@@ -70,7 +75,9 @@ final class GroupRestoreCommand extends ClusterCommand {
   /// Verified data.
   ///
   /// @param reader passes them to a writer
-  private record Content(SnapshotFormat.Head head, Consumer<PartWriter> reader) {}
+  /// @param largest null unless they come from ZooKeeper
+  private record Content(
+      SnapshotFormat.Head head, Consumer<PartWriter> reader, @Nullable LargestZnode largest) {}
 
   @Override
   public Integer call() {
@@ -83,10 +90,21 @@ final class GroupRestoreCommand extends ClusterCommand {
     revisions.check();
     var chosen = protocol.isBlank() ? "" : ProtocolNames.parse(protocol);
     var options = settings.parse();
-    var content = ZooKeeperData.isIn(source.file) ? ofZooKeeper() : ofSnapshot();
+    boolean isOfZooKeeper =
+        ZooKeeperData.isIn(source.file) || ZooKeeperData.isSnapshot(source.file);
+    var content = isOfZooKeeper ? ofZooKeeper() : ofSnapshot();
     SnapshotFile.requireRoom(content.head, revisions.bump);
     try (var client = cluster.connectToAllGroups()) {
       boolean exists = client.groups().list().stream().anyMatch(each -> each.name().equals(name));
+      if (content.largest != null && !fits(content.largest, client)) {
+        output.note(
+            "quorate: the znode %s has %s bytes, and does not fit into a request: start all nodes with --max-request-bytes %s or more, or make it smaller in ZooKeeper"
+                .formatted(
+                    content.largest.path(),
+                    content.largest.bytes(),
+                    content.largest.requestBytes()));
+        return Failures.EXIT_CODE;
+      }
       if (replaces && !exists) {
         output.note("There is no group %s to replace, so a new one is created.".formatted(name));
       } else if (exists && !replaces) {
@@ -110,7 +128,7 @@ final class GroupRestoreCommand extends ClusterCommand {
     }
     var file = source.singleFile(output);
     var checked = file.check();
-    return new Content(checked.summary().head(), parts -> file.readInto(parts, checked));
+    return new Content(checked.summary().head(), parts -> file.readInto(parts, checked), null);
   }
 
   private Content ofZooKeeper() {
@@ -119,7 +137,20 @@ final class GroupRestoreCommand extends ClusterCommand {
     output.note(
         "Read %s znodes up to zxid 0x%s. Ephemerals are left out: %s."
             .formatted(data.znodes(), Long.toHexString(data.lastZxid()), data.ephemerals()));
-    return new Content(data.head(), data::readInto);
+    return new Content(data.head(), data::readInto, data.largest());
+  }
+
+  /// A node does not tell its limit, so this tries a read of the same size.
+  private static boolean fits(LargestZnode znode, QuorateClient client) {
+    try {
+      if (znode.requestBytes() > PartWriter.Size.DEFAULT.bytes()) {
+        client.inGroup(GroupEntry.DEFAULT).get("\0".repeat(znode.requestBytes()));
+      }
+      return true;
+    } catch (QuorateException e) {
+      // The restore itself reports any other failure.
+      return !Failures.is(e, Failure.MESSAGE_TOO_LARGE);
+    }
   }
 
   /// @return the revision of the group

@@ -37,10 +37,6 @@ public final class SnapshotOptions {
           "\"%s\" is a directory: name the file of one group, or the dataDir of a ZooKeeper"
               .formatted(file));
     }
-    if (ZooKeeperData.isSnapshot(file)) {
-      throw new UsageException(
-          "a snapshot of ZooKeeper needs its logs: name its dataDir instead of %s".formatted(file));
-    }
     return new SnapshotFile(file, skipHashCheck, new ProgressLines(output));
   }
 

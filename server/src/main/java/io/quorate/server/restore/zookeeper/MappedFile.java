@@ -11,12 +11,8 @@ import java.nio.channels.FileChannel;
 import java.nio.file.Path;
 import java.util.zip.Adler32;
 
-/// A file of ZooKeeper, which is read at any position. It may be larger than an array.
+/// A log of ZooKeeper, which is read at any position. It may be larger than an array.
 final class MappedFile implements AutoCloseable {
-  /// Both kinds of files begin with four letters, a version and an unused id.
-  static final int HEADER_BYTES = 16;
-
-  private static final int VERSION = 2;
   private static final ValueLayout.OfInt INT =
       ValueLayout.JAVA_INT_UNALIGNED.withOrder(ByteOrder.BIG_ENDIAN);
   private static final ValueLayout.OfLong LONG =
@@ -35,12 +31,6 @@ final class MappedFile implements AutoCloseable {
 
   long size() {
     return content.byteSize();
-  }
-
-  void requireHeader(String letters) throws MalformedException {
-    if (!bytes(0, Integer.BYTES).equals(Bytes.utf8(letters)) || intAt(Integer.BYTES) != VERSION) {
-      throw new MalformedException("it does not begin like a file of ZooKeeper");
-    }
   }
 
   private void requireWithin(long position, long length) throws MalformedException {

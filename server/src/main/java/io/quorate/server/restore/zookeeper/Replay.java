@@ -22,14 +22,15 @@ final class Replay {
 
   private static final int DIGEST_BYTES = Integer.BYTES + Long.BYTES;
 
-  private final ImportedTree tree;
+  private final MemoryTree tree;
   private long zxid;
   private long lastLogged;
   private long session;
   private long time;
+  private boolean hasMissedZnodes;
 
   /// @param zxid the zxid of the snapshot
-  Replay(ImportedTree tree, long zxid) {
+  Replay(MemoryTree tree, long zxid) {
     this.tree = tree;
     this.zxid = zxid;
   }
@@ -42,6 +43,11 @@ final class Replay {
   /// The highest zxid in the logs, also of skipped transactions.
   long lastLogged() {
     return lastLogged;
+  }
+
+  /// Whether a transaction has needed a znode that was missing. Only a snapshot explains that.
+  boolean hasMissedZnodes() {
+    return hasMissedZnodes;
   }
 
   /// Skips a transaction that is not after the last one.
@@ -76,13 +82,13 @@ final class Replay {
       case OpCode.SET_DATA -> {
         var path = Jute.string(in);
         var data = Jute.buffer(in);
-        tree.setData(path, Znode.Content.of(zxid, time, in.u32(), data), data);
+        hasMissedZnodes |= !tree.setData(path, Znode.Content.of(zxid, time, in.u32(), data), data);
       }
       case OpCode.SET_ACL -> {
         var path = Jute.string(in);
         var acl = Acl.CODEC.read(in);
         int version = in.u32();
-        tree.change(path, znode -> znode.with(acl, version));
+        hasMissedZnodes |= !tree.change(path, znode -> znode.with(acl, version));
       }
       case OpCode.CLOSE_SESSION -> {
         // If it names no ephemerals, they are dropped in the end.
@@ -125,7 +131,8 @@ final class Replay {
     var acl = Acl.CODEC.read(in);
     boolean isEphemeral =
         (opCode == OpCode.CREATE || opCode == OpCode.CREATE_WITH_STAT) && Jute.flag(in);
-    int made = in.u32();
+    // Version 3.4 also reads the logs of 3.3, which end here.
+    int made = in.remaining() == 0 ? NOT_STATED : in.u32();
     var lifetime =
         switch (opCode) {
           case OpCode.CREATE_CONTAINER -> Znode.Lifetime.CONTAINER;
@@ -142,6 +149,8 @@ final class Replay {
                     zxid, made == NOT_STATED ? parent.children().made() + 1 : made, 0));
     if (tree.change(ZnodePaths.parent(path), counted)) {
       tree.put(path, Znode.created(lifetime, zxid, time, data, acl), data);
+    } else {
+      hasMissedZnodes = true;
     }
   }
 

@@ -1,122 +1,133 @@
 package io.quorate.server.restore.zookeeper;
 
+import static io.quorate.server.restore.zookeeper.SnapshotLayout.SEAL_BYTES;
+
 import io.quorate.base.Bytes;
 import io.quorate.base.MalformedException;
 import io.quorate.base.WireReader;
 import io.quorate.server.restore.Progress;
-import io.quorate.store.zookeeper.Znode;
 import io.quorate.store.zookeeper.ZnodePaths;
 import io.quorate.store.zookeeper.wire.Acl;
 import io.quorate.store.zookeeper.wire.Identity;
+import java.io.DataInputStream;
+import java.io.EOFException;
 import java.io.IOException;
+import java.io.InputStream;
+import java.nio.ByteBuffer;
+import java.nio.channels.Channels;
+import java.nio.channels.FileChannel;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.Map;
 import java.util.Objects;
+import java.util.zip.Adler32;
+import java.util.zip.CheckedInputStream;
+import java.util.zip.ZipException;
 import org.jspecify.annotations.Nullable;
 
-/// Reads a snapshot of ZooKeeper: the sessions, the ACLs by number, the znodes, and a checksum.
+/// Reads a snapshot of ZooKeeper ([SnapshotLayout]), which may be compressed.
 final class SnapshotLoader {
-  static final String LETTERS = "ZKSN";
-
   private static final int SESSION_BYTES = Long.BYTES + Integer.BYTES;
 
-  /// The number of its ACL, and its stored `Stat`.
-  private static final int ZNODE_BYTES = 68;
+  /// Since 3.6, a zxid with its digest may follow the seal. It has a seal of its own.
+  private static final int DIGEST_BYTES = 2 * Long.BYTES + Integer.BYTES + SEAL_BYTES;
 
-  private static final long OPEN_ACL = -1;
+  /// Since 3.9, the last zxid may follow in the same way.
+  private static final int LAST_ZXID_BYTES = Long.BYTES + SEAL_BYTES;
 
-  /// The owner of a znode with a TTL has these 24 bits above the TTL.
-  private static final long TTL_MARK = 0xff0000;
+  private static final int ZNODES_PER_PROGRESS = 1024;
 
-  private final MappedFile file;
-  private final Map<Long, Acl> acls = new HashMap<>();
-  private long position = MappedFile.HEADER_BYTES;
+  private final FileChannel file;
+  private final InputStream unpacked;
+  private final Adler32 checksum = new Adler32();
+  private final DataInputStream in;
 
-  private SnapshotLoader(MappedFile file) {
+  private SnapshotLoader(FileChannel file) throws IOException {
     this.file = file;
+    this.unpacked = Compression.unpack(Channels.newInputStream(file));
+    this.in = new DataInputStream(new CheckedInputStream(unpacked, checksum));
   }
 
-  static ImportedTree load(Path path, Progress progress) throws IOException, MalformedException {
-    try (var file = new MappedFile(path)) {
-      file.requireHeader(LETTERS);
+  static boolean isSnapshot(Path path) {
+    try (var file = FileChannel.open(path)) {
+      return FileHeader.SNAPSHOT.begins(new SnapshotLoader(file).next(FileHeader.BYTES));
+    } catch (IOException e) {
+      return false;
+    }
+  }
+
+  static MemoryTree load(Path path, Progress progress) throws IOException, MalformedException {
+    try (var file = FileChannel.open(path)) {
       return new SnapshotLoader(file).read(progress);
+    } catch (EOFException e) {
+      throw new MalformedException("it is incomplete");
+    } catch (ZipException e) {
+      throw new MalformedException("its compressed data are damaged");
     }
   }
 
-  private ImportedTree read(Progress progress) throws MalformedException {
-    long sessions = nextInt();
-    position += Math.max(0, sessions) * SESSION_BYTES;
-    acls.put(OPEN_ACL, Acl.OPEN);
-    for (int left = nextInt(); left > 0; left--) {
-      acls.put(new WireReader(next(Long.BYTES)).u64(), nextAcl());
+  private MemoryTree read(Progress progress) throws IOException, MalformedException {
+    FileHeader.SNAPSHOT.require(next(FileHeader.BYTES));
+    in.skipNBytes((long) in.readInt() * SESSION_BYTES);
+    var acls = new HashMap<Long, Acl>();
+    acls.put(SnapshotLayout.OPEN_ACL, Acl.OPEN);
+    for (int left = in.readInt(); left > 0; left--) {
+      acls.put(in.readLong(), nextAcl());
     }
-    var tree = new ImportedTree();
-    // The root has the empty path, and its usual path marks the end.
+    var tree = new MemoryTree();
     for (var path = nextString(); !path.equals(ZnodePaths.ROOT); path = nextString()) {
       var data = nextBuffer();
+      var acl = acls.getOrDefault(in.readLong(), MemoryTree.UNKNOWN_ACL);
+      var stat = new WireReader(next(SnapshotLayout.STAT_BYTES));
       tree.put(
-          path.isEmpty() ? ZnodePaths.ROOT : path,
-          znode(new WireReader(next(ZNODE_BYTES)), data),
-          data);
-      progress.onProgress(Progress.Step.CHECKING, position, file.size());
+          path.isEmpty() ? ZnodePaths.ROOT : path, SnapshotLayout.readStat(stat, acl, data), data);
+      if (tree.size() % ZNODES_PER_PROGRESS == 0) {
+        progress.onProgress(Progress.Step.CHECKING, file.position(), file.size());
+      }
     }
-    if (file.longAt(position) != file.adler32(0, position)) {
+    if (checksum.getValue() != in.readLong()) {
       throw new MalformedException("its checksum does not match");
     }
+    nextString();
+    tree.reach(zxidAtTheEnd());
     return tree;
   }
 
-  private Znode znode(WireReader in, @Nullable Bytes data) throws MalformedException {
-    var acl = acls.getOrDefault(in.u64(), ImportedTree.UNKNOWN_ACL);
-    long czxid = in.u64();
-    long mzxid = in.u64();
-    long ctime = in.u64();
-    var content = Znode.Content.of(mzxid, in.u64(), in.u32(), data);
-    int made = in.u32();
-    int aversion = in.u32();
-    var lifetime = lifetimeOf(in.u64());
-    return new Znode(
-        lifetime, czxid, ctime, content, new Znode.Children(in.u64(), made, 0), acl, aversion);
-  }
-
-  private static Znode.Lifetime lifetimeOf(long owner) {
-    if (owner == 0) {
-      return Znode.Lifetime.PERSISTENT;
-    } else if (owner == Long.MIN_VALUE) {
-      return Znode.Lifetime.CONTAINER;
+  /// ZooKeeper's zxid when it finished the snapshot; 0 unless the file has it intact.
+  private long zxidAtTheEnd() throws IOException {
+    var rest = ByteBuffer.wrap(unpacked.readNBytes(DIGEST_BYTES + LAST_ZXID_BYTES));
+    int seal = rest.limit() - SEAL_BYTES;
+    if (seal < Long.BYTES) {
+      return 0;
     }
-    return owner >>> 40 == TTL_MARK
-        ? new Znode.Lifetime(Znode.Kind.WITH_TTL, owner & Znode.Lifetime.MAX_TTL_MILLIS)
-        : new Znode.Lifetime(Znode.Kind.EPHEMERAL, owner);
+    checksum.update(rest.array(), 0, seal);
+    int zxid = rest.limit() == DIGEST_BYTES ? 0 : seal - Long.BYTES;
+    return rest.getLong(seal) == checksum.getValue() ? rest.getLong(zxid) : 0;
   }
 
-  private Acl nextAcl() throws MalformedException {
+  private Acl nextAcl() throws IOException {
     var entries = new ArrayList<Acl.Entry>();
-    for (int left = nextInt(); left > 0; left--) {
-      entries.add(new Acl.Entry(nextInt(), new Identity(nextString(), nextString())));
+    for (int left = in.readInt(); left > 0; left--) {
+      entries.add(new Acl.Entry(in.readInt(), new Identity(nextString(), nextString())));
     }
     return new Acl(entries);
   }
 
-  private int nextInt() throws MalformedException {
-    position += Integer.BYTES;
-    return file.intAt(position - Integer.BYTES);
+  /// Memory grows with the bytes that exist, not with the stated length.
+  private Bytes next(int length) throws IOException {
+    var bytes = in.readNBytes(Math.max(0, length));
+    if (bytes.length != length) {
+      throw new EOFException();
+    }
+    return Bytes.of(bytes);
   }
 
-  private Bytes next(int length) throws MalformedException {
-    var bytes = file.bytes(position, length);
-    position += length;
-    return bytes;
-  }
-
-  private @Nullable Bytes nextBuffer() throws MalformedException {
-    int length = nextInt();
+  private @Nullable Bytes nextBuffer() throws IOException {
+    int length = in.readInt();
     return length == -1 ? null : next(length);
   }
 
-  private Bytes nextString() throws MalformedException {
+  private Bytes nextString() throws IOException {
     return Objects.requireNonNullElse(nextBuffer(), Bytes.EMPTY);
   }
 }

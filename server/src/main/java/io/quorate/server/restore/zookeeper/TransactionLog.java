@@ -20,12 +20,12 @@ final class TransactionLog {
   /// @throws MalformedException if a record before the last one is damaged
   static boolean read(Path path, Receiver receiver) throws IOException, MalformedException {
     try (var file = new MappedFile(path)) {
-      if (file.size() < MappedFile.HEADER_BYTES || file.longAt(0) == 0) {
+      if (file.size() < FileHeader.BYTES || file.longAt(0) == 0) {
         requireNoRecordFrom(file, 0);
         return true; // ZooKeeper has stopped before its first flush
       }
-      file.requireHeader("ZKLG");
-      long position = MappedFile.HEADER_BYTES;
+      FileHeader.LOG.require(file.bytes(0, FileHeader.BYTES));
+      long position = FileHeader.BYTES;
       for (int length = lengthAt(file, position); length > 0; length = lengthAt(file, position)) {
         receiver.accept(file.bytes(position + HEAD_BYTES, length));
         position += HEAD_BYTES + length + 1L;

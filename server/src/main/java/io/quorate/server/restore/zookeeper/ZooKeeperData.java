@@ -1,8 +1,5 @@
 package io.quorate.server.restore.zookeeper;
 
-import static java.util.Objects.requireNonNull;
-
-import io.quorate.base.Bytes;
 import io.quorate.base.MalformedException;
 import io.quorate.server.config.UsageException;
 import io.quorate.server.disk.FileDisk;
@@ -22,9 +19,11 @@ import java.util.TreeMap;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/// The data of a stopped ZooKeeper: its newest intact snapshot, and the transactions after it.
+/// The data of a ZooKeeper: its newest intact snapshot and the transactions after it, or a single
+/// snapshot.
 public final class ZooKeeperData {
-  private static final String SUBDIRECTORY = "version-2";
+  /// The folder for the files in a `dataDir` or a `dataLogDir`.
+  public static final String SUBDIRECTORY = "version-2";
 
   /// Each name ends with a zxid. A compressed snapshot has a suffix.
   private static final Pattern SNAPSHOT =
@@ -34,8 +33,7 @@ public final class ZooKeeperData {
 
   private final Progress progress;
   private final List<String> warnings = new ArrayList<>();
-  private final ImportedTree tree;
-  private final Replay replay;
+  private final MemoryTree tree;
 
   /// Whether a directory has files of ZooKeeper, itself or in `version-2`.
   public static boolean isIn(Path directory) {
@@ -44,58 +42,88 @@ public final class ZooKeeperData {
             && !(list(directory, SNAPSHOT).isEmpty() && list(directory, LOG).isEmpty()));
   }
 
-  /// Whether a file begins like a snapshot of ZooKeeper.
+  /// Whether a file begins like a snapshot of ZooKeeper, compressed or not.
   public static boolean isSnapshot(Path file) {
-    if (!Files.isRegularFile(file)) {
-      return false;
-    }
-    try (var in = Files.newInputStream(file)) {
-      return Bytes.of(in.readNBytes(Integer.BYTES)).equals(Bytes.utf8(SnapshotLoader.LETTERS));
-    } catch (IOException e) {
-      return false;
-    }
+    return Files.isRegularFile(file) && SnapshotLoader.isSnapshot(file);
   }
 
   /// Reads and verifies all data.
   ///
-  /// @param data ZooKeeper's `dataDir`
+  /// @param data ZooKeeper's `dataDir`, or a single snapshot
   /// @param logDirectory its `dataLogDir`; null if none was named
   /// @throws UsageException if files are missing, unreadable or damaged
   public ZooKeeperData(Path data, @Nullable Path logDirectory, Progress progress) {
-    var logs = logDirectory == null ? data : logDirectory;
     this.progress = progress;
-    var snapshots = list(data, SNAPSHOT);
-    var logFiles = list(logs, LOG);
-    // ZooKeeper 3.4 writes its first snapshot only after many transactions.
-    if (snapshots.isEmpty() && !logFiles.containsKey(1L)) {
-      throw new UsageException(
-          "%s has no snapshot of ZooKeeper: name its dataDir, and its dataLogDir with --zookeeper-log-dir"
-              .formatted(data));
-    } else if (logFiles.isEmpty()) {
-      throw new UsageException(
-          "%s has no log of ZooKeeper, and a snapshot alone is incomplete: name its dataLogDir with --zookeeper-log-dir"
-              .formatted(logs));
-    }
-    var intact = snapshots.isEmpty() ? emptyTree() : newestIntact(snapshots);
-    tree = intact.getValue();
-    replay = new Replay(tree, intact.getKey());
-    replay(
-        logFiles.tailMap(Objects.requireNonNullElse(logFiles.floorKey(intact.getKey()), 0L), true));
-    if (replay.lastLogged() < intact.getKey() && intact.getKey().intValue() != 0) {
-      var text =
-          "The logs in %s end before the snapshot, so newer ones may be missing.".formatted(logs);
-      if (logDirectory == null) {
-        throw new UsageException(text + " Name ZooKeeper's dataLogDir with --zookeeper-log-dir.");
-      }
-      warnings.add(text);
-    }
     try {
-      requireReached(snapshots.isEmpty() ? 0 : snapshots.lastKey());
+      tree =
+          Files.isDirectory(data)
+              ? readDirectory(data, logDirectory)
+              : readSingle(data, logDirectory);
+      if (tree.newestZxid() > LoadPart.MAX_REVISION / 2) {
+        throw new MalformedException("the last zxid is too large");
+      }
       tree.finish();
     } catch (MalformedException e) {
       throw damaged(data, e);
     }
-    warnOfLosses();
+    warnings.addAll(ImportNotes.of(tree));
+  }
+
+  private MemoryTree readSingle(Path file, @Nullable Path logDirectory) throws MalformedException {
+    if (logDirectory != null) {
+      throw new UsageException(
+          "--zookeeper-log-dir needs ZooKeeper's dataDir: name that instead of " + file);
+    }
+    var loaded = load(file);
+    var name = SNAPSHOT.matcher(String.valueOf(file.getFileName()));
+    loaded.reach(name.matches() ? Long.parseLong(name.group(1), 16) : 0);
+    warnings.add(
+        "A single snapshot lacks all later writes, and may lack some from while it was taken. To"
+            + " import those too, name the dataDir of a stopped ZooKeeper.");
+    return loaded;
+  }
+
+  private MemoryTree readDirectory(Path data, @Nullable Path logDirectory)
+      throws MalformedException {
+    var logs = Objects.requireNonNullElse(logDirectory, data);
+    var snapshots = list(data, SNAPSHOT);
+    var logFiles = list(logs, LOG);
+    var intact = newestIntact(data, snapshots, logFiles);
+    long start = intact == null ? 0 : intact.getKey();
+    var loaded = intact == null ? emptyTree() : intact.getValue();
+    var replay = new Replay(loaded, start);
+    replay(
+        replay, logFiles.tailMap(Objects.requireNonNullElse(logFiles.floorKey(start), 0L), true));
+    if (intact == null && replay.hasMissedZnodes()) {
+      throw noSnapshot(data);
+    }
+    // The logs must have all that a skipped snapshot had.
+    if (!snapshots.isEmpty() && endsBefore(replay.zxid(), snapshots.lastKey())) {
+      throw new MalformedException("the newest snapshot is damaged, and the logs end before it");
+    }
+    boolean isPartial = loaded.newestZxid() > replay.zxid();
+    if (logFiles.isEmpty() || endsBefore(replay.lastLogged(), start)) {
+      var text =
+          "%s has no log that continues the snapshot, so later writes may be missing. If ZooKeeper has a dataLogDir, name it with --zookeeper-log-dir."
+              .formatted(logs);
+      // Each ZooKeeper begins with an empty snapshot, so that is no sign of an empty tree.
+      if (logDirectory == null && (isPartial || loaded.newestZxid() == 0)) {
+        throw new UsageException(text + " To import the snapshot alone, name its file.");
+      }
+      warnings.add(text);
+    }
+    if (isPartial) {
+      warnings.add(
+          "The snapshot has only some of the writes between 0x%s and 0x%s, and no log has the others."
+              .formatted(Long.toHexString(replay.zxid()), Long.toHexString(loaded.newestZxid())));
+    }
+    loaded.reach(replay.zxid());
+    return loaded;
+  }
+
+  /// The first zxid of an epoch is no transaction, so no log has it.
+  private static boolean endsBefore(long logged, long ofSnapshot) {
+    return logged < ofSnapshot && (int) ofSnapshot != 0;
   }
 
   /// The files of one kind, by their zxids.
@@ -119,37 +147,51 @@ public final class ZooKeeperData {
     }
   }
 
-  private static Map.Entry<Long, ImportedTree> emptyTree() {
-    var empty = new ImportedTree();
+  private static MemoryTree emptyTree() {
+    var empty = new MemoryTree();
     empty.addBuiltIn();
-    return Map.entry(0L, empty);
+    return empty;
   }
 
   /// The tree, with the zxid of its snapshot.
-  private Map.Entry<Long, ImportedTree> newestIntact(NavigableMap<Long, Path> snapshots) {
+  ///
+  /// @return null if there is none, and the logs begin with the first transaction of an epoch.
+  ///   ZooKeeper 3.4 writes its first snapshot only after many transactions
+  private Map.@Nullable Entry<Long, MemoryTree> newestIntact(
+      Path data, NavigableMap<Long, Path> snapshots, NavigableMap<Long, Path> logs) {
     UsageException firstDamage = null;
     for (var each : snapshots.reversed().entrySet()) {
-      var file = requirePlain(each.getValue());
+      var file = each.getValue();
       try {
-        return Map.entry(each.getKey(), SnapshotLoader.load(file, progress));
+        return Map.entry(each.getKey(), load(file));
       } catch (MalformedException e) {
         warnings.add(
-            "%s is skipped, because %s. An older snapshot is used."
-                .formatted(file, e.getMessage()));
+            "%s is skipped, because %s. Older files are used.".formatted(file, e.getMessage()));
         firstDamage = firstDamage == null ? damaged(file, e) : firstDamage;
-      } catch (IOException e) {
-        throw unreadable(file, e);
       }
     }
-    throw requireNonNull(firstDamage);
+    if (logs.isEmpty() || logs.firstKey().intValue() != 1) {
+      throw firstDamage == null ? noSnapshot(data) : firstDamage;
+    }
+    long epoch = logs.firstKey() >> Integer.SIZE;
+    if (epoch > 1) {
+      warnings.add(
+          "%s has no intact snapshot, and the logs begin in epoch %s. Any earlier writes are missing."
+              .formatted(data, epoch));
+    }
+    return null;
   }
 
-  private static Path requirePlain(Path file) {
-    if (file.toString().endsWith(".gz") || file.toString().endsWith(".snappy")) {
-      throw new UsageException(
-          "%s is compressed: unpack it, or restart ZooKeeper without snapshot.compression.method"
-              .formatted(file));
-    } else if (!Files.isRegularFile(file)) {
+  private MemoryTree load(Path snapshot) throws MalformedException {
+    try {
+      return SnapshotLoader.load(requireRegular(snapshot), progress);
+    } catch (IOException e) {
+      throw unreadable(snapshot, e);
+    }
+  }
+
+  private static Path requireRegular(Path file) {
+    if (!Files.isRegularFile(file)) {
       throw new UsageException(
           "%s is not a regular file, or links to none: copy ZooKeeper's files again"
               .formatted(file));
@@ -157,9 +199,12 @@ public final class ZooKeeperData {
     return file;
   }
 
-  private void replay(NavigableMap<Long, Path> logs) {
+  private void replay(Replay replay, NavigableMap<Long, Path> logs) {
     for (var each : logs.entrySet()) {
-      var file = requirePlain(each.getValue());
+      var file = requireRegular(each.getValue());
+      if (file.toString().endsWith(".gz")) {
+        throw new UsageException("the log %s is compressed: unpack it".formatted(file));
+      }
       try {
         if (TransactionLog.read(file, replay::apply)) {
           warnings.add(
@@ -175,33 +220,10 @@ public final class ZooKeeperData {
     }
   }
 
-  /// The logs must have all that a skipped snapshot had. The first zxid of an epoch is no
-  /// transaction.
-  private void requireReached(long ofSnapshot) throws MalformedException {
-    if (replay.zxid() < ofSnapshot && (int) ofSnapshot != 0) {
-      throw new MalformedException("the newest snapshot is damaged, and the logs end before it");
-    } else if (replay.zxid() > LoadPart.MAX_REVISION / 2) {
-      throw new MalformedException("the last zxid is too large");
-    }
-  }
-
-  private void warnOfLosses() {
-    var locked = tree.withUnsupportedAcl();
-    if (!locked.isEmpty()) {
-      warnings.add(
-          "The ACLs of %s znodes, such as %s, name a scheme like sasl or x509, which no client can use here. Change them with --zookeeper-super-digest."
-              .formatted(locked.size(), locked.getFirst()));
-    }
-    var hashed = tree.withOtherDigest();
-    if (!hashed.isEmpty()) {
-      warnings.add(
-          "The ACLs of %s znodes, such as %s, have a digest that is not made with SHA-1, so no password matches it here. Change them with --zookeeper-super-digest."
-              .formatted(hashed.size(), hashed.getFirst()));
-    }
-    if (tree.hasQuotas()) {
-      warnings.add(
-          "The quotas under /zookeeper/quota have no effect here. Give the group a quota instead.");
-    }
+  private static UsageException noSnapshot(Path data) {
+    return new UsageException(
+        "%s has no snapshot of ZooKeeper: name its dataDir, and its dataLogDir with --zookeeper-log-dir"
+            .formatted(data));
   }
 
   private static UsageException damaged(Path path, MalformedException why) {
@@ -228,8 +250,12 @@ public final class ZooKeeperData {
     return tree.ephemerals();
   }
 
+  public LargestZnode largest() {
+    return tree.largest();
+  }
+
   public long lastZxid() {
-    return replay.zxid();
+    return tree.newestZxid();
   }
 
   /// The revisions of the group. They begin above the last zxid, so that new zxids are higher than
@@ -239,7 +265,7 @@ public final class ZooKeeperData {
   }
 
   private long revisionBefore() {
-    return Math.max(1, replay.zxid());
+    return Math.max(1, lastZxid());
   }
 
   /// Passes the keys of the tree on.

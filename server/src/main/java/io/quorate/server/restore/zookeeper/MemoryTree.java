@@ -6,41 +6,55 @@ import io.quorate.server.restore.Progress;
 import io.quorate.store.etcd.command.GroupKind;
 import io.quorate.store.state.snapshot.StoreImport;
 import io.quorate.store.storage.mvcc.Version;
-import io.quorate.store.zookeeper.Access;
 import io.quorate.store.zookeeper.BuiltIn;
 import io.quorate.store.zookeeper.TreeKeys;
 import io.quorate.store.zookeeper.Znode;
 import io.quorate.store.zookeeper.ZnodePaths;
 import io.quorate.store.zookeeper.wire.Acl;
 import io.quorate.store.zookeeper.wire.Identity;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
-import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /// The znodes of a ZooKeeper, in memory. Their children are counted only in [#finish].
-final class ImportedTree {
+final class MemoryTree {
+  static final Identity NOBODY = new Identity(Bytes.EMPTY, Bytes.EMPTY);
+
   /// A snapshot may lack the ACL of a znode that has changed while it was taken. A later
   /// transaction then has it.
-  static final Acl UNKNOWN_ACL =
-      new Acl(List.of(new Acl.Entry(0, new Identity(Bytes.EMPTY, Bytes.EMPTY))));
+  static final Acl UNKNOWN_ACL = new Acl(List.of(new Acl.Entry(0, NOBODY)));
 
   private static final Bytes QUOTAS = Bytes.utf8("/zookeeper/quota/");
 
-  private static final Pattern SHA_1_DIGEST = Pattern.compile("[^:]*:[A-Za-z0-9+/]{27}=");
-
-  private record Stored(Znode znode, Bytes data) {}
+  record Stored(Znode znode, Bytes data) {}
 
   private final TreeMap<Bytes, Stored> znodes = new TreeMap<>();
   private long ephemerals;
+  private long newestZxid;
 
   /// Copies what is a part of a larger transaction.
   void put(Bytes path, Znode znode, @Nullable Bytes data) {
     var kept = znode.acl().equals(Acl.OPEN) ? znode.with(Acl.OPEN, znode.aversion()) : znode;
     znodes.put(path.compact(), new Stored(kept, data == null ? Bytes.EMPTY : data.compact()));
+    // The configuration has a version of its own in place of a zxid.
+    if (!path.equals(BuiltIn.CONFIG)) {
+      reach(Math.max(znode.content().mzxid(), znode.children().pzxid()));
+    }
+  }
+
+  /// Notes that the tree may have changes up to this zxid.
+  void reach(long zxid) {
+    newestZxid = Math.max(newestZxid, zxid);
+  }
+
+  long newestZxid() {
+    return newestZxid;
   }
 
   void remove(Bytes path) {
@@ -53,17 +67,19 @@ final class ImportedTree {
         != null;
   }
 
-  void setData(Bytes path, Znode.Content content, @Nullable Bytes data) {
+  /// @return false if the znode is missing
+  boolean setData(Bytes path, Znode.Content content, @Nullable Bytes data) {
     var old = znodes.get(path);
     if (old != null) {
       put(path, old.znode.with(content), data);
     }
+    return old != null;
   }
 
   /// Drops the ephemerals, checks all other znodes, and counts their children.
   void finish() throws MalformedException {
-    ephemerals = znodes.values().stream().filter(ImportedTree::isEphemeral).count();
-    znodes.values().removeIf(ImportedTree::isEphemeral);
+    ephemerals = znodes.values().stream().filter(MemoryTree::isEphemeral).count();
+    znodes.values().removeIf(MemoryTree::isEphemeral);
     // It lists the old servers, to which some clients would return.
     znodes.remove(BuiltIn.CONFIG);
     addBuiltIn();
@@ -71,10 +87,8 @@ final class ImportedTree {
       var path = each.getKey();
       if (!ZnodePaths.isValid(path)) {
         throw new MalformedException("a znode has the invalid path " + path);
-      } else if (each.getValue().znode.acl().equals(UNKNOWN_ACL)) {
-        throw new MalformedException("the ACL of %s is missing".formatted(path));
       } else if (!path.equals(ZnodePaths.ROOT)
-          && !change(ZnodePaths.parent(path), ImportedTree::withOneMoreChild)) {
+          && !change(ZnodePaths.parent(path), MemoryTree::withOneMoreChild)) {
         throw new MalformedException("the parent of %s is missing".formatted(path));
       }
     }
@@ -95,6 +109,20 @@ final class ImportedTree {
     return parent.with(new Znode.Children(before.pzxid(), before.made(), before.count() + 1));
   }
 
+  /// By path, so parents come before their children.
+  SortedMap<Bytes, Stored> znodes() {
+    return Collections.unmodifiableSortedMap(znodes);
+  }
+
+  LargestZnode largest() {
+    var largest =
+        Collections.max(
+            znodes.entrySet(),
+            Comparator.comparingInt(
+                each -> each.getKey().length() + each.getValue().data.length()));
+    return new LargestZnode(largest.getKey().toUtf8(), largest.getValue().data.length());
+  }
+
   int size() {
     return znodes.size();
   }
@@ -104,23 +132,9 @@ final class ImportedTree {
     return ephemerals;
   }
 
-  /// The znodes whose ACL names a scheme that no client of a tree can have, such as `sasl`.
-  List<Bytes> withUnsupportedAcl() {
-    return naming(identity -> !Access.isValid(identity));
-  }
-
-  /// The znodes whose ACL has a digest that is not made with SHA-1.
-  List<Bytes> withOtherDigest() {
-    return naming(identity ->
-        identity.scheme().equals(Identity.DIGEST)
-            && !SHA_1_DIGEST.matcher(identity.id().toUtf8()).matches());
-  }
-
-  private List<Bytes> naming(Predicate<Identity> test) {
+  List<Bytes> paths(Predicate<Znode> test) {
     return znodes.entrySet().stream()
-        .filter(each ->
-            each.getValue().znode.acl().entries().stream()
-                .anyMatch(entry -> test.test(entry.identity())))
+        .filter(each -> test.test(each.getValue().znode))
         .map(Map.Entry::getKey)
         .toList();
   }
