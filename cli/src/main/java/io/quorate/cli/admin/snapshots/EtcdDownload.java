@@ -41,7 +41,7 @@ final class EtcdDownload implements SnapshotSink {
     }
   }
 
-  private static IOException unusable(MalformedException e) {
+  static IOException unusable(MalformedException e) {
     return new IOException("cannot convert the snapshot: " + e.getMessage(), e);
   }
 }

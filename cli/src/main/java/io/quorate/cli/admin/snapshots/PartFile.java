@@ -29,10 +29,14 @@ final class PartFile implements Closeable {
   /// @param output shows the progress
   PartFile(Path file, Output output) {
     this.file = file;
-    this.part = file.resolveSibling(file.getFileName() + ".part");
+    this.part = pathFor(file);
     this.output = output;
     this.taken = take();
     Runtime.getRuntime().addShutdownHook(atExit);
+  }
+
+  static Path pathFor(Path file) {
+    return file.resolveSibling(file.getFileName() + ".part");
   }
 
   private ExclusiveFile take() {
@@ -78,7 +82,12 @@ final class PartFile implements Closeable {
 
   /// Makes the content durable, and renames the file. The caller makes the new name durable.
   Path complete() throws IOException {
-    return taken.moveTo(file);
+    return completeAs(file);
+  }
+
+  /// The same for a file whose name depends on its content.
+  Path completeAs(Path target) throws IOException {
+    return taken.moveTo(target);
   }
 
   /// Deletes an incomplete file.

@@ -30,6 +30,8 @@ import picocli.CommandLine.Parameters;
           + " snapshot of each group. They all show the same moment; writes pause briefly for it.",
       "With --format etcd, FILE is for etcdutl snapshot restore. It has the keys, history and"
           + " leases of one group, and for default also the users and roles.",
+      "With --format zookeeper, FILE is a new directory from which ZooKeeper 3.9 starts. It has the"
+          + " znodes and ACLs of the tree that --group names, without sessions and ephemerals.",
       "A node without a leader saves what it has, with a warning.",
       "Each snapshot is first written to FILE.part, and renamed once its SHA-256 is verified and it"
           + " is durable. That replaces an existing FILE. A second command with the same FILE is"
@@ -46,7 +48,8 @@ final class SnapshotSaveCommand extends ClusterCommand {
 
   enum Format {
     QUORATE,
-    ETCD
+    ETCD,
+    ZOOKEEPER
   }
 
   @Parameters(index = "0", paramLabel = "FILE")
@@ -58,7 +61,7 @@ final class SnapshotSaveCommand extends ClusterCommand {
   @Option(
       names = "--format",
       paramLabel = "FORMAT",
-      description = "The format of FILE: quorate (default) or etcd.")
+      description = "The format of FILE: quorate (default), etcd or zookeeper.")
   Format format = Format.QUORATE;
 
   @Override
@@ -71,8 +74,14 @@ final class SnapshotSaveCommand extends ClusterCommand {
           "a file of etcd holds one group: omit --all-groups, and save each group with --group"
               + " NAME");
     }
+    if (allGroups && format == Format.ZOOKEEPER) {
+      throw new UsageException(
+          "a directory of ZooKeeper holds one tree: omit --all-groups, and save each tree with"
+              + " --group NAME");
+    }
     try (var all = allGroups ? cluster.connectToAllGroups() : cluster.connect()) {
-      if (!allGroups && Files.exists(file) && !Files.isRegularFile(file)) {
+      boolean isDirectory = allGroups || format == Format.ZOOKEEPER;
+      if (!isDirectory && Files.exists(file) && !Files.isRegularFile(file)) {
         throw new UsageException(
             "FILE must be a new or a regular file, and \"%s\" is neither".formatted(file));
       }
@@ -206,19 +215,40 @@ final class SnapshotSaveCommand extends ClusterCommand {
 
   private void saveOne(QuorateClient client) throws IOException {
     boolean isCurrent = catchUp(client);
-    if (format == Format.ETCD) {
-      saveForEtcd(client);
-    } else {
-      try (var download = new SnapshotDownload(file, output)) {
-        var snapshot = client.maintenance().snapshot(download);
-        ClusterSnapshot.forceEntry(download.complete());
-        print(file, snapshot);
-      }
+    switch (format) {
+      case QUORATE -> saveForQuorate(client);
+      case ETCD -> saveForEtcd(client);
+      case ZOOKEEPER -> saveForZooKeeper(client);
     }
     if (!isCurrent) {
       output.note(
           "Warning: the snapshot may lack recent writes, because the node did not reach a leader."
               + " See quorate status.");
+    }
+  }
+
+  private void saveForQuorate(QuorateClient client) throws IOException {
+    try (var download = new SnapshotDownload(file, output)) {
+      var snapshot = client.maintenance().snapshot(download);
+      ClusterSnapshot.forceEntry(download.complete());
+      print(file, snapshot);
+    }
+  }
+
+  private void saveForZooKeeper(QuorateClient client) throws IOException {
+    try (var download = new ZooKeeperDownload(file, output)) {
+      client.maintenance().snapshot(download);
+      var saved = download.finish();
+      var path = saved.fileIn(file);
+      var zxid = "0x" + Long.toHexString(saved.zxid());
+      var object =
+          Json.object("zxid", zxid, "znodes", saved.znodes(), "ephemerals", saved.ephemerals());
+      describe(path, new Snapshot(Files.size(path), saved.sha256(), ""), object);
+      output.result(
+          object,
+          "saved %s znodes to %s, at zxid %s. Ephemerals are left out: %s"
+              .formatted(saved.znodes(), file, zxid, saved.ephemerals()));
+      saved.warnings().forEach(warning -> output.note("Warning: " + warning));
     }
   }
 

@@ -1,8 +1,8 @@
-/// Imports the data directory of a ZooKeeper, as version 3.9 writes it.
+/// Converts between the files of a ZooKeeper and a tree.
 ///
-/// [ZooKeeperData] chooses the files. [SnapshotLoader] and [TransactionLog] read them into an
-/// [ImportedTree], which then becomes the keys of a tree. Like ZooKeeper itself, the import holds
-/// all znodes in memory.
+/// For an import, [ZooKeeperData] chooses the files. [SnapshotLoader] and [TransactionLog] read
+/// them into a [MemoryTree], which then becomes the keys of a tree. [ZooKeeperExport] goes the
+/// other way, with [SnapshotWriter]. Like ZooKeeper itself, both hold all znodes in memory.
 @NullMarked
 package io.quorate.server.restore.zookeeper;
 

@@ -1,0 +1,133 @@
+package io.quorate.server.restore.zookeeper;
+
+import io.quorate.base.Bytes;
+import io.quorate.base.MalformedException;
+import io.quorate.server.config.UsageException;
+import io.quorate.store.etcd.command.GroupKind;
+import io.quorate.store.state.snapshot.SnapshotFormat;
+import io.quorate.store.state.snapshot.StoreExport;
+import io.quorate.store.state.snapshot.StoreImport;
+import io.quorate.store.storage.mvcc.Version;
+import io.quorate.store.zookeeper.TreeKeys;
+import io.quorate.store.zookeeper.Znode;
+import io.quorate.store.zookeeper.ZnodePaths;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.nio.file.Path;
+import java.security.DigestOutputStream;
+import java.util.ArrayList;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.TreeMap;
+
+/// Converts a snapshot of a tree to one of ZooKeeper. It holds all znodes in memory.
+public final class ZooKeeperExport {
+  /// ZooKeeper's default for `jute.maxbuffer`, less the other fields of a reply.
+  private static final int MAX_READABLE_BYTES = 0xfffff - 88;
+
+  /// Describes the complete file.
+  ///
+  /// @param zxid the zxid with which ZooKeeper starts
+  /// @param sha256 of the whole file
+  /// @param ephemerals the number of znodes that are left out
+  /// @param warnings sentences for the operator
+  public record Result(
+      long zxid, String sha256, int znodes, long ephemerals, List<String> warnings) {
+    /// The place of the file. ZooKeeper takes the zxid from its name.
+    public Path fileIn(Path dataDirectory) {
+      return dataDirectory
+          .resolve(ZooKeeperData.SUBDIRECTORY)
+          .resolve("snapshot." + Long.toHexString(zxid));
+    }
+  }
+
+  private final TreeMap<Bytes, Bytes> keys = new TreeMap<>();
+  private final StoreExport source = new StoreExport(new NewestValues());
+
+  /// Takes the next bytes of Quorate's snapshot. The caller verifies its SHA-256.
+  ///
+  /// @throws UsageException if the group is not a tree
+  public void add(Bytes chunk) throws MalformedException {
+    source.add(chunk);
+  }
+
+  /// Writes the file, and leaves the stream open.
+  ///
+  /// @throws MalformedException if Quorate's snapshot is incomplete
+  /// @throws UsageException if the group is not a tree
+  public Result finish(OutputStream file) throws IOException, MalformedException {
+    long zxid = zxidAfter(source.revisions().newest());
+    var tree = tree();
+    var digest = SnapshotFormat.digest();
+    SnapshotWriter.write(tree, new DigestOutputStream(file, digest));
+    var sha256 = HexFormat.of().formatHex(digest.digest());
+    return new Result(zxid, sha256, tree.size(), tree.ephemerals(), warnings(tree));
+  }
+
+  /// ZooKeeper refuses a client that has seen a higher zxid than its own, and the tree may go on
+  /// after the export. So this is the beginning of an epoch, with a whole epoch left out before it.
+  private static long zxidAfter(long revision) {
+    return ((revision >> Integer.SIZE) + 2) << Integer.SIZE;
+  }
+
+  private MemoryTree tree() throws MalformedException {
+    requireTree();
+    var tree = new MemoryTree();
+    for (var each : keys.subMap(ZnodePaths.ROOT, ZnodePaths.ROOT.endOfPrefix()).entrySet()) {
+      var stat = keys.get(TreeKeys.stat(each.getKey()));
+      if (stat == null) {
+        throw new MalformedException("the Stat of %s is missing".formatted(each.getKey()));
+      }
+      tree.put(each.getKey(), Znode.CODEC.decode(stat), each.getValue());
+    }
+    tree.finish();
+    return tree;
+  }
+
+  private void requireTree() {
+    if (!GroupKind.TREE_MARK_VALUE.equals(keys.get(GroupKind.TREE_MARK))) {
+      throw new UsageException(
+          "the group is not a tree of znodes: name one with --group. quorate status lists the"
+              + " trees");
+    }
+  }
+
+  private static List<String> warnings(MemoryTree tree) {
+    var warnings = new ArrayList<String>();
+    var withTtl = tree.paths(znode -> znode.lifetime().kind() == Znode.Kind.WITH_TTL);
+    if (!withTtl.isEmpty()) {
+      warnings.add(
+          "%s znodes, such as %s, have a TTL. Start ZooKeeper with -Dzookeeper.extendedTypesEnabled=true, or it deletes them."
+              .formatted(withTtl.size(), withTtl.getFirst().toUtf8()));
+    }
+    var largest = tree.largest();
+    if (largest.bytes() > MAX_READABLE_BYTES) {
+      warnings.add(
+          "The znode %s has %s bytes. Start ZooKeeper and its clients with -Djute.maxbuffer=%s or more."
+              .formatted(largest.path(), largest.bytes(), largest.requestBytes()));
+    }
+    return warnings;
+  }
+
+  private final class NewestValues implements StoreImport.Sink {
+    private long firstRevision;
+
+    @Override
+    public void lease(long id, long ttlSeconds) {}
+
+    @Override
+    public void change(Version version, Bytes key, Bytes value) {
+      // The first revision of a tree has its mark. So another group fails before it fills the heap.
+      if (keys.isEmpty()) {
+        firstRevision = version.mod();
+      } else if (version.mod() > firstRevision) {
+        requireTree();
+      }
+      if (version.isDelete()) {
+        keys.remove(key);
+      } else {
+        keys.put(key.compact(), value.compact());
+      }
+    }
+  }
+}
