@@ -19,12 +19,18 @@ final class RealZooKeeper implements AutoCloseable {
   static final String SUPER_SECRET = "super:secret";
 
   static {
+    setProperties();
+  }
+
+  /// ZooKeeper's classes read these when they are loaded.
+  static void setProperties() {
     System.setProperty(
         "zookeeper.DigestAuthenticationProvider.superDigest",
         Identity.ofSecret(Bytes.utf8(SUPER_SECRET)).id().toUtf8());
     System.setProperty("zookeeper.extendedTypesEnabled", "true");
     System.setProperty("zookeeper.forceSync", "no");
     System.setProperty("zookeeper.preAllocSize", "256");
+    System.setProperty("zookeeper.admin.enableServer", "false");
   }
 
   final ZooKeeperServer server;

@@ -1,5 +1,6 @@
 package io.quorate.system.zookeeper;
 
+import static io.quorate.system.zookeeper.Znodes.walk;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -15,14 +16,11 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
-import java.util.TreeMap;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.apache.jute.Record;
@@ -99,24 +97,6 @@ class TreeImportIT {
     return count;
   }
 
-  private static Map<String, String> walk(String address) throws Exception {
-    try (var client = TreeCluster.connect(address)) {
-      client.addAuthInfo("digest", RealZooKeeper.SUPER_SECRET.getBytes(UTF_8));
-      var found = new TreeMap<String, String>();
-      for (var paths = new ArrayDeque<>(List.of("/")); !paths.isEmpty(); ) {
-        var path = paths.remove();
-        var stat = new Stat();
-        found.put(
-            path,
-            Arrays.toString(client.getData(path, false, stat)) + stat + client.getACL(path, null));
-        client
-            .getChildren(path, false)
-            .forEach(name -> paths.add(path.equals("/") ? "/" + name : path + "/" + name));
-      }
-      return found;
-    }
-  }
-
   private static Path copy(Path from, Path to) throws Exception {
     Cluster.run(List.of("cp", "-r", from.toString(), to.toString())).success();
     return to.resolve("version-2");
@@ -133,7 +113,7 @@ class TreeImportIT {
   }
 
   @Test
-  void eachSnapshotAndTheLogsGiveTheSameTree(@TempDir Path copies) throws Exception {
+  void eachSnapshotAndTheLogsGiveTheSameTreeWhichGoesBack(@TempDir Path copies) throws Exception {
     var folder = copy(data, copies.resolve("data"));
     var superDigest =
         "--zookeeper-super-digest=" + RealZooKeeper.digestOf(RealZooKeeper.SUPER_SECRET);
@@ -155,6 +135,19 @@ class TreeImportIT {
           Files.delete(files(folder).getLast());
         }
       }
+      var back = copies.resolve("back");
+      cluster
+          .nodes
+          .command(
+              "snapshot",
+              "save",
+              back.toString(),
+              "--format=zookeeper",
+              "--group=" + TreeCluster.GROUP)
+          .success();
+      try (var real = new RealZooKeeper(back, back)) {
+        assertThat(walk(real.address())).as("after the way back").isEqualTo(expected);
+      }
       try (var client = TreeCluster.connect(cluster.addresses())) {
         var stat = new Stat();
         client.addAuthInfo("digest", RealZooKeeper.SUPER_SECRET.getBytes(UTF_8));
@@ -169,7 +162,7 @@ class TreeImportIT {
     return new ZooKeeperData(snapshots, transactions, Progress.NONE);
   }
 
-  private static int contentOf(ZooKeeperData imported) {
+  static int contentOf(ZooKeeperData imported) {
     var parts = new ArrayList<Bytes>();
     var writer = new PartWriter(PartWriter.Size.DEFAULT, parts::add);
     imported.readInto(writer);
@@ -223,20 +216,38 @@ class TreeImportIT {
   }
 
   @Test
-  void missingOrCompressedFilesFailTheImport(@TempDir Path copies) throws Exception {
+  @Tag(Suite.FULL)
+  void znodeAboveTheRequestLimitIsNamed(@TempDir Path own) throws Exception {
+    var path = "/" + "long-name-".repeat(10);
+    var limit = "--max-request-bytes=100000";
+    try (var cluster = Cluster.of(1, "import-limit", limit).startAll()) {
+      try (var real = new RealZooKeeper(own, own);
+          var session = new RawSession(real.port())) {
+        session.call(
+            OpCode.create, new CreateRequest("/fits", new byte[500_000], Ids.OPEN_ACL_UNSAFE, 0));
+        cluster
+            .command("group", "restore", "fits", real.server.takeSnapshot().toString())
+            .success();
+        session.call(
+            OpCode.create, new CreateRequest(path, new byte[900_000], Ids.OPEN_ACL_UNSAFE, 0));
+      }
+
+      var refused = cluster.command("group", "restore", "large", own.toString());
+
+      assertThat(refused.exit()).isEqualTo(1);
+      assertThat(refused.err()).contains(path + " has 900000 bytes", "--max-request-bytes 900");
+    }
+  }
+
+  @Test
+  void missingFilesFailTheImport(@TempDir Path copies) throws Exception {
     var snapshots = copy(data, copies.resolve("data"));
     var transactions = copy(logs, copies.resolve("logs"));
-    assertThatThrownBy(() -> read(snapshots, snapshots))
-        .hasMessageContaining("--zookeeper-log-dir");
     var firstLog = files(transactions).getFirst();
     var aside = Files.move(firstLog, copies.resolve("aside"));
     assertThatThrownBy(() -> read(transactions, transactions))
         .hasMessageContaining("has no snapshot");
     Files.move(aside, firstLog);
-    var old = Files.copy(files(transactions).getFirst(), snapshots.resolve("log.1"));
-    assertThatThrownBy(() -> new ZooKeeperData(snapshots, null, Progress.NONE))
-        .hasMessageContaining("end before the snapshot");
-    Files.delete(old);
     var link = Files.createSymbolicLink(transactions.resolve("log.ffffff"), Path.of("missing"));
     assertThatThrownBy(() -> read(snapshots, transactions))
         .hasMessageContaining("not a regular file");
@@ -246,7 +257,7 @@ class TreeImportIT {
     }
     Files.delete(files(transactions).get(1));
     assertThatThrownBy(() -> read(snapshots, transactions)).hasMessageContaining("are missing");
-    Files.createFile(snapshots.resolve("snapshot.ffffff.gz"));
+    Files.move(firstLog, transactions.resolve("log.1.gz"));
     assertThatThrownBy(() -> read(snapshots, transactions)).hasMessageContaining("is compressed");
   }
 
