@@ -223,6 +223,10 @@ class ZooKeeperFilesIT {
     log(3 * EPOCH + 1, "/a");
     assertThat(read(directory).warnings()).singleElement().asString().contains("epoch 3");
 
+    var damaged = Files.createFile(directory.resolve("snapshot.300000000"));
+    assertThatThrownBy(() -> read(directory)).hasMessageContaining("is not usable");
+    Files.delete(damaged);
+
     log(3 * EPOCH + 2, "/earlier/b");
     assertThatThrownBy(() -> read(directory)).hasMessageContaining("has no snapshot");
   }

@@ -175,8 +175,11 @@ public final class ZooKeeperData {
     }
     long epoch = logs.firstKey() >> Integer.SIZE;
     if (epoch > 1) {
+      if (firstDamage != null) {
+        throw firstDamage; // it may have the writes of earlier epochs
+      }
       warnings.add(
-          "%s has no intact snapshot, and the logs begin in epoch %s. Any earlier writes are missing."
+          "%s has no snapshot, and the logs begin in epoch %s. Any earlier writes are missing."
               .formatted(data, epoch));
     }
     return null;

@@ -1,5 +1,7 @@
 package io.quorate.server.restore.zookeeper;
 
+import static java.util.Objects.requireNonNull;
+
 import io.quorate.base.Bytes;
 import io.quorate.base.MalformedException;
 import io.quorate.server.config.UsageException;
@@ -24,6 +26,8 @@ import java.util.TreeMap;
 public final class ZooKeeperExport {
   /// ZooKeeper's default for `jute.maxbuffer`, less the other fields of a reply.
   private static final int MAX_READABLE_BYTES = 0xfffff - 88;
+
+  private static final Bytes AFTER_ALL_PATHS = requireNonNull(ZnodePaths.ROOT.endOfPrefix());
 
   /// Describes the complete file.
   ///
@@ -73,7 +77,7 @@ public final class ZooKeeperExport {
   private MemoryTree tree() throws MalformedException {
     requireTree();
     var tree = new MemoryTree();
-    for (var each : keys.subMap(ZnodePaths.ROOT, ZnodePaths.ROOT.endOfPrefix()).entrySet()) {
+    for (var each : keys.subMap(ZnodePaths.ROOT, AFTER_ALL_PATHS).entrySet()) {
       var stat = keys.get(TreeKeys.stat(each.getKey()));
       if (stat == null) {
         throw new MalformedException("the Stat of %s is missing".formatted(each.getKey()));
@@ -85,7 +89,7 @@ public final class ZooKeeperExport {
   }
 
   private void requireTree() {
-    if (!GroupKind.TREE_MARK_VALUE.equals(keys.get(GroupKind.TREE_MARK))) {
+    if (!keys.getOrDefault(GroupKind.TREE_MARK, Bytes.EMPTY).equals(GroupKind.TREE_MARK_VALUE)) {
       throw new UsageException(
           "the group is not a tree of znodes: name one with --group. quorate status lists the"
               + " trees");
