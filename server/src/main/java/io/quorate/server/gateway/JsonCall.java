@@ -33,12 +33,22 @@ final class JsonCall extends ImitatedCall
   private static final Status TOO_LATE =
       Status.DEADLINE_EXCEEDED.withDescription("context deadline exceeded");
 
+  /// The time that a call keeps after its client has ended its side of the connection. The node
+  /// cannot tell such a client from one that has gone.
+  private static final int LINGER_SECONDS = 5;
+
+  private static final Status INPUT_ENDED =
+      Status.CANCELLED.withDescription(
+          "quorate: the client has closed its side of the connection: keep it open until the"
+              + " response has arrived");
+
   private final Exchange exchange;
   private final Route route;
   private final JsonRequests requests;
   private final JsonResponses responses;
 
   private @Nullable Future<?> deadline;
+  private @Nullable Future<?> linger;
   private int readyThreshold = Integer.MAX_VALUE;
   private boolean wasBehind;
 
@@ -105,6 +115,16 @@ final class JsonCall extends ImitatedCall
   }
 
   @Override
+  public void onEndOfInput() {
+    if (route.waitsForOthers()) {
+      onFailure(INPUT_ENDED); // a client that has gone must keep no watch, and get no lock
+    } else if (linger == null && !isClosed()) {
+      var loop = exchange.channel().eventLoop();
+      linger = loop.schedule(() -> onFailure(INPUT_ENDED), LINGER_SECONDS, TimeUnit.SECONDS);
+    }
+  }
+
+  @Override
   public void onBroken() {
     cancel();
     stopInput();
@@ -166,6 +186,9 @@ final class JsonCall extends ImitatedCall
     requests.close();
     if (deadline != null) {
       deadline.cancel(false);
+    }
+    if (linger != null) {
+      linger.cancel(false);
     }
   }
 

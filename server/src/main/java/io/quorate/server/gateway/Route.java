@@ -4,18 +4,34 @@ import com.google.protobuf.Descriptors;
 import io.grpc.MethodDescriptor;
 import io.grpc.ServerMethodDefinition;
 import io.grpc.protobuf.ProtoMethodDescriptorSupplier;
+import io.quorate.api.WatchGrpc;
+import io.quorate.api.election.ElectionGrpc;
+import io.quorate.api.lock.LockGrpc;
 import io.quorate.server.rpc.Response;
 import java.io.InputStream;
 import java.util.Objects;
+import java.util.Set;
 
 /// A method that the gateway serves.
 record Route(MethodDescriptor<?, ?> method, ServerMethodDefinition<InputStream, Response> served) {
+  private static final Set<MethodDescriptor<?, ?>> WAITING =
+      Set.of(
+          WatchGrpc.getWatchMethod(),
+          LockGrpc.getLockMethod(),
+          ElectionGrpc.getCampaignMethod(),
+          ElectionGrpc.getObserveMethod());
+
   boolean streamsRequests() {
     return !method.getType().clientSendsOneMessage();
   }
 
   boolean streamsResponses() {
     return !method.getType().serverSendsOneMessage();
+  }
+
+  /// Whether the call waits for other clients, without a limit.
+  boolean waitsForOthers() {
+    return WAITING.contains(method);
   }
 
   /// The first call loads protobuf's descriptors, which is too slow for the loop. The parser's

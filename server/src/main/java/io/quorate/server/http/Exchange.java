@@ -25,6 +25,10 @@ public interface Exchange {
     /// The body has ended. The body of a WebSocket never ends.
     default void onEnd() {}
 
+    /// The client has ended its side of the connection after a whole request. It may still read, or
+    /// it may have gone. This can be called more than once.
+    default void onEndOfInput() {}
+
     /// The client has gone before the response was written.
     default void onBroken() {}
 

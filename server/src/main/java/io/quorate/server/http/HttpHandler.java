@@ -78,6 +78,7 @@ public final class HttpHandler extends ChannelDuplexHandler {
   private @Nullable PlainExchange exchange;
   private Exchange.Listener listener = Exchange.Listener.DISCARDING;
   private boolean hasWholeRequest;
+  private boolean hasInputEnded;
   private boolean isUpgraded;
   private boolean isStopping;
   private boolean isAdvancing;
@@ -159,7 +160,9 @@ public final class HttpHandler extends ChannelDuplexHandler {
     } finally {
       isAdvancing = false;
     }
-    if (!isUpgraded) {
+    if (hasInputEnded) {
+      onEndOfInput(context);
+    } else if (!isUpgraded) {
       // Reading continues during a call, to notice a client that has gone.
       boolean wantsContent = exchange == null || hasWholeRequest || exchange.isReading();
       context.channel().config().setAutoRead(waitingBytes < READ_AHEAD_BYTES && wantsContent);
@@ -341,7 +344,8 @@ public final class HttpHandler extends ChannelDuplexHandler {
     } else if (event == Event.CLOSE) {
       context.close();
     } else if (event instanceof ChannelInputShutdownEvent) {
-      onEndOfInput(context);
+      hasInputEnded = true;
+      advance(context);
     } else if (!(event instanceof IdleStateEvent)) {
       context.fireUserEventTriggered(event);
     } else if (!listener.isWaiting()) {
@@ -349,17 +353,16 @@ public final class HttpHandler extends ChannelDuplexHandler {
     }
   }
 
-  /// A probe such as `nc` ends its side, and then reads its page. Any other client has gone.
+  /// A client such as `nc` ends its side, and then reads the responses to its whole requests.
   private void onEndOfInput(ChannelHandlerContext context) {
-    if (exchange != null
-        && hasWholeRequest
-        && !isUpgraded
-        && listener.equals(Exchange.Listener.DISCARDING)) {
-      exchange.closeAfterResponse();
-      advance(context);
-    } else {
+    if (exchange == null || !hasWholeRequest || isUpgraded) {
       context.close();
+      return;
     }
+    if (waiting.isEmpty()) {
+      exchange.closeAfterResponse();
+    }
+    listener.onEndOfInput();
   }
 
   /// When gRPC shuts down, it closes all connections of its port. This one first ends its response.

@@ -129,7 +129,13 @@ class GatewayConnectionTest {
         };
     var rpcs =
         new RpcMethods(
-            Map.of("etcdserverpb.KV/Range", range, "etcdserverpb.KV/Put", put),
+            Map.of(
+                "etcdserverpb.KV/Range",
+                range,
+                "etcdserverpb.KV/Put",
+                put,
+                "v3lockpb.Lock/Lock",
+                range),
             Map.of("etcdserverpb.Watch/Watch", watch));
     var services =
         new RpcServices(
@@ -361,12 +367,48 @@ class GatewayConnectionTest {
 
   @Test
   void waitingCallIsCancelledWhenItsClientHasGone() throws Exception {
-    var socket = send(post("/v3/kv/range", "{}"));
+    var socket = send(post("/v3/lock/lock", "{}"));
     var cancelled = new CountDownLatch(1);
     var call = next(calls);
     onLoop(() -> call.reply.whenCancelled(cancelled::countDown));
     socket.close();
     assertThat(cancelled.await(PATIENCE_SECONDS, SECONDS)).isTrue();
+    assertThat(ask(counters::unanswered)).isZero();
+  }
+
+  @Test
+  void clientThatEndsItsSideGetsItsResponses() throws Exception {
+    var socket = send(post("/v3/kv/put", "{}"));
+    readUntil(socket, "{}"); // the first call of a JVM is slow
+    send(socket, post("/v3/kv/range", "{}") + post("/v3/kv/put", "{}")).shutdownOutput();
+    var call = next(calls);
+    var cancelled = new CountDownLatch(1);
+    onLoop(() -> call.reply.whenCancelled(cancelled::countDown));
+    assertThat(cancelled.await(100, MILLISECONDS)).isFalse();
+    onLoop(() -> call.reply.complete(keys(1)));
+    assertThat(new String(socket.getInputStream().readAllBytes(), US_ASCII))
+        .containsSubsequence("200 OK", "kvs", "200 OK");
+  }
+
+  @Test
+  void clientThatEndsItsSideLearnsWhyItsLockOrWatchEnds() throws Exception {
+    for (var path : List.of("/v3/lock/lock", "/v3/watch")) {
+      var socket = send(post(path, "{}"));
+      socket.shutdownOutput();
+      assertThat(new String(socket.getInputStream().readAllBytes(), US_ASCII))
+          .startsWith("HTTP/1.1 499")
+          .contains("keep it open");
+    }
+  }
+
+  @Test
+  @Tag("full")
+  void longCallIsCancelledAfterItsClientHasEndedItsSide() throws Exception {
+    var socket = send(post("/v3/kv/range", "{}"));
+    next(calls);
+    socket.shutdownOutput();
+    assertThat(new String(socket.getInputStream().readAllBytes(), US_ASCII))
+        .startsWith("HTTP/1.1 499");
     assertThat(ask(counters::unanswered)).isZero();
   }
 

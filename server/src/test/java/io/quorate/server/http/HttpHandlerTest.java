@@ -76,6 +76,19 @@ class HttpHandlerTest {
   }
 
   @Test
+  void clientThatEndsItsSideGetsThePagesOfAllWholeRequests() {
+    send("/slow", "/quick", "/quick");
+    write("POST /quick HTTP/1.1;Host: a;Content-Length: 2;;1");
+    client.pipeline().fireUserEventTriggered(ChannelInputShutdownEvent.INSTANCE);
+
+    slow.getFirst().answer(HttpPages.Answer.ok(HttpPages.TEXT, "slow"));
+    client.runPendingTasks();
+
+    assertThat(received()).containsSubsequence("slow", "quick", "quick");
+    assertThat(client.isOpen()).isFalse();
+  }
+
+  @Test
   void responsesHaveTheOrderOfTheRequests() {
     send("/slow", "/quick");
     assertThat(received()).isEmpty();
