@@ -12,7 +12,7 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 
 /// Records the recent requests and the resources of a node, for `Groups/Activity`. It only reads
-/// counters that exist for the metrics, so it adds nothing to a request. Used on the node's loop.
+/// the counters of the client ports, so it adds nothing to a request. Used on the node's loop.
 public final class ActivityRecorder {
   private static final int INTERVAL_SECONDS = 2;
   private static final String KEY_VALUE_SERVICE = "etcdserverpb.KV";
@@ -48,7 +48,9 @@ public final class ActivityRecorder {
   }
 
   private void sample() {
-    history.add(new RequestHistory.Reading(System.nanoTime(), times(READS), times(WRITES)));
+    var reads = times(READS).plus(calls.treeReads());
+    var writes = times(WRITES).plus(calls.treeWrites());
+    history.add(new RequestHistory.Reading(System.nanoTime(), reads, writes));
     measureResources();
   }
 

@@ -26,6 +26,9 @@ public final class RpcCounters {
   private final List<Method> methods = new ArrayList<>();
   private final Map<String, Long> unaryClients = new TreeMap<>();
   private final Map<String, Long> streamClients = new TreeMap<>();
+  private final Map<String, TreeTraffic> trees = new TreeMap<>();
+  private final DurationHistogram treeReads = newTimes();
+  private final DurationHistogram treeWrites = newTimes();
 
   /// Receives the number of calls with a status.
   public interface CodeVisitor {
@@ -190,6 +193,24 @@ public final class RpcCounters {
 
   public List<Method> methods() {
     return List.copyOf(methods);
+  }
+
+  /// The traffic of ZooKeeper's clients.
+  ///
+  /// @param group as the URL of a port names it
+  public TreeTraffic tree(String group) {
+    return trees.computeIfAbsent(
+        group, _ -> new TreeTraffic(System::nanoTime, treeReads, treeWrites));
+  }
+
+  /// Durations of the reads of ZooKeeper's clients, in all trees.
+  public DurationHistogram treeReads() {
+    return treeReads;
+  }
+
+  /// Durations of the writes of ZooKeeper's clients, in all trees.
+  public DurationHistogram treeWrites() {
+    return treeWrites;
   }
 
   /// Counts the version that a client sent with a call (etcd-G3). Further versions above the limit

@@ -20,6 +20,7 @@ import io.quorate.services.rpc.RpcError;
 import io.quorate.services.rpc.RpcMethods;
 import io.quorate.services.rpc.StreamRpc;
 import io.quorate.services.rpc.Unread;
+import io.quorate.services.zookeeper.TreeService;
 import java.io.InputStream;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -249,7 +250,12 @@ public final class RpcServices {
     var streamCall = new StreamCall(call, counter, node, loops.node(), open, unread);
     onStarted(counter, head, streamCall::end);
     var metadata = head.metadataOr(streamCall);
-    return metadata == null ? streamCall : streamCall.open(rpc, metadata);
+    if (metadata == null) {
+      return streamCall;
+    }
+    boolean isTree = counter.service().equals(TreeService.CONNECT.getServiceName());
+    return streamCall.open(
+        rpc, metadata, isTree ? counters.tree(metadata.groupName()).open() : StreamCall.Tap.NONE);
   }
 
   private void onStarted(RpcCounters.Method counter, CallHead head, Consumer<RpcError> refusal) {

@@ -19,6 +19,17 @@ import org.jspecify.annotations.Nullable;
 /// A call whose requests or responses are streams.
 final class StreamCall extends ServerCall.Listener<InputStream>
     implements StreamRpc.Responses, Unread.Waiter, Responder.Buffering {
+  /// Sees the messages of a call, and its end.
+  interface Tap {
+    Tap NONE = new Tap() {};
+
+    default void onRequest(Bytes message) {}
+
+    default void onResponse(Bytes message) {}
+
+    default void onEnd() {}
+  }
+
   private final ServerCall<InputStream, Response> call;
   private final RpcCounters.Method counter;
   private final Executor node;
@@ -28,6 +39,7 @@ final class StreamCall extends ServerCall.Listener<InputStream>
   private final long start = System.nanoTime();
 
   private StreamRpc.@Nullable Requests requests;
+  private Tap tap = Tap.NONE;
   private final Metadata trailers = new Metadata();
   private boolean hasRequest;
   private boolean hasAskedForRequest;
@@ -61,7 +73,8 @@ final class StreamCall extends ServerCall.Listener<InputStream>
     this.unread = unread;
   }
 
-  StreamCall open(StreamRpc rpc, Rpc.Metadata metadata) {
+  StreamCall open(StreamRpc rpc, Rpc.Metadata metadata, Tap itsTap) {
+    tap = itsTap;
     call.setOnReadyThreshold(unread.perStream(open.streams()));
     if (!open.refuses(this)) {
       open.onOpened(this);
@@ -126,6 +139,7 @@ final class StreamCall extends ServerCall.Listener<InputStream>
     }
     hasRequest = true;
     counter.countReceived(message.length());
+    tap.onRequest(message);
     tell(to -> to.onRequest(message));
   }
 
@@ -190,6 +204,7 @@ final class StreamCall extends ServerCall.Listener<InputStream>
   public void send(Bytes response) {
     if (!over) {
       sendHeaders();
+      tap.onResponse(response);
       call.sendMessage(Response.of(response));
       if (!call.isReady()) {
         unreadBytes += response.length();
@@ -241,6 +256,8 @@ final class StreamCall extends ServerCall.Listener<InputStream>
 
   private void over(Status.Code code) {
     over = true;
+    tap.onEnd();
+    tap = Tap.NONE;
     unread.forget(this);
     taken();
     counter.countHandled(code, System.nanoTime() - start);
