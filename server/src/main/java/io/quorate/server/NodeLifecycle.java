@@ -179,7 +179,7 @@ final class NodeLifecycle {
     }
     var unverified = new PeerWarning(config, started.groups());
     unverified.logOn(parts.loops.next());
-    var words = new FourLetterWords(config.zooKeeper(), started.groups());
+    var words = new FourLetterWords(config.zooKeeper(), started.groups(), parts.listeners.calls());
     Supplier<List<String>> warnings =
         () ->
             Stream.of(
@@ -203,6 +203,7 @@ final class NodeLifecycle {
       parts.disk.expect(Identity.FILE);
       parts.fileCheck.start();
       parts.loop.submit(this::recordActivity);
+      parts.loop.submit(words::start);
       parts.loop.submit(this::awaitService);
     }
   }

@@ -1,13 +1,17 @@
 package io.quorate.server.zookeeper;
 
+import io.quorate.api.quorate.GroupStatus;
 import io.quorate.server.config.Version;
 import io.quorate.server.config.ZooKeeperConfig;
+import io.quorate.server.rpc.RpcCounters;
+import io.quorate.server.rpc.TreeTraffic;
 import io.quorate.services.ServiceWiring;
 import io.quorate.services.groups.GroupRegistry;
 import io.quorate.services.groups.ServedGroup;
 import io.quorate.services.zookeeper.TreeService;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 
 /// Answers ZooKeeper's commands of four letters, which probes and monitors use. They need no
@@ -16,28 +20,51 @@ public final class FourLetterWords {
   /// Clients choose their features by the first numbers.
   private static final String VERSION = "3.9.6-quorate-" + Version.QUORATE;
 
+  /// Monitors require a date behind the version. Builds are reproducible, so all their jars have
+  /// this one.
+  private static final String BUILT = "01/01/2026 00:00 UTC";
+
   private static final String NOT_SERVING =
       "This ZooKeeper instance is not currently serving requests\n";
 
+  private static final long NANOS_PER_MILLI = 1_000_000;
+
+  /// A tree that takes clients.
+  ///
+  /// @param here empty if this node forwards the connections
+  private record Tree(Optional<ServedGroup> here, long zxid, long sessions, long znodes) {}
+
   private final ZooKeeperConfig config;
   private final Optional<ServiceWiring> groups;
+  private final Optional<RemoteTrees> remote;
+  private final RpcCounters calls;
 
   /// @param groups empty if the node is out of service
-  public FourLetterWords(ZooKeeperConfig config, Optional<ServiceWiring> groups) {
+  public FourLetterWords(
+      ZooKeeperConfig config, Optional<ServiceWiring> groups, RpcCounters calls) {
     this.config = config;
     this.groups = groups;
+    this.calls = calls;
+    var names = config.listen().stream().map(ZooKeeperConfig.Url::group).toList();
+    this.remote = groups.filter(_ -> !names.isEmpty()).map(all -> new RemoteTrees(all, names));
+  }
+
+  /// Begins to follow the trees that have no replica here.
+  public void start() {
+    remote.ifPresent(RemoteTrees::follow);
   }
 
   String answer(String word, ZooKeeperConfig.Url url) {
-    var registry = groups.map(ServiceWiring::registry).filter(each -> serves(each, url.group()));
-    var here = registry.map(each -> each.named(url.group()));
+    var tree = groups.flatMap(all -> serving(all.registry(), url.group()));
+    var traffic = calls.tree(url.group());
     return switch (word) {
       case "ruok" -> "imok";
-      case "isro" -> registry.isPresent() ? "rw" : "null";
+      case "isro" -> tree.isPresent() ? "rw" : "null";
       case "envi" -> "Environment:\nzookeeper.version=%s\n".formatted(VERSION);
-      case "srvr", "stat" -> registry.isPresent() ? summary(here) : NOT_SERVING;
-      case "mntr" -> registry.isPresent() ? figures(here) : NOT_SERVING;
-      case "conf" -> registry.isPresent() ? settings(url) : NOT_SERVING;
+      case "srvr" -> tree.map(each -> summary(each, traffic, "")).orElse(NOT_SERVING);
+      case "stat" -> tree.map(each -> summary(each, traffic, "Clients:\n\n")).orElse(NOT_SERVING);
+      case "mntr" -> tree.map(each -> figures(each, traffic)).orElse(NOT_SERVING);
+      case "conf" -> tree.isPresent() ? settings(url) : NOT_SERVING;
       default -> word + " is not executed because it is not in the whitelist.\n";
     };
   }
@@ -68,18 +95,39 @@ public final class FourLetterWords {
         : Optional.of("its group has other keys: delete the group, and create it again");
   }
 
-  /// A node without the replica forwards its connections.
-  private static boolean serves(GroupRegistry registry, String group) {
+  /// Empty unless the group takes clients through this node.
+  private Optional<Tree> serving(GroupRegistry registry, String group) {
     var number = registry.numberOf(group);
-    var here = registry.named(group);
     if (number.isEmpty() || registry.ofDefault().node().outOfService() != null) {
-      return false;
+      return Optional.empty();
     }
-    return here == null
-        ? registry.isElsewhere(number.getAsInt())
-        : here.mayBeTree()
+    var here = registry.named(group);
+    if (here == null) {
+      return remote
+          .filter(_ -> registry.isElsewhere(number.getAsInt()))
+          .flatMap(trees -> trees.serving(number.getAsInt()))
+          .map(FourLetterWords::treeOf);
+    }
+    boolean isFit =
+        here.mayBeTree()
             && here.group().leadership().leader() != null
             && here.group().fitness().refusal() == null;
+    return isFit ? Optional.of(treeOf(here)) : Optional.empty();
+  }
+
+  private static Tree treeOf(ServedGroup here) {
+    var store = here.store();
+    return new Tree(
+        Optional.of(here),
+        store.revision(),
+        store.leases().ttls().size(),
+        here.treeCounts().znodes());
+  }
+
+  private static Tree treeOf(GroupStatus elsewhere) {
+    var counts = elsewhere.getTree();
+    return new Tree(
+        Optional.empty(), elsewhere.getRevision(), counts.getSessions(), counts.getZnodes());
   }
 
   private static String mode(Optional<ServedGroup> here) {
@@ -92,27 +140,51 @@ public final class FourLetterWords {
     return group.isLeader() ? "leader" : "follower";
   }
 
-  private static String summary(Optional<ServedGroup> here) {
-    var lines = new ArrayList<>(List.of("Zookeeper version: " + VERSION));
-    here.ifPresent(tree -> {
-      lines.add("Connections: " + tree.treeCounts().connections());
-      lines.add("Zxid: 0x" + Long.toHexString(tree.store().revision()));
-    });
-    lines.add("Mode: " + mode(here));
-    here.ifPresent(tree -> lines.add("Node count: " + tree.treeCounts().znodes()));
-    return text(lines);
+  /// Monitors read these lines by their position.
+  private static String summary(Tree tree, TreeTraffic traffic, String clients) {
+    var latency = traffic.latency();
+    return "Zookeeper version: %s, built on %s\n".formatted(VERSION, BUILT)
+        + clients
+        + text(
+            List.of(
+                "Latency min/avg/max: %s/%s/%s"
+                    .formatted(
+                        latency.minNanos() / NANOS_PER_MILLI,
+                        meanMillis(latency),
+                        Math.ceilDiv(latency.maxNanos(), NANOS_PER_MILLI)),
+                "Received: " + traffic.received(),
+                "Sent: " + traffic.sent(),
+                "Connections: " + traffic.connections(),
+                "Outstanding: " + traffic.outstanding(),
+                "Zxid: 0x" + Long.toHexString(tree.zxid),
+                "Mode: " + mode(tree.here),
+                "Node count: " + tree.znodes));
   }
 
-  private static String figures(Optional<ServedGroup> here) {
+  private static String meanMillis(TreeTraffic.Latency latency) {
+    return String.format(Locale.ROOT, "%.4f", (double) latency.meanNanos() / NANOS_PER_MILLI);
+  }
+
+  private static String figures(Tree tree, TreeTraffic traffic) {
+    var latency = traffic.latency();
     var lines =
-        new ArrayList<>(List.of("zk_version\t" + VERSION, "zk_server_state\t" + mode(here)));
-    here.ifPresent(tree -> {
-      lines.add("zk_num_alive_connections\t" + tree.treeCounts().connections());
-      lines.add("zk_global_sessions\t" + tree.store().leases().ttls().size());
-      lines.add("zk_znode_count\t" + tree.treeCounts().znodes());
-      lines.add("zk_watch_count\t" + tree.treeCounts().watches());
-      if (mode(here).equals("leader")) {
-        var replica = tree.group().replica();
+        new ArrayList<>(
+            List.of(
+                "zk_version\t" + VERSION,
+                "zk_server_state\t" + mode(tree.here),
+                "zk_num_alive_connections\t" + traffic.connections(),
+                "zk_global_sessions\t" + tree.sessions,
+                "zk_znode_count\t" + tree.znodes,
+                "zk_min_latency\t" + latency.minNanos() / NANOS_PER_MILLI,
+                "zk_avg_latency\t" + meanMillis(latency),
+                "zk_max_latency\t" + Math.ceilDiv(latency.maxNanos(), NANOS_PER_MILLI),
+                "zk_packets_received\t" + traffic.received(),
+                "zk_packets_sent\t" + traffic.sent(),
+                "zk_outstanding_requests\t" + traffic.outstanding()));
+    tree.here.ifPresent(here -> {
+      lines.add("zk_watch_count\t" + here.treeCounts().watches());
+      if (mode(tree.here).equals("leader")) {
+        var replica = here.group().replica();
         long up =
             replica.voters().stream()
                 .filter(each -> !each.equals(replica.id()) && !replica.isDown(each))

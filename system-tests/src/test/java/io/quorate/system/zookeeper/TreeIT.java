@@ -130,6 +130,7 @@ class TreeIT {
             TreeCluster.withGroup(
                 1,
                 "shown",
+                Suite.CLIENT_LOOPS,
                 "--listen-metrics-urls=http://127.0.0.1:" + metrics,
                 "--zookeeper-sweep-interval=200ms");
         var client = TreeCluster.connect(cluster.addresses(), 4_000, _ -> {})) {
@@ -147,6 +148,21 @@ class TreeIT {
       assertThat(cluster.ask(1, "mntr"))
           .contains(
               "zk_znode_count\t7", "zk_global_sessions\t1", "zk_watch_count\t1", "standalone");
+      var lines =
+          """
+          Latency min/avg/max: \\d+/\\d+\\.\\d+/[1-9]\\d*
+          Received: [1-9]\\d*
+          Sent: [1-9]\\d*
+          Connections: 1
+          Outstanding: 0
+          Zxid: 0x\\p{XDigit}+
+          Mode: standalone
+          Node count: 7
+          """;
+      var version =
+          "Zookeeper version: [\\w.-]+, built on \\d\\d/\\d\\d/\\d{4} \\d\\d:\\d\\d UTC\n";
+      assertThat(cluster.ask(1, "srvr")).matches(version + lines);
+      assertThat(cluster.ask(1, "stat")).matches(version + "Clients:\n\n" + lines);
       try (var page =
           URI.create("http://127.0.0.1:%s/metrics".formatted(metrics)).toURL().openStream()) {
         assertThat(new String(page.readAllBytes(), UTF_8))

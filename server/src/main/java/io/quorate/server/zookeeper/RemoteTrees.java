@@ -1,0 +1,83 @@
+package io.quorate.server.zookeeper;
+
+import io.quorate.api.quorate.GroupStatus;
+import io.quorate.node.Node;
+import io.quorate.services.ServiceWiring;
+import io.quorate.services.peers.NodeApi;
+import io.quorate.services.routing.KnownReplicas;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+
+/// Follows the groups that this node has a port for, but no replica of. It asks their voters at
+/// intervals, so a probe neither waits for another node nor causes a call. Used on the node loop.
+final class RemoteTrees {
+  private static final long INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(1);
+
+  /// A voter that is silent for this time does not count, although it may still be connected.
+  private static final long VALID_NANOS = TimeUnit.SECONDS.toNanos(5);
+
+  private record Voter(int group, long node) {}
+
+  private record Report(GroupStatus status, long arrival) {}
+
+  private final ServiceWiring groups;
+  private final Node<?> node;
+  private final List<String> names;
+  private final Map<Voter, Report> reports = new HashMap<>();
+  private final Set<Voter> asked = new HashSet<>();
+
+  RemoteTrees(ServiceWiring groups, List<String> names) {
+    this.groups = groups;
+    this.node = groups.registry().ofDefault().node();
+    this.names = names;
+  }
+
+  /// Asks now, and again after each interval.
+  void follow() {
+    reports.values().removeIf(report -> node.now() - report.arrival > VALID_NANOS);
+    var registry = groups.registry();
+    var replicas = new KnownReplicas(node, registry);
+    for (var name : names) {
+      var number = registry.numberOf(name);
+      if (number.isPresent() && registry.named(name) == null) {
+        int group = number.getAsInt();
+        replicas.votersOf(group).forEach(each -> ask(new Voter(group, each), name));
+      }
+    }
+    node.after(INTERVAL_NANOS, this::follow);
+  }
+
+  private void ask(Voter voter, String name) {
+    if (asked.add(voter)) {
+      NodeApi.GROUP_STATUS.call(
+          groups.forwarder().only(voter.node),
+          voter.group,
+          name,
+          _ -> {
+            asked.remove(voter);
+            reports.remove(voter);
+          },
+          status -> {
+            asked.remove(voter);
+            reports.put(voter, new Report(status, node.now()));
+          });
+    }
+  }
+
+  /// The newest state of a voter that would take a connection; empty if there is none. Such a voter
+  /// knows a leader, and its group is a tree or was never written.
+  Optional<GroupStatus> serving(int group) {
+    return reports.entrySet().stream()
+        .filter(each -> each.getKey().group == group && node.isReachable(each.getKey().node))
+        .map(each -> each.getValue().status)
+        .filter(status -> status.getLeaderNodeId() != 0)
+        .filter(status -> status.hasTree() || status.getRevision() == 1)
+        .max(Comparator.comparingLong(GroupStatus::getRevision));
+  }
+}
