@@ -34,6 +34,8 @@ public final class Cluster implements AutoCloseable {
 
   private static final String ELECTION_TIMEOUT = "--election-timeout=";
 
+  private static final String CLIENT_LOOPS = "--client-loops=";
+
   /// A cold node on a busy host can be silent for longer than the product's default of a second.
   private static final String PATIENT_ELECTIONS = ELECTION_TIMEOUT + 2_000;
 
@@ -269,7 +271,17 @@ public final class Cluster implements AutoCloseable {
   public void start(int node, String... more) throws IOException {
     var all = flags(node);
     all.addAll(List.of(more));
+    if (getsClientLoops(node) && all.stream().noneMatch(flag -> flag.startsWith(CLIENT_LOOPS))) {
+      all.add(Suite.CLIENT_LOOPS);
+    }
     startWith(node, all.toArray(String[]::new));
+  }
+
+  /// Small hosts have no client loops by default. So every second node gets them, unless its test
+  /// decides: the odd nodes in a full run, and otherwise the even ones. Earlier releases may lack
+  /// the flag.
+  private boolean getsClientLoops(int node) {
+    return node % 2 == (Suite.isFull() ? 1 : 0) && launch(node).program.equals(server());
   }
 
   /// @param flags all flags
