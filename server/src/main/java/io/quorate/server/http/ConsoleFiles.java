@@ -56,9 +56,11 @@ final class ConsoleFiles {
           "route.js",
           "scan.js",
           "summary.js",
+          "tree.js",
           "user-actions.js",
           "users.js",
-          "widgets.js");
+          "widgets.js",
+          "znodes.js");
 
   private ConsoleFiles() {}
 

@@ -13,6 +13,7 @@ import { Login } from './login.js';
 import { MapView } from './map.js';
 import { confirmQuorum, consoleOf, homeOf, loadOverview, nameOf } from './overview.js';
 import { claimPlace, currentRoute, forgetPlace, go, href } from './route.js';
+import { TreeView } from './tree.js';
 import { UsersView } from './users.js';
 import { badge, button, empty, valueOf } from './widgets.js';
 
@@ -36,6 +37,8 @@ class App extends Live {
   quorum = this.poll(1000, confirmQuorum);
   /** The user whose data the views hold. They stay, with their drafts, while that user logs in again. */
   viewer = '';
+  /** @type {Set<string>} the groups that were trees when they last reported their state */
+  trees = new Set();
 
   componentDidMount() {
     session.onRefused = () => {
@@ -103,6 +106,14 @@ class App extends Live {
         [...names].map((name) => h('option', { key: name, value: name }, name))));
   }
 
+  /** A group without a replica here has no revision unless a voter has answered. @param {string} name */
+  isTree(name) {
+    const group = this.overview.data?.groups.find((each) => each.name === name);
+    if (group?.tree) this.trees.add(name);
+    else if (group?.revision) this.trees.delete(name);
+    return this.trees.has(name);
+  }
+
   /** @param {Route} route @param {boolean} isConfirmed */
   view(route, isConfirmed) {
     const { group } = route;
@@ -113,11 +124,12 @@ class App extends Live {
     if (route.view === 'users') {
       return h(UsersView, { key: group, group, groups: this.overview.data?.groups ?? [], groupChoice: this.groupChoice(route) });
     }
+    const isTree = this.isTree(group);
     return [
       this.groupChoice(route),
       route.view === 'keys'
-        ? h(KeysView, { key: group, route })
-        : h(CoordinationView, { key: group, group }),
+        ? h(isTree ? TreeView : KeysView, { key: group, route })
+        : h(CoordinationView, { key: group, group, isTree }),
     ];
   }
 

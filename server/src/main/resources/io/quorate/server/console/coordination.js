@@ -97,7 +97,7 @@ class Queues extends Live {
   }
 }
 
-/** @extends {Live<Props>} */
+/** In a tree, a lease is a session. Of its keys, those with a path are its ephemerals. @extends {Live<Props & { isTree: boolean }>} */
 class Leases extends Live {
   first = 0;
 
@@ -112,16 +112,24 @@ class Leases extends Live {
     return { leases, first, total: ids.length };
   });
 
+  /** @param {Lease} lease */
+  row(lease) {
+    const { group, isTree } = this.props;
+    const keys = (lease.keys ?? []).filter((key) => !isTree || bytesOf(key).startsWith('/'));
+    return {
+      key: lease.ID,
+      cells: [
+        code((isTree ? '0x' : '') + hex(lease.ID)),
+        timeLeft(lease),
+        keys.length ? few(keys.slice(0, MOST_NAMED).map((key) => keyLink(group, key)), keys.length) : '–',
+      ],
+    };
+  }
+
   render() {
-    return shown(this.page, ({ leases, first, total }) => total === 0 ? empty('There is no lease.') : [
-      table(['Lease', 'Time left', 'Keys'], leases.map(({ keys = [], ...lease }) => ({
-        key: lease.ID,
-        cells: [
-          code(hex(lease.ID)),
-          timeLeft(lease),
-          keys.length ? few(keys.slice(0, MOST_NAMED).map((key) => keyLink(this.props.group, key)), keys.length) : '–',
-        ],
-      }))),
+    const { isTree } = this.props;
+    return shown(this.page, ({ leases, first, total }) => total === 0 ? empty(`There is no ${isTree ? 'session' : 'lease'}.`) : [
+      table(isTree ? ['Session', 'Time left', 'Ephemerals'] : ['Lease', 'Time left', 'Keys'], leases.map((lease) => this.row(lease))),
       numberedPager(first, PAGE, total, (to) => {
         this.first = to;
         this.refresh();
@@ -161,12 +169,13 @@ class Transactions extends Live {
   }
 }
 
-/** @param {Props} props */
+/** The locks and elections of a tree are znodes. @param {Props & { isTree: boolean }} props */
 export function CoordinationView(props) {
+  const { isTree } = props;
   return [
-    section('locks', 'Locks', h(Queues, { ...props, parent: LOCKS })),
-    section('elections', 'Elections', h(Queues, { ...props, parent: ELECTIONS })),
-    section('leases', 'Leases', h(Leases, props)),
+    !isTree && section('locks', 'Locks', h(Queues, { ...props, parent: LOCKS })),
+    !isTree && section('elections', 'Elections', h(Queues, { ...props, parent: ELECTIONS })),
+    section('leases', isTree ? 'Sessions' : 'Leases', h(Leases, props)),
     section('transactions', 'Open transactions in all groups', h(Transactions, props)),
   ];
 }

@@ -74,17 +74,22 @@ class Value extends Component {
   }
 }
 
+/** @param {string} bytes @param {import('./widgets.js').Children} [facts] the line above them */
+export function bytesView(bytes, facts = `${size(bytes.length)}.`) {
+  const { text, isEscaped } = asText(bytes);
+  return [
+    h('p', { class: 'hint' }, facts, isEscaped && ' Bytes that are not visible text are written as \\xNN.'),
+    h(Value, { stored: text, formatted: isEscaped ? undefined : indented(text) }),
+  ];
+}
+
 /** @param {KeyValue} kv */
 function valueView(kv) {
   const bytes = bytesOf(kv.value);
-  const { text, isEscaped } = asText(bytes);
-  return [
-    h('p', { class: 'hint' },
-      `Version ${kv.version}, ${size(bytes.length)}. Created at revision ${kv.create_revision}, changed at ${kv.mod_revision}.`,
-      kv.lease && [' Lease ', code(hex(kv.lease)), '.'],
-      isEscaped && ' Bytes that are not visible text are written as \\xNN.'),
-    h(Value, { stored: text, formatted: isEscaped ? undefined : indented(text) }),
-  ];
+  return bytesView(bytes, [
+    `Version ${kv.version}, ${size(bytes.length)}. Created at revision ${kv.create_revision}, changed at ${kv.mod_revision}.`,
+    kv.lease && [' Lease ', code(hex(kv.lease)), '.'],
+  ]);
 }
 
 /** @extends {Live<{ group: string, path: string, revision: string, changed: string | undefined }>} */

@@ -18,17 +18,18 @@ import { badge, button, code, empty, pager, section, submitting, table, valueOf 
 
 const REDRAW_MILLIS = 500;
 
-/** @param {Route} route */
-function breadcrumbs({ view, group, prefix }) {
-  const parts = prefix.match(/[^/]*\/|[^/]+/g) ?? [];
+/** @param {Route} route @param {boolean} [isTree] whether the first slash is the top */
+export function breadcrumbs({ view, group, prefix }, isTree = false) {
+  const top = isTree ? '/' : '';
+  const parts = prefix.slice(top.length).match(/[^/]*\/|[^/]+/g) ?? [];
   return h('nav', { class: 'path', 'aria-label': 'Prefix' },
-    h('a', { href: href({ view, group }) }, 'All keys'),
+    h('a', { href: href({ view, group }) }, isTree ? 'Root' : 'All keys'),
     parts.map((part, index) =>
-      [' › ', h('a', { href: href({ view, group, prefix: parts.slice(0, index + 1).join('') }) }, code(shortened(part)))]));
+      [' › ', h('a', { href: href({ view, group, prefix: top + parts.slice(0, index + 1).join('') }) }, code(shortened(part)))]));
 }
 
-/** @extends {Component<{ route: Route }>} */
-class Search extends Component {
+/** @extends {Component<{ route: Route, isTree?: boolean }>} */
+export class Search extends Component {
   prefix = this.props.route.prefix;
   text = escaped(this.prefix);
   error = '';
@@ -50,34 +51,28 @@ class Search extends Component {
       this.prefix = this.props.route.prefix;
       this.text = escaped(this.prefix);
     }
+    const [label, placeholder, open] = this.props.isTree
+      ? ['Path', 'a path, or its beginning', 'Open znode']
+      : ['Key', 'a prefix, or a part of a name', 'Open or create key'];
     const onInput = (/** @type {Event} */ event) => (this.text = valueOf(event));
     const openKey = () => this.open((key) => {
-      if (!key) throw new Error('enter the name of the key first');
+      if (!key) throw new Error(`enter the ${this.props.isTree ? 'path' : 'name of the key'} first`);
       return { key, prefix: folderOf(key) };
     });
     return h('form', { id: 'search', onSubmit: submitting(() => this.open((prefix) => ({ prefix }))) },
       h('div', { class: 'row' },
-        h('label', { class: 'grow' }, 'Key', h('input', { spellcheck: false, placeholder: 'a prefix, or a part of a name', value: this.text, onInput })),
+        h('label', { class: 'grow' }, label, h('input', { spellcheck: false, placeholder, value: this.text, onInput })),
         h('button', { type: 'submit', class: 'primary' }, 'Find'),
-        button('Open or create key', openKey)),
+        button(open, openKey)),
       this.error && h('p', { class: 'notice bad', role: 'alert' }, this.error));
   }
 }
 
-/** @extends {Live<{ route: Route }>} */
-class Folder extends Live {
+/** A list with pages, and the live changes below its prefix. @extends {Live<{ route: Route }>} */
+export class Browsing extends Live {
   /** @type {string[]} where the earlier pages begin */
   earlier = [];
   isRedrawDue = false;
-  /** @type {Map<string, import('./previews.js').Preview>} */
-  previews = new Map();
-
-  listing = this.poll(3000, async (signal) => {
-    const { group, prefix, from } = this.props.route;
-    const listing = await list(prefix, from, { group, signal });
-    this.previews = await previewsOf(listing, this.previews, { group, signal });
-    return { from, ...listing };
-  });
 
   feed = new Feed(this.props.route.group, this.props.route.prefix, () => {
     if (this.isRedrawDue) return;
@@ -94,7 +89,7 @@ class Folder extends Live {
     this.feed.start();
   }
 
-  /** @param {Folder['props']} before */
+  /** @param {Browsing['props']} before */
   componentDidUpdate(before) {
     if (before.route.from !== this.props.route.from) this.refresh();
   }
@@ -103,6 +98,48 @@ class Folder extends Live {
     super.componentWillUnmount();
     this.feed.stop();
   }
+
+  /** @param {string} summary @param {string} from where the loaded page begins @param {string | undefined} next */
+  pages(summary, from, next) {
+    const { route } = this.props;
+    const forward = () => {
+      if (from !== route.from) return;
+      this.earlier.push(from);
+      go({ ...route, from: next });
+    };
+    return pager(from === route.from ? summary : 'Loading…',
+      from !== '' && (() => go({ ...route, from: this.earlier.pop() })),
+      next !== undefined && forward);
+  }
+
+  /** @param {{ isCurrent: boolean }} listing @param {string} heading of the first column */
+  changes(listing, heading) {
+    const { changes, isLive, hasGaps } = this.feed;
+    const rows = changes.map(({ key, revision, isDeletion, at }) => {
+      const target = href({ ...this.props.route, key, revision: String(BigInt(revision) - (isDeletion ? 1n : 0n)) });
+      return {
+        key: `${revision} ${key}`,
+        cells: [h('a', { href: target }, code(shortened(key))), isDeletion ? 'deleted' : 'written', revision, clock(at)],
+      };
+    });
+    return section('feed', 'Live changes',
+      h('p', null,
+        isLive && listing.isCurrent ? badge('good', 'watching') : badge('warn', 'not watching'),
+        hasGaps && h('span', { class: 'hint' }, ' The watch was interrupted, so changes may be missing here.')),
+      rows.length ? table([heading, 'Change', 'Revision', 'Seen'], rows) : empty('No change has been seen below this prefix.'));
+  }
+}
+
+class Folder extends Browsing {
+  /** @type {Map<string, import('./previews.js').Preview>} */
+  previews = new Map();
+
+  listing = this.poll(3000, async (signal) => {
+    const { group, prefix, from } = this.props.route;
+    const listing = await list(prefix, from, { group, signal });
+    this.previews = await previewsOf(listing, this.previews, { group, signal });
+    return { from, ...listing };
+  });
 
   /** @param {import('./listing.js').Entry} entry */
   row({ path, kv, count }) {
@@ -122,37 +159,14 @@ class Folder extends Live {
   entries({ entries, next, total, from }) {
     const { route } = this.props;
     if (total === '0') return empty(route.prefix ? 'No key has this prefix.' : 'This group has no keys yet.');
-    const forward = () => {
-      if (from !== route.from) return;
-      this.earlier.push(from);
-      go({ ...route, from: next });
-    };
     return [
       table(['Name', 'Value', 'Size', 'Revision'], entries.map((entry) => this.row(entry))),
-      pager(from === route.from ? `${counted(total, 'key')} in all` : 'Loading…',
-        from !== '' && (() => go({ ...route, from: this.earlier.pop() })),
-        next !== undefined && forward),
+      this.pages(`${counted(total, 'key')} in all`, from, next),
       h('div', { class: 'row actions' },
         button('Export…', () => exportKeys(route.group, route.prefix)),
         route.prefix && button(route.prefix.endsWith('/') ? 'Delete folder…' : 'Delete these keys…',
           () => deleteKeys(route.group, route.prefix, total))),
     ];
-  }
-
-  changes() {
-    const { changes, isLive, hasGaps } = this.feed;
-    const rows = changes.map(({ key, revision, isDeletion, at }) => {
-      const target = href({ ...this.props.route, key, revision: String(BigInt(revision) - (isDeletion ? 1n : 0n)) });
-      return {
-        key: `${revision} ${key}`,
-        cells: [h('a', { href: target }, code(shortened(key))), isDeletion ? 'deleted' : 'written', revision, clock(at)],
-      };
-    });
-    return section('feed', 'Live changes',
-      h('p', null,
-        isLive && this.listing.isCurrent ? badge('good', 'watching') : badge('warn', 'not watching'),
-        hasGaps && h('span', { class: 'hint' }, ' The watch was interrupted, so changes may be missing here.')),
-      rows.length ? table(['Key', 'Change', 'Revision', 'Seen'], rows) : empty('No change has been seen below this prefix.'));
   }
 
   render() {
@@ -167,7 +181,7 @@ class Folder extends Live {
         route.prefix !== folderOf(route.prefix) && h(Matches, { route })),
       h('div', { class: key ? 'side first' : 'side' },
         key && h(Editor, { key, group, path: key, revision, changed }),
-        this.changes()));
+        this.changes(this.listing, 'Key')));
   }
 }
 
