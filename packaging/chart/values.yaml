@@ -20,6 +20,12 @@ env: []
 # Ports for ZooKeeper's clients, such as [{port: 2181, group: solr}]. Create each group with quorate group create.
 # tls: true uses the certificates below. With authentication, user: NAME is the user of clients without a certificate.
 zookeeper: []
+# Lets the clients of these ports log in with SASL. Further settings, such as zookeeper-require-sasl, belong in flags.
+zookeeperSasl:
+  # A secret with ZooKeeper's JAAS file in the key jaas.conf. All its keys, such as a keytab, become files in /sasl.
+  secret: ""
+  # Whether the clients use Kerberos. The secret then needs the key krb5.conf.
+  kerberos: false
 
 # The volume of each node. Kubernetes does not allow changes after the installation.
 storage:

@@ -33,7 +33,17 @@
 {{- end }}
 {{- $ports = append $ports (int .port) }}
 {{- end }}
+{{- $sasl := .Values.zookeeperSasl | default dict }}
+{{- if and $sasl.secret (not .Values.zookeeper) }}
+{{- fail "zookeeperSasl.secret needs a port for ZooKeeper's clients: set zookeeper too" }}
+{{- end }}
+{{- if and $sasl.kerberos (not $sasl.secret) }}
+{{- fail "zookeeperSasl.kerberos needs the JAAS file, the keytab and krb5.conf: set zookeeperSasl.secret too" }}
+{{- end }}
 {{- range $flag, $_ := .Values.flags }}
+{{- if and $sasl.secret (has $flag (list "zookeeper-jaas-file" "zookeeper-krb5-conf")) }}
+{{- fail (printf "zookeeperSasl sets --%s: remove it from flags" $flag) }}
+{{- end }}
 {{- if hasPrefix "-" $flag }}
 {{- fail (printf "flags has the key %s: leave out the dashes at its beginning" $flag) }}
 {{- end }}

@@ -88,6 +88,12 @@ spec:
             {{- if .Values.zookeeper }}
             - {{ printf "--listen-zookeeper-urls=%s" (include "quorate.zookeeperUrls" .) | quote }}
             {{- end }}
+            {{- if (.Values.zookeeperSasl).secret }}
+            - --zookeeper-jaas-file=/sasl/jaas.conf
+            {{- end }}
+            {{- if (.Values.zookeeperSasl).kerberos }}
+            - --zookeeper-krb5-conf=/sasl/krb5.conf
+            {{- end }}
             {{- if .Values.tls.serverSecret }}
             - --cert-file=/tls/server/tls.crt
             - --key-file=/tls/server/tls.key
@@ -154,6 +160,10 @@ spec:
             {{- if .Values.tls.peerSecret }}
             - {name: peer-tls, mountPath: /tls/peer, readOnly: true}
             {{- end }}
+            {{- if (.Values.zookeeperSasl).secret }}
+            {{- /* With a subPath, Kubernetes would not update the files. */}}
+            - {name: sasl, mountPath: /sasl, readOnly: true}
+            {{- end }}
             {{- if (.Values.zones).configMap }}
             - {name: zones, mountPath: /zones, readOnly: true}
             {{- end }}
@@ -165,6 +175,10 @@ spec:
         {{- end }}
         {{- with .Values.tls.peerSecret }}
         - name: peer-tls
+          secret: {secretName: {{ quote . }}, defaultMode: 0440}
+        {{- end }}
+        {{- with (.Values.zookeeperSasl).secret }}
+        - name: sasl
           secret: {secretName: {{ quote . }}, defaultMode: 0440}
         {{- end }}
         {{- with (.Values.zones).configMap }}

@@ -18,4 +18,5 @@ tolerations: [{key: dedicated, operator: Exists}]
 priorityClassName: high
 podAnnotations: {prometheus.io/port: "2381"}
 zookeeper: [{port: 2181, group: solr}, {port: 2281, group: hdfs, tls: true, user: "hdfs, prod"}]
+zookeeperSasl: {secret: sasl, kerberos: true}
 zones: {configMap: zones}

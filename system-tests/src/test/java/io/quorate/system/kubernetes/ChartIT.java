@@ -77,6 +77,25 @@ class ChartIT {
         .doesNotContain("zookeeper");
   }
 
+  /// After `--reuse-values`, a release of an earlier chart has no value `zookeeperSasl`.
+  @Test
+  void secretForSaslIsMountedAsAWhole() throws Exception {
+    var port = "zookeeper[0].port=2181,zookeeper[0].group=solr,";
+    assertThat(render(port + "zookeeperSasl.secret=logins", "statefulset.yaml"))
+        .contains(
+            "--zookeeper-jaas-file=/sasl/jaas.conf",
+            "{name: sasl, mountPath: /sasl, readOnly: true}",
+            "secretName: \"logins\"")
+        .doesNotContain("krb5", "subPath");
+    assertThat(render(port + "zookeeperSasl=null", "statefulset.yaml")).doesNotContain("sasl");
+  }
+
+  @Test
+  void clientLogsInWithTheKeytabOfASecret() throws Exception {
+    PrivateNetwork.run(Duration.ofMinutes(10), KerberosChartRun.class, programs().toString())
+        .success();
+  }
+
   @Test
   void scalingChangesNoPod() throws Exception {
     assertThat(render("replicas=64", "statefulset.yaml"))
@@ -126,6 +145,10 @@ class ChartIT {
           backup.keep=0              | /backup/keep
           zookeeper[0].port=2379,zookeeper[0].group=a | /zookeeper/0/port
           zookeeper[0].port=2181,zookeeper[0].group=a,zookeeper[0].tls=true | needs tls.serverSecret
+          zookeeperSasl.secret=s     | set zookeeper too
+          zookeeperSasl.kerberos=true | set zookeeperSasl.secret too
+          zookeeperSasl.keytab=k     | keytab
+          zookeeper[0].port=2181,zookeeper[0].group=a,zookeeperSasl.secret=s,flags.zookeeper-jaas-file=f | remove it from flags
           backup.keep=null           | missing property 'keep'
           shrink=null                | missing property 'shrink'
           image.repository=r/q:1.2.3 | move its version to image.tag
