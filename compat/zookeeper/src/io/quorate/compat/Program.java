@@ -15,6 +15,12 @@ public interface Program {
     Program start(String zooKeeper, Path directory) throws Exception;
   }
 
+  /// Whether the process has a JAAS file. The program then logs in to ZooKeeper with Kerberos, and
+  /// protects its znodes.
+  static boolean isSecured() {
+    return System.getProperty("java.security.auth.login.config") != null;
+  }
+
   /// Names the leader together with its term, as far as the program has one.
   String leader() throws Exception;
 
@@ -27,7 +33,7 @@ public interface Program {
 
   /// Ends the process at the end of the input, or at the first failure.
   ///
-  /// @param arguments the addresses and an empty directory
+  /// @param arguments the addresses and a directory for the data
   static void serve(String[] arguments, Starter starter) {
     try (var in = new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8))) {
       var program = starter.start(arguments[0], Path.of(arguments[1]));

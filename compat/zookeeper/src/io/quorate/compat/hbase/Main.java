@@ -3,6 +3,8 @@ package io.quorate.compat.hbase;
 import io.quorate.compat.Program;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.List;
+import org.apache.hadoop.conf.Configuration;
 import org.apache.hadoop.hbase.HBaseConfiguration;
 import org.apache.hadoop.hbase.LocalHBaseCluster;
 import org.apache.hadoop.hbase.TableName;
@@ -13,10 +15,12 @@ import org.apache.hadoop.hbase.client.Put;
 import org.apache.hadoop.hbase.client.Scan;
 import org.apache.hadoop.hbase.client.TableDescriptorBuilder;
 import org.apache.hadoop.hbase.util.Bytes;
+import org.apache.hadoop.security.UserGroupInformation;
 
 /// Two masters and a region server. Each record gets a table, because only a master creates one.
 public final class Main implements Program {
   private static final byte[] COLUMN = Bytes.toBytes("c");
+  private static final List<String> ROLES = List.of("master", "regionserver");
 
   private final LocalHBaseCluster cluster;
   private final Connection connection;
@@ -35,14 +39,33 @@ public final class Main implements Program {
     settings.set("hbase.wal.provider", "filesystem");
     settings.set("hbase.unsafe.regionserver.hostname", "localhost");
     settings.set("hbase.master.hostname", "localhost");
-    for (var role : new String[] {"master", "regionserver"}) {
+    for (var role : ROLES) {
       settings.set("hbase." + role + ".ipc.address", "127.0.0.1");
       settings.set("hbase." + role + ".port", "0");
       settings.set("hbase." + role + ".info.port", "-1");
     }
+    if (Program.isSecured()) {
+      useKerberos(settings);
+    }
     cluster = new LocalHBaseCluster(settings, 2, 1);
     cluster.startup();
     connection = ConnectionFactory.createConnection(settings);
+  }
+
+  /// HBase protects its znodes only if its own calls use Kerberos too. They take the keytab of the
+  /// JAAS file.
+  private static void useKerberos(Configuration settings) {
+    var login =
+        javax.security.auth.login.Configuration.getConfiguration()
+            .getAppConfigurationEntry("Client")[0]
+            .getOptions();
+    settings.set("hadoop.security.authentication", "kerberos");
+    settings.set("hbase.security.authentication", "kerberos");
+    for (var role : ROLES) {
+      settings.set("hbase." + role + ".kerberos.principal", (String) login.get("principal"));
+      settings.set("hbase." + role + ".keytab.file", (String) login.get("keyTab"));
+    }
+    UserGroupInformation.setConfiguration(settings);
   }
 
   @Override

@@ -3,11 +3,15 @@ package io.quorate.compat.hdfs;
 import io.quorate.compat.Program;
 import io.quorate.examples.hdfs.Hdfs;
 import java.io.IOException;
+import java.util.Map;
 
 /// The HDFS of the example.
 public record Main(Hdfs hdfs) implements Program {
   public static void main(String[] arguments) {
-    Program.serve(arguments, (zooKeeper, directory) -> new Main(new Hdfs(zooKeeper, directory)));
+    Map<String, String> settings =
+        Program.isSecured() ? Map.of("ha.zookeeper.acl", "sasl:hdfs:rwcda") : Map.of();
+    Program.serve(
+        arguments, (zooKeeper, directory) -> new Main(new Hdfs(zooKeeper, directory, settings)));
   }
 
   @Override

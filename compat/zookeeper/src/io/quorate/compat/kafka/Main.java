@@ -24,7 +24,8 @@ import org.apache.kafka.common.serialization.StringSerializer;
 import org.apache.kafka.common.utils.Time;
 import scala.Option;
 
-/// Three brokers. Each record gets a topic, because only the controller creates one.
+/// Three brokers. Each record gets a topic, because only the controller creates one. They can start
+/// again from their directory.
 public final class Main implements Program {
   private final List<KafkaServer> brokers = new ArrayList<>();
 
@@ -38,6 +39,7 @@ public final class Main implements Program {
       settings.put("broker.id", String.valueOf(id));
       settings.put("zookeeper.connect", zooKeeper + "/kafka");
       settings.put("zookeeper.session.timeout.ms", "10000");
+      settings.put("zookeeper.set.acl", String.valueOf(Program.isSecured()));
       settings.put("listeners", "PLAINTEXT://127.0.0.1:0");
       settings.put("log.dirs", directory.resolve("broker" + id).toString());
       settings.put("log.cleaner.enable", "false");

@@ -12,6 +12,7 @@ import org.apache.solr.client.solrj.impl.CloudHttp2SolrClient;
 import org.apache.solr.client.solrj.impl.CloudSolrClient;
 import org.apache.solr.client.solrj.request.CollectionAdminRequest;
 import org.apache.solr.common.SolrInputDocument;
+import org.apache.solr.common.cloud.SaslZkACLProvider;
 import org.apache.solr.common.cloud.ZkStateReader;
 import org.apache.solr.embedded.JettyConfig;
 import org.apache.solr.embedded.JettySolrRunner;
@@ -25,7 +26,8 @@ public final class Main implements Program {
         <str name="host">127.0.0.1</str>
         <int name="hostPort">${hostPort:0}</int>
         <str name="hostContext">solr</str>
-        <str name="zkHost">%s</str>
+        <str name="zkHost">%s/solr</str>
+        <str name="zkACLProvider">${zkACLProvider:}</str>
         <int name="zkClientTimeout">10000</int>
       </solrcloud></solr>
       """;
@@ -58,6 +60,10 @@ public final class Main implements Program {
 
   private Main(String zooKeeper, Path directory) throws Exception {
     System.setProperty("solr.install.dir", directory.toString());
+    System.setProperty("createZkChroot", "true");
+    if (Program.isSecured()) {
+      System.setProperty("zkACLProvider", SaslZkACLProvider.class.getName());
+    }
     for (var name : List.of("first", "second")) {
       var home = Files.createDirectories(directory.resolve(name));
       Files.writeString(home.resolve("solr.xml"), NODE.formatted(zooKeeper));
@@ -70,7 +76,8 @@ public final class Main implements Program {
     Files.writeString(files.resolve("solrconfig.xml"), CORE);
     Files.writeString(files.resolve("schema.xml"), SCHEMA);
     client =
-        new CloudHttp2SolrClient.Builder(List.of(zooKeeper.split(",")), Optional.empty()).build();
+        new CloudHttp2SolrClient.Builder(List.of(zooKeeper.split(",")), Optional.of("/solr"))
+            .build();
     ZkStateReader.from(client).getZkClient().upConfig(files, COLLECTION);
     CollectionAdminRequest.createCollection(COLLECTION, COLLECTION, 1, 2).process(client);
   }

@@ -28,11 +28,13 @@ final class OutsideProgram implements AutoCloseable {
 
   /// @param name that of its profile
   /// @param directory for its log and its data
-  OutsideProgram(String name, String zooKeeper, Path directory) throws Exception {
+  /// @param options of its JVM
+  OutsideProgram(String name, String zooKeeper, Path directory, String... options)
+      throws Exception {
     var data = Files.createDirectories(directory.resolve(name));
-    var command = command(name);
+    var command = command(name, options);
     command.addAll(List.of(zooKeeper, data.toString()));
-    log = directory.resolve(name + ".log");
+    log = Files.createTempFile(directory, name + "-", ".log");
     process =
         new ProcessBuilder(command)
             .directory(data.toFile())

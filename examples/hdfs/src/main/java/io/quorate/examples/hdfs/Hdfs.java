@@ -33,8 +33,11 @@ public final class Hdfs {
 
   /// @param zooKeeper the addresses at which Quorate serves ZooKeeper's clients
   /// @param directory for the data of all nodes
-  public Hdfs(String zooKeeper, java.nio.file.Path directory) throws Exception {
+  /// @param settings further settings of Hadoop, such as `ha.zookeeper.acl`
+  public Hdfs(String zooKeeper, java.nio.file.Path directory, Map<String, String> settings)
+      throws Exception {
     this.directory = directory;
+    settings.forEach(shared::set);
     DefaultMetricsSystem.setMiniClusterMode(true);
     // This is the only setting that concerns Quorate.
     shared.set("ha.zookeeper.quorum", zooKeeper);

@@ -1,6 +1,7 @@
 package io.quorate.examples.hdfs;
 
 import java.nio.file.Files;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import org.apache.hadoop.fs.FileUtil;
@@ -26,7 +27,7 @@ public final class Main {
       nodes.start();
       await("the group", () -> Optional.of(nodes.createGroup()).filter(done -> done));
       say("Starting HDFS with ha.zookeeper.quorum=%s", nodes.zooKeeper());
-      show(nodes, new Hdfs(nodes.zooKeeper(), directory.resolve("hdfs")));
+      show(nodes, new Hdfs(nodes.zooKeeper(), directory.resolve("hdfs"), Map.of()));
     } catch (Exception e) {
       e.printStackTrace();
       System.exit(1); // the threads of HDFS would keep the process alive
