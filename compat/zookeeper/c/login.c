@@ -3,29 +3,28 @@
 // Usage: login ADDRESSES MECHANISM SERVER_NAME USER PASSWORD_FILE
 
 #include <sasl/sasl.h>
-#include <semaphore.h>
 #include <stdio.h>
 #include <stdlib.h>
+#include <unistd.h>
 #include <zookeeper.h>
 
-static sem_t settled;
-
-static void on_event(zhandle_t *client, int type, int state, const char *path, void *context) {
-  (void)client, (void)path, (void)context;
-  if (type == ZOO_SESSION_EVENT && (state == ZOO_CONNECTED_STATE || state == ZOO_AUTH_FAILED_STATE)) {
-    sem_post(&settled);
-  }
-}
-
-static void require(zhandle_t *client, int result) {
+static void require(int result) {
   if (result != ZOK) {
-    puts(zoo_state(client) == ZOO_AUTH_FAILED_STATE ? "the login has failed" : zerror(result));
+    puts(zerror(result));
     exit(1);
   }
 }
 
+// The client has no event for a failed login.
+static void await_login(zhandle_t *client) {
+  while (zoo_state(client) != ZOO_CONNECTED_STATE) {
+    require(zoo_state(client) == ZOO_AUTH_FAILED_STATE ? ZAUTHFAILED : ZOK);
+    usleep(10000);
+  }
+}
+
 int main(int count, char **arguments) {
-  if (count != 6 || sem_init(&settled, 0, 0) != 0 || sasl_client_init(NULL) != SASL_OK) {
+  if (count != 6 || sasl_client_init(NULL) != SASL_OK) {
     return 2;
   }
   zoo_sasl_params_t login = {
@@ -34,17 +33,18 @@ int main(int count, char **arguments) {
       .host = arguments[3],
       .callbacks = zoo_sasl_make_basic_callbacks(arguments[4], NULL, arguments[5]),
   };
-  zhandle_t *client = zookeeper_init_sasl(arguments[1], on_event, 30000, NULL, NULL, 0, NULL, &login);
-  if (client == NULL || sem_wait(&settled) != 0) {
+  zhandle_t *client = zookeeper_init_sasl(arguments[1], NULL, 30000, NULL, NULL, 0, NULL, &login);
+  if (client == NULL) {
     return 2;
   }
+  await_login(client);
 
   char path[64];
-  require(client, zoo_create(client, "/c-", "", 0, &ZOO_CREATOR_ALL_ACL, ZOO_EPHEMERAL_SEQUENTIAL, path, sizeof path));
-  require(client, zoo_set(client, path, "changed", 7, 0));
+  require(zoo_create(client, "/c-", "", 0, &ZOO_CREATOR_ALL_ACL, ZOO_EPHEMERAL_SEQUENTIAL, path, sizeof path));
+  require(zoo_set(client, path, "changed", 7, 0));
   struct ACL_vector acl;
   struct Stat stat;
-  require(client, zoo_get_acl(client, path, &acl, &stat));
+  require(zoo_get_acl(client, path, &acl, &stat));
   for (int i = 0; i < acl.count; i++) {
     printf("%s:%s\n", acl.data[i].id.scheme, acl.data[i].id.id);
   }

@@ -3,13 +3,14 @@
 The ticket cache belongs to ann. The servers know the password "secret" of bob.
 """
 
+import logging
 import os
-import time
+import queue
 import unittest
+from logging.handlers import QueueHandler
 
 from kazoo.client import KazooClient
 from kazoo.exceptions import NoAuthError
-from kazoo.protocol.states import KeeperState
 from kazoo.security import ACL, CREATOR_ALL_ACL, Id, Permissions
 
 PATIENCE = 60
@@ -18,8 +19,8 @@ PASSWORD = {"mechanism": "DIGEST-MD5", "username": "bob", "password": "secret"}
 
 
 class SaslTest(unittest.TestCase):
-    def client(self, login):
-        client = KazooClient(os.environ["ZOOKEEPER"], sasl_options=login)
+    def client(self, login, **options):
+        client = KazooClient(os.environ["ZOOKEEPER"], sasl_options=login, **options)
         self.addCleanup(client.close)
         self.addCleanup(client.stop)
         return client
@@ -43,13 +44,13 @@ class SaslTest(unittest.TestCase):
     def test_password_protects_a_znode(self):
         self.check_protection(PASSWORD, "bob", KERBEROS)
 
-    def test_wrong_password_is_final(self):
-        client = self.client(PASSWORD | {"password": "wrong"})
-        client.start_async()
-        deadline = time.monotonic() + PATIENCE
-        while client.client_state != KeeperState.AUTH_FAILED and time.monotonic() < deadline:
-            time.sleep(0.05)
-        self.assertEqual(client.client_state, KeeperState.AUTH_FAILED)
+    def test_wrong_password_is_refused(self):
+        # Only kazoo's log tells a failed login from a server that is down.
+        records = queue.Queue()
+        logger = logging.getLogger("refused")
+        logger.addHandler(QueueHandler(records))
+        self.client(PASSWORD | {"password": "wrong"}, logger=logger).start_async()
+        self.assertIn("AUTH_FAILED", records.get(timeout=PATIENCE).getMessage())
 
 
 if __name__ == "__main__":

@@ -89,7 +89,7 @@ class LoginsOfOtherClientsIT {
       assertThat(run(login, address, "DIGEST-MD5", "zk-sasl-md5", "bob", right).success())
           .isEqualTo("sasl:bob");
       assertThat(run(login, address, "DIGEST-MD5", "zk-sasl-md5", "bob", wrong).out())
-          .isEqualTo("the login has failed");
+          .isEqualTo("authentication failed");
     }
   }
 }
