@@ -3,6 +3,7 @@ package io.quorate.server.rpc;
 import io.quorate.base.Bytes;
 import io.quorate.node.DurationHistogram;
 import io.quorate.store.zookeeper.wire.OpCode;
+import io.quorate.store.zookeeper.wire.Verdict;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.function.Consumer;
@@ -121,6 +122,9 @@ public final class TreeTraffic {
 
     @Override
     public void onRequest(Bytes message) {
+      if (Verdict.isOne(message)) {
+        return; // it comes from the listener, and has no frames
+      }
       long now = clock.getAsLong();
       forEachFrame(
           message,

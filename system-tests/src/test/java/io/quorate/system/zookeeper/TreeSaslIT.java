@@ -88,6 +88,7 @@ class TreeSaslIT {
       assertThat(admin.logIn("admin", "admin's secret")).isZero();
       assertThat(createOwn(ann, "/own")).isZero();
       assertThat(read(admin, "/own")).isZero();
+      assertThat(cluster.ask(1, "srvr")).contains("Outstanding: 0");
 
       var anonymous = new RawSession(port);
       anonymous.call(OpCode.auth, new AuthPacket(0, "digest", "a:b".getBytes(UTF_8)));
