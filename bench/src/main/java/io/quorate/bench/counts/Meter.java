@@ -43,6 +43,8 @@ final class Meter implements AutoCloseable {
   private final List<ThreadMXBean> threads = new ArrayList<>();
 
   /// @param addresses the client ports of the nodes
+  @SuppressWarnings(
+      "BanJNDI") // the address comes from a local process that this program has started
   Meter(long[] pids, List<String> addresses) throws IOException, AttachNotSupportedException {
     this.pids = pids;
     this.addresses = addresses;

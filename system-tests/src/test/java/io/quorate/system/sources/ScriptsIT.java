@@ -26,6 +26,7 @@ class ScriptsIT {
         "compat/etcd/check",
         "compat/etcd/find",
         "compat/released/build",
+        "compat/zookeeper/c/build",
         "packaging/archive",
         "packaging/build",
         "packaging/install"
