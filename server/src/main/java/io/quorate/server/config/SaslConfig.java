@@ -25,6 +25,11 @@ public record SaslConfig(
       throw new UsageException(
           "--zookeeper-require-sasl needs --zookeeper-jaas-file, or no client could log in");
     }
+    var superUsers = flags.get(ServerFlags.ZOOKEEPER_SASL_SUPER_USERS);
+    if (superUsers.stream().anyMatch(name -> name.startsWith("sasl:"))) {
+      throw new UsageException(
+          "--zookeeper-sasl-super-users takes names without sasl:, such as admin");
+    }
     var names =
         PrincipalNames.parse(
             flags.get(ServerFlags.ZOOKEEPER_AUTH_TO_LOCAL),
@@ -36,7 +41,7 @@ public record SaslConfig(
             flags.get(ServerFlags.ZOOKEEPER_JAAS_SECTION).strip(),
             flags.get(ServerFlags.ZOOKEEPER_KRB5_CONF),
             names,
-            flags.get(ServerFlags.ZOOKEEPER_SASL_SUPER_USERS),
+            superUsers,
             isRequired,
             // As in ZooKeeper, the requirement wins.
             flags.get(ServerFlags.ZOOKEEPER_ALLOW_FAILED_SASL) && !isRequired));

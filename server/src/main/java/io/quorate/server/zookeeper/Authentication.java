@@ -106,7 +106,12 @@ final class Authentication {
           return take(start);
         }
         take(frames.length() - in.remaining());
-        answer(frame, sasl);
+        try {
+          answer(frame, sasl);
+        } catch (MalformedException e) {
+          throw new MalformedException(
+              "the client has sent a malformed request: " + e.getMessage());
+        }
         return next();
       }
     }

@@ -136,9 +136,7 @@ final class ClientChannel extends ChannelInboundHandlerAdapter implements Authen
       if (!isOver && call == null && input.hasFrames()) {
         start();
       }
-      if (!isOver && call != null && call.wantsRequest()) {
-        passNext(call);
-      }
+      passMessages();
       boolean hasPassedAll = !input.hasFrames() && authentication.isIdle();
       channel.config().setAutoRead(hasPassedAll);
       memory.hold(isOver ? 0 : input.capacity() + authentication.heldBytes());
@@ -150,13 +148,17 @@ final class ClientChannel extends ChannelInboundHandlerAdapter implements Authen
     }
   }
 
-  private void passNext(Call to) throws MalformedException {
-    if (authentication.isIdle() && input.hasFrames()) {
-      authentication.add(input.take());
-    }
-    var message = authentication.next();
-    if (message != null) {
-      to.pass(BytesMarshaller.INSTANCE.stream(message));
+  /// The handler may ask for the next message while it takes one.
+  private void passMessages() throws MalformedException {
+    while (!isOver && call != null && call.wantsRequest()) {
+      if (authentication.isIdle() && input.hasFrames()) {
+        authentication.add(input.take());
+      }
+      var message = authentication.next();
+      if (message == null) {
+        return;
+      }
+      call.pass(BytesMarshaller.INSTANCE.stream(message));
     }
   }
 

@@ -26,38 +26,6 @@ public final class Kdc implements AutoCloseable {
   /// Where `.ci/tools` unpacks Debian's packages.
   private static final Path UNPACKED = Path.of("/opt/quorate-krb5");
 
-  private static final String CLIENT_SETTINGS =
-      """
-      [libdefaults]
-        default_realm = %1$s
-        dns_lookup_kdc = false
-        dns_lookup_realm = false
-        dns_uri_lookup = false
-        dns_canonicalize_hostname = false
-        rdns = false
-        qualify_shortname = ""
-        udp_preference_limit = 1
-      [realms]
-        %1$s = {
-          kdc = 127.0.0.1:%2$s
-        }
-      """;
-  private static final String SERVER_SETTINGS =
-      """
-      [kdcdefaults]
-        kdc_listen = 127.0.0.1:%2$s
-        kdc_tcp_listen = 127.0.0.1:%2$s
-      [realms]
-        %1$s = {
-          database_name = %3$s/principals
-          key_stash_file = %3$s/stash
-        }
-      [dbmodules]
-        db_module_dir = %4$s
-      [logging]
-        default = FILE:%3$s/kdc.log
-      """;
-
   private final Path root;
   private final Path directory;
   private final Process process;
@@ -67,10 +35,41 @@ public final class Kdc implements AutoCloseable {
     this.root = root;
     this.directory = directory;
     int port = FreePorts.next();
-    Files.writeString(krb5Conf(), CLIENT_SETTINGS.formatted(REALM, port));
+    Files.writeString(
+        krb5Conf(),
+        """
+        [libdefaults]
+          default_realm = %1$s
+          dns_lookup_kdc = false
+          dns_lookup_realm = false
+          dns_uri_lookup = false
+          dns_canonicalize_hostname = false
+          rdns = false
+          qualify_shortname = ""
+          udp_preference_limit = 1
+        [realms]
+          %1$s = {
+            kdc = 127.0.0.1:%2$s
+          }
+        """
+            .formatted(REALM, port));
     Files.writeString(
         directory.resolve("kdc.conf"),
-        SERVER_SETTINGS.formatted(REALM, port, directory, databaseModules(root)));
+        """
+        [kdcdefaults]
+          kdc_listen = 127.0.0.1:%2$s
+          kdc_tcp_listen = 127.0.0.1:%2$s
+        [realms]
+          %1$s = {
+            database_name = %3$s/principals
+            key_stash_file = %3$s/stash
+          }
+        [dbmodules]
+          db_module_dir = %4$s
+        [logging]
+          default = FILE:%3$s/kdc.log
+        """
+            .formatted(REALM, port, directory, databaseModules(root)));
     run("sbin/kdb5_util", "create", "-s", "-P", "master password");
     process =
         command("sbin/krb5kdc", "-n")

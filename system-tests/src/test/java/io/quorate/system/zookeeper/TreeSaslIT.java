@@ -1,5 +1,6 @@
 package io.quorate.system.zookeeper;
 
+import static io.quorate.test.Patience.PATIENCE_MILLIS;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -11,7 +12,13 @@ import io.quorate.store.zookeeper.wire.Identity;
 import io.quorate.store.zookeeper.wire.Verdict;
 import io.quorate.system.Cluster;
 import io.quorate.system.Suite;
+import java.io.ByteArrayOutputStream;
+import java.io.DataInputStream;
+import java.io.DataOutputStream;
 import java.io.IOException;
+import java.net.InetAddress;
+import java.net.Socket;
+import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
@@ -29,8 +36,11 @@ import javax.security.sasl.Sasl;
 import org.apache.zookeeper.ZooDefs.Ids;
 import org.apache.zookeeper.ZooDefs.OpCode;
 import org.apache.zookeeper.proto.AuthPacket;
+import org.apache.zookeeper.proto.ConnectRequest;
 import org.apache.zookeeper.proto.CreateRequest;
 import org.apache.zookeeper.proto.GetDataRequest;
+import org.apache.zookeeper.proto.GetSASLRequest;
+import org.apache.zookeeper.proto.RequestHeader;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -113,6 +123,36 @@ class TreeSaslIT {
       cluster.nodes.awaitLog(1, "the password of the user \"ann\" is wrong");
       cluster.nodes.awaitLog(1, "which --zookeeper-require-sasl demands");
       assertThat(cluster.nodes.log(1)).doesNotContain("secret", "Exception");
+    }
+  }
+
+  /// One of the two nodes has client loops. The other asks for each message within the last one.
+  @Test
+  void requestsThatArriveTogetherAreAllAnswered() throws Exception {
+    try (var cluster = TreeCluster.withGroup(2, "sasl-together", passwordsFlag("Server"))) {
+      var frames = new ByteArrayOutputStream();
+      var out = new DataOutputStream(frames);
+      for (var content :
+          List.of(
+              RawSession.encode(new ConnectRequest(0, 0, 40_000, 0, new byte[16], false)),
+              RawSession.encode(
+                  new RequestHeader(1, OpCode.exists), new GetDataRequest("/", false)),
+              RawSession.encode(new RequestHeader(2, OpCode.sasl), new GetSASLRequest(new byte[0])),
+              RawSession.encode(
+                  new RequestHeader(3, OpCode.exists), new GetDataRequest("/", false)))) {
+        out.writeInt(content.length);
+        out.write(content);
+      }
+      for (int node = 1; node <= 2; node++) {
+        try (var socket = new Socket(InetAddress.getLoopbackAddress(), cluster.port(node))) {
+          socket.setSoTimeout(PATIENCE_MILLIS);
+          frames.writeTo(socket.getOutputStream());
+          var in = new DataInputStream(socket.getInputStream());
+          for (int xid = 0; xid <= 3; xid++) {
+            assertThat(ByteBuffer.wrap(in.readNBytes(in.readInt())).getInt()).isEqualTo(xid);
+          }
+        }
+      }
     }
   }
 

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.quorate.server.config.SaslConfig;
 import io.quorate.server.config.UnicodeText;
+import io.quorate.server.config.UsageException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
@@ -32,7 +33,7 @@ final class JaasSection {
 
   /// @param subject holds the keytab. The JDK reads that file again when it has changed
   /// @param service the first part of the principals for which clients have tickets
-  record Kerberos(Subject subject, String service, String defaultRealm) {}
+  record Kerberos(Path keytab, Subject subject, String service, String defaultRealm) {}
 
   private final Map<String, String> passwords = new HashMap<>();
   private @Nullable Kerberos kerberos;
@@ -71,7 +72,7 @@ final class JaasSection {
 
   /// @throws IOException with the cause, and without any secret
   static JaasSection read(SaslConfig config, byte[] bytes) throws IOException {
-    if (!UnicodeText.decode(bytes).equals(new String(bytes, UTF_8))) {
+    if (!isPlainUtf8(bytes)) {
       throw new IOException("save the file as UTF-8, without a byte order mark");
     }
     var section = new JaasSection();
@@ -90,12 +91,22 @@ final class JaasSection {
         section.kerberos = kerberos(entry.getOptions());
       }
     }
-    if (section.kerberos == null && section.passwords.isEmpty()) {
+    if (section.passwords.containsValue("")) {
+      throw new IOException("a user has an empty password: set one, or remove the user");
+    } else if (section.kerberos == null && section.passwords.isEmpty()) {
       throw new IOException(
           "the section %s needs a Krb5LoginModule with a keyTab, or options like user_NAME=\"PASSWORD\""
               .formatted(config.section()));
     }
     return section;
+  }
+
+  private static boolean isPlainUtf8(byte[] bytes) {
+    try {
+      return UnicodeText.decode(bytes).equals(new String(bytes, UTF_8));
+    } catch (UsageException e) {
+      return false;
+    }
   }
 
   private static AppConfigurationEntry[] entries(SaslConfig config) throws IOException {
@@ -104,7 +115,7 @@ final class JaasSection {
       entries =
           Configuration.getInstance("JavaLoginConfig", new URIParameter(config.jaasFile().toUri()))
               .getAppConfigurationEntry(config.section());
-    } catch (NoSuchAlgorithmException | SecurityException e) {
+    } catch (NoSuchAlgorithmException | SecurityException | IllegalArgumentException e) {
       // The parser quotes the text at which it has stopped, which may be a password.
       var why = String.valueOf((e.getCause() == null ? e : e.getCause()).getMessage());
       var line = Pattern.compile("Line ([0-9]+)").matcher(why);
@@ -131,7 +142,7 @@ final class JaasSection {
     if (name.equals(ANY_PRINCIPAL)) {
       var keytab = KeyTab.getUnboundInstance(path.toFile());
       var subject = new Subject(false, Set.of(), Set.of(), Set.of(keytab));
-      return new Kerberos(subject, SaslExchange.SERVICE, defaultRealmOr(""));
+      return new Kerberos(path, subject, SaslExchange.SERVICE, defaultRealmOr(""));
     }
     KerberosPrincipal principal;
     try {
@@ -147,6 +158,7 @@ final class JaasSection {
           "the keytab %s has no key for %s: klist -k lists its keys".formatted(path, principal));
     }
     return new Kerberos(
+        path,
         new Subject(false, Set.of(principal), Set.of(), Set.of(keytab)),
         name.split("[/@]", -1)[0],
         defaultRealmOr(principal.getRealm()));
@@ -159,13 +171,17 @@ final class JaasSection {
     } catch (InvalidPathException e) {
       throw new IOException("the option keyTab is not a valid path", e);
     }
+    requireKeytab(path);
+    return path;
+  }
+
+  static void requireKeytab(Path path) throws IOException {
     requireFile("the keytab", path);
     try (var in = Files.newInputStream(path)) {
       if (in.read() != 5) { // the first byte of each keytab
         throw new IOException("%s is not a keytab: write one with kadmin's ktadd".formatted(path));
       }
     }
-    return path;
   }
 
   private static String defaultRealmOr(String otherwise) {

@@ -67,6 +67,14 @@ public final class SaslAcceptor {
     } catch (IOException e) {
       log.warn("the earlier JAAS file stays in use: " + describe(config, e));
     }
+    try {
+      if (section.kerberos().isPresent()) {
+        JaasSection.requireKeytab(section.kerberos().orElseThrow().keytab());
+      }
+    } catch (IOException e) {
+      log.warn(
+          e.getMessage() + ". Logins with Kerberos may fail, and this node would not start again");
+    }
     return section;
   }
 }

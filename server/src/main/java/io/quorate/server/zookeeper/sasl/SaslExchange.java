@@ -102,7 +102,9 @@ public final class SaslExchange {
         secrets
             .kerberos()
             .orElseThrow(() ->
-                new SaslException("the client uses Kerberos, but the JAAS file has no keytab"));
+                new SaslException(
+                    "the client does not use DIGEST-MD5, and the JAAS file has no keytab for"
+                        + " Kerberos"));
     subject = kerberos.subject();
     // Without a host name, the JDK takes the principals of the subject, and asks no DNS.
     return Subject.callAs(

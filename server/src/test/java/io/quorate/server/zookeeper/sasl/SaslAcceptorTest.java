@@ -1,5 +1,6 @@
 package io.quorate.server.zookeeper.sasl;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -87,7 +88,11 @@ class SaslAcceptorTest {
 
     write(ANN.replace("secret", "better"));
     assertThat(logIn(acceptor, "ann", "secret")).contains("is wrong");
-    write("Server {");
+    for (var wrong : List.of("Server {", ANN.replace("secret", "${}"), ANN.replace("secret", ""))) {
+      write(wrong);
+      assertThat(logIn(acceptor, "ann", "better")).isEqualTo("is ann");
+    }
+    Files.writeString(directory.resolve("jaas.conf"), "// \u00e4\n" + ANN, ISO_8859_1);
     assertThat(logIn(acceptor, "ann", "better")).isEqualTo("is ann");
   }
 
