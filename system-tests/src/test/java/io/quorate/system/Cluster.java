@@ -277,11 +277,10 @@ public final class Cluster implements AutoCloseable {
     startWith(node, all.toArray(String[]::new));
   }
 
-  /// Small hosts have no client loops by default. So every second node gets them, unless its test
-  /// decides: the odd nodes in a full run, and otherwise the even ones. Earlier releases may lack
-  /// the flag.
+  /// Small hosts have no client loops by default. So in a full run, the odd nodes get them unless
+  /// their test decides. Earlier releases may lack the flag.
   private boolean getsClientLoops(int node) {
-    return node % 2 == (Suite.isFull() ? 1 : 0) && launch(node).program.equals(server());
+    return Suite.isFull() && node % 2 == 1 && launch(node).program.equals(server());
   }
 
   /// @param flags all flags

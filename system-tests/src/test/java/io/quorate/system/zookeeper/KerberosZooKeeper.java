@@ -19,19 +19,6 @@ final class KerberosZooKeeper implements AutoCloseable {
   /// The principal that Java's client expects at 127.0.0.1.
   static final String SERVICE = "zookeeper/localhost";
 
-  private static final String SETTINGS =
-      """
-      dataDir=%s
-      clientPort=%s
-      clientPortAddress=127.0.0.1
-      tickTime=2000
-      admin.enableServer=false
-      authProvider.1=org.apache.zookeeper.server.auth.SASLAuthenticationProvider
-      kerberos.removeHostFromPrincipal=true
-      kerberos.removeRealmFromPrincipal=true
-      DigestAuthenticationProvider.superDigest=%s
-      """;
-
   private final int port = FreePorts.next();
   private final Process process;
 
@@ -40,7 +27,18 @@ final class KerberosZooKeeper implements AutoCloseable {
     var settings =
         Files.writeString(
             Path.of(data + ".cfg"),
-            SETTINGS.formatted(data, port, RealZooKeeper.digestOf(RealZooKeeper.SUPER_SECRET)));
+            """
+            dataDir=%s
+            clientPort=%s
+            clientPortAddress=127.0.0.1
+            tickTime=2000
+            admin.enableServer=false
+            authProvider.1=org.apache.zookeeper.server.auth.SASLAuthenticationProvider
+            kerberos.removeHostFromPrincipal=true
+            kerberos.removeRealmFromPrincipal=true
+            DigestAuthenticationProvider.superDigest=%s
+            """
+                .formatted(data, port, RealZooKeeper.digestOf(RealZooKeeper.SUPER_SECRET)));
     var log = Path.of(data + ".log");
     process =
         new ProcessBuilder(

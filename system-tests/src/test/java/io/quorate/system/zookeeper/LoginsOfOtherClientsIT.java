@@ -24,15 +24,6 @@ class LoginsOfOtherClientsIT {
   /// kazoo asks for the host as it was given.
   private static final String HOST = "127.0.0.1";
 
-  private static final String JAAS =
-      """
-      Server {
-        com.sun.security.auth.module.Krb5LoginModule required
-          useKeyTab=true keyTab="%s" storeKey=true principal="zookeeper/%s";
-        org.apache.zookeeper.server.auth.DigestLoginModule required user_bob="secret";
-      };
-      """;
-
   @AutoClose private static Kdc kdc;
   @AutoClose private static TreeCluster cluster;
   private static Path tickets;
@@ -43,7 +34,15 @@ class LoginsOfOtherClientsIT {
     tickets = kdc.ticketCache("ann", Duration.ofHours(2));
     var jaas =
         Files.writeString(
-            DIRECTORY.resolve("jaas.conf"), JAAS.formatted(kdc.keytab("zookeeper/" + HOST), HOST));
+            DIRECTORY.resolve("jaas.conf"),
+            """
+            Server {
+              com.sun.security.auth.module.Krb5LoginModule required
+                useKeyTab=true keyTab="%s" storeKey=true principal="zookeeper/%s";
+              org.apache.zookeeper.server.auth.DigestLoginModule required user_bob="secret";
+            };
+            """
+                .formatted(kdc.keytab("zookeeper/" + HOST), HOST));
     cluster =
         TreeCluster.withGroup(
             3,

@@ -126,7 +126,8 @@ class TreeSaslIT {
     }
   }
 
-  /// One of the two nodes has client loops. The other asks for each message within the last one.
+  /// Without client loops, the tree asks for the next message while it takes one. In a full run,
+  /// node 1 has them.
   @Test
   void requestsThatArriveTogetherAreAllAnswered() throws Exception {
     try (var cluster = TreeCluster.withGroup(2, "sasl-together", passwordsFlag("Server"))) {
