@@ -9,6 +9,7 @@ public final class SimulatedClock implements LongSupplier {
   private long offset;
   private long driftPpm;
   private long since;
+  private long wallOffset;
 
   public SimulatedClock(LongSupplier trueTime) {
     this.trueTime = trueTime;
@@ -47,5 +48,14 @@ public final class SimulatedClock implements LongSupplier {
 
   public void jump(long nanos) {
     offset += nanos;
+  }
+
+  /// The node's wall clock in nanoseconds, which neither drifts nor jumps with the monotonic one.
+  long wallTime() {
+    return trueTime.getAsLong() + wallOffset;
+  }
+
+  public void shiftWallClock(long nanos) {
+    wallOffset += nanos;
   }
 }

@@ -45,7 +45,6 @@ public final class SimulatedHost implements SimulatedNetwork.Host, SimulatedDisk
   private final Maker maker;
   private final SimulatedDisk disk;
   private final SimulatedClock clock;
-  private long wallOffset;
 
   private SimulatedWorker storage;
   private SimulatedWorker reader;
@@ -133,15 +132,6 @@ public final class SimulatedHost implements SimulatedNetwork.Host, SimulatedDisk
 
   public SimulatedDisk disk() {
     return disk;
-  }
-
-  /// The wall clock, in nanoseconds.
-  long wallTime() {
-    return trueTime() + wallOffset;
-  }
-
-  public void shiftWallClock(long nanos) {
-    wallOffset += nanos;
   }
 
   public SimulatedClock clock() {

@@ -265,7 +265,7 @@ public final class World {
                 host.storage(),
                 host.reader(),
                 host.clock(),
-                host::wallTime,
+                host.clock()::wallTime,
                 host.draw().generator(),
                 line -> trace.line(() -> "node %s says: %s".formatted(host, line))),
             machines.onHost(host));

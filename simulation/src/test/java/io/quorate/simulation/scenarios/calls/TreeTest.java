@@ -185,7 +185,7 @@ class TreeTest {
   void slowClockOfAFollowerDoesNotShortenATtl() {
     start();
     history.end();
-    follower.host.shiftWallClock(-600 * SECOND);
+    follower.host.clock().shiftWallClock(-600 * SECOND);
     var connection = new RawConnection(follower.host);
     var out = new WireWriter();
     int frame = Frames.begin(out);
