@@ -3,6 +3,7 @@ package io.quorate.server.rpc;
 import io.quorate.base.Bytes;
 import io.quorate.node.DurationHistogram;
 import io.quorate.store.zookeeper.wire.OpCode;
+import io.quorate.store.zookeeper.wire.Replies;
 import io.quorate.store.zookeeper.wire.Verdict;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
@@ -12,10 +13,6 @@ import java.util.function.LongSupplier;
 /// Counts what ZooKeeper's clients exchange with this node for one tree, whether the node serves
 /// their connections or forwards them. Used on the node loop.
 public final class TreeTraffic {
-  /// The xids of events, and of the replies to pings. Both may overtake other replies.
-  private static final int EVENT_XID = -1;
-
-  private static final int PING_XID = -2;
 
   /// The durations of all answered requests, except pings.
   public record Latency(long minNanos, long meanNanos, long maxNanos) {}
@@ -138,7 +135,9 @@ public final class TreeTraffic {
     }
 
     private void await(Request request) {
-      if (request.opCode != OpCode.PING && request.xid != PING_XID && request.xid != EVENT_XID) {
+      if (request.opCode != OpCode.PING
+          && request.xid != Replies.PING_XID
+          && request.xid != Replies.EVENT_XID) {
         waiting.addLast(request);
         outstanding++;
       }

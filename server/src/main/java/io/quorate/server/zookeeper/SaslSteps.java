@@ -1,11 +1,11 @@
 package io.quorate.server.zookeeper;
 
 import io.quorate.server.config.SaslConfig;
+import io.quorate.server.rpc.OnDemandThread;
 import io.quorate.server.zookeeper.sasl.SaslAcceptor;
 import io.quorate.server.zookeeper.sasl.SaslExchange;
-import java.util.concurrent.LinkedBlockingQueue;
-import java.util.concurrent.ThreadPoolExecutor;
-import java.util.concurrent.TimeUnit;
+import java.time.Duration;
+import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 
 /// Runs the steps of all exchanges outside the loops, because they read files and decrypt. The
@@ -13,20 +13,10 @@ import java.util.function.Consumer;
 final class SaslSteps {
   private static final int WAITING_PER_ADDRESS = 256;
   private static final int WAITING = 4_096;
-  private static final int IDLE_SECONDS = 10;
 
   private final SaslAcceptor acceptor;
   private final AddressLimit waiting = new AddressLimit(WAITING_PER_ADDRESS, WAITING);
-
-  /// Its thread ends by itself when it is idle.
-  private final ThreadPoolExecutor worker =
-      new ThreadPoolExecutor(
-          0,
-          1,
-          IDLE_SECONDS,
-          TimeUnit.SECONDS,
-          new LinkedBlockingQueue<>(),
-          Thread.ofPlatform().name("quorate-sasl").daemon().factory());
+  private final Executor worker = new OnDemandThread("quorate-sasl", Duration.ofSeconds(10));
 
   SaslSteps(SaslAcceptor acceptor) {
     this.acceptor = acceptor;

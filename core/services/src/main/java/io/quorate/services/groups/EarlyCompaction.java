@@ -1,9 +1,7 @@
 package io.quorate.services.groups;
 
 import io.quorate.node.requests.Callback;
-import io.quorate.store.etcd.command.Command;
 import io.quorate.store.etcd.compaction.CompactionCommands;
-import io.quorate.store.etcd.request.Request;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -32,11 +30,10 @@ final class EarlyCompaction {
     if (store.compacted() >= store.revision()) {
       awaitPurge(until);
     } else {
-      var request = new Request.Compact(store.revision(), false).encode();
       served
           .group()
           .propose(
-              Command.ofNode(CompactionCommands.COMPACT, request).encode(),
+              CompactionCommands.ofNode(store.revision()),
               Callback.of(_ -> awaitPurge(until), _ -> finish()));
     }
   }

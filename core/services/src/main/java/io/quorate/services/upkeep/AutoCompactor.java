@@ -6,10 +6,8 @@ import io.quorate.node.GroupTasks;
 import io.quorate.node.requests.Callback;
 import io.quorate.store.KeyView;
 import io.quorate.store.cluster.directory.Retention;
-import io.quorate.store.etcd.command.Command;
 import io.quorate.store.etcd.compaction.CompactionCommands;
 import io.quorate.store.etcd.request.Outcome;
-import io.quorate.store.etcd.request.Request;
 import java.util.ArrayDeque;
 
 /// Compacts old revisions automatically (etcd-F13). Every node tracks the revisions over time, but
@@ -94,9 +92,8 @@ public final class AutoCompactor {
 
   private void compact(long revision) {
     underWay = true;
-    var request = new Request.Compact(revision, false).encode();
     group.propose(
-        Command.ofNode(CompactionCommands.COMPACT, request).encode(),
+        CompactionCommands.ofNode(revision),
         Callback.of(
             outcome -> {
               underWay = false;

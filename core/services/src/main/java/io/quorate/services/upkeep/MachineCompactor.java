@@ -8,7 +8,6 @@ import io.quorate.node.Group;
 import io.quorate.node.GroupTasks;
 import io.quorate.node.requests.Callback;
 import io.quorate.store.KeyView;
-import io.quorate.store.etcd.command.Command;
 import io.quorate.store.etcd.command.MachineHead;
 import io.quorate.store.etcd.compaction.CompactionCommands;
 import io.quorate.store.etcd.request.Outcome;
@@ -89,9 +88,8 @@ public final class MachineCompactor {
 
   /// A refusal is final until the next write. Only a proposal without an outcome is repeated.
   private void compact(long upTo, long revision, GroupTasks.Done done) {
-    var request = new Request.Compact(upTo, false).encode();
     group.propose(
-        Command.ofNode(CompactionCommands.COMPACT, request).encode(),
+        CompactionCommands.ofNode(upTo),
         Callback.of(
             _ -> {
               checked = revision;

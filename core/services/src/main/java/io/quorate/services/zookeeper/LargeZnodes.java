@@ -15,8 +15,6 @@ import java.util.TreeMap;
 ///
 /// A replica finds such a znode when it is written or read, and forgets it when it changes.
 final class LargeZnodes {
-  /// The header of a reply, the length of the data, and the `Stat`.
-  private static final int REPLY_OVERHEAD = 88;
 
   private static final int MAX_ZNODES = 5;
   private static final int MAX_PATH_CHARS = 200;
@@ -42,7 +40,7 @@ final class LargeZnodes {
   void onEvent(TreeChange.Event event) {
     boolean isList = event.type() == EventType.CHILDREN_CHANGED;
     boolean isDeleted = event.type() == EventType.DELETED;
-    long bytes = (long) event.dataBytes() + REPLY_OVERHEAD;
+    long bytes = (long) event.dataBytes() + TreeRead.DATA_REPLY_OVERHEAD;
     if (!isList && !isDeleted && bytes > clientBytes) {
       add(new TreeRead.LargeReply(event.path().compact(), false, bytes), Long.MAX_VALUE);
     } else if (!findings.isEmpty()) {

@@ -33,6 +33,9 @@ public record TreeRead(
   /// The most bytes in a reply that ZooKeeper's Java client takes by default.
   public static final int USUAL_CLIENT_BYTES = (1 << 20) - 1;
 
+  /// What a reply to `getData` has beside the data: its header, their length, and the `Stat`.
+  public static final int DATA_REPLY_OVERHEAD = 88;
+
   /// A reply about one znode that is larger than [#USUAL_CLIENT_BYTES].
   ///
   /// @param bytes its size. It has not been sent if that is above `maxReplyBytes`

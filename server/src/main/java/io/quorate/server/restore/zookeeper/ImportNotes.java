@@ -1,6 +1,5 @@
 package io.quorate.server.restore.zookeeper;
 
-import io.quorate.base.Bytes;
 import io.quorate.store.zookeeper.Access;
 import io.quorate.store.zookeeper.wire.Identity;
 import java.util.ArrayList;
@@ -10,8 +9,6 @@ import java.util.regex.Pattern;
 
 /// Tells the operator what the imported znodes need, and what does not work in a tree.
 final class ImportNotes {
-  private static final Bytes SASL = Bytes.utf8("sasl");
-  private static final Bytes X509 = Bytes.utf8("x509");
   private static final Pattern SHA_1_DIGEST = Pattern.compile("[^:]*:[A-Za-z0-9+/]{27}=");
   private static final String REMEDY = " Change them with --zookeeper-super-digest.";
 
@@ -28,11 +25,11 @@ final class ImportNotes {
 
   private List<String> collect() {
     note(
-        named -> named.scheme().equals(SASL),
+        named -> named.scheme().equals(Identity.SASL),
         "name the scheme sasl. Their clients need nodes with --zookeeper-jaas-file, and with the"
             + " same rules for names as ZooKeeper had.");
     note(
-        named -> named.scheme().equals(X509),
+        named -> named.scheme().equals(Identity.X509),
         "name the scheme x509. Their clients need a tls:// URL that asks for client certificates.");
     note(ImportNotes::isUnusable, "name an identity that no client can have here." + REMEDY);
     note(
@@ -51,7 +48,7 @@ final class ImportNotes {
   }
 
   private static boolean isUnusable(Identity named) {
-    return !List.of(SASL, X509).contains(named.scheme())
+    return !List.of(Identity.SASL, Identity.X509).contains(named.scheme())
         && !named.equals(MemoryTree.NOBODY)
         && !Access.isValid(named);
   }

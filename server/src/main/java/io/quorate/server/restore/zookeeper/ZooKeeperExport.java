@@ -11,6 +11,7 @@ import io.quorate.store.state.snapshot.StoreExport;
 import io.quorate.store.state.snapshot.StoreImport;
 import io.quorate.store.storage.mvcc.Version;
 import io.quorate.store.zookeeper.TreeKeys;
+import io.quorate.store.zookeeper.TreeRead;
 import io.quorate.store.zookeeper.Znode;
 import io.quorate.store.zookeeper.ZnodePaths;
 import java.io.IOException;
@@ -25,7 +26,8 @@ import java.util.TreeMap;
 /// Converts a snapshot of a tree to one of ZooKeeper. It holds all znodes in memory.
 public final class ZooKeeperExport {
   /// ZooKeeper's default for `jute.maxbuffer`, less the other fields of a reply.
-  private static final int MAX_READABLE_BYTES = 0xfffff - 88;
+  private static final int MAX_READABLE_BYTES =
+      TreeRead.USUAL_CLIENT_BYTES - TreeRead.DATA_REPLY_OVERHEAD;
 
   private static final Bytes AFTER_ALL_PATHS = requireNonNull(ZnodePaths.ROOT.endOfPrefix());
 

@@ -52,7 +52,7 @@ public final class SaslAcceptor {
   }
 
   public SaslExchange newExchange() {
-    return new SaslExchange(this, config.names());
+    return new SaslExchange(this);
   }
 
   /// Reads the file again. A wrong change has no effect, so that clients can still log in.

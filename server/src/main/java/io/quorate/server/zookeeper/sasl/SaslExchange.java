@@ -1,7 +1,6 @@
 package io.quorate.server.zookeeper.sasl;
 
 import io.quorate.api.tls.Certificates;
-import io.quorate.server.config.PrincipalNames;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -48,7 +47,6 @@ public final class SaslExchange {
   public record Failed(String why) implements Step {}
 
   private final SaslAcceptor acceptor;
-  private final PrincipalNames names;
 
   /// Both are null before the first step.
   private @Nullable JaasSection section;
@@ -63,9 +61,8 @@ public final class SaslExchange {
   /// Who the client has proved to be. The name that it asks to act as is ignored.
   private @Nullable String principal;
 
-  SaslExchange(SaslAcceptor acceptor, PrincipalNames names) {
+  SaslExchange(SaslAcceptor acceptor) {
     this.acceptor = acceptor;
-    this.names = names;
   }
 
   public Step step(byte[] token) {
@@ -84,6 +81,7 @@ public final class SaslExchange {
         return new Passed(challenge, null);
       }
       var realm = secrets.kerberos().map(JaasSection.Kerberos::defaultRealm).orElse("");
+      var names = acceptor.config().names();
       return new Passed(challenge, names.nameOf(Objects.requireNonNull(principal), realm));
     } catch (SaslException | RuntimeException e) {
       // The JDK's parsers also throw unchecked exceptions for damaged tokens.

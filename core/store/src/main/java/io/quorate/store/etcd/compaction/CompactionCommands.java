@@ -1,6 +1,7 @@
 package io.quorate.store.etcd.compaction;
 
 import io.quorate.api.errors.Failure;
+import io.quorate.base.Bytes;
 import io.quorate.base.FeatureLevel;
 import io.quorate.store.etcd.alarm.Alarms;
 import io.quorate.store.etcd.command.ApplyContext;
@@ -49,6 +50,11 @@ public final class CompactionCommands {
         new HashJobs(
             layers.engine(), layers.readers().background(), layers.flusher(), storage::revisions);
     context.provide(HashJobs.class, hashJobs);
+  }
+
+  /// The encoded command with which a node itself compacts up to a revision.
+  public static Bytes ofNode(long revision) {
+    return Command.ofNode(COMPACT, new Request.Compact(revision, false).encode()).encode();
   }
 
   private @Nullable Failure compact(Request.Compact compact) {

@@ -7,8 +7,10 @@ import org.jspecify.annotations.Nullable;
 
 /// Encodes replies and events as frames.
 public final class Replies {
-  private static final int EVENT_XID = -1;
-  private static final int PING_XID = -2;
+  /// The xids of events, and of the replies to pings. Both may overtake other replies.
+  public static final int EVENT_XID = -1;
+
+  public static final int PING_XID = -2;
 
   /// The state of the session that each event names.
   private static final int CONNECTED = 3;
