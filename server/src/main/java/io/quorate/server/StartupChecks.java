@@ -36,7 +36,7 @@ final class StartupChecks {
       throw new UsageException(
           ("%s holds etcd's data, which Quorate cannot open, so this node would start empty. To"
                   + " keep the data, run quorate snapshot restore with a snapshot of etcd and a new"
-                  + " --data-dir: see docs/move-from-etcd.md. To start empty, move"
+                  + " --data-dir: see docs/guides/move-from-etcd.md. To start empty, move"
                   + " etcd's data away, or give an empty --data-dir and no --wal-dir")
               .formatted(ofEtcd));
     }

@@ -16,7 +16,7 @@ import io.quorate.client.TransactionResult;
 import java.util.Collection;
 import java.util.function.Function;
 
-/// Converts results to JSON. `docs/commands.md` documents the field names.
+/// Converts results to JSON. `docs/reference/json-output.md` documents the field names.
 public final class Json {
   private Json() {}
 

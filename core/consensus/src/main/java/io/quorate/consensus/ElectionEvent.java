@@ -106,7 +106,7 @@ public sealed interface ElectionEvent {
     }
   }
 
-  /// `docs/operations.md` explains each reason to operators.
+  /// `docs/reference/leader-changes.md` explains each reason to operators.
   enum Reason {
     // There is no leader
     STARTED("this node has just started"),

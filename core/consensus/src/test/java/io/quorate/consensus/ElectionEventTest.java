@@ -56,7 +56,7 @@ class ElectionEventTest {
   @ParameterizedTest
   @EnumSource
   void operatorsFindEachReasonInTheDocs(Reason reason) throws IOException {
-    var docs = Files.readString(Path.of("..", "..", "docs", "operations.md"));
+    var docs = Files.readString(Path.of("..", "..", "docs", "reference", "leader-changes.md"));
     assertThat(docs).contains("\n| `" + text(reason) + "` |");
   }
 

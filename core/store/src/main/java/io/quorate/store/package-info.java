@@ -22,8 +22,8 @@
 ///
 /// No request may use more memory than a node has. What a command may change is limited by
 /// constants, because all replicas must agree: see [io.quorate.api.errors.WriteLimits]. The size of
-/// a response depends on the node's own heap: see `StoreLimits`. `docs/limits.md` lists the limits
-/// that clients notice.
+/// a response depends on the node's own heap: see `StoreLimits`. `docs/reference/limits.md` lists
+/// the limits that clients notice.
 @NullMarked
 package io.quorate.store;
 

@@ -14,9 +14,9 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// Counts the locks below `quorate/lock/`, whose keys `docs/locks.md` describes. It reads these
-/// keys when the store is opened or replaced and after a large delete, and then follows the writes.
-/// Used only on the node's loop.
+/// Counts the locks below `quorate/lock/`, whose keys `docs/guides/locks.md` describes. It reads
+/// these keys when the store is opened or replaced and after a large delete, and then follows the
+/// writes. Used only on the node's loop.
 final class LockCounts implements WriteObserver {
   private static final Bytes LOCKS = Bytes.utf8("quorate/lock/");
   private static final KeyRange ALL_LOCKS = KeyRange.of(LOCKS, Bytes.utf8("quorate/lock0"));

@@ -18,7 +18,7 @@ const NOTABLE_LAG = 5000;
 const NEARLY_FULL = { quota: 0.8, disk: 0.95 };
 
 const FULL_DISK = 'A group goes on without a full node if its other voters have room, and refuses puts otherwise.'
-  + ' See "A full disk" in docs/operations.md.';
+  + ' See "A full disk" in docs/operations/recovery.md.';
 
 /** @param {import('./overview.js').Node} node @param {Changes | undefined} changes @param {boolean} isInDev @returns {Problem[]} */
 function ofNode(node, changes, isInDev) {
@@ -88,12 +88,12 @@ function ofLeaders({ groups }) {
 
 /** @param {string} warning */
 function remedyOf(warning) {
-  if (warning.includes('ZooKeeper')) return 'See docs/zookeeper.md.';
+  if (warning.includes('ZooKeeper')) return 'See docs/guides/zookeeper.md.';
   if (/(is|are) full|no room|have room|frees no space/.test(warning)) return FULL_DISK;
   if (warning.includes('receiving an image')) return 'The replica serves again when the image is complete.';
   return !warning.startsWith('connections to') && /TLS|certificate|plaintext|peer port/.test(warning)
-    ? 'The manual explains TLS for clients and peers in docs/tls.md.'
-    : 'See "When something fails" in docs/operations.md.';
+    ? 'The manual explains TLS for clients and peers in docs/operations/tls.md.'
+    : 'See "When something fails" in docs/operations/troubleshooting.md.';
 }
 
 /** @param {Status} status @returns {Problem[]} */
@@ -161,7 +161,7 @@ function ofNodes({ nodes, groups }, changes, isInDev) {
       level: 'bad',
       what: `This node reaches no majority. It gets no answer from ${some(silent)}.`,
       remedy: isInDev ? 'Start a node under Nodes.' : 'Start the nodes that are down, or repair the network. If their'
-        + ' data are lost, see "A lost quorum" in docs/operations.md.',
+        + ' data are lost, see "A lost quorum" in docs/operations/recovery.md.',
     }];
   }
   const hasCustomQuorums = groups.some((group) => /\d (elect|decide)/.test(group.options ?? ''));
@@ -192,7 +192,7 @@ function ofPlacement({ nodes }, changes) {
   const lost = changes.withoutQuorum.length === 0 || changes.withoutQuorum.includes('default') ? [] : [{
     level: 'bad',
     what: `Too many voters are down in ${some(changes.withoutQuorum)}.`,
-    remedy: 'Start them. If their data are lost, see "A group without a quorum" in docs/operations.md.',
+    remedy: 'Start them. If their data are lost, see "A group without a quorum" in docs/operations/recovery.md.',
   }];
   return [
     ...lost,

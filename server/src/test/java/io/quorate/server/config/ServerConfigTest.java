@@ -340,7 +340,7 @@ class ServerConfigTest {
 
   @Test
   void flagReferenceListsAllFlagsWithTheirDefaults() throws IOException {
-    var page = Files.readString(Path.of("..", "docs", "configuration.md"));
+    var page = Files.readString(Path.of("..", "docs", "reference/configuration.md"));
     Pattern.compile("^  --(\\S+) .*\\n +(?:.*\\(default (\\S+)\\)$)?", Pattern.MULTILINE)
         .matcher(ServerConfig.help())
         .results()

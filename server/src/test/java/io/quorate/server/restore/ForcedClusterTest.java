@@ -250,7 +250,7 @@ class ForcedClusterTest {
     assertThat(cluster()).isNotEqualTo(first);
   }
 
-  /// The steps for a lost quorum in docs/operations.md name this file.
+  /// The steps for a lost quorum in docs/operations/recovery.md name this file.
   @Test
   void flagActsAgainWithoutItsFile() throws Exception {
     journal("raft", 1, log(put(1, "a")));

@@ -53,7 +53,7 @@ class PlacedBackupIT {
     }
   }
 
-  /// Follows "A lost quorum" in `docs/operations.md`. Two of five nodes survive.
+  /// Follows "A lost quorum" in `docs/operations/recovery.md`. Two of five nodes survive.
   @Test
   @Tag(Suite.FULL)
   void survivorsOfWhichNoneHasAllGroupsAreSavedAndRestored() throws Exception {

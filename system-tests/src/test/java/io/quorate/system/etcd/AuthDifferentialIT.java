@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Test;
 /// the users, from nobody, or with a false token. Users keep their tokens until these are refused.
 ///
 /// The version of the policy is not compared, because Quorate's also rises with `auth enable`.
-/// `docs/clients.md` lists the other differences, which are not requested.
+/// `docs/guides/clients.md` lists the other differences, which are not requested.
 @Tag(Suite.FULL)
 class AuthDifferentialIT {
   private static final int REQUESTS = Integer.getInteger("differential.requests", 3_000);

@@ -24,7 +24,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/// Fills real file systems, and follows "A full disk" in `docs/operations.md`.
+/// Fills real file systems, and follows "A full disk" in `docs/operations/recovery.md`.
 class FullDiskIT {
   private static final String[] SMALL_JOURNAL = {
     "--segment-bytes=4194304", "--snapshot-bytes=4194304"

@@ -16,7 +16,8 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/// Follows "A group without a quorum" in `docs/operations.md`, on three nodes with authentication.
+/// Follows "A group without a quorum" in `docs/operations/recovery.md`, on three nodes with
+/// authentication.
 class GroupRecoveryIT {
   private static final String GROUP = "home-ann";
   private static final int KEYS = 30;

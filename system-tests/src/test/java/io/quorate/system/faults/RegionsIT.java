@@ -82,7 +82,7 @@ class RegionsIT {
     }
   }
 
-  /// Follows "Two sites" in `docs/regions.md`.
+  /// Follows "Two sites" in `docs/operations/regions.md`.
   @Test
   void smallerOfTwoSitesTakesOverAndRetiresTheOther() throws Exception {
     runOnPrivateNetwork();

@@ -15,7 +15,8 @@ import org.apache.zookeeper.data.ACL;
 import org.apache.zookeeper.data.Id;
 
 /// The program that [ChartIT] runs on a private network. It installs the chart with the secret of
-/// `docs/kubernetes.md`, and logs in at each pod with Kerberos. The pods cannot reach the KDC.
+/// `docs/operations/kubernetes.md`, and logs in at each pod with Kerberos. The pods cannot reach
+/// the KDC.
 public final class KerberosChartRun extends ChartProgram {
   private static final int NODES = 3;
   private static final String JAAS =

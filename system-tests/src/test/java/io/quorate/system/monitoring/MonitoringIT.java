@@ -59,7 +59,7 @@ class MonitoringIT {
     Cluster.run(List.of(promtool, "test", "rules", CASES.toString())).success();
     var names = matches("- alert: (\\w+)", ALERTS);
     assertThat(matches("- alertname: (\\w+)", CASES)).hasSameElementsAs(names);
-    assertThat(matches("\\| `(Quorate\\w+)`", Built.ROOT.resolve("docs/monitoring.md")))
+    assertThat(matches("\\| `(Quorate\\w+)`", Built.ROOT.resolve("docs/operations/monitoring.md")))
         .hasSameElementsAs(names);
   }
 

@@ -30,7 +30,12 @@ class DocumentationIT {
   private static final Pattern PROGRAM = Pattern.compile("public (?:class|record) (\\w+)");
   private static final String DEFAULT_ADDRESS = "127.0.0.1:2379";
   private static final List<String> PAGES =
-      List.of("java-client.md", "consistency.md", "locks.md", "groups.md", "transactions.md");
+      List.of(
+          "guides/java-client.md",
+          "reference/consistency.md",
+          "guides/locks.md",
+          "guides/groups.md",
+          "guides/transactions.md");
 
   private static List<String> examples(String page) throws IOException {
     return EXAMPLE
@@ -93,7 +98,7 @@ class DocumentationIT {
   void embeddingExamplesWork() throws Exception {
     var path = WORK + ":" + Built.embeddedClassPath();
     var withJunit = path + ":" + System.getProperty("java.class.path");
-    var examples = examples("embedding.md");
+    var examples = examples("guides/embedding.md");
     assertThat(examples).isNotEmpty();
     for (var example : examples) {
       var name = write(example, 0, DEFAULT_ADDRESS);
@@ -111,7 +116,7 @@ class DocumentationIT {
     var path = WORK + ":" + Built.embeddedClassPath();
     var compile = new ArrayList<Object>(List.of(JDK.resolve("javac"), "--release", "17", "-cp"));
     compile.add(path + ":" + simulator + ":" + System.getProperty("java.class.path"));
-    var examples = new ArrayList<>(examples("machines.md"));
+    var examples = new ArrayList<>(examples("guides/machines.md"));
     examples.add(
         "public class Run { public static void main(String[] all) { new"
             + " CounterTest().survivesFaults(); } }");

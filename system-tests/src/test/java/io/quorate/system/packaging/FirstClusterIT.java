@@ -44,7 +44,7 @@ class FirstClusterIT {
   @Test
   void commandsLeadToABackupAndAnAlert(@TempDir Path home) throws Exception {
     assumeTrue(Files.exists(Built.ARCHIVE), "the package is missing: build it with -Pdist");
-    var guide = Files.readString(Built.ROOT.resolve("docs/first-cluster.md"));
+    var guide = Files.readString(Built.ROOT.resolve("docs/guides/first-cluster.md"));
     var script =
         COMMANDS
             .matcher(guide)

@@ -56,9 +56,10 @@ record OutsideProject(Path directory, Path java) {
         .orElseThrow(() -> new AssertionError("%s has no code with %s".formatted(page, text)));
   }
 
-  /// The lines of `docs/packaging.md` that name the package's repository, with its place here.
+  /// The lines of `docs/operations/packaging.md` that name the package's repository, with its place
+  /// here.
   private static String repositoryLines() throws IOException {
-    return block("packaging.md", "<repositories>").replace("/opt/", UNPACKED + "/");
+    return block("operations/packaging.md", "<repositories>").replace("/opt/", UNPACKED + "/");
   }
 
   /// @param version such as 17

@@ -32,9 +32,9 @@ class OutsideProjectsIT {
   @Test
   void clientNeedsOnlyItsJarAndJava17() throws Exception {
     var project = OutsideProject.onJava(17, directory);
-    project.writePom("", block("java-client.md", ">quorate-client<"));
+    project.writePom("", block("guides/java-client.md", ">quorate-client<"));
     try (var cluster = EmbeddedCluster.start()) {
-      var source = block("java-client.md", "class Greeting");
+      var source = block("guides/java-client.md", "class Greeting");
       project.write(
           "src/main/java/Greeting.java",
           source.replace("127.0.0.1:2379", cluster.addresses().getFirst()));
@@ -58,8 +58,9 @@ class OutsideProjectsIT {
     }
     libraries.append(dependency("com.google.protobuf:protobuf-java:3.19.6"));
     var project = OutsideProject.onJava(java, directory);
-    project.writePom(springBoot, libraries + block("embedding.md", ">quorate-embedded<"));
-    project.write("src/main/java/ThreeNodes.java", block("embedding.md", "class ThreeNodes"));
+    project.writePom(springBoot, libraries + block("guides/embedding.md", ">quorate-embedded<"));
+    project.write(
+        "src/main/java/ThreeNodes.java", block("guides/embedding.md", "class ThreeNodes"));
     project.compile();
     assertThat(project.runMain("ThreeNodes")).matches("\\[(127.0.0.1:\\d+(, )?){3}]");
   }
@@ -70,9 +71,9 @@ class OutsideProjectsIT {
     var project = OutsideProject.onJava(java, directory);
     project.writePom(
         "",
-        block("embedding.md", ">quorate-junit<")
+        block("guides/embedding.md", ">quorate-junit<")
             + dependency("org.junit.jupiter:junit-jupiter:" + junit));
-    var test = block("embedding.md", "class OrdersTest");
+    var test = block("guides/embedding.md", "class OrdersTest");
     project.write("src/test/java/OrdersTest.java", test);
     // It creates the same group.
     project.write("src/test/java/SecondTest.java", test.replace("OrdersTest", "SecondTest"));
@@ -89,17 +90,19 @@ class OutsideProjectsIT {
     var project = OutsideProject.onJava(java, directory);
     project.writePom(
         "",
-        block("embedding.md", ">quorate-embedded<")
-            + block("embedding.md", ">quorate-junit<")
+        block("guides/embedding.md", ">quorate-embedded<")
+            + block("guides/embedding.md", ">quorate-junit<")
             + dependency("org.junit.jupiter:junit-jupiter:6.1.3"));
-    project.write("src/main/java/Counter.java", block("machines.md", "class Counter "));
+    project.write("src/main/java/Counter.java", block("guides/machines.md", "class Counter "));
     var node = LocalMember.onFreePorts(1);
     var flags =
         String.join("\", \"", node.getFirst().flags(node, "visits", directory.resolve("data")));
     project.write(
         "src/main/java/Visits.java",
-        block("machines.md", "class Visits").replace("start(flags)", "start(\"" + flags + "\")"));
-    project.write("src/test/java/CounterTest.java", block("machines.md", "class CounterTest"));
+        block("guides/machines.md", "class Visits")
+            .replace("start(flags)", "start(\"" + flags + "\")"));
+    project.write(
+        "src/test/java/CounterTest.java", block("guides/machines.md", "class CounterTest"));
     project.compile();
 
     assertThat(project.runMain("Visits")).isEqualTo("1 1 1");

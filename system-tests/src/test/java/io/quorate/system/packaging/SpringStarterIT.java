@@ -17,7 +17,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/// Builds applications from `docs/spring.md`, on each generation of Spring Boot.
+/// Builds applications from `docs/guides/spring.md`, on each generation of Spring Boot.
 @Tag(Programs.TAG)
 class SpringStarterIT {
   private static final Pattern CLASS = Pattern.compile("public class (\\w+)");
@@ -42,7 +42,7 @@ class SpringStarterIT {
 
   private static List<String> blocks(String language) throws IOException {
     return Pattern.compile("```" + language + "\n(.*?)```", Pattern.DOTALL)
-        .matcher(Files.readString(Built.ROOT.resolve("docs/spring.md")))
+        .matcher(Files.readString(Built.ROOT.resolve("docs/guides/spring.md")))
         .results()
         .map(match -> match.group(1))
         .toList();

@@ -16,7 +16,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Follows `docs/security.md` from its ten lines to an open console, and manages users there.
+/// Follows `docs/operations/security.md` from its ten lines to an open console, and manages users
+/// there.
 @Tag(Suite.FULL)
 class SafeConsoleIT {
   private static final Pattern SCRIPT = Pattern.compile("```sh\n(.*?)```", Pattern.DOTALL);
@@ -25,7 +26,7 @@ class SafeConsoleIT {
 
   /// The first two scripts of the page, with free ports.
   private static String script(List<LocalMember> members) throws Exception {
-    var page = Files.readString(Path.of("..", "docs", "security.md"));
+    var page = Files.readString(Path.of("..", "docs", "operations/security.md"));
     var scripts = SCRIPT.matcher(page).results().map(found -> found.group(1)).toList();
     assertThat(scripts.getFirst()).hasLineCount(10);
     var ports = new StringBuilder();

@@ -169,7 +169,7 @@ class OptionEffectsTest {
       return option.getValue();
     }
     var start = "| `%s` |".formatted(option.getKey().replace("server --", ""));
-    return Files.readAllLines(Built.ROOT.resolve("docs/configuration.md")).stream()
+    return Files.readAllLines(Built.ROOT.resolve("docs/reference/configuration.md")).stream()
         .filter(line -> line.startsWith(start))
         .findFirst()
         .orElse("");

@@ -65,7 +65,8 @@ class PeersIT {
     }
   }
 
-  /// The three rounds of docs/tls.md. The writer stays on plaintext, so clients keep that scheme.
+  /// The three rounds of docs/operations/tls.md. The writer stays on plaintext, so clients keep
+  /// that scheme.
   @Test
   @Tag(Programs.TAG) // twelve starts take too long for each build
   void runningClusterMovesToTls() throws Exception {

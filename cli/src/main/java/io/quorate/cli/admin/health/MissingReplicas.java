@@ -58,7 +58,7 @@ public final class MissingReplicas {
     }
     return List.of(
         ("no node with a replica of the group %s answers: start these nodes, or see \"A group"
-                + " without a quorum\" in docs/operations.md")
+                + " without a quorum\" in docs/operations/recovery.md")
             .formatted(group));
   }
 }

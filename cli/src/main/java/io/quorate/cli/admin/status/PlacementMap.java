@@ -133,7 +133,7 @@ final class PlacementMap {
       // No single group can be recovered then, and this map may be outdated.
       lines.add(
           "too many voters of default are down: start them, or see \"A lost quorum\" in"
-              + " docs/operations.md if their data are lost");
+              + " docs/operations/recovery.md if their data are lost");
     } else if (!lost.isEmpty()) {
       lines.add(
           "too many voters are down in %s %s: start them, or see quorate group recover if their data are lost"

@@ -48,7 +48,7 @@ record QuorumCheck(
     var down = down(Placement.of(era).voters());
     if (number == Node.DEFAULT_GROUP) {
       return unhealthy(
-          "the cluster has no quorum, because %s did not answer: start what is down, and try again; only if their data are lost, see --force-new-cluster in docs/operations.md"
+          "the cluster has no quorum, because %s did not answer: start what is down, and try again; only if their data are lost, see --force-new-cluster in docs/operations/recovery.md"
               .formatted(down));
     }
     if (groups.restores().pending().containsKey(number)) {

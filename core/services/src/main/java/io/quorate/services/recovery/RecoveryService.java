@@ -62,7 +62,7 @@ public final class RecoveryService {
       reply.fail(
           Code.INVALID_ARGUMENT,
           "quorate: the group default holds the members, so it cannot be recovered alone: see \"A"
-              + " lost quorum\" in docs/operations.md");
+              + " lost quorum\" in docs/operations/recovery.md");
     } else if (request.getBumpRevision() < 0 || request.getBumpRevision() > MAX_BUMP) {
       reply.fail(
           Code.INVALID_ARGUMENT,

@@ -5,7 +5,8 @@ import java.time.Duration;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
-/// How recent the state must be that a read sees. `docs/consistency.md` explains the levels.
+/// How recent the state must be that a read sees. `docs/reference/consistency.md` explains the
+/// levels.
 ///
 /// @param minRevision the read sees this revision or a later one; 0 for any
 /// @param maxStalenessNanos for [Level#BOUNDED]: the read sees every write that was completed this

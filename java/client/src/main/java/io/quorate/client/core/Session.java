@@ -8,7 +8,8 @@ import java.util.LinkedHashSet;
 import java.util.Set;
 import java.util.function.Consumer;
 
-/// Numbers the writes of a client in one group. `docs/sessions.md` describes the protocol.
+/// Numbers the writes of a client in one group. `docs/reference/sessions.md` describes the
+/// protocol.
 final class Session implements TrustedLease.User {
   private static final long LEASE_SECONDS = 30;
   private static final long IDLE = 5 * Loop.SECOND;

@@ -19,7 +19,7 @@
 ///   can be others, and these are dropped.
 /// - A participant forgets a transaction when it ends.
 ///
-/// `docs/transactions.md` describes the protocol between groups.
+/// `docs/guides/transactions.md` describes the protocol between groups.
 @NullMarked
 package io.quorate.store.etcd.commit;
 
