@@ -42,7 +42,7 @@ class FirstClusterIT {
       "quorate dev >dev.log 2>&1 & until grep -qs Ctrl-C dev.log; do sleep 0.2; done\n";
 
   @Test
-  void commandsLeadToABackupAndAnAlert(@TempDir Path home) throws Exception {
+  void commandsSecureAClusterAndSurviveTheLossOfAZone(@TempDir Path home) throws Exception {
     assumeTrue(Files.exists(Built.ARCHIVE), "the package is missing: build it with -Pdist");
     var guide = Files.readString(Built.ROOT.resolve("docs/guides/first-cluster.md"));
     var script =
@@ -68,17 +68,25 @@ class FirstClusterIT {
     shell.environment().merge("PATH", prometheus.toString(), (path, more) -> path + ":" + more);
 
     var printed =
-        Cluster.run(shell.directory(Built.ROOT.toFile()), Duration.ofMinutes(3)).success();
+        Cluster.run(shell.directory(Built.ROOT.toFile()), Duration.ofMinutes(5)).success();
 
     assertThat(printed)
         .containsSubsequence(
             "hello",
             "3 of 3 nodes up",
+            "zone-1  zone-2  zone-3",
+            "authentication is on",
             "paid",
-            "orders",
+            "exit code 1", // the application may not write to the group default
+            "backup/orders.db",
             "QuorateNodeDown",
             "2 of 3 nodes up",
-            "paid");
+            "exit code 1",
+            "order/2  shipped",
+            "shipped", // from the node that has returned
+            "replaced n3",
+            "3 of 3 nodes up",
+            "order/2  shipped");
     assertThat(home.resolve("first-cluster/backup/orders.db")).isNotEmptyFile();
   }
 }
