@@ -53,7 +53,11 @@ public enum FeatureLevel {
   DISTANCES(19, "0.6.0"),
   /// A tree's ACLs may have the schemes `sasl` and `x509`. The password of a session names the
   /// connection that has handed it out.
-  SASL(20, "0.6.0");
+  SASL(20, "0.6.0"),
+
+  /// An image holds the spans of its store, and may hold the engine's own files instead of its
+  /// entries.
+  ENGINE_FILES(21, "0.6.0");
 
   /// The number of the highest level that this version supports. A node does not join an era, nor
   /// open a state, with a higher one.

@@ -32,6 +32,7 @@ import io.quorate.store.storage.StoreLimits;
 import io.quorate.store.storage.StorePorts;
 import io.quorate.store.storage.engine.Engine;
 import io.quorate.store.storage.engine.SharedEngine;
+import io.quorate.store.storage.spans.Spans;
 import io.quorate.store.storage.values.PointerCache;
 import io.quorate.store.storage.values.ValueLog;
 import java.util.List;
@@ -70,7 +71,7 @@ public final class KvStore implements StateMachine<Outcome>, KeyView, LeaseView,
     this.shared =
         new KvState.Shared(
             ports, limits, disk, new WriteCounts(), observers, () -> isDeleted ? whyDeleted : null);
-    this.state = new KvState(shared, engine);
+    this.state = new KvState(shared, engine, Spans::new);
   }
 
   /// Opens the store in a directory, or creates an empty one.
@@ -175,7 +176,7 @@ public final class KvStore implements StateMachine<Outcome>, KeyView, LeaseView,
     }
     var replaced = state;
     purgedBefore = purgedVersions();
-    state = new KvState(shared, installation.take());
+    state = new KvState(shared, installation.take(), installation.spans()::toSpans);
     replaced.retire(true);
     state.announce();
   }

@@ -1,6 +1,7 @@
 package io.quorate.server.rocksdb;
 
 import io.quorate.base.Bytes;
+import io.quorate.server.disk.Directories;
 import io.quorate.store.storage.engine.Batch;
 import io.quorate.store.storage.engine.Engine;
 import io.quorate.store.storage.engine.EngineException;
@@ -61,10 +62,16 @@ final class RocksEngine implements Engine {
   /// The end of the names of sorted files that are being written.
   private static final String LOADING = ".loading";
 
+  /// The end of the names of the directories of a [RocksExport].
+  private static final String EXPORT = ".export";
+
   private final Path path;
   private final RocksSettings settings;
   private final Set<RocksLoader> loaders = ConcurrentHashMap.newKeySet();
-  private long lastLoader;
+
+  /// The number in the name of the last file or directory with one of these ends.
+  private long lastTemporary;
+
   private final RocksDB database;
   private final StorageTimes times;
   private final FileFolder folder;
@@ -132,9 +139,9 @@ final class RocksEngine implements Engine {
     index = handles.get(2);
     newest = new RocksView(this, null);
     batches = new RocksBatch(meta.getID(), revisions.getID(), index.getID());
-    try (var remains = Files.newDirectoryStream(path, "*" + LOADING)) {
+    try (var remains = Files.newDirectoryStream(path, "*{" + LOADING + "," + EXPORT + "}")) {
       for (var file : remains) {
-        Files.delete(file);
+        Directories.delete(file);
       }
     }
     allowCompactionsIfRoom();
@@ -226,10 +233,16 @@ final class RocksEngine implements Engine {
             database,
             handle(family),
             new Options(settings.database(), settings.of(family)),
-            path.resolve(++lastLoader + LOADING),
+            path.resolve(++lastTemporary + LOADING),
             loaders::remove);
     loaders.add(loader);
     return loader;
+  }
+
+  @Override
+  public @Nullable Export export() {
+    sync();
+    return RocksExport.of(database, path.resolve(++lastTemporary + EXPORT));
   }
 
   @Override

@@ -7,6 +7,7 @@ import io.quorate.server.disk.OwnerOnly;
 import io.quorate.store.storage.engine.Engine;
 import io.quorate.store.storage.engine.EngineException;
 import io.quorate.store.storage.engine.Engines;
+import io.quorate.store.storage.engine.Folder;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -156,6 +157,20 @@ public final class RocksEngines implements Engines, AutoCloseable {
       throw new EngineException(
           "cannot delete the store in %s: %s".formatted(path, e.getMessage()), e);
     }
+  }
+
+  @Override
+  public Folder replaceFiles(String directory) {
+    var path = root.resolve(directory);
+    try (var files = Files.newDirectoryStream(path, Files::isRegularFile)) {
+      for (var file : files) {
+        Files.delete(file);
+      }
+    } catch (IOException e) {
+      throw new EngineException(
+          "cannot empty the store in %s: %s".formatted(path, e.getMessage()), e);
+    }
+    return new FileFolder(path, 1);
   }
 
   @Override

@@ -2,6 +2,7 @@ package io.quorate.server.rocksdb;
 
 import io.quorate.store.storage.engine.Engine;
 import io.quorate.store.storage.engine.Engines;
+import io.quorate.store.storage.engine.Folder;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -66,6 +67,12 @@ final class RocksPlace implements Engines {
   public void delete(String directory) {
     open.remove(directory);
     engines.delete(directory);
+  }
+
+  @Override
+  public Folder replaceFiles(String directory) {
+    open.remove(directory);
+    return engines.replaceFiles(directory);
   }
 
   @Override

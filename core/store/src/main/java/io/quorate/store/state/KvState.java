@@ -16,14 +16,15 @@ import io.quorate.store.state.apply.Fetcher;
 import io.quorate.store.state.snapshot.BulkImage;
 import io.quorate.store.state.snapshot.EngineImage;
 import io.quorate.store.state.snapshot.StoreImage;
+import io.quorate.store.storage.CopySource;
 import io.quorate.store.storage.Storage;
 import io.quorate.store.storage.StoreLimits;
 import io.quorate.store.storage.StorePorts;
-import io.quorate.store.storage.engine.Engine;
 import io.quorate.store.storage.engine.SharedEngine;
+import io.quorate.store.storage.spans.Spans;
 import io.quorate.store.zookeeper.TreeChange;
 import java.util.function.Consumer;
-import java.util.function.Function;
+import java.util.function.LongFunction;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -47,10 +48,11 @@ public final class KvState {
       Registry observers,
       Supplier<@Nullable Failure> deletion) {}
 
-  public KvState(Shared shared, SharedEngine engine) {
+  /// @param spans makes the spans of the engine from its newest revision
+  public KvState(Shared shared, SharedEngine engine, LongFunction<Spans> spans) {
     var limits = shared.limits;
     this.storage =
-        new Storage(shared.ports, limits, shared.disk, engine, shared.counts::addDeletes);
+        new Storage(shared.ports, limits, shared.disk, engine, spans, shared.counts::addDeletes);
     this.context = new ApplyContext(storage, shared.observers);
     context.provide(WriteCounts.class, shared.counts);
     this.dispatcher = new Dispatcher(context);
@@ -92,25 +94,23 @@ public final class KvState {
 
   /// Takes an image in the format that all nodes can read.
   public void image(Consumer<Image> taken) {
-    if (context.hasLevel(FeatureLevel.BULK_IMAGES)) {
-      take(BulkImage::new, taken);
+    if (context.hasLevel(FeatureLevel.ENGINE_FILES)) {
+      storage.copySource(BulkImage::new, image -> handOver(image, taken));
+    } else if (context.hasLevel(FeatureLevel.BULK_IMAGES)) {
+      storage.snapshot(
+          snapshot -> new BulkImage(new CopySource(snapshot)), image -> handOver(image, taken));
     } else {
       storeImage(taken::accept);
     }
   }
 
   public void storeImage(Consumer<StoreImage> taken) {
-    take(StoreImage::new, taken);
+    storage.snapshot(StoreImage::new, image -> handOver(image, taken));
   }
 
-  private <T extends EngineImage> void take(
-      Function<Engine.Snapshot, T> open, Consumer<? super T> taken) {
-    storage.snapshot(
-        open,
-        image -> {
-          image.use(storage.layers().engine());
-          taken.accept(image);
-        });
+  private <T extends EngineImage> void handOver(T image, Consumer<? super T> taken) {
+    image.use(storage.layers().engine());
+    taken.accept(image);
   }
 
   public long digest() {

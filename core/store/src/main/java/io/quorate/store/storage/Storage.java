@@ -23,17 +23,26 @@ import io.quorate.store.storage.mvcc.Meta.Revisions;
 import io.quorate.store.storage.space.Recount;
 import io.quorate.store.storage.space.RemovalPacer;
 import io.quorate.store.storage.space.SpaceAccount;
+import io.quorate.store.storage.spans.SpanCopy;
 import io.quorate.store.storage.spans.SpanScanner;
 import io.quorate.store.storage.spans.Spans;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.IntConsumer;
+import java.util.function.LongFunction;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
 /// The storage of one state: its layers from memtable to engine, and the jobs that maintain them.
 public final class Storage {
+  /// A store that is smaller than this many appends to a value file is not worth a flush for a
+  /// copy.
+  private static final int MIN_EXPORTED_APPENDS = 16;
+
+  /// The files of a copy may exceed the size that its receiver expects by this fraction.
+  private static final int DEAD_PART = 4;
+
   private final StorePorts ports;
   private final StoreLimits limits;
   private final SharedEngine engine;
@@ -51,12 +60,14 @@ public final class Storage {
   private long featureLevel;
   private Durable durable;
 
+  /// @param spans makes the spans of the engine from its newest revision
   /// @param onDeleted takes the number of deleted keys that no command has counted
   public Storage(
       StorePorts ports,
       StoreLimits limits,
       DiskRoom room,
       SharedEngine engine,
+      LongFunction<Spans> spans,
       IntConsumer onDeleted) {
     this.ports = ports;
     this.limits = limits;
@@ -67,7 +78,7 @@ public final class Storage {
     this.durable = Meta.durable(stored);
     this.origin = Meta.origin(stored);
     var account = new SpaceAccount(stored, limits.flushBytes());
-    this.layers = layersOf(account);
+    this.layers = layersOf(account, spans.apply(revisions.newest()));
     var worker = ports.storage();
     LongSupplier compacted = () -> revisions.compacted();
     this.pacer = new RemovalPacer(engine, worker, room);
@@ -86,7 +97,7 @@ public final class Storage {
     this.disk = new StoreDisk(layers, worker, limits, space, deletes, purger);
   }
 
-  private Layers layersOf(SpaceAccount account) {
+  private Layers layersOf(SpaceAccount account, Spans spans) {
     var shared = ports.shared();
     var memtables = shared == null ? new Memtables() : new Memtables(shared.memtables());
     var cache =
@@ -95,7 +106,6 @@ public final class Storage {
             limits.valueCacheBytes(),
             shared == null ? null : shared.caches());
     var keys = new LayeredKeys(memtables, cache, new EngineKeys(engine.engine()));
-    var spans = new Spans(revisions.newest());
     var flusher =
         new MemtableFlusher(
             engine,
@@ -206,6 +216,32 @@ public final class Storage {
           var snapshot = engine.engine().snapshot();
           engine.run(ports.readers().background(), _ -> open.apply(snapshot), then);
         });
+  }
+
+  /// The same with the spans, and with the engine's own files if they are the cheaper copy. The
+  /// storage worker takes all of them in one task, so no write comes between.
+  public <T> void copySource(Function<CopySource, T> open, Consumer<T> then) {
+    layers
+        .flusher()
+        .whenFlushedBetweenEntries(() -> {
+          boolean exports = isWorthExporting();
+          engine.run(ports.storage(), from -> open.apply(copySource(from, exports)), then);
+        });
+  }
+
+  private CopySource copySource(Engine from, boolean exports) {
+    var files = exports ? from.export() : null;
+    return new CopySource(from.snapshot(), new SpanCopy.Writer(layers.spans()), files);
+  }
+
+  /// Files contain their dead entries, for which a receiver with a full disk has no room. The
+  /// sender needs room too, because it keeps the files while its compactions replace them.
+  private boolean isWorthExporting() {
+    long bytes = disk.bytesOnDisk();
+    long inUse = disk.bytesInUse();
+    return bytes >= (long) MIN_EXPORTED_APPENDS * limits.valueFiles().appendBytes()
+        && bytes <= inUse + inUse / DEAD_PART
+        && bytes <= disk.roomBytes();
   }
 
   /// Stops the jobs, and releases the engine. Pending reads are still answered from it.

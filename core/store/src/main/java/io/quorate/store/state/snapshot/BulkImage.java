@@ -5,16 +5,18 @@ import static io.quorate.base.InvariantException.require;
 import io.quorate.base.Bytes;
 import io.quorate.base.WireWriter;
 import io.quorate.replica.ports.StateMachine.Durable;
+import io.quorate.store.storage.CopySource;
 import io.quorate.store.storage.engine.Engine;
 import io.quorate.store.storage.engine.Engine.Family;
 import io.quorate.store.storage.engine.EngineView;
 import io.quorate.store.storage.mvcc.Meta;
+import io.quorate.store.storage.spans.SpanCopy;
 import io.quorate.store.storage.values.StoredState;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// An image that holds a store as it is stored. Its receiver writes sorted files, and need not look
-/// at a value or build an index.
+/// An image that holds a store as it is stored. Its receiver writes files, and need not look at a
+/// value or build an index.
 ///
 /// The content of all [pieces][PieceChain], joined, is: 03, the feature level, and the last applied
 /// entry. Then come these items, in this order. None is split between pieces.
@@ -23,26 +25,36 @@ import org.jspecify.annotations.Nullable;
 /// | --- | --- |
 /// | 01 | the number of a value file, and its next bytes |
 /// | 02, 03, 04 | key and value of an entry of `REV`, `IDX` or `META`, in the order of the keys |
+/// | 05 | in place of all entries: the name of one of the engine's own files, and its next bytes |
+/// | 06 | a span: see [SpanCopy] |
 /// | 00 | the end |
+///
+/// The kinds 05 and 06 occur from the feature level `ENGINE_FILES` on.
 public final class BulkImage extends EngineImage {
   static final int VERSION = 3;
   static final int END = 0;
   static final int FILE = 1;
   static final int FIRST_FAMILY = 2;
+  static final int ENGINE_FILE = 5;
+  static final int SPAN = 6;
   static final List<Family> FAMILIES = List.of(Family.REV, Family.IDX, Family.META);
 
   private final StoredState state;
   private final Durable at;
+  private final SpanCopy.@Nullable Writer spans;
+  private Engine.@Nullable Export engineFiles;
   private final PieceChain chain = new PieceChain();
   private boolean hasBegun;
 
-  /// An index into [#FAMILIES].
+  /// An index into [#FAMILIES]. It is past their end if no further entries follow.
   private int family;
 
   private EngineView.@Nullable Cursor entries;
 
-  public BulkImage(Engine.Snapshot snapshot) {
-    super(snapshot);
+  public BulkImage(CopySource source) {
+    super(source.snapshot());
+    this.spans = source.spans();
+    this.engineFiles = source.files();
     this.state = new StoredState(snapshot);
     this.at = Meta.applied(snapshot);
     require(at.appliedCommands() == 0, "the engine contains a part of an entry: %s", at);
@@ -65,13 +77,13 @@ public final class BulkImage extends EngineImage {
       out.varint(Meta.featureLevel(snapshot));
       Meta.APPLIED_CODEC.write(at, out);
     }
-    if (addFilePart(out, bytes)) {
+    if (addFilePart(out, bytes) || addEngineFilePart(out, bytes)) {
       return chain.end(out, false);
     }
+    boolean isLast;
     do {
-      addEntry(out);
-    } while (family < FAMILIES.size() && out.length() < bytes);
-    boolean isLast = family == FAMILIES.size();
+      isLast = !addEntryOrSpan(out);
+    } while (!isLast && out.length() < bytes);
     if (isLast) {
       out.u8(END);
     }
@@ -87,6 +99,34 @@ public final class BulkImage extends EngineImage {
       part.bytes().forEach(out::raw);
     }
     return part != null;
+  }
+
+  /// If a value file has damage, only the entries tell whether a live value has it. So the image
+  /// then has the entries instead of the engine's files.
+  private boolean addEngineFilePart(WireWriter out, int bytes) {
+    var part = engineFiles != null && state.isIntact() ? engineFiles.next(bytes) : null;
+    if (part == null) {
+      closeEngineFiles();
+      return false;
+    }
+    out.u8(ENGINE_FILE);
+    out.string(part.name());
+    out.bytes(part.bytes());
+    family = FAMILIES.size();
+    return true;
+  }
+
+  /// @return false if nothing was left to add
+  private boolean addEntryOrSpan(WireWriter out) {
+    if (family < FAMILIES.size()) {
+      addEntry(out);
+    } else if (spans != null && spans.hasNext()) {
+      out.u8(SPAN);
+      spans.writeNext(out);
+    } else {
+      return false;
+    }
+    return true;
   }
 
   /// Adds the next entry of the family, or moves on to the next family.
@@ -111,8 +151,16 @@ public final class BulkImage extends EngineImage {
     entries.next();
   }
 
+  private void closeEngineFiles() {
+    if (engineFiles != null) {
+      engineFiles.close();
+      engineFiles = null;
+    }
+  }
+
   @Override
   void closeCursors() {
+    closeEngineFiles();
     if (entries != null) {
       entries.close();
     }

@@ -8,15 +8,29 @@ import io.quorate.base.WireReader;
 import io.quorate.replica.ports.StateMachine.Durable;
 import io.quorate.store.storage.engine.Batch;
 import io.quorate.store.storage.engine.Engine;
+import io.quorate.store.storage.engine.EngineException;
+import io.quorate.store.storage.engine.Engines;
 import io.quorate.store.storage.mvcc.Meta;
+import io.quorate.store.storage.spans.SpanCopy;
 import io.quorate.store.storage.values.FileCopies;
 import io.quorate.store.storage.values.ValueLog;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /// Checks the pieces of a [BulkImage], and writes them to an empty engine.
 final class BulkReader implements AutoCloseable {
-  private final Engine engine;
-  private final FileCopies files;
+  /// A name must not lead out of the engine's directory.
+  private static final Pattern FILE_NAME = Pattern.compile("\\w[\\w.-]*");
+
+  private final Engines engines;
+  private final String directory;
+  private final ValueLog.Sizes sizes;
+  private final SpanCopy.Reader spans;
+
+  /// It has no [ValueLog] around it. Null while its own files arrive, and once it is handed over.
+  private @Nullable Engine engine;
+
+  private FileCopies files;
 
   /// A smaller family is written as a batch, so that small groups cause no files of their own.
   private final int loadedBytes;
@@ -33,9 +47,14 @@ final class BulkReader implements AutoCloseable {
   private long bytes;
   private Engine.@Nullable Loader loader;
 
-  /// @param engine without a [ValueLog]
-  BulkReader(Engine engine, ValueLog.Sizes sizes) {
-    this.engine = engine;
+  /// @param directory it must not exist
+  /// @param spans takes the spans of the image
+  BulkReader(Engines engines, String directory, ValueLog.Sizes sizes, SpanCopy.Reader spans) {
+    this.engines = engines;
+    this.directory = directory;
+    this.sizes = sizes;
+    this.spans = spans;
+    this.engine = engines.open(directory);
     this.files = new FileCopies(engine.folder(), sizes);
     this.loadedBytes = sizes.appendBytes();
   }
@@ -61,29 +80,45 @@ final class BulkReader implements AutoCloseable {
       if (next != kind) {
         begin(next);
       }
-      if (kind == BulkImage.END) {
-        return in.remaining() == 0;
-      } else if (kind == BulkImage.FILE) {
-        files.add(in.count(), in.bytes());
-      } else {
-        add(in.bytes(), in.bytes());
+      switch (kind) {
+        case BulkImage.END -> {
+          return in.remaining() == 0;
+        }
+        case BulkImage.FILE -> files.add(in.count(), in.bytes());
+        case BulkImage.ENGINE_FILE -> files.add(fileName(in.string()), in.bytes());
+        case BulkImage.SPAN -> spans.readNext(in);
+        default -> add(in.bytes(), in.bytes());
       }
     }
     return false;
   }
 
+  private static String fileName(String name) throws MalformedException {
+    if (!FILE_NAME.matcher(name).matches()) {
+      throw new MalformedException("image has a file with the name " + name);
+    }
+    return name;
+  }
+
   /// Completes the items of one kind.
   private void begin(int next) throws MalformedException {
-    boolean isLater = next > kind && next < BulkImage.FIRST_FAMILY + BulkImage.FAMILIES.size();
+    boolean isLater =
+        next == BulkImage.ENGINE_FILE
+            ? kind == BulkImage.FILE
+            : next > kind && next <= BulkImage.SPAN;
     if (kind == BulkImage.END || (next != BulkImage.END && !isLater)) {
       throw new MalformedException("image has an item of kind %s after %s".formatted(next, kind));
     }
     files.flush();
     if (loader != null) {
       loader.finish();
-      close();
+      closeLoader();
     } else if (!first.isEmpty()) {
-      engine.write(first);
+      requireNonNull(engine).write(first);
+    }
+    if (next == BulkImage.ENGINE_FILE) {
+      close();
+      files = new FileCopies(engines.replaceFiles(directory), sizes);
     }
     kind = next;
     lastKey = null;
@@ -104,29 +139,52 @@ final class BulkReader implements AutoCloseable {
     first.put(family, key.compact(), value.compact());
     bytes += key.length() + value.length();
     if (bytes >= loadedBytes) {
-      loader = engine.load(family);
+      loader = requireNonNull(engine).load(family);
       for (var entry : first.changes()) {
         loader.add(entry.key(), requireNonNull(entry.value()));
       }
     }
   }
 
-  /// Makes the state durable.
+  /// Makes the state durable, and hands over its engine.
   ///
   /// @throws MalformedException if pieces are missing
-  Durable finish() throws MalformedException {
-    if (at == null || !chain.hasEnded() || !at.equals(Meta.applied(engine))) {
+  Engine finish() throws MalformedException {
+    if (at == null || !chain.hasEnded() || !at.equals(Meta.applied(opened()))) {
       throw new MalformedException("image is incomplete");
     }
-    engine.sync();
-    return at;
+    var filled = opened();
+    filled.sync();
+    engine = null;
+    return filled;
+  }
+
+  /// Damage in files that have just arrived is the sender's fault, so it must not stop this node.
+  private Engine opened() throws MalformedException {
+    try {
+      engine = engine == null ? engines.open(directory) : engine;
+      return engine;
+    } catch (EngineException e) {
+      if (e.isDamage()) {
+        throw new MalformedException("image has damaged files: " + e.getMessage());
+      }
+      throw e;
+    }
+  }
+
+  private void closeLoader() {
+    if (loader != null) {
+      loader.close();
+      loader = null;
+    }
   }
 
   @Override
   public void close() {
-    if (loader != null) {
-      loader.close();
-      loader = null;
+    closeLoader();
+    if (engine != null) {
+      engine.close();
+      engine = null;
     }
   }
 }

@@ -29,6 +29,7 @@ import io.quorate.store.storage.mvcc.Keys;
 import io.quorate.store.storage.mvcc.Meta;
 import io.quorate.store.storage.mvcc.MetaKey;
 import io.quorate.store.storage.mvcc.Version;
+import io.quorate.store.storage.spans.SpanCopy;
 import io.quorate.store.storage.values.PointerCache;
 import io.quorate.store.storage.values.ValueLog;
 import org.jspecify.annotations.Nullable;
@@ -49,6 +50,8 @@ public final class StoreInstallation implements Installation, ImageReader.Sink {
 
   /// Takes all pieces if the image is in bulk.
   private @Nullable BulkReader bulk;
+
+  private final SpanCopy.Reader spans = new SpanCopy.Reader();
 
   private Memtable changes = new Memtable();
   private long countedBytes;
@@ -78,21 +81,17 @@ public final class StoreInstallation implements Installation, ImageReader.Sink {
 
   private Engine engine() {
     if (engine == null) {
-      engine = ValueLog.open(openEmpty(), valueFiles, pointers);
+      engines.delete(directory);
+      engine = ValueLog.open(engines.open(directory), valueFiles, pointers);
     }
     return engine;
   }
 
-  private Engine openEmpty() {
-    engines.delete(directory);
-    return engines.open(directory);
-  }
-
   @Override
   public void add(Bytes piece) throws MalformedException {
-    if (engine == null && !pieces.hasBegun() && BulkReader.reads(piece)) {
-      engine = openEmpty();
-      bulk = new BulkReader(engine, valueFiles);
+    if (bulk == null && engine == null && !pieces.hasBegun() && BulkReader.reads(piece)) {
+      engines.delete(directory);
+      bulk = new BulkReader(engines, directory, valueFiles, spans);
     }
     if (bulk == null) {
       addChanges(piece);
@@ -168,9 +167,8 @@ public final class StoreInstallation implements Installation, ImageReader.Sink {
   @Override
   public Durable finish() throws MalformedException {
     if (bulk != null) {
-      var at = bulk.finish();
-      engine = ValueLog.open(engine(), valueFiles, pointers);
-      return at;
+      engine = ValueLog.open(bulk.finish(), valueFiles, pointers);
+      return Meta.applied(engine);
     }
     var head = pieces.end();
     var batch = new Batch();
@@ -252,6 +250,11 @@ public final class StoreInstallation implements Installation, ImageReader.Sink {
     Meta.putPurgeProgress(batch, Meta.PurgeProgress.upTo(head.revisions().compacted()));
     engine().write(batch);
     engine().sync();
+  }
+
+  /// The spans that the image has brought.
+  public SpanCopy.Reader spans() {
+    return spans;
   }
 
   /// Hands over the filled engine. The caller has to release it.

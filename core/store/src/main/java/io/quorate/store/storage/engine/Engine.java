@@ -52,6 +52,14 @@ public interface Engine extends EngineView, AutoCloseable {
   /// A view of the current state, fixed until it is closed.
   Snapshot snapshot();
 
+  /// Makes the current state durable, and keeps the engine's own files with that state. Only the
+  /// thread that writes may call it.
+  ///
+  /// @return null if the engine has no files to itself, or cannot keep them
+  default @Nullable Export export() {
+    return null;
+  }
+
   /// Makes everything written so far durable, in all families at once: a crash never leaves them in
   /// different states.
   void sync();
@@ -132,6 +140,22 @@ public interface Engine extends EngineView, AutoCloseable {
     void finish();
 
     /// Drops the entries that are not in the engine yet.
+    @Override
+    void close();
+  }
+
+  /// The engine's own files at one moment, without the files of its [Folder]. Another engine takes
+  /// them through [Engines#replaceFiles]. Any one thread at a time may use it.
+  interface Export extends AutoCloseable {
+    /// The next bytes of a file.
+    record Part(String name, Bytes bytes) {}
+
+    /// Reads at most this many bytes of the files, in the order of their names.
+    ///
+    /// @return null after the last file
+    /// @throws EngineException if the file is damaged
+    @Nullable Part next(int bytes);
+
     @Override
     void close();
   }

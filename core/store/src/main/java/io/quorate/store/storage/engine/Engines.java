@@ -13,6 +13,11 @@ public interface Engines {
   /// directory.
   void delete(String directory);
 
+  /// Deletes the own files of a closed engine, and keeps the files of its [Engine#folder].
+  ///
+  /// @return where to write the files of an [Engine.Export]. The engine then opens with their state
+  Folder replaceFiles(String directory);
+
   /// All directories, in order.
   List<String> list();
 }

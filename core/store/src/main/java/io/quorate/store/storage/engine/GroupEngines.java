@@ -133,6 +133,12 @@ public final class GroupEngines {
       remove(prefix, after(prefix));
     }
 
+    /// The files hold the keys of many groups, so no replica of such a group exports any.
+    @Override
+    public Folder replaceFiles(String directory) {
+      throw new EngineException("group %s has no files of its own".formatted(group));
+    }
+
     @Override
     public List<String> list() {
       var all = new ArrayList<String>();

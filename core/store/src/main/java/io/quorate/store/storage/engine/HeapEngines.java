@@ -1,5 +1,7 @@
 package io.quorate.store.storage.engine;
 
+import static java.util.Objects.requireNonNull;
+
 import io.quorate.base.Bytes;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -118,6 +120,9 @@ public final class HeapEngines implements Engines {
     volatile @Nullable HeapEngine user;
     final HeapFolder folder;
 
+    /// The files of an export, until the engine is opened.
+    @Nullable HeapFolder imported;
+
     Slot(Medium medium) {
       folder = new HeapFolder(medium);
     }
@@ -141,6 +146,10 @@ public final class HeapEngines implements Engines {
     if (crashed != null) {
       slot.durable = crashed.found();
     }
+    if (slot.imported != null) {
+      slot.durable = State.EMPTY.with(HeapExport.entriesOf(slot.imported));
+      slot.imported = null;
+    }
     var engine = new HeapEngine(medium, slot);
     slot.user = engine;
     return engine;
@@ -150,6 +159,15 @@ public final class HeapEngines implements Engines {
   public synchronized void delete(String directory) {
     medium.onWrite("delete " + directory);
     slots.remove(directory);
+  }
+
+  @Override
+  public synchronized Folder replaceFiles(String directory) {
+    medium.onWrite("delete the files of " + directory);
+    var slot = requireNonNull(slots.get(directory));
+    slot.durable = State.EMPTY;
+    slot.imported = new HeapFolder(medium);
+    return slot.imported;
   }
 
   @Override
@@ -163,6 +181,7 @@ public final class HeapEngines implements Engines {
     for (var slot : slots.values()) {
       var user = slot.user;
       bytes += (user == null ? slot.durable : user.state).bytes() + slot.folder.bytes();
+      bytes += slot.imported == null ? 0 : slot.imported.bytes();
     }
     return bytes;
   }
@@ -285,6 +304,12 @@ public final class HeapEngines implements Engines {
     public HeapSnapshot snapshot() {
       requireInUse();
       return new HeapSnapshot(medium, state);
+    }
+
+    @Override
+    public Export export() {
+      sync();
+      return new HeapExport(medium, this);
     }
 
     @Override

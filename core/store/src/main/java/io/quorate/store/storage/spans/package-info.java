@@ -12,7 +12,7 @@
 ///
 /// The tree is derived from the engine and never stored. It changes only the cost of a read, so
 /// replicas need not agree on it. [Spans] keeps it current, and [SpanScanner] builds it in the
-/// background after a start.
+/// background after a start. An image brings the tree of its sender: see [SpanCopy].
 @NullMarked
 package io.quorate.store.storage.spans;
 

@@ -4,8 +4,10 @@ import io.quorate.base.Bytes;
 import io.quorate.base.MalformedException;
 import io.quorate.base.WireWriter;
 import io.quorate.store.storage.engine.Folder;
+import java.util.Set;
+import java.util.TreeSet;
 
-/// Writes the files of a [StoredState] to an empty folder.
+/// Writes the files of an image to an empty folder, one after another.
 public final class FileCopies {
   /// Bytes are collected up to the size of this many appends, because each write needs an fsync.
   private static final int APPENDS = 8;
@@ -13,7 +15,8 @@ public final class FileCopies {
   private final Folder folder;
   private final long writeBytes;
   private final WireWriter collected = new WireWriter();
-  private long file;
+  private final Set<String> begun = new TreeSet<>();
+  private String file = "";
   private long position;
 
   public FileCopies(Folder folder, ValueLog.Sizes sizes) {
@@ -21,15 +24,21 @@ public final class FileCopies {
     this.writeBytes = (long) APPENDS * sizes.appendBytes();
   }
 
+  /// Adds the next bytes of a file of a [StoredState].
+  public void add(long number, Bytes bytes) throws MalformedException {
+    add(ValueFiles.nameOf(number), bytes);
+  }
+
   /// Adds the next bytes of a file.
   ///
-  /// @throws MalformedException if a later file has begun
-  public void add(long number, Bytes bytes) throws MalformedException {
-    if (number < file) {
-      throw new MalformedException("image has file %s after file %s".formatted(number, file));
-    } else if (number > file) {
+  /// @throws MalformedException if another file has begun since its last bytes
+  public void add(String name, Bytes bytes) throws MalformedException {
+    if (!name.equals(file)) {
+      if (!begun.add(name)) {
+        throw new MalformedException("image has file %s again after %s".formatted(name, file));
+      }
       flush();
-      file = number;
+      file = name;
       position = 0;
     }
     collected.raw(bytes);
@@ -42,7 +51,7 @@ public final class FileCopies {
   public void flush() {
     if (collected.length() > 0) {
       var bytes = Bytes.of(collected.array(), 0, collected.length());
-      folder.append(ValueFiles.nameOf(file), position, bytes);
+      folder.append(file, position, bytes);
       position += bytes.length();
       collected.clear();
     }

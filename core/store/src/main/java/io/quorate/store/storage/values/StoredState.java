@@ -78,11 +78,16 @@ public final class StoredState {
     return bytes;
   }
 
+  /// Whether all records that were read are intact, so that no entry needs a [#check].
+  public boolean isIntact() {
+    return intactUpTo.isEmpty();
+  }
+
   /// Checks the value of an entry of `REV`, after all files were read.
   ///
   /// @throws io.quorate.store.storage.engine.EngineException if it is damaged
   public void check(Bytes key, Bytes stored) {
-    var pointer = intactUpTo.isEmpty() ? null : Pointer.in(stored);
+    var pointer = isIntact() ? null : Pointer.in(stored);
     if (pointer != null
         && pointer.position() >= intactUpTo.getOrDefault(pointer.file(), Long.MAX_VALUE)) {
       pointer.read(key, folder);

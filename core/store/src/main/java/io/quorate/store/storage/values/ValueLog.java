@@ -286,6 +286,11 @@ public final class ValueLog extends ValueView implements Engine {
   }
 
   @Override
+  public @Nullable Export export() {
+    return engine.export();
+  }
+
+  @Override
   public void sync() {
     engine.sync();
     sweptBytes = 0;

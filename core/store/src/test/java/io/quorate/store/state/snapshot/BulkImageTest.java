@@ -11,6 +11,7 @@ import io.quorate.store.storage.engine.Engines;
 import io.quorate.store.storage.engine.Folder;
 import io.quorate.store.storage.engine.GroupEngines;
 import io.quorate.store.storage.engine.HeapEngines;
+import io.quorate.store.storage.mvcc.Keys;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -95,6 +96,113 @@ class BulkImageTest {
     assertThat(other.store.digest()).isEqualTo(store.store.digest());
     assertThat(contents(other.engines.open("2").folder()))
         .anyMatch(file -> file.toUtf8().endsWith("torn bytes of a record"));
+  }
+
+  private static boolean has(List<Bytes> pieces, int kind) {
+    return pieces.stream()
+        .skip(1)
+        .anyMatch(piece -> piece.length() > PieceChain.HEAD && piece.at(PieceChain.HEAD) == kind);
+  }
+
+  @Test
+  void engineFilesArriveInPlaceOfEntries() throws Exception {
+    var pieces = store.imageForReplica(PIECE);
+    var other = new StoreHarness();
+    other.install(pieces, "2");
+    other.crash("2");
+
+    assertThat(has(pieces, BulkImage.ENGINE_FILE)).isTrue();
+    assertThat(has(pieces, BulkImage.FIRST_FAMILY)).isFalse();
+    assertThat(other.store.digest()).isEqualTo(store.store.digest());
+  }
+
+  @Test
+  void earlierVersionsGetNeitherEngineFilesNorSpans() {
+    var pieces =
+        filled(new HeapEngines(), FeatureLevel.ENGINE_FILES.number() - 1).imageForReplica(1);
+    assertThat(has(pieces, BulkImage.ENGINE_FILE)).isFalse();
+    assertThat(has(pieces, BulkImage.SPAN)).isFalse();
+    assertThat(has(store.imageForReplica(1), BulkImage.SPAN)).isTrue();
+  }
+
+  @Test
+  void senderWithoutRoomKeepsNoFiles() {
+    store.hasRoom = false;
+    assertThat(has(store.imageForReplica(PIECE), BulkImage.ENGINE_FILE)).isFalse();
+  }
+
+  /// A receiver with a full disk waits for just such an image.
+  @Test
+  void filesWithManyDeadEntriesAreNotSent() {
+    store.delete("k1", "k6");
+    store.compact(store.put("last", "value").revision());
+    store.settle();
+    store.flush();
+    assertThat(has(store.imageForReplica(PIECE), BulkImage.ENGINE_FILE)).isFalse();
+  }
+
+  private static final class CountedReads implements HeapEngines.Medium {
+    int reads;
+
+    @Override
+    public void onRead() {
+      reads++;
+    }
+
+    @Override
+    public void onWrite(String what) {}
+
+    @Override
+    public int batchesFound(int written) {
+      return 0;
+    }
+  }
+
+  /// The storage worker, which would scan the spans, does not run before the count.
+  @Test
+  void firstCountOfTheReceiverNeedsNoScan() throws Exception {
+    var medium = new CountedReads();
+    var other = new StoreHarness(new HeapEngines(medium), ImageTest.SMALL);
+    store.settle();
+    var installation = other.store.install("2");
+    for (var piece : store.imageForReplica(PIECE)) {
+      installation.add(piece);
+    }
+    installation.finish();
+    var filled = ((StoreInstallation) installation).take().engine();
+    var spans = ((StoreInstallation) installation).spans().toSpans(store.store.revision());
+    var keys = spans.view(filled).keys();
+    medium.reads = 0;
+
+    assertThat(keys.count(StoreHarness.parsed(StoreHarness.rangeOf("k", "l")).keys(), Keys.NEWEST))
+        .isEqualTo(60);
+    assertThat(medium.reads).isLessThan(20);
+  }
+
+  @Test
+  void crashAmongEngineFilesLeavesTheOldStateAndNoRemains() throws Exception {
+    var pieces = store.imageForReplica(PIECE);
+    for (int writes = 0; ; writes++) {
+      var medium = new Crashing();
+      var old = new StoreHarness(new HeapEngines(medium), ImageTest.SMALL);
+      old.put("old", "state");
+      old.flush();
+      medium.writesLeft = writes;
+      try {
+        var installation = old.store.install("2");
+        for (var piece : pieces) {
+          installation.add(piece);
+        }
+        installation.finish();
+        assertThat(writes).isGreaterThan(15);
+        return;
+      } catch (CrashException e) {
+        old.crash("1");
+        old.store.deleteRemains();
+        assertThat(old.all(0)).containsExactly("old=state");
+        assertThat(old.engines.list()).containsExactly("1");
+      }
+    }
   }
 
   private static final class CrashException extends RuntimeException {
