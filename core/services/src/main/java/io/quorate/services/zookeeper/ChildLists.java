@@ -2,70 +2,151 @@ package io.quorate.services.zookeeper;
 
 import io.quorate.base.Bytes;
 import io.quorate.store.zookeeper.ChildList;
+import io.quorate.store.zookeeper.TreeChange;
 import io.quorate.store.zookeeper.TreeRead;
 import io.quorate.store.zookeeper.wire.Operation;
 import io.quorate.store.zookeeper.wire.Packet;
+import java.util.ArrayDeque;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
-/// The lists of children that a tree has read last. With them, the loop answers a repeated list
-/// without the storage engine. A list may be outdated, so each read compares its `pzxid`.
+/// The lists of children that a tree has read last. With them, the loop answers a list without the
+/// storage engine.
+///
+/// Locks and elections read a list right after they have changed it. So the changes to a list are
+/// collected, and merged into it when it is asked for. A list may still be outdated, so each read
+/// compares its `pzxid`.
 final class ChildLists {
   private static final int MAX_BYTES = 1 << 20;
   private static final int MAX_LIST_BYTES = MAX_BYTES / 8;
 
-  /// The estimated heap use of a list, without its bytes.
-  private static final int LIST_OVERHEAD = 200;
+  /// A list is dropped if it gets this many changes and no read.
+  private static final int MAX_CHANGES = 256;
+
+  /// The estimated heap use of a list, or of a changed name, without its bytes.
+  private static final int OVERHEAD = 200;
+
+  /// What is known about the children of one parent.
+  private static final class Known {
+    /// Null until a scan has ended. Changes are collected meanwhile, because the scan may miss
+    /// them.
+    @Nullable ChildList list;
+
+    final ArrayDeque<TreeChange.Children> changes = new ArrayDeque<>(1);
+    long changeBytes;
+
+    /// What this counts in the size of all lists.
+    long bytes;
+
+    /// Brings the list up to date, or drops it if a change is missing.
+    void mergeChanges() {
+      var old = list;
+      if (old == null || changes.isEmpty()) {
+        return;
+      }
+      var names = new TreeMap<Bytes, Boolean>();
+      long pzxid = old.pzxid();
+      for (var change : changes) {
+        if (change.pzxid() <= old.pzxid()) {
+          continue; // the scan has seen it
+        } else if (change.pzxidBefore() != pzxid) {
+          list = null;
+          return;
+        }
+        names.putAll(change.names());
+        pzxid = change.pzxid();
+      }
+      list = old.with(names, pzxid);
+      changes.clear();
+      changeBytes = 0;
+    }
+  }
 
   /// By the path of their parent, the least recently used first.
-  private final LinkedHashMap<Bytes, ChildList> lists = new LinkedHashMap<>(16, 0.75f, true);
+  private final LinkedHashMap<Bytes, Known> lists = new LinkedHashMap<>(16, 0.75f, true);
 
   private long bytes;
 
-  /// Those that the requests ask for. A worker may read the result.
+  /// The known lists that the requests ask for. A worker may read the result.
   Map<Bytes, ChildList> askedFor(List<Packet> packets) {
     var found = new TreeMap<Bytes, ChildList>();
     for (var packet : packets) {
       if (packet.operation() instanceof Operation.GetChildren get) {
-        var list = lists.get(get.path());
-        if (list != null) {
-          found.put(list.parent(), list);
+        var known = knownOf(get.path());
+        known.mergeChanges();
+        if (known.list != null) {
+          found.put(get.path(), known.list);
         }
+        resize(get.path(), known);
       }
     }
     return found;
   }
 
+  private Known knownOf(Bytes parent) {
+    var known = lists.get(parent);
+    if (known == null) {
+      known = new Known();
+      lists.put(parent.compact(), known);
+    }
+    return known;
+  }
+
   void learnFrom(TreeRead.Result result) {
-    if (result.outdated() != null) {
-      remove(result.outdated());
+    var outdated = result.outdated();
+    if (outdated != null) {
+      var known = knownOf(outdated.parent());
+      known.mergeChanges();
+      if (known.list != null && known.list.pzxid() == outdated.pzxid()) {
+        known.list = null;
+      }
+      resize(outdated.parent(), known);
     }
     result.scanned().forEach(this::add);
   }
 
   private void add(ChildList list) {
-    remove(list.parent());
-    if (sizeOf(list) <= MAX_LIST_BYTES) {
-      var copy = new ChildList(list.parent().compact(), list.pzxid(), list.names());
-      lists.put(copy.parent(), copy);
-      bytes += sizeOf(copy);
+    var known = knownOf(list.parent());
+    if (known.list == null || known.list.pzxid() <= list.pzxid()) {
+      known.list = new ChildList(list.parent().compact(), list.pzxid(), list.names());
+    }
+    resize(list.parent(), known);
+  }
+
+  /// The names are copied, because they are parts of a larger command.
+  void onChange(TreeChange.Children change) {
+    var known = lists.get(change.parent());
+    if (known != null) {
+      var names = new TreeMap<Bytes, Boolean>();
+      change
+          .names()
+          .forEach((name, exists) -> {
+            names.put(name.compact(), exists);
+            known.changeBytes += OVERHEAD + name.length();
+          });
+      known.changes.add(
+          new TreeChange.Children(Bytes.EMPTY, change.pzxidBefore(), change.pzxid(), names));
+      resize(change.parent(), known);
+    }
+  }
+
+  /// Counts the new size of an entry, and drops entries that are too large or too many.
+  private void resize(Bytes parent, Known known) {
+    long listBytes =
+        OVERHEAD + parent.length() + (known.list == null ? 0L : known.list.names().length());
+    bytes += listBytes + known.changeBytes - known.bytes;
+    known.bytes = listBytes + known.changeBytes;
+    if (Math.max(listBytes, known.changeBytes) > MAX_LIST_BYTES
+        || known.changes.size() > MAX_CHANGES) {
+      lists.remove(parent);
+      bytes -= known.bytes;
     }
     while (bytes > MAX_BYTES) {
-      remove(lists.firstEntry().getKey());
+      bytes -= lists.pollFirstEntry().getValue().bytes;
     }
-  }
-
-  private void remove(Bytes parent) {
-    var list = lists.remove(parent);
-    if (list != null) {
-      bytes -= sizeOf(list);
-    }
-  }
-
-  private static long sizeOf(ChildList list) {
-    return (long) LIST_OVERHEAD + list.parent().length() + list.names().length();
   }
 
   void clear() {

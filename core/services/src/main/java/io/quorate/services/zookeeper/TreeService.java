@@ -171,6 +171,7 @@ public final class TreeService {
         largeZnodes.onEvent(event);
         watches.onEvent(event);
       }
+      case TreeChange.Children children -> childLists.onChange(children);
       case TreeChange.Reconnection(long session, long number) ->
           connectionsOf(session).forEach(each -> each.onReconnection(number));
       case TreeChange.SessionEnd(long session) ->

@@ -1,8 +1,41 @@
 package io.quorate.store.zookeeper;
 
 import io.quorate.base.Bytes;
+import io.quorate.base.WireWriter;
+import io.quorate.store.zookeeper.wire.Jute;
+import java.util.ArrayDeque;
+import java.util.SortedMap;
 
 /// The children of a znode. The list holds in each state in which the znode has this `pzxid`.
 ///
-/// @param names as a reply has them
-public record ChildList(Bytes parent, long pzxid, Bytes names) {}
+/// @param names as a reply has them, in the order of their bytes
+public record ChildList(Bytes parent, long pzxid, Bytes names) {
+  /// The list after some children were created or deleted.
+  ///
+  /// @param changed for each of them, whether it exists now
+  public ChildList with(SortedMap<Bytes, Boolean> changed, long newPzxid) {
+    var out = new WireWriter(names.length() + 64);
+    var unmerged = new ArrayDeque<>(changed.entrySet());
+    int count = 0;
+    out.u32(0);
+    var rest = names.from(Integer.BYTES);
+    while (!rest.isEmpty() || !unmerged.isEmpty()) {
+      var name = rest.isEmpty() ? null : rest.slice(Integer.BYTES, rest.asByteBuffer().getInt());
+      var change = unmerged.peekFirst();
+      int order = name == null ? 1 : change == null ? -1 : name.compareTo(change.getKey());
+      if (name != null && order <= 0) {
+        rest = rest.from(Integer.BYTES + name.length());
+      }
+      if (order >= 0) {
+        var merged = unmerged.removeFirst();
+        name = merged.getValue() ? merged.getKey() : null;
+      }
+      if (name != null) {
+        Jute.write(name, out);
+        count++;
+      }
+    }
+    out.u32At(0, count);
+    return new ChildList(parent, newPzxid, out.toBytes());
+  }
+}

@@ -7,6 +7,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -21,6 +22,7 @@ final class Draft extends TreeView {
   private final Map<Bytes, @Nullable Put> changed = new LinkedHashMap<>();
 
   private final List<TreeChange> changes = new ArrayList<>();
+  private final Map<Bytes, TreeChange.Children> childrenByParent = new TreeMap<>();
 
   Draft(KvWrites writes) {
     super(writes.keys());
@@ -101,6 +103,11 @@ final class Draft extends TreeView {
     var path = ZnodePaths.parent(child);
     putStat(path, parent.with(after));
     report(EventType.CHILDREN_CHANGED, path, parent);
+    childrenByParent
+        .computeIfAbsent(
+            path, _ -> new TreeChange.Children(path, before.pzxid(), zxid(), new TreeMap<>()))
+        .names()
+        .put(child.from(ZnodePaths.lastSlash(child) + 1), count > 0);
   }
 
   void report(EventType type, Bytes path, Znode znode) {
@@ -121,6 +128,7 @@ final class Draft extends TreeView {
             write.set(key, put.value, put.lease);
           }
         }));
+    childrenByParent.values().forEach(observer);
     changes.forEach(observer);
   }
 }

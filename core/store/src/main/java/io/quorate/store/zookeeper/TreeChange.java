@@ -3,6 +3,7 @@ package io.quorate.store.zookeeper;
 import io.quorate.base.Bytes;
 import io.quorate.store.zookeeper.wire.Acl;
 import io.quorate.store.zookeeper.wire.EventType;
+import java.util.SortedMap;
 import java.util.function.Consumer;
 
 /// What a command has done in a tree. The changed keys would not tell: they hide a znode that one
@@ -11,6 +12,13 @@ public sealed interface TreeChange {
   /// @param acl the ACL of the znode. A watcher needs its permission to read
   /// @param dataBytes the size of the znode's data
   record Event(long zxid, EventType type, Bytes path, Acl acl, int dataBytes)
+      implements TreeChange {}
+
+  /// All changes of one revision to the children of a znode.
+  ///
+  /// @param pzxidBefore the parent's `pzxid` before the first of them
+  /// @param names for each child that was created or deleted, whether it exists now
+  record Children(Bytes parent, long pzxidBefore, long pzxid, SortedMap<Bytes, Boolean> names)
       implements TreeChange {}
 
   /// A session has got a new connection, which has this number.

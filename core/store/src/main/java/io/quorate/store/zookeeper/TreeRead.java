@@ -47,7 +47,7 @@ public record TreeRead(
   /// @param frames the replies, and the events that `setWatches` has fired
   /// @param watches begin at the revision
   /// @param scanned the lists of children that were read from the state
-  /// @param outdated the parent of a known list that has changed. Its request has no reply yet
+  /// @param outdated a known list that has changed. Its request has no reply yet
   public record Result(
       long revision,
       int answered,
@@ -56,7 +56,7 @@ public record TreeRead(
       List<Watch> watches,
       List<ChildList> scanned,
       List<LargeReply> large,
-      @Nullable Bytes outdated) {}
+      @Nullable ChildList outdated) {}
 
   @Override
   public @Nullable List<Bytes> keys() {

@@ -32,7 +32,7 @@ final class ZnodeReads {
 
   private final List<ChildList> scanned = new ArrayList<>();
   private final List<TreeRead.LargeReply> large = new ArrayList<>();
-  private @Nullable Bytes outdated;
+  private @Nullable ChildList outdated;
 
   /// Where the current reply begins.
   private int frame;
@@ -46,11 +46,14 @@ final class ZnodeReads {
   TreeRead.Result answer() {
     long zxid = read.lastZxid();
     int answered = 0;
+    // A read that names its keys may run on the loop.
+    boolean mayScan = read.known().isEmpty() || read.keys() == null;
     while (answered < read.packets().size() && out.length() < read.stepBytes()) {
       var packet = read.packets().get(answered);
-      if (packet.operation() instanceof Operation.GetChildren get && isOutdated(get.path())) {
-        // This may be the loop, which must not scan.
-        outdated = get.path();
+      if (packet.operation() instanceof Operation.GetChildren get
+          && !mayScan
+          && isOutdated(get.path())) {
+        outdated = read.known().get(get.path());
         break;
       }
       answered++;

@@ -148,7 +148,7 @@ class TreeStoreTest {
     write(create("/a/y", 0));
     var afterChange = list(known).getFirst();
     assertThat(afterChange.answered()).isZero();
-    assertThat(afterChange.outdated()).isEqualTo(scanned.parent());
+    assertThat(afterChange.outdated().parent()).isEqualTo(scanned.parent());
   }
 
   @Test
@@ -275,7 +275,10 @@ class TreeStoreTest {
     assertThat(harness.store.leases().ttls()).isEmpty();
     assertThat(stat("/a").children())
         .isEqualTo(new Znode.Children(before + 1, TreeSession.MAX_EPHEMERALS, 0));
-    assertThat(changes).hasSize(1 + 2 * TreeSession.MAX_EPHEMERALS);
+    assertThat(changes).hasSize(2 + 2 * TreeSession.MAX_EPHEMERALS);
+    assertThat(((TreeChange.Children) changes.getFirst()).names())
+        .hasSize(TreeSession.MAX_EPHEMERALS)
+        .doesNotContainValue(true);
   }
 
   @Test
