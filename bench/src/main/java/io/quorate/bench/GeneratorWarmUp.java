@@ -32,7 +32,7 @@ final class GeneratorWarmUp {
 
   private GeneratorWarmUp(Options options) {
     this.options = options;
-    hasObjects = options.scenes.contains(Scene.OBJECTS);
+    hasObjects = options.scenes.contains(Scene.OBJECTS) || options.scenes.contains(Scene.LIGHT);
     hasClients = options.scenes.contains(Scene.CLIENTS);
     hasTrees = options.scenes.contains(Scene.TREES);
     load = Collections.min(List.of(MAX_LOAD, options.warmUp().multipliedBy(2)));

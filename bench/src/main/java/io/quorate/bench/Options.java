@@ -42,11 +42,12 @@ final class Options {
       paramLabel = "SCENE",
       split = ",",
       description =
-          "Comma-separated scenes, of ${COMPLETION-CANDIDATES} (default: all but small,"
+          "Comma-separated scenes, of ${COMPLETION-CANDIDATES} (default: all but light, small,"
               + " neighbours, owners, bulk and regions).")
   Set<Scene> scenes =
       EnumSet.complementOf(
-          EnumSet.of(Scene.SMALL, Scene.NEIGHBOURS, Scene.OWNERS, Scene.BULK, Scene.REGIONS));
+          EnumSet.of(
+              Scene.LIGHT, Scene.SMALL, Scene.NEIGHBOURS, Scene.OWNERS, Scene.BULK, Scene.REGIONS));
 
   @Option(
       names = "--once",

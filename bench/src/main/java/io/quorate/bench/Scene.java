@@ -12,6 +12,9 @@ enum Scene {
   TREES,
   /// The CPU time on the node loop, without and with client loops. Only Quorate has them.
   LOOPS,
+  /// Two minutes of 50 puts per second on a new cluster: latency, CPU time and memory.
+  LIGHT,
+
   /// Three rows of [#LOAD], in less time.
   SMALL,
   /// Every kind of request, through leader and follower.

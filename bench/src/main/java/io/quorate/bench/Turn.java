@@ -10,6 +10,7 @@ import io.quorate.bench.report.Column;
 import io.quorate.bench.report.Table;
 import io.quorate.bench.scenes.Bulk;
 import io.quorate.bench.scenes.GroupLoad;
+import io.quorate.bench.scenes.LightLoad;
 import io.quorate.bench.scenes.Locks;
 import io.quorate.bench.scenes.LoopCost;
 import io.quorate.bench.scenes.ManyOwners;
@@ -96,6 +97,12 @@ final class Turn {
     if (scenes.contains(Scene.LOOPS) && system == Product.QUORATE) {
       loops();
     }
+    if (scenes.contains(Scene.LIGHT)) {
+      try (var contender = newCluster()) {
+        LightLoad.measure(
+            contender, table.in(Column.FIRST), Duration.ofSeconds(options.secondsOr(120)));
+      }
+    }
     if (scenes.contains(Scene.SMALL)) {
       try (var contender = newCluster()) {
         smallRequests(contender, table.in(Column.WARM)).small();
@@ -148,7 +155,7 @@ final class Turn {
     if (scenes.contains(Scene.SECURITY) && system != Product.BASELINE) {
       security();
     }
-    if (scenes.contains(Scene.NEIGHBOURS) && system != Product.BASELINE) {
+    if (scenes.contains(Scene.NEIGHBOURS)) {
       try (var contender = new Contender(system, options.withoutQuota(system), DATA)) {
         new Neighbours(contender, table, options.rows)
             .measure(options.warmUp(), Duration.ofSeconds(options.secondsOr(10)));
@@ -248,11 +255,17 @@ final class Turn {
         new MemberChanges(contender, table, warmUp, rowSeconds).replacement(megabytes);
       }
     }
+    program.add(Bulk.TXN_FLAG);
     int keys = options.bulkKeys() / 2;
     if (options.selectsAny(List.of(MemberChanges.smallReplacementName(keys)))) {
-      program.add(Bulk.TXN_FLAG);
       try (var contender = new Contender(system, program, DATA)) {
         new MemberChanges(contender, table, 1, rowSeconds).replacementWithSmallKeys(keys);
+      }
+    }
+    int values = options.bulkKeys() / 100 * 8;
+    if (options.selectsAny(List.of(MemberChanges.mediumReplacementName(values)))) {
+      try (var contender = new Contender(system, program, DATA)) {
+        new MemberChanges(contender, table, 1, rowSeconds).replacementWithMediumValues(values);
       }
     }
   }

@@ -13,6 +13,9 @@ public final class Rows {
   /// Ends the names of the rows with the CPU time of all nodes.
   static final String CPU = ": CPU \u00b5s each";
 
+  /// More major page faults than this may have slowed a row.
+  private static final long MAX_FAULTS = 100;
+
   /// What a row shows of a result. The label ends the row's name.
   public enum Unit {
     RATE("per second"),
@@ -67,11 +70,17 @@ public final class Rows {
     if (!isSelected(name, units)) {
       return;
     }
-    long before = Usage.of(pids).cpuMicros();
+    var before = Usage.of(pids);
     var result = compileTime.during(measurement);
-    double used = (double) (Usage.of(pids).cpuMicros() - before);
+    var after = Usage.of(pids);
+    double used = (double) (after.cpuMicros() - before.cpuMicros());
     for (var unit : units) {
       table.report(row(name, unit), system, unit.of(result));
+    }
+    long faults = after.majorFaults() - before.majorFaults();
+    if (faults > MAX_FAULTS) {
+      System.err.printf(
+          "  the servers waited %s times for mapped pages that the kernel had evicted%n", faults);
     }
     if (result.count() > 0) {
       table.add(name + CPU, system, used / result.count());

@@ -150,7 +150,8 @@ public final class Application implements Workload {
     rows.measure(
         "an update every 20 ms",
         () -> generator.call(client, during(time), _ -> status.swap()),
-        P50);
+        P50,
+        P99);
   }
 
   /// Writes the keys even if the row is not selected, because the later rows read them.

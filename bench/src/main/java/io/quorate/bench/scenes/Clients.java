@@ -39,6 +39,7 @@ public final class Clients implements Workload {
   private enum Kind {
     CREATE("creates"),
     CHILDREN("lists of 20 children"),
+    CHANGED_CHILDREN("lists of children between a create and a delete"),
     WRITE("writes"),
     LOCAL_READ("local reads"),
     UP_TO_DATE_READ("up-to-date reads"),
@@ -60,7 +61,13 @@ public final class Clients implements Workload {
     static final Mix ZNODES =
         new Mix(
             Report.ZOOKEEPER_CLIENT,
-            List.of(Kind.CREATE, Kind.WRITE, Kind.LOCAL_READ, Kind.CHILDREN, Kind.WATCHED_WRITE));
+            List.of(
+                Kind.CREATE,
+                Kind.WRITE,
+                Kind.LOCAL_READ,
+                Kind.CHILDREN,
+                Kind.CHANGED_CHILDREN,
+                Kind.WATCHED_WRITE));
   }
 
   private final Mix mix;
@@ -80,6 +87,8 @@ public final class Clients implements Workload {
 
   /// For each watched key, the writes whose events are still to come.
   private final Map<String, Queue<CompletableFuture<String>>> awaited = new ConcurrentHashMap<>();
+
+  private long changes;
 
   /// @param time duration of a row
   Clients(List<StoreClient> clients, Duration time) {
@@ -207,11 +216,25 @@ public final class Clients implements Workload {
           client
               .children(anyOf(parents))
               .thenAccept(count -> Dataset.expect("children", CHILDREN, count));
+      case CHANGED_CHILDREN -> listChanged(client);
       case WRITE -> client.write(anyOf(keys), newValue());
       case LOCAL_READ -> client.readLocal(anyOf(keys)).thenAccept(Clients::checkLength);
       case UP_TO_DATE_READ -> client.readUpToDate(anyOf(keys)).thenAccept(Clients::checkLength);
       case WATCHED_WRITE -> watchedWrite(client, watchedKeys.get((node + 1) % clients.size()));
     };
+  }
+
+  /// The calls of a lock that is free. Other calls in flight may change the same parent.
+  private CompletableFuture<?> listChanged(StoreClient client) {
+    var parent = anyOf(parents);
+    var child = parent + "/changed" + ++changes;
+    return client
+        .create(child, newValue())
+        .thenCompose(_ -> client.children(parent))
+        .thenCompose(count -> {
+          Dataset.expect("the least children", CHILDREN + 1, Math.min(count, CHILDREN + 1));
+          return client.delete(child);
+        });
   }
 
   /// Completes once the write is answered, and the client of the next node has its event.

@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import io.grpc.Channel;
 import io.quorate.api.KVGrpc;
 import io.quorate.api.PutRequest;
+import io.quorate.api.RangeRequest;
 import io.quorate.api.RequestOp;
 import io.quorate.api.TxnRequest;
 import io.quorate.bench.load.Batches;
@@ -43,6 +44,8 @@ public final class MemberChanges {
 
   private static final int VALUE_BYTES = 10_000;
   private static final int SMALL_VALUE_BYTES = 80;
+  private static final int MEDIUM_VALUE_BYTES = 500;
+  private static final int FEW_WRITERS = 8;
   private static final Duration LIGHT_PACE = Duration.ofMillis(10);
   private static final Duration POLL = Duration.ofMillis(100);
   private static final Duration PATIENCE = Duration.ofMinutes(15);
@@ -107,6 +110,12 @@ public final class MemberChanges {
     return String.format(Locale.ROOT, "replacing a node with %,d small keys, 1 writer: ", keys);
   }
 
+  /// Starts the names of the rows of [#replacementWithMediumValues].
+  public static String mediumReplacementName(int keys) {
+    return String.format(
+        Locale.ROOT, "replacing a node with %,d medium values, %s writers: ", keys, FEW_WRITERS);
+  }
+
   /// With large values, under full load.
   public void replacement(int megabytes) throws Exception {
     fill(megabytes);
@@ -130,6 +139,14 @@ public final class MemberChanges {
     replacement(smallReplacementName(keys), leader -> new Writers(leader, 1, LIGHT_PACE));
   }
 
+  /// With values that are just too small for value files, under some load.
+  public void replacementWithMediumValues(int keys) throws Exception {
+    Bulk.fill(contender, keys, new Dataset(keys, MEDIUM_VALUE_BYTES)::putInOrder);
+    contender.awaitSync();
+    replacement(
+        mediumReplacementName(keys), leader -> new Writers(leader, FEW_WRITERS, Duration.ZERO));
+  }
+
   /// Kills a follower and deletes its data. The time runs from the first command until the empty
   /// node votes.
   private void replacement(String name, Function<Channel, Writers> load) throws Exception {
@@ -151,12 +168,25 @@ public final class MemberChanges {
       }
       var during = writers.lap();
 
+      countAllKeys(victim);
       add(name + "seconds until it votes", during.seconds());
+      add(
+          name + "seconds until it has counted all keys",
+          during.seconds() + writers.lap().seconds());
       add(name + "puts per second before", before.perSecond());
       add(name + "puts per second meanwhile", during.perSecond());
       add(name + "share of the earlier rate", during.perSecond() / before.perSecond());
       add(name + "failed puts", during.failures());
     }
+  }
+
+  /// The call waits for a connection, because the channel may remember that the node was down.
+  private void countAllKeys(int node) {
+    var zero = ByteString.copyFrom(new byte[1]);
+    var all = RangeRequest.newBuilder().setKey(zero).setRangeEnd(zero).setCountOnly(true).build();
+    var channel = contender.channel(node);
+    channel.resetConnectBackoff();
+    KVGrpc.newBlockingStub(channel).withWaitForReady().withDeadlineAfter(PATIENCE).range(all);
   }
 
   /// The values are random, so that no system can compress them.

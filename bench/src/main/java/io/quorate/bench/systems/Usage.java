@@ -11,8 +11,10 @@ import java.nio.file.Path;
 /// @param wakeUps number of voluntary context switches
 /// @param residentBytes current resident memory (RSS), in which a shared page counts for each
 ///   process
-public record Usage(long cpuMicros, long wakeUps, long residentBytes) {
+/// @param majorFaults how often a mapped page had to be read from the disk
+public record Usage(long cpuMicros, long wakeUps, long residentBytes, long majorFaults) {
   private static final long MICROS_PER_TICK = 10_000;
+  private static final int MAJOR_FAULTS = 9;
   private static final int USER_TIME = 11;
   private static final int KERNEL_TIME = 12;
 
@@ -20,12 +22,14 @@ public record Usage(long cpuMicros, long wakeUps, long residentBytes) {
     long ticks = 0;
     long wakeUps = 0;
     long resident = 0;
+    long faults = 0;
     for (long pid : pids) {
       var proc = Path.of("/proc", Long.toString(pid));
       // The fields after the process name, which is in brackets and may contain any character.
       var stat = Files.readString(proc.resolve("stat"));
       var fields = stat.substring(stat.lastIndexOf(')') + 2).split(" ", -1);
       ticks += Long.parseLong(fields[USER_TIME]) + Long.parseLong(fields[KERNEL_TIME]);
+      faults += Long.parseLong(fields[MAJOR_FAULTS]);
       resident += number(proc.resolve("status"), "VmRSS:") * 1024;
       try (var threads = Files.newDirectoryStream(proc.resolve("task"))) {
         for (var thread : threads) {
@@ -33,7 +37,7 @@ public record Usage(long cpuMicros, long wakeUps, long residentBytes) {
         }
       }
     }
-    return new Usage(ticks * MICROS_PER_TICK, wakeUps, resident);
+    return new Usage(ticks * MICROS_PER_TICK, wakeUps, resident, faults);
   }
 
   private static long wakeUps(Path thread) throws IOException {
