@@ -36,7 +36,7 @@ import picocli.CommandLine.Unmatched;
 @Command(
     name = "server",
     description = {
-      "Runs a node of a cluster until it is stopped. The flags are those of etcd.",
+      "Runs a node of a cluster until it is stopped. It takes etcd's flags.",
       "A setting can also come from an environment variable (--name from QUORATE_NAME or"
           + " ETCD_NAME) or from the YAML file of --config-file (key: name). QUORATE_NAME takes"
           + " precedence over ETCD_NAME, and flags and variables over the file. The node does not"

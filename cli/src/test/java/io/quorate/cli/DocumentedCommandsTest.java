@@ -23,7 +23,9 @@ class DocumentedCommandsTest {
   private static final Pattern COMMAND =
       Pattern.compile("(?m)(?:^ *(?:\\$ )?|`|&& |\\| )(?:\\./|bin/)?quorate ([a-z-][^`#|&;\\n]*)");
 
-  private static final Pattern CODE = Pattern.compile("(?s)```(?:sh|console)?\n.*?```|`[^`\n]+`");
+  /// Takes blocks of all languages, because the end of a skipped one would look like a start.
+  private static final Pattern CODE = Pattern.compile("(?s)```(\\w*)\n.*?```|`[^`\n]+`");
+
   private static final Pattern OPTION = Pattern.compile("--[a-z][a-z0-9-]*");
   private static final CommandLine QUORATE = Main.commandLine();
 
@@ -42,6 +44,7 @@ class DocumentedCommandsTest {
   private static Stream<String> commands(String page) {
     return CODE.matcher(page.replace("\\\n", " "))
         .results()
+        .filter(code -> code.group(1) == null || code.group(1).matches("|sh|console"))
         .flatMap(code -> COMMAND.matcher(code.group()).results())
         .map(command -> command.group(1).strip());
   }

@@ -34,7 +34,8 @@ final class ConsistencyOptions {
   @Option(
       names = "--min-revision",
       paramLabel = "REVISION",
-      description = "Wait until the node has this revision, such as that of an earlier write.")
+      description =
+          "Wait until the node has this revision, for example the revision of an earlier write.")
   long minRevision;
 
   /// Reads at this level.

@@ -34,7 +34,7 @@ import picocli.CommandLine.Parameters;
       "0:interrupted, or the reader of stdout has gone",
       "1:failed, or COMMAND lost the leadership",
       "2:wrong usage",
-      "otherwise:that of COMMAND"
+      "otherwise:the exit code of COMMAND"
     })
 public final class ElectCommand extends ClusterCommand {
   @Mixin LockLease lease = new LockLease();

@@ -31,7 +31,7 @@ import picocli.CommandLine.Parameters;
       "0:interrupted, if there is no COMMAND",
       "1:failed, the lock was lost, or not free within --wait",
       "2:wrong usage",
-      "otherwise:that of COMMAND"
+      "otherwise:the exit code of COMMAND"
     })
 public final class LockCommand extends ClusterCommand {
 

@@ -63,7 +63,7 @@ final class KeyTexts {
       return list(Stream.concat(Stream.of(key.getClass().getName()), values));
     }
     throw new IllegalArgumentException(
-        ("a %s cannot be the key of a shared cache: use texts, numbers, UUIDs, enum constants,"
+        ("a %s cannot be the key of a shared cache: use strings, numbers, UUIDs, enum constants,"
                 + " dates, or lists and records of these, for example with key = \"#product.id\"")
             .formatted(key.getClass().getName()));
   }

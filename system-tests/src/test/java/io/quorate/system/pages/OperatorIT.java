@@ -178,7 +178,7 @@ class OperatorIT {
 
     assertThat(run("root", "status").out())
         .contains("5 of 6 nodes up", "lacking a replica: default", "(zone)")
-        .containsPattern("n6 is down for \\d+ s: its replicas move in 9 min");
+        .containsPattern("n6 has been down for \\d+ s: its replicas move in 9 min");
   }
 
   private void drain(ConsolePage page) throws Exception {

@@ -60,7 +60,8 @@ public final class GroupCommand extends CommandGroup {
         names = "--protocol",
         paramLabel = "PROTOCOL",
         completionCandidates = ProtocolNames.class,
-        description = "One of ${COMPLETION-CANDIDATES} (default: that of the group default).")
+        description =
+            "One of ${COMPLETION-CANDIDATES} (default: the protocol of the group default).")
     String protocol = "";
 
     @Mixin GroupSettingOptions settings = new GroupSettingOptions();

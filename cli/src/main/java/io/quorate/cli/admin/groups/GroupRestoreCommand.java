@@ -53,7 +53,7 @@ final class GroupRestoreCommand extends ClusterCommand {
       names = "--protocol",
       paramLabel = "PROTOCOL",
       completionCandidates = ProtocolNames.class,
-      description = "One of ${COMPLETION-CANDIDATES} (default: that of the group default).")
+      description = "One of ${COMPLETION-CANDIDATES} (default: the protocol of the group default).")
   String protocol = "";
 
   @Option(
@@ -135,7 +135,7 @@ final class GroupRestoreCommand extends ClusterCommand {
     var data = source.zooKeeperData(zooKeeperLogs, output);
     data.warnings().forEach(output::note);
     output.note(
-        "Read %s znodes up to zxid 0x%s. Ephemerals are left out: %s."
+        "Read %s znodes up to zxid 0x%s. Ephemeral znodes that were left out: %s."
             .formatted(data.znodes(), Long.toHexString(data.lastZxid()), data.ephemerals()));
     return new Content(data.head(), data::readInto, data.largest());
   }

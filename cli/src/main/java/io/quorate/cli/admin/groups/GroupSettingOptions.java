@@ -72,7 +72,7 @@ public final class GroupSettingOptions {
       paramLabel = "SIZE",
       description =
           "The size from which puts are refused, such as 512MiB. \"none\" for no limit, \"default\""
-              + " for that of the nodes' flags.")
+              + " for the quota in the nodes' flags.")
   @Nullable String quota;
 
   @Option(
@@ -80,7 +80,7 @@ public final class GroupSettingOptions {
       paramLabel = "TIME|N",
       description =
           "The history to keep: a duration such as 30m, a number of hours, or a number of"
-              + " revisions. 0 for all, \"default\" for that of the nodes' flags.")
+              + " revisions. 0 for all, \"default\" for the retention in the nodes' flags.")
   @Nullable String retention;
 
   @Option(

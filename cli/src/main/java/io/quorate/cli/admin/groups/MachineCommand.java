@@ -47,7 +47,7 @@ public final class MachineCommand extends CommandGroup {
         index = "0",
         arity = "0..1",
         paramLabel = "GROUP",
-        description = "The machine's group (default: that of --group, else all groups).")
+        description = "The machine's group (default: the value of --group, else all groups).")
     String group = "";
 
     @Override

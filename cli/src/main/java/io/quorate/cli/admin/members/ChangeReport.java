@@ -42,14 +42,14 @@ public final class ChangeReport {
   static String describe(Changes.Node node, Placement all) {
     var name = MemberNames.describe(node.member());
     return switch (node.stage()) {
-      case MEMBER -> name + " has its role in all groups";
+      case MEMBER -> name + " is up to date in all its groups";
       case ADDED ->
           "%s waits for an empty node at %s"
               .formatted(name, String.join(",", node.member().peerUrls()));
       case CATCHING_UP ->
           node.isUp()
               ? "%s is catching up: %s".formatted(name, progress(node, all))
-              : name + " has joined, but does not answer";
+              : name + " has joined, but does not answer yet";
       case LEAVING -> name + " is leaving";
     };
   }

@@ -94,7 +94,9 @@ final class SnapshotSaveCommand extends ClusterCommand {
       if (others > 0 && cluster.coversAll()) {
         output.note(
             "This snapshot contains only the group default, and not the other %s. To save all, use %s."
-                .formatted(others, format == Format.ETCD ? "--group for each" : "--all-groups"));
+                .formatted(
+                    others == 1 ? "group" : others + " groups",
+                    format == Format.ETCD ? "--group for each" : "--all-groups"));
       }
       return 0;
     }
@@ -246,7 +248,7 @@ final class SnapshotSaveCommand extends ClusterCommand {
       describe(path, new Snapshot(Files.size(path), saved.sha256(), ""), object);
       output.result(
           object,
-          "saved %s znodes to %s, at zxid %s. Ephemerals are left out: %s"
+          "saved %s znodes to %s, at zxid %s. Ephemeral znodes that were left out: %s"
               .formatted(saved.znodes(), file, zxid, saved.ephemerals()));
       saved.warnings().forEach(warning -> output.note("Warning: " + warning));
     }
@@ -262,7 +264,10 @@ final class SnapshotSaveCommand extends ClusterCommand {
       if (!saved.hasAuthentication()) {
         output.note(
             "Warning: authentication is off in this file, so etcd will serve every client."
-                + " Only a snapshot of the group default takes over users and authentication.");
+                + (cluster.groupName().equals(GroupEntry.DEFAULT)
+                    ? ""
+                    : " Only a snapshot of the group default takes over users and"
+                        + " authentication."));
       }
       if (saved.omittedPermissions() > 0) {
         output.note(

@@ -42,6 +42,8 @@ import picocli.CommandLine.Option;
       "The table is about the replicas of one group, which is default unless --group names another."
           + " Only ALL DATA and DISK USED cover all groups. SIZE is that on disk; quorate group"
           + " list shows the size that the quota limits.",
+      "ROLE is the protocol's term for the replica. A leader, a follower and an acceptor are all"
+          + " voters, as quorate member list and the console call them.",
       "For root, it also shows which groups lack a replica or a quorum, which are busy, how full"
           + " each node is, and the moves of the last hour.",
       "If the cluster uses placement or zones, a map shows which groups are on which nodes. It"
@@ -77,7 +79,7 @@ public final class StatusCommand extends ClusterCommand {
   @Option(
       names = "--map",
       description =
-          "Show the map also if all is well, and short round trips too. --group shows the map as"
+          "Show the map even if all is well, and short round trips too. --group shows the map as"
               + " well.")
   boolean showsMap;
 
@@ -126,7 +128,7 @@ public final class StatusCommand extends ClusterCommand {
         }
         planLines(view).forEach(output::line);
         warningLines(view).forEach(output::note);
-        view.problems.forEach(output::note);
+        ProblemLines.of(view.problems).forEach(output::note);
       }
       return view.problems.isEmpty() ? 0 : 1;
     }
@@ -145,7 +147,7 @@ public final class StatusCommand extends ClusterCommand {
         output.table(table(view));
         planLines(view).forEach(output::line);
         warningLines(view).forEach(output::line);
-        view.problems.forEach(output::line);
+        ProblemLines.of(view.problems).forEach(output::line);
       }
       if (output.isClosed()) {
         return 0;
@@ -165,7 +167,7 @@ public final class StatusCommand extends ClusterCommand {
     }
     lines.addAll(planLines(view));
     lines.addAll(warningLines(view));
-    view.problems.forEach(each -> lines.add(hasColor ? RED + each + PLAIN : each));
+    ProblemLines.of(view.problems).forEach(each -> lines.add(hasColor ? RED + each + PLAIN : each));
     return lines;
   }
 

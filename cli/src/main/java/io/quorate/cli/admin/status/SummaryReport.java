@@ -90,7 +90,10 @@ final class SummaryReport {
   }
 
   private String describe(Changes.Node node, ClusterSummary.Node state) {
-    var since = state.downFor().isZero() ? "" : " for " + Text.duration(state.downFor());
+    var absence =
+        state.downFor().isZero()
+            ? " is down"
+            : " has been down for " + Text.duration(state.downFor());
     var then =
         state
             .deadIn()
@@ -99,8 +102,7 @@ final class SummaryReport {
                     ? ": it counts as dead, so its replicas move"
                     : ": its replicas move in " + Text.duration(left));
     return MemberNames.nameOrId(node.member())
-        + " is down"
-        + since
+        + absence
         + then.map(text ->
                 summary.withoutQuorum().isEmpty()
                     ? text

@@ -15,7 +15,7 @@ import picocli.CommandLine.Parameters;
     name = "role",
     description = {
       "Manages roles and their permissions.",
-      "A permission applies to one group: that of --group, or default."
+      "A permission applies to one group: the one that --group names, or default."
     },
     subcommands = {
       RoleCommand.Add.class,

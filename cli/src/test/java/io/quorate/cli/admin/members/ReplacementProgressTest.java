@@ -71,7 +71,7 @@ class ReplacementProgressTest {
     var groups = IntStream.range(0, 12).mapToObj(i -> new Changes.Group("g" + i, 2, "removing n2"));
     assertThat(of(groups.toList(), OTHER, OLD, added).lines())
         .containsExactly(
-            "n2 (b) has its role in all groups",
+            "n2 (b) is up to date in all its groups",
             "n2 (a) is leaving",
             "groups g0, g1, g2, g3, g4, g5, g6, g7, g8, g9 and 2 more: removing n2");
     assertThat(of(List.of(), OTHER, OLD, added).step()).isEqualTo(Step.OLD_LEAVING);

@@ -352,7 +352,7 @@ public final class Handshake {
           admission.onExclusion(from, exclusion);
           if (exclusion.cause() == Cause.RETIRED) {
             retirement.onRetired();
-          } else if (exclusion.cause() != Cause.NOT_JOINED) {
+          } else if (!precedesJoin(exclusion.cause())) {
             logRefusal(from, exclusion.reason());
           }
         }
@@ -361,6 +361,12 @@ public final class Handshake {
       logOnce("node %x sent an invalid answer: %s".formatted(from, e.getMessage()));
     }
     return false;
+  }
+
+  /// Such a refusal is part of every join. The empty successor of a replaced member first calls
+  /// with the id of that member, which it takes from its flags.
+  private boolean precedesJoin(Cause cause) {
+    return cause == Cause.NOT_JOINED || (cause == Cause.REMOVED && !node.hasBegun());
   }
 
   private void onRefusal(long from, String reason) {

@@ -1,0 +1,24 @@
+package io.quorate.cli.admin.status;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+class ProblemLinesTest {
+  @Test
+  void problemOfSeveralNodesStandsOnce() {
+    var problems =
+        List.of(
+            "a:1: knows no leader",
+            "a:1: its disk is full",
+            "cannot connect to c:3: connection refused",
+            "https://[::1]:2: knows no leader");
+
+    assertThat(ProblemLines.of(problems))
+        .containsExactly(
+            "each of a:1, https://[::1]:2: knows no leader",
+            "a:1: its disk is full",
+            "cannot connect to c:3: connection refused");
+  }
+}
