@@ -91,18 +91,23 @@ public final class ResponseRecords {
     return size;
   }
 
-  void writeTo(ProtoWriter out) {
-    done.forEach(batch -> batch.accept(out));
-    writePart(out);
+  /// Reads the remaining records, and returns what writes all of them. Call it before the buffer of
+  /// the response exists, because a short read may be aborted here.
+  Consumer<ProtoWriter> readAll() {
+    var last = readPart();
+    return out -> {
+      done.forEach(batch -> batch.accept(out));
+      last.accept(out);
+    };
   }
 
   private void endPart() {
+    var records = readPart();
     if (withValues && partSize >= LARGE * part.size()) {
-      var keyValues = keys.keyValues(part);
-      done.add(out -> keyValues.forEach(keyValue -> out.message(field, keyValue)));
+      done.add(records);
     } else {
       var encoder = new ProtoWriter((int) partSize);
-      writePart(encoder);
+      records.accept(encoder);
       var encoded = encoder.done();
       done.add(out -> out.raw(encoded));
     }
@@ -110,13 +115,13 @@ public final class ResponseRecords {
     partSize = 0;
   }
 
-  private void writePart(ProtoWriter out) {
-    if (withValues) {
-      keys.keyValues(part).forEach(keyValue -> out.message(field, keyValue));
-    } else {
-      for (var found : part) {
-        out.message(field, KeyValues.encode(found.key(), found.version(), Bytes.EMPTY));
-      }
-    }
+  private Consumer<ProtoWriter> readPart() {
+    var keyValues =
+        withValues
+            ? keys.keyValues(part)
+            : part.stream()
+                .map(found -> KeyValues.encode(found.key(), found.version(), Bytes.EMPTY))
+                .toList();
+    return out -> keyValues.forEach(keyValue -> out.message(field, keyValue));
   }
 }

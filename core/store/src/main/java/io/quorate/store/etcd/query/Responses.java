@@ -46,8 +46,9 @@ public final class Responses {
   static Bytes range(ResponseRecords records, boolean more, long count) {
     long size =
         records.size() + ProtoWriter.sizeOfNumber(more ? 1 : 0) + ProtoWriter.sizeOfNumber(count);
+    var read = records.readAll();
     var out = new ProtoWriter((int) size);
-    records.writeTo(out);
+    read.accept(out);
     out.flag(3, more);
     out.number(4, count);
     return out.done();
@@ -65,7 +66,7 @@ public final class Responses {
   public static Bytes deleteRange(long deleted, ResponseRecords previous) {
     var out = new ProtoWriter((int) (ProtoWriter.sizeOfNumber(deleted) + previous.size()));
     out.number(2, deleted);
-    previous.writeTo(out);
+    previous.readAll().accept(out);
     return out.done();
   }
 
