@@ -2,8 +2,11 @@ package io.quorate.server;
 
 import io.netty.channel.Channel;
 import io.netty.channel.EventLoopGroup;
+import io.netty.channel.IoEventLoop;
+import io.netty.channel.IoHandlerFactory;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.ServerChannel;
+import io.netty.channel.SingleThreadIoEventLoop;
 import io.netty.channel.epoll.Epoll;
 import io.netty.channel.epoll.EpollIoHandler;
 import io.netty.channel.epoll.EpollServerSocketChannel;
@@ -12,11 +15,17 @@ import io.netty.channel.nio.NioIoHandler;
 import io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.netty.channel.socket.nio.NioSocketChannel;
 import io.netty.util.concurrent.DefaultThreadFactory;
+import io.netty.util.concurrent.RejectedExecutionHandlers;
+import java.util.concurrent.Executor;
 
 /// The socket implementation: epoll where available, else NIO.
 enum Sockets {
   EPOLL(EpollSocketChannel.class, EpollServerSocketChannel.class),
   NIO(NioSocketChannel.class, NioServerSocketChannel.class);
+
+  /// A loop reads its sockets again after it has run tasks for this time. Netty's default is a
+  /// second, for which one client with many buffered requests would keep all others waiting.
+  private static final long TASK_MILLIS = 2;
 
   private final Class<? extends Channel> clientType;
   private final Class<? extends ServerChannel> serverType;
@@ -51,6 +60,18 @@ enum Sockets {
     return new MultiThreadIoEventLoopGroup(
         count,
         new DefaultThreadFactory(name, true),
-        this == EPOLL ? EpollIoHandler.newFactory() : NioIoHandler.newFactory());
+        this == EPOLL ? EpollIoHandler.newFactory() : NioIoHandler.newFactory()) {
+      @Override
+      protected IoEventLoop newChild(
+          Executor executor, IoHandlerFactory handlers, Object... unused) {
+        return new SingleThreadIoEventLoop(
+            this,
+            executor,
+            handlers,
+            Integer.MAX_VALUE,
+            RejectedExecutionHandlers.reject(),
+            TASK_MILLIS);
+      }
+    };
   }
 }

@@ -30,6 +30,10 @@ final class StreamCall extends ServerCall.Listener<InputStream>
     default void onEnd() {}
   }
 
+  /// After this many events in a row, one is postponed. One read from a socket can bring tens of
+  /// thousands of requests, and the loop serves other sockets only between tasks.
+  private static final int MAX_IMMEDIATE = 8;
+
   private final ServerCall<InputStream, Response> call;
   private final RpcCounters.Method counter;
   private final Executor node;
@@ -55,6 +59,9 @@ final class StreamCall extends ServerCall.Listener<InputStream>
 
   /// The events that wait for a later task. Further events have to follow them.
   private int postponed;
+
+  /// The events that were handled at once since the last postponed one.
+  private int immediate;
 
   /// @param node runs the handlers at once; a stopped node runs none
   /// @param loop runs a task on the node loop, after the current one
@@ -103,10 +110,11 @@ final class StreamCall extends ServerCall.Listener<InputStream>
     var receiver = requests;
     if (over || receiver == null) {
       return;
-    } else if (!isAsking && postponed == 0) {
+    } else if (!isAsking && postponed == 0 && ++immediate <= MAX_IMMEDIATE) {
       node.execute(() -> event.accept(receiver));
       return;
     }
+    immediate = 0;
     postponed++;
     loop.execute(() -> {
       postponed--;
