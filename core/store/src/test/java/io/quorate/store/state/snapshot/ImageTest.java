@@ -25,10 +25,10 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.Parameter;
 import org.junit.jupiter.params.ParameterizedClass;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.EnumSource;
 
 @ParameterizedClass
-@ValueSource(booleans = {false, true})
+@EnumSource(ImageTest.Form.class)
 class ImageTest {
   /// Most values are in files, and each family of the engine is loaded as a sorted file.
   static final StoreLimits SMALL =
@@ -36,7 +36,14 @@ class ImageTest {
 
   private final StoreHarness store = newStore();
 
-  @Parameter boolean isBulk;
+  /// What the image holds.
+  enum Form {
+    CHANGES,
+    ENTRIES,
+    ENGINE_FILES
+  }
+
+  @Parameter Form form;
 
   private static StoreHarness newStore() {
     return new StoreHarness(new HeapEngines(), SMALL);
@@ -48,7 +55,7 @@ class ImageTest {
         List.of(
             new NodeEntry(7, Bytes.of(new byte[16]), "n", List.of("http://a:1"), List.of(), "", 0));
     store.entry(
-        isBulk
+        form != Form.CHANGES
             ? StoreHarness.raiseLevel(FeatureLevel.UNDERSTOOD)
             : List.of(
                 Command.of(DirectoryCommands.CREATE, NodeEntry.LIST_CODEC.encode(nodes)).encode()));
@@ -59,6 +66,7 @@ class ImageTest {
       }
     }
     store.compact(30);
+    store.hasRoom = form != Form.ENTRIES;
   }
 
   @Test
