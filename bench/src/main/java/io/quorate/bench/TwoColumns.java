@@ -110,6 +110,9 @@ final class TwoColumns {
       for (int round = 1; round <= rounds; round++) {
         for (var cluster : Main.inOrderOf(round, running)) {
           awaitIdle();
+          if (cluster.servers instanceof Contender nodes) {
+            nodes.cacheFiles();
+          }
           cluster.workload.lap(WAKING);
           cluster.workload.measureWarm(cluster.rows(Column.WARM, round));
         }

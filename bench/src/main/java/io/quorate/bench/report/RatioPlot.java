@@ -11,7 +11,7 @@ import java.util.Locale;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 
-/// Draws how many times as good as its peers Quorate is in each row, with the columns side by side.
+/// Draws the ratio of Quorate to its peers in each row, with the columns side by side.
 final class RatioPlot {
   /// The units of the main rows. The other rows give details, such as CPU time.
   private static final Pattern MAIN = Pattern.compile(": (per second|(p\\d+ )?ms|MB)$");
@@ -57,7 +57,7 @@ final class RatioPlot {
     bottom = TOP + lines.size() * LINE_HEIGHT;
     svg =
         new Svg(
-            "How many times as good as "
+            "Quorate compared with "
                 + peers.stream().map(peer -> peer.title).collect(joining(" and ")),
             "Quorate's median comes first. Bars compare the medians, and dots single rounds."
                 + " Right of 1, Quorate is better.",

@@ -11,7 +11,7 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 
 /// The results as text: for each row, column and system the median, minimum and maximum, and the
-/// ratios of the medians. SmallRequests with different columns or systems get tables of their own.
+/// ratios of the medians. Rows with different columns or systems get tables of their own.
 public final class Report {
   /// Starts the names of the rows that show how a count depends on the size of its range.
   public static final String COUNT_OF_RANGE = "count a range of ";
@@ -90,7 +90,7 @@ public final class Report {
       boolean isPlain = column == Column.NONE;
       titles.add((isPlain ? "" : column.label + ": ") + Product.QUORATE.title);
       for (var peer : table.peers()) {
-        titles.addAll(List.of(peer.title, isPlain ? "ratio" : "times as good"));
+        titles.addAll(List.of(peer.title, isPlain ? "Quorate / " + peer.title : "ratio"));
       }
     }
     return titles;

@@ -7,6 +7,9 @@ import io.quorate.server.disk.Directories;
 import io.quorate.server.local.ConnectedCluster;
 import io.quorate.server.local.LocalMember;
 import java.io.IOException;
+import java.io.OutputStream;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
@@ -105,5 +108,19 @@ public final class Contender extends ConnectedCluster {
 
   public long[] pids() {
     return hosts().stream().mapToLong(each -> each.process().process().pid()).toArray();
+  }
+
+  /// Reads all data files once. A virtual machine may evict the cached pages of an idle cluster,
+  /// and its next rows would then measure the disk.
+  public void cacheFiles() throws IOException {
+    try (var all = Files.walk(directory())) {
+      for (var file : all.filter(Files::isRegularFile).toList()) {
+        try (var in = Files.newInputStream(file)) {
+          in.transferTo(OutputStream.nullOutputStream());
+        } catch (NoSuchFileException e) {
+          // The node has just deleted it.
+        }
+      }
+    }
   }
 }

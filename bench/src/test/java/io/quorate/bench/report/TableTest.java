@@ -21,7 +21,7 @@ class TableTest {
     assertThat(new Report(table).markdown())
         .isEqualTo(
             """
-            |  | Quorate | etcd | ratio |
+            |  | Quorate | etcd | Quorate / etcd |
             | --- | ---: | ---: | ---: |
             | puts | 20 (10.00–30) | 40 | 0.50 |
             """);
@@ -40,11 +40,11 @@ class TableTest {
     assertThat(new Report(table).markdown())
         .isEqualTo(
             """
-            |  | first minutes: Quorate | etcd | times as good | warm: Quorate | etcd | times as good |
+            |  | first minutes: Quorate | etcd | ratio | warm: Quorate | etcd | ratio |
             | --- | ---: | ---: | ---: | ---: | ---: | ---: |
             | list: ms | 80 | – | – | 20 | 40 | 2.00 |
 
-            |  | warm: Quorate | etcd | times as good | ZooKeeper | times as good |
+            |  | warm: Quorate | etcd | ratio | ZooKeeper | ratio |
             | --- | ---: | ---: | ---: | ---: | ---: |
             | Java client, writes: per second | 600 | 200 | 3.00 | 300 | 2.00 |
             """);
