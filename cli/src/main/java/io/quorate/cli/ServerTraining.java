@@ -11,9 +11,6 @@ import io.quorate.client.QuorateClient;
 import io.quorate.client.QuorateException;
 import io.quorate.client.Watch;
 import io.quorate.client.WatchListener;
-/// Makes the calls that applications make, so that the AOT cache of a server contains the classes
-/// and lambdas that they need. A node would otherwise load these during its first calls, while all
-/// other calls wait. `packaging/build` runs this against a node that records the cache.
 import java.io.IOException;
 import java.io.OutputStream;
 import java.net.URI;
@@ -21,6 +18,9 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
+/// Makes the calls that applications make, so that the AOT cache of a server contains the classes
+/// and lambdas that they need. A node would otherwise load these during its first calls, while all
+/// other calls wait. `packaging/build` runs this against a node that records the cache.
 final class ServerTraining {
   /// The group that the node serves to ZooKeeper's clients.
   private static final String TREE = "tree";
@@ -116,6 +116,10 @@ final class ServerTraining {
     client.writingOnce().put("once", "value");
     var lock = client.lock("lock");
     lock.lock();
-    lock.unlock();
+    try {
+      client.locks();
+    } finally {
+      lock.unlock();
+    }
   }
 }

@@ -7,8 +7,6 @@ import io.quorate.store.zookeeper.wire.ConnectRequest;
 import io.quorate.store.zookeeper.wire.Frames;
 import io.quorate.store.zookeeper.wire.Jute;
 import io.quorate.store.zookeeper.wire.OpCode;
-/// The part of [ServerTraining] that plays a client of ZooKeeper: one session with the calls of a
-// lock.
 import java.io.DataInputStream;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -17,6 +15,9 @@ import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.function.Consumer;
 
+// lock.
+
+/// The part of [ServerTraining] that plays a client of ZooKeeper: one session with the calls of a
 final class TreeTraining {
   private static final int TIMEOUT_MILLIS = 40_000;
   private static final int PERSISTENT = 0;

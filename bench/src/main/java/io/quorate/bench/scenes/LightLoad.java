@@ -4,11 +4,11 @@ import io.quorate.bench.load.Dataset;
 import io.quorate.bench.load.Generator;
 import io.quorate.bench.load.RoundRobin;
 import io.quorate.bench.report.Table;
-/// The load that most clusters have: a few puts per second, from the start of the cluster on.
 import io.quorate.bench.systems.Contender;
 import io.quorate.bench.systems.Usage;
 import java.time.Duration;
 
+/// The load that most clusters have: a few puts per second, from the start of the cluster on.
 public final class LightLoad {
   private static final int PER_SECOND = 50;
   private static final int KEYS = 1_000;

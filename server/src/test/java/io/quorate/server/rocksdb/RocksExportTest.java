@@ -1,5 +1,6 @@
 package io.quorate.server.rocksdb;
 
+import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.base.Bytes;
@@ -80,7 +81,7 @@ class RocksExportTest {
 
   @Test
   void copyHasTheStateOfTheExportAlthoughItsFilesAreReplaced() throws Exception {
-    var export = source.export();
+    var export = requireNonNull(source.export());
     var tables = filesEndingWith(".sst");
     put("new");
     var done = new CompletableFuture<Optional<String>>();
@@ -104,7 +105,7 @@ class RocksExportTest {
         var damaged = intact.clone();
         damaged[at] ^= 4;
         Files.write(table, damaged);
-        try (var copy = copy(source.export())) {
+        try (var copy = copy(requireNonNull(source.export()))) {
           assertIsOld(copy);
           harmless++;
         } catch (EngineException e) {

@@ -148,7 +148,7 @@ class TreeStoreTest {
     write(create("/a/y", 0));
     var afterChange = list(known).getFirst();
     assertThat(afterChange.answered()).isZero();
-    assertThat(afterChange.outdated().parent()).isEqualTo(scanned.parent());
+    assertThat(afterChange.outdated()).isEqualTo(scanned);
   }
 
   @Test

@@ -23,7 +23,6 @@ import java.util.List;
 import java.util.zip.CRC32C;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.Parameter;
 import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.provider.EnumSource;
 
@@ -43,7 +42,11 @@ class ImageTest {
     ENGINE_FILES
   }
 
-  @Parameter Form form;
+  private final Form form;
+
+  ImageTest(Form form) {
+    this.form = form;
+  }
 
   private static StoreHarness newStore() {
     return new StoreHarness(new HeapEngines(), SMALL);
