@@ -4,7 +4,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.quorate.server.disk.Directories;
 import io.quorate.server.disk.OwnerOnly;
-import io.quorate.simulation.runs.Plan.Part;
 import io.quorate.store.storage.engine.Engine;
 import io.quorate.store.storage.engine.EngineException;
 import java.io.IOException;
