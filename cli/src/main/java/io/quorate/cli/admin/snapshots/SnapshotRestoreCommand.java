@@ -65,12 +65,8 @@ final class SnapshotRestoreCommand extends BaseCommand {
   public Integer call() {
     revisions.check();
     var snapshot = source.snapshot(output);
-    var config = config();
-    var restored = new Restore(config, revisions.bump, revisions.markCompacted).from(snapshot);
+    var restored = new Restore(config(), revisions.bump, revisions.markCompacted).from(snapshot);
     SnapshotStatusCommand.print(output, snapshot.coversAllGroups(), restored);
-    if (!output.isJson()) {
-      output.line("restored the member %s to %s".formatted(name, config.dataDir()));
-    }
     return 0;
   }
 
