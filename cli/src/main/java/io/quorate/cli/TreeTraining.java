@@ -15,9 +15,8 @@ import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.function.Consumer;
 
-// lock.
-
 /// The part of [ServerTraining] that plays a client of ZooKeeper: one session with the calls of a
+/// lock.
 final class TreeTraining {
   private static final int TIMEOUT_MILLIS = 40_000;
   private static final int PERSISTENT = 0;

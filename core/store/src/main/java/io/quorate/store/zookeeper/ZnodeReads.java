@@ -46,13 +46,12 @@ final class ZnodeReads {
   TreeRead.Result answer() {
     long zxid = read.lastZxid();
     int answered = 0;
-    // A read that names its keys may run on the loop.
-    boolean mayScan = read.known().isEmpty() || read.keys() == null;
     while (answered < read.packets().size() && out.length() < read.stepBytes()) {
       var packet = read.packets().get(answered);
       if (packet.operation() instanceof Operation.GetChildren get
-          && !mayScan
-          && isOutdated(get.path())) {
+          && isOutdated(get.path())
+          && read.keys() != null) {
+        // A read that names its keys may run on the loop, which must not scan.
         outdated = read.known().get(get.path());
         break;
       }

@@ -101,8 +101,8 @@ public final class BulkImage extends EngineImage {
     return part != null;
   }
 
-  /// If a value file has damage, only the entries tell whether a live value has it. So the image
-  /// then has the entries instead of the engine's files.
+  /// If a value file has damage, only the entries show whether that damage is in a live value. So
+  /// the image then has the entries instead of the engine's files.
   private boolean addEngineFilePart(WireWriter out, int bytes) {
     var part = engineFiles != null && state.isIntact() ? engineFiles.next(bytes) : null;
     if (part == null) {
@@ -116,7 +116,7 @@ public final class BulkImage extends EngineImage {
     return true;
   }
 
-  /// @return false if nothing was left to add
+  /// @return false if all entries and spans have been added
   private boolean addEntryOrSpan(WireWriter out) {
     if (family < FAMILIES.size()) {
       addEntry(out);

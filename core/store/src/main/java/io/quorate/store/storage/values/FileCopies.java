@@ -4,8 +4,6 @@ import io.quorate.base.Bytes;
 import io.quorate.base.MalformedException;
 import io.quorate.base.WireWriter;
 import io.quorate.store.storage.engine.Folder;
-import java.util.Set;
-import java.util.TreeSet;
 
 /// Writes the files of an image to an empty folder, one after another.
 public final class FileCopies {
@@ -15,7 +13,7 @@ public final class FileCopies {
   private final Folder folder;
   private final long writeBytes;
   private final WireWriter collected = new WireWriter();
-  private final Set<String> begun = new TreeSet<>();
+  private long lastNumber;
   private String file = "";
   private long position;
 
@@ -25,18 +23,32 @@ public final class FileCopies {
   }
 
   /// Adds the next bytes of a file of a [StoredState].
+  ///
+  /// @throws MalformedException if a file with a higher number has begun
   public void add(long number, Bytes bytes) throws MalformedException {
-    add(ValueFiles.nameOf(number), bytes);
+    if (number < lastNumber) {
+      throw outOfOrder(ValueFiles.nameOf(number));
+    }
+    lastNumber = number;
+    collect(ValueFiles.nameOf(number), bytes);
   }
 
-  /// Adds the next bytes of a file.
+  /// Adds the next bytes of one of an engine's own files.
   ///
-  /// @throws MalformedException if another file has begun since its last bytes
+  /// @throws MalformedException if a file with a later name has begun
   public void add(String name, Bytes bytes) throws MalformedException {
+    if (name.compareTo(file) < 0) {
+      throw outOfOrder(name);
+    }
+    collect(name, bytes);
+  }
+
+  private MalformedException outOfOrder(String name) {
+    return new MalformedException("image has file %s after file %s".formatted(name, file));
+  }
+
+  private void collect(String name, Bytes bytes) {
     if (!name.equals(file)) {
-      if (!begun.add(name)) {
-        throw new MalformedException("image has file %s again after %s".formatted(name, file));
-      }
       flush();
       file = name;
       position = 0;
