@@ -15,7 +15,8 @@ import org.jspecify.annotations.Nullable;
 /// The errors that a program may have to tell apart, each with its status code and its text. An
 /// error names its [Consequence] if the code would suggest another one.
 ///
-/// etcd's clients match on etcd's exact texts. Errors that etcd does not have begin with `quorate`.
+/// etcd's clients match on etcd's exact messages. Errors that etcd does not have begin with
+/// `quorate`.
 ///
 /// Responses carry the names, and sessions store them. So the names must never change.
 public enum Failure {
@@ -311,6 +312,43 @@ public enum Failure {
       "quorate: too many large responses are unread; if this request wrote something, the write"
           + " took effect"),
 
+  NOT_LEADER(Code.FAILED_PRECONDITION, "etcdserver: not leader"),
+  BAD_TRANSFEREE(Code.FAILED_PRECONDITION, "etcdserver: bad leader transferee"),
+  TRANSFER_TIMED_OUT(Code.UNKNOWN, "etcdserver: request timed out, leader transfer took too long"),
+  TOO_MANY_WAITING_READS(Code.UNAVAILABLE, "quorate: too many reads wait for a revision"),
+  GROUP_JUST_STARTED(
+      Code.UNAVAILABLE, "quorate: the group has just started on this node: try again"),
+  TOO_MANY_WAITING_RESPONSES(
+      Code.RESOURCE_EXHAUSTED,
+      "quorate: too many large responses are waiting for their clients: request key order or a"
+          + " limit"),
+  SNAPSHOT_STALLED(
+      Code.DEADLINE_EXCEEDED,
+      "quorate: the snapshot has ended, because none of it was read for a minute: save it again"),
+
+  // A node sends these with a text that describes the case.
+
+  /// A request whose error has no name of its own, and that would fail again.
+  INVALID_REQUEST(Code.INVALID_ARGUMENT, "quorate: the request is not valid"),
+  /// For example a session id or a read level that cannot be parsed.
+  INVALID_METADATA(Code.INVALID_ARGUMENT, "quorate: the metadata of the call are not valid"),
+  /// A valid request whose error has no name of its own. It may succeed once the cluster changes.
+  WRONG_STATE(Code.FAILED_PRECONDITION, "quorate: the state of the cluster does not allow this"),
+  NOT_SUPPORTED(Code.UNIMPLEMENTED, "quorate: this node does not support the request"),
+  /// An administrative call has waited in vain for other nodes. It can be repeated.
+  UNFINISHED(Code.UNAVAILABLE, "quorate: the change has not finished yet"),
+  /// Another change has ended an administrative call.
+  OVERTAKEN(Code.ABORTED, "quorate: another change came first"),
+  /// The code differs from that of [#GROUP_NOT_FOUND], because the call's own group does exist.
+  PARTICIPANT_NOT_FOUND(Code.FAILED_PRECONDITION, "quorate: a group of the transaction is missing"),
+  TRANSACTION_NOT_FOUND(Code.NOT_FOUND, "quorate: the transaction is not prepared in any group"),
+  REVISION_NOT_REACHED(Code.UNAVAILABLE, "quorate: this node has not reached the revision in time"),
+  TOO_MANY_LEASES(Code.RESOURCE_EXHAUSTED, "quorate: the group has too many leases"),
+  TOO_MANY_BACKUPS(Code.RESOURCE_EXHAUSTED, "quorate: this node is sending too many backups"),
+  TOO_MANY_INCOMPLETE(Code.RESOURCE_EXHAUSTED, "quorate: too many requests are incomplete"),
+  REPLICA_DAMAGED(Code.DATA_LOSS, "quorate: the replica is damaged"),
+  DEFRAGMENTATION_FAILED(Code.UNKNOWN, "quorate: the defragmentation has failed"),
+
   // Calls without a result (etcd-14, 16, 17)
 
   NO_LEADER(Code.UNAVAILABLE, "etcdserver: no leader"),
@@ -339,6 +377,10 @@ public enum Failure {
 
   UNREACHABLE(Code.UNAVAILABLE, REFUSED_FOR_NOW, "quorate: cannot connect"),
   NO_ANSWER(Code.DEADLINE_EXCEEDED, "quorate: the node did not answer in time"),
+  LOGIN_TIMED_OUT(
+      Code.DEADLINE_EXCEEDED,
+      REFUSED_FOR_NOW,
+      "the login did not finish in time: it needs a leader and a quorum"),
   UNKNOWN_AUTHORITY(Code.UNAUTHENTICATED, "quorate: the node's certificate is from an unknown CA"),
   CERTIFICATE_REFUSED(Code.UNAUTHENTICATED, "quorate: the node refuses the client certificate");
 

@@ -35,7 +35,7 @@ final class FitnessJudge {
     return become(Fitness.GONE);
   }
 
-  /// A leader was known until now, also if the replica has slept.
+  /// A leader was known until now, even if the replica has slept.
   void onLed(long now) {
     lastLedAt = now;
   }

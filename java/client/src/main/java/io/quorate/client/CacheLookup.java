@@ -32,7 +32,7 @@ public final class CacheLookup<V> {
   /// Stores a value that was read from the source after this lookup. The value is dropped if the
   /// key was evicted, replaced or cleared since, however long ago that was. Any thread may call it.
   ///
-  /// @return whether the value is known to be stored; false also if the cluster is unavailable
+  /// @return whether the value is known to be stored; also false if the cluster is unavailable
   public boolean store(V loaded) {
     return reading != null && cache.store(reading, loaded);
   }

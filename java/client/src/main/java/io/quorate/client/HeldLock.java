@@ -105,7 +105,7 @@ public final class HeldLock implements AutoCloseable {
     return new Guarded(origin, hold);
   }
 
-  /// Releases the lock, also if the connection has failed: then the client repeats the request
+  /// Releases the lock, even if the connection has failed: then the client repeats the request
   /// until a node answers.
   @Override
   public void close() {

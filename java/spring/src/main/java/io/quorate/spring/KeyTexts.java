@@ -14,8 +14,9 @@ import org.springframework.beans.DirectFieldAccessor;
 import org.springframework.cache.interceptor.SimpleKey;
 import org.springframework.util.ObjectUtils;
 
-/// Turns the keys of Spring's caches into texts that are the same in all instances. `toString()` is
-/// not enough: it may contain an address, and it gives `("a,b", "c")` the text of `("a", "b,c")`.
+/// Turns the keys of Spring's caches into strings that are the same in all instances. `toString()`
+/// is not enough: it may contain an address, and it gives `("a,b", "c")` the text of `("a",
+/// "b,c")`.
 final class KeyTexts {
   private KeyTexts() {}
 

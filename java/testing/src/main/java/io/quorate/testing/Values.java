@@ -26,7 +26,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// Turns values into texts that can be compared, kept and shown. A user's class needs neither
+/// Turns values into strings that can be compared, kept and shown. A user's class needs neither
 /// `equals` nor `toString`, because its fields are read.
 final class Values {
   private static final int MAX_DEPTH = 200;

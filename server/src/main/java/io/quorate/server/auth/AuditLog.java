@@ -85,7 +85,7 @@ final class AuditLog implements Consumer<AuditRecord> {
     }
   }
 
-  /// Clients choose these texts.
+  /// Clients choose these strings.
   private static String cut(String text) {
     return text.length() <= MAX_TEXT_LENGTH ? text : text.substring(0, MAX_TEXT_LENGTH) + "…";
   }

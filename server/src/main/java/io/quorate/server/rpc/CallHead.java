@@ -6,8 +6,10 @@ import io.grpc.Status;
 import io.grpc.StatusOr;
 import io.quorate.api.connection.Headers;
 import io.quorate.api.errors.Code;
+import io.quorate.api.errors.Failure;
 import io.quorate.services.rpc.Responder;
 import io.quorate.services.rpc.Rpc;
+import io.quorate.services.rpc.RpcError;
 import java.util.Map;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -47,7 +49,9 @@ record CallHead(
       return metadata.getValue();
     }
     var status = metadata.getStatus();
-    call.fail(Code.of(status.getCode().value()), String.valueOf(status.getDescription()));
+    var code = Code.of(status.getCode().value());
+    var text = String.valueOf(status.getDescription());
+    call.fail(new RpcError(code, text, Failure.INVALID_METADATA));
     return null;
   }
 

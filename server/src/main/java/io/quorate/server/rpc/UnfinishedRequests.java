@@ -4,7 +4,7 @@ import io.grpc.Context;
 import io.grpc.Metadata;
 import io.grpc.ServerStreamTracer;
 import io.grpc.Status;
-import io.quorate.api.errors.Code;
+import io.quorate.api.errors.Failure;
 import io.quorate.services.rpc.RpcError;
 import java.util.LinkedHashSet;
 import java.util.Set;
@@ -20,8 +20,8 @@ public final class UnfinishedRequests extends ServerStreamTracer.Factory {
   private static final Logger LOG = LoggerFactory.getLogger(UnfinishedRequests.class);
   private static final Context.Key<Tracer> TRACER = Context.key("quorate-incoming");
   private static final RpcError TOO_MANY =
-      new RpcError(
-          Code.RESOURCE_EXHAUSTED,
+      RpcError.of(
+          Failure.TOO_MANY_INCOMPLETE,
           "quorate: too many incomplete requests; nothing was done, try again");
   private static final long WARNING_INTERVAL = TimeUnit.MINUTES.toNanos(1);
 

@@ -94,7 +94,7 @@ function valueView(kv) {
 
 /** @extends {Live<{ group: string, path: string, revision: string, changed: string | undefined }>} */
 export class Editor extends Live {
-  /** Those of the user who opened this editor, also if a write ends after another has logged in. */
+  /** Those of the user who opened this editor, even if a write ends after another has logged in. */
   drafts = drafts;
   id = JSON.stringify([this.props.group, this.props.path]);
   draft = this.drafts.get(this.id);

@@ -24,6 +24,7 @@ import io.quorate.server.rpc.RpcServices;
 import io.quorate.server.rpc.TestLoops;
 import io.quorate.services.rpc.Credentials;
 import io.quorate.services.rpc.Rpc;
+import io.quorate.services.rpc.RpcError;
 import io.quorate.services.rpc.RpcMethods;
 import io.quorate.services.rpc.StreamRpc;
 import io.quorate.services.rpc.Unread;
@@ -272,7 +273,7 @@ class GatewayConnectionTest {
     assertThat(ask(counters::unanswered)).isOne();
     onLoop(() -> {
       call.reply.metadata("quorate-reason", "why");
-      call.reply.fail(Code.UNAUTHENTICATED, "who \"are\" you");
+      call.reply.fail(new RpcError(Code.UNAUTHENTICATED, "who \"are\" you"));
     });
 
     assertThat(response.get().statusCode()).isEqualTo(401);
@@ -431,7 +432,7 @@ class GatewayConnectionTest {
     send(socket, chunk("}") + chunk(""));
     onLoop(stream.responses::requestNext);
     assertThat(List.of(next(stream.events), next(stream.events))).containsExactly("request", "end");
-    onLoop(() -> stream.responses.fail(Code.UNAVAILABLE, "gone"));
+    onLoop(() -> stream.responses.fail(new RpcError(Code.UNAVAILABLE, "gone")));
     assertThat(readUntil(socket, LAST_CHUNK)).contains("{\"error\":{\"code\":14,");
     assertThat(readUntil(send(socket, post("/v3/kv/put", "")), "{}")).startsWith("HTTP/1.1 200");
   }

@@ -244,6 +244,17 @@ class GrpcProtocolTest {
     }
   }
 
+  @Test
+  void malformedMetadataHaveANameToo() throws Exception {
+    header(Headers.SESSION, "nonsense");
+    for (var method : List.of(PUT, SNAPSHOT, WATCH)) {
+      var call = new Call(method, 1);
+      assertThat(call.finish().getCode()).isEqualTo(Status.Code.INVALID_ARGUMENT);
+      assertThat(call.trailers.get(MetadataKeys.named("quorate-error")))
+          .isEqualTo("INVALID_METADATA");
+    }
+  }
+
   private void header(String name, String value) {
     headers.put(MetadataKeys.named(name), value);
   }

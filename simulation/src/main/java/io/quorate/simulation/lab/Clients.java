@@ -85,7 +85,7 @@ final class Clients {
     return waiting.stream().allMatch(PUT::equals) ? Demand.PUTS : Demand.ANY;
   }
 
-  /// The answer to the latest request of a client, also if it is an error; empty while it waits.
+  /// The answer to the latest request of a client, even if it is an error; empty while it waits.
   String answerTo(String client) {
     return latest(client).map(Call::answer).orElse("");
   }

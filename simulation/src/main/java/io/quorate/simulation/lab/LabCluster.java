@@ -115,7 +115,7 @@ public final class LabCluster extends NumberedCluster {
 
   /// Calls a method through a client on the node's host, without network delay.
   ///
-  /// @param onCrash runs at the next crash of the node, also if the call has ended before
+  /// @param onCrash runs at the next crash of the node, even if the call has ended before
   public void call(
       int node,
       String method,

@@ -30,7 +30,7 @@ final class RaftFold extends LogFold<RaftFold> {
     }
   }
 
-  /// A machine starts. A decided entry proves its term, also if no record has that term.
+  /// A machine starts. A decided entry proves its term, even if no record has that term.
   void adoptTermOf(Point decided) {
     if (decided.term() > term) {
       term = decided.term();

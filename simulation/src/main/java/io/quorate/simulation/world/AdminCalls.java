@@ -40,6 +40,7 @@ import io.quorate.api.quorate.ReplaceMemberResponse;
 import io.quorate.api.quorate.SwitchGroupRequest;
 import io.quorate.api.quorate.SwitchGroupResponse;
 import io.quorate.services.rpc.Rpc;
+import io.quorate.services.rpc.RpcError;
 import io.quorate.store.cluster.directory.GroupEntry;
 import java.util.function.Supplier;
 
@@ -194,7 +195,7 @@ public final class AdminCalls {
         () -> "%s {%s} at %s".formatted(method, message.toString().strip().replace('\n', ' '), at);
     world.trace().line(() -> "the operator calls " + what.get());
     call.whenOver(() -> world.trace().line(() -> "%s ends: %s".formatted(what.get(), call)));
-    Runnable broken = () -> call.fail(Code.UNAVAILABLE, "no connection");
+    Runnable broken = () -> call.fail(new RpcError(Code.UNAVAILABLE, "no connection"));
     if (!at.host.takesCalls()) {
       broken.run();
     } else {

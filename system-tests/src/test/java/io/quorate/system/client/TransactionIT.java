@@ -202,7 +202,9 @@ class TransactionIT {
               transaction.in("nowhere").put("key", "1");
               return true;
             }))
-        .isInstanceOf(QuorateException.Refused.class)
+        .isInstanceOfSatisfying(
+            QuorateException.Refused.class,
+            e -> assertThat(e.reason()).isEqualTo("PARTICIPANT_NOT_FOUND"))
         .hasMessageContaining("there is no group \"nowhere\"");
     assertThat(get("orders", "key")).isEmpty();
   }

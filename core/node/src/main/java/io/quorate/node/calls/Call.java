@@ -24,7 +24,7 @@ public interface Call {
 
   /// Queues one message that consists of several parts, and does not copy large ones.
   ///
-  /// @param sent runs when the message no longer waits, also if it is dropped. It must not use the
+  /// @param sent runs when the message no longer waits, even if it is dropped. It must not use the
   ///   call
   void send(List<Bytes> parts, Runnable sent);
 

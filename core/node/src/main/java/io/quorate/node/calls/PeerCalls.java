@@ -42,7 +42,7 @@ public final class PeerCalls {
   /// The connections that this node has opened, by the called node.
   private final Map<Long, Connection> outgoing = new TreeMap<>();
 
-  /// The last connection of each caller, also if it is closed.
+  /// The last connection of each caller, even if it is closed.
   private final Map<Long, Connection> incoming = new TreeMap<>();
 
   private @Nullable Function<Call, Call.Receiver> acceptor;

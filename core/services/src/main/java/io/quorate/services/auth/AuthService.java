@@ -17,7 +17,6 @@ import io.quorate.api.AuthUserGetResponse;
 import io.quorate.api.AuthUserListRequest;
 import io.quorate.api.AuthUserListResponse;
 import io.quorate.api.ResponseHeader;
-import io.quorate.api.errors.Code;
 import io.quorate.api.errors.Failure;
 import io.quorate.base.Bytes;
 import io.quorate.base.FeatureLevel;
@@ -263,7 +262,7 @@ final class AuthService {
     var hash = decoded(call.request.getHashedPassword());
     if (hash == null) {
       call.reply.fail(
-          Code.INVALID_ARGUMENT, "quorate: hashedPassword must be a bcrypt hash in base64");
+          Failure.INVALID_REQUEST, "quorate: hashedPassword must be a bcrypt hash in base64");
     } else {
       propose(call, new PolicyChange.ChangePassword(name, hash));
     }

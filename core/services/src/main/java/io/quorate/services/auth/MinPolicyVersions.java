@@ -1,6 +1,5 @@
 package io.quorate.services.auth;
 
-import io.quorate.api.errors.Code;
 import io.quorate.api.errors.Failure;
 import io.quorate.base.Bytes;
 import io.quorate.base.FeatureLevel;
@@ -176,8 +175,8 @@ public final class MinPolicyVersions {
   }
 
   private static RpcError unfinished(String why) {
-    return new RpcError(
-        Code.UNAVAILABLE,
+    return RpcError.of(
+        Failure.UNFINISHED,
         "quorate: a change of users or roles may not be in force everywhere yet, because %s: see quorate status, and repeat the command"
             .formatted(why));
   }

@@ -1,6 +1,6 @@
 package io.quorate.services.backup;
 
-import io.quorate.api.errors.Code;
+import io.quorate.api.errors.Failure;
 import io.quorate.api.quorate.BackupsGrpc;
 import io.quorate.base.Bytes;
 import io.quorate.services.forwarding.Forwarder;
@@ -44,7 +44,7 @@ public final class BackupService {
   private StreamRpc.Requests open(StreamRpc.Responses responses) {
     if (streams.size() >= MAX_STREAMS) {
       responses.fail(
-          Code.RESOURCE_EXHAUSTED,
+          Failure.TOO_MANY_BACKUPS,
           "quorate: this node is already sending %s backups: try again later"
               .formatted(MAX_STREAMS));
       return IgnoredRequests.INSTANCE;
@@ -82,7 +82,7 @@ public final class BackupService {
 
     private void fail(String why) {
       streams.remove(this);
-      responses.fail(Code.FAILED_PRECONDITION, "quorate: " + why);
+      responses.fail(Failure.WRONG_STATE, "quorate: " + why);
     }
 
     private void sendNextGroup() {

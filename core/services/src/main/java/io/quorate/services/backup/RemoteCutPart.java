@@ -1,6 +1,6 @@
 package io.quorate.services.backup;
 
-import io.quorate.api.errors.Code;
+import io.quorate.api.errors.Failure;
 import io.quorate.base.Bytes;
 import io.quorate.base.MalformedException;
 import io.quorate.services.forwarding.Forwarder;
@@ -80,7 +80,7 @@ final class RemoteCutPart implements CutPart {
       report(Report.LOST);
     } else {
       receiver.fail(
-          Code.UNAVAILABLE,
+          Failure.UNFINISHED,
           "quorate: the node with the snapshot of group %s does not answer: save again"
               .formatted(name));
     }

@@ -1,6 +1,6 @@
 package io.quorate.services.commit;
 
-import io.quorate.api.errors.Code;
+import io.quorate.api.errors.Failure;
 import io.quorate.node.requests.Callback;
 import io.quorate.node.requests.Countdown;
 import io.quorate.services.forwarding.Forwarder;
@@ -84,8 +84,8 @@ public final class LastTransactions {
     int number = prepared.group();
     if (lost.apply(number) != null) {
       error =
-          new RpcError(
-              Code.FAILED_PRECONDITION,
+          RpcError.of(
+              Failure.WRONG_STATE,
               "quorate: group %s has no quorum either, and may lack a transaction that group %s has committed: recover group %s first, or delete it by force"
                   .formatted(groups.nameOf(number), own.name(), groups.nameOf(number)));
       done.run();
@@ -161,8 +161,8 @@ public final class LastTransactions {
 
   private void onSilence(int group, Runnable done) {
     error =
-        new RpcError(
-            Code.UNAVAILABLE,
+        RpcError.of(
+            Failure.UNFINISHED,
             "quorate: group %s shares a transaction with group %s, and has not ended it: see quorate status, and repeat the command"
                 .formatted(groups.nameOf(group), own.name()));
     done.run();

@@ -2,7 +2,6 @@ package io.quorate.services.commit;
 
 import io.quorate.api.TxnRequest;
 import io.quorate.api.connection.Headers;
-import io.quorate.api.errors.Code;
 import io.quorate.api.errors.Failure;
 import io.quorate.api.errors.WriteLimits;
 import io.quorate.api.quorate.CommitRequest;
@@ -95,7 +94,7 @@ public final class TransactionService {
   }
 
   static void refuse(String why, Rpc.Reply reply) {
-    reply.fail(Code.INVALID_ARGUMENT, "quorate: " + why);
+    reply.fail(Failure.INVALID_REQUEST, "quorate: " + why);
   }
 
   // Commit
@@ -181,8 +180,7 @@ public final class TransactionService {
         },
         group -> {
           if (group == null) {
-            // Another code than for the session, which this call has reached.
-            reply.fail(Code.FAILED_PRECONDITION, RpcError.unknownGroup(name).text());
+            reply.fail(Failure.PARTICIPANT_NOT_FOUND, RpcError.unknownGroup(name).text());
           } else {
             then.run();
           }

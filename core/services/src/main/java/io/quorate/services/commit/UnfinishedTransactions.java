@@ -1,7 +1,6 @@
 package io.quorate.services.commit;
 
 import com.google.protobuf.ByteString;
-import io.quorate.api.errors.Code;
 import io.quorate.api.errors.Failure;
 import io.quorate.api.quorate.ListTransactionsRequest;
 import io.quorate.api.quorate.ListTransactionsResponse;
@@ -185,7 +184,7 @@ public final class UnfinishedTransactions {
       return;
     } else if (holding.isEmpty()) {
       reply.fail(
-          Code.NOT_FOUND,
+          Failure.TRANSACTION_NOT_FOUND,
           "quorate: transaction %s is not prepared in any group: see quorate txn list"
               .formatted(id));
       return;

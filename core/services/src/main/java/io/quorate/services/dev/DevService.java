@@ -1,6 +1,6 @@
 package io.quorate.services.dev;
 
-import io.quorate.api.errors.Code;
+import io.quorate.api.errors.Failure;
 import io.quorate.api.quorate.DevGrpc;
 import io.quorate.services.rpc.ApiMethod;
 import io.quorate.services.rpc.MethodTable;
@@ -33,12 +33,12 @@ public final class DevService {
   /// @param action returns the reason for a refusal
   private void answer(Rpc.Reply reply, Function<NodeControl, Optional<String>> action) {
     if (control == null) {
-      reply.fail(Code.UNIMPLEMENTED, "quorate: only quorate dev stops and starts nodes");
+      reply.fail(Failure.NOT_SUPPORTED, "quorate: only quorate dev stops and starts nodes");
       return;
     }
     var refusal = action.apply(control);
     if (refusal.isPresent()) {
-      reply.fail(Code.FAILED_PRECONDITION, "quorate: " + refusal.get());
+      reply.fail(Failure.WRONG_STATE, "quorate: " + refusal.get());
     } else {
       reply.complete(control.list().toBuilder());
     }

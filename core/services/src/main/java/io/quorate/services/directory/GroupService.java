@@ -1,7 +1,6 @@
 package io.quorate.services.directory;
 
 import io.quorate.api.ResponseHeader;
-import io.quorate.api.errors.Code;
 import io.quorate.api.errors.Failure;
 import io.quorate.api.quorate.ConfigureGroupRequest;
 import io.quorate.api.quorate.ConfigureGroupResponse;
@@ -93,7 +92,7 @@ public final class GroupService {
         GroupSettingsMessages.check(setup.zoning().appliedTo(present), request.getName());
       }
     } catch (IllegalArgumentException e) {
-      reply.fail(Code.INVALID_ARGUMENT, "quorate: " + e.getMessage());
+      reply.fail(Failure.INVALID_REQUEST, "quorate: " + e.getMessage());
       return;
     }
     var change =
@@ -121,7 +120,7 @@ public final class GroupService {
   private void delete(Rpc.Metadata metadata, DeleteGroupRequest request, Rpc.Reply reply) {
     if (request.getName().equals(GroupEntry.DEFAULT)) {
       reply.fail(
-          Code.INVALID_ARGUMENT,
+          Failure.INVALID_REQUEST,
           "quorate: the group %s cannot be deleted".formatted(GroupEntry.DEFAULT));
       return;
     }

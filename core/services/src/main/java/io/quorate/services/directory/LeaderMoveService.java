@@ -1,6 +1,6 @@
 package io.quorate.services.directory;
 
-import io.quorate.api.errors.Code;
+import io.quorate.api.errors.Failure;
 import io.quorate.api.quorate.GroupsGrpc;
 import io.quorate.api.quorate.MoveGroupLeaderRequest;
 import io.quorate.api.quorate.MoveGroupLeaderResponse;
@@ -67,7 +67,7 @@ public final class LeaderMoveService {
   }
 
   private static void refuse(String why, Rpc.Reply reply) {
-    reply.fail(Code.FAILED_PRECONDITION, "quorate: " + why);
+    reply.fail(Failure.WRONG_STATE, "quorate: " + why);
   }
 
   private static void answer(ServedGroup served, boolean hasMoved, String name, Rpc.Reply reply) {
@@ -75,7 +75,7 @@ public final class LeaderMoveService {
       reply.complete(MoveGroupLeaderResponse.newBuilder().setHeader(served.header(0)));
     } else {
       reply.fail(
-          Code.UNAVAILABLE,
+          Failure.UNFINISHED,
           "quorate: %s has not taken over in time: try again, or use quorate move-leader"
               .formatted(name));
     }

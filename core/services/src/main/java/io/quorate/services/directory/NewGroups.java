@@ -1,6 +1,5 @@
 package io.quorate.services.directory;
 
-import io.quorate.api.errors.Code;
 import io.quorate.api.errors.Failure;
 import io.quorate.api.quorate.CreateGroupRequest;
 import io.quorate.consensus.Era;
@@ -50,7 +49,7 @@ public final class NewGroups {
                   request.getProtocol(), own, placed(limits, own, voters), List.of(), zoning);
       return new GroupChanges.CreateGroup(new GroupEntry(0, request.getName(), era), setup);
     } catch (IllegalArgumentException e) {
-      reply.fail(Code.INVALID_ARGUMENT, "quorate: " + e.getMessage());
+      reply.fail(Failure.INVALID_REQUEST, "quorate: " + e.getMessage());
       return null;
     }
   }

@@ -1,7 +1,7 @@
 package io.quorate.services.etcd;
 
 import io.quorate.api.connection.Headers;
-import io.quorate.api.errors.Code;
+import io.quorate.api.errors.Failure;
 import io.quorate.services.groups.ServedGroup;
 import io.quorate.services.rpc.Consistency;
 import io.quorate.services.rpc.Rpc;
@@ -81,7 +81,7 @@ final class ConsistentReads {
     if (served.store().revision() >= revision) {
       read.run();
     } else if (waiting.size() >= MAX_WAITING) {
-      reply.fail(Code.UNAVAILABLE, "quorate: too many reads wait for a revision");
+      reply.fail(Failure.TOO_MANY_WAITING_READS);
     } else {
       waiting.add(new Waiting(revision, served.node().now(), reply, read));
       served.group().awaitDecisions();
@@ -116,7 +116,7 @@ final class ConsistentReads {
     while (!waiting.isEmpty() && now - waiting.getFirst().since >= timeoutNanos) {
       var late = waiting.removeFirst();
       late.reply.fail(
-          Code.UNAVAILABLE,
+          Failure.REVISION_NOT_REACHED,
           "quorate: this node is at revision %s and has not reached revision %s in time"
               .formatted(served.store().revision(), late.revision));
     }

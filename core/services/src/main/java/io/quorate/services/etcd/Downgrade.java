@@ -1,8 +1,9 @@
 package io.quorate.services.etcd;
 
 import io.quorate.api.DowngradeRequest;
-import io.quorate.api.errors.Code;
+import io.quorate.api.errors.Failure;
 import io.quorate.services.rpc.Rpc;
+import io.quorate.services.rpc.RpcError;
 import java.util.regex.Pattern;
 
 /// etcd's `Downgrade`, with its rules and error texts (etcd-M18). No target version is valid,
@@ -16,12 +17,14 @@ final class Downgrade {
     switch (request.getAction()) {
       case VALIDATE, ENABLE ->
           reply.fail(
-              Code.INVALID_ARGUMENT,
+              Failure.INVALID_REQUEST,
               VERSION.matcher(request.getVersion()).matches()
                   ? "etcdserver: invalid downgrade target version"
                   : "etcdserver: wrong downgrade target version format");
-      case CANCEL -> reply.fail(Code.FAILED_PRECONDITION, "etcdserver: no inflight downgrade job");
-      case UNRECOGNIZED -> reply.fail(Code.UNKNOWN, "etcdserver: unknown method");
+      case CANCEL -> reply.fail(Failure.WRONG_STATE, "etcdserver: no inflight downgrade job");
+      case UNRECOGNIZED ->
+          reply.fail(
+              RpcError.of(Failure.INVALID_REQUEST, "etcdserver: unknown method").withoutCode());
     }
   }
 }

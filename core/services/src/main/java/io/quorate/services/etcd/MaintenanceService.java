@@ -6,7 +6,6 @@ import io.quorate.api.MaintenanceGrpc;
 import io.quorate.api.MoveLeaderRequest;
 import io.quorate.api.MoveLeaderResponse;
 import io.quorate.api.StatusResponse;
-import io.quorate.api.errors.Code;
 import io.quorate.api.errors.Failure;
 import io.quorate.base.Bytes;
 import io.quorate.services.groups.Quota;
@@ -125,7 +124,7 @@ final class MaintenanceService {
             quota.bytesForConversion(),
             failure -> {
               if (failure.isPresent()) {
-                reply.fail(Code.UNKNOWN, failure.get());
+                reply.fail(Failure.DEFRAGMENTATION_FAILED, failure.get());
                 return;
               }
               served.log(
@@ -138,9 +137,9 @@ final class MaintenanceService {
   private void moveLeader(Rpc.Metadata metadata, MoveLeaderRequest request, Rpc.Reply reply) {
     long target = request.getTargetID();
     if (!served.group().isLeader()) {
-      reply.fail(Code.FAILED_PRECONDITION, "etcdserver: not leader");
+      reply.fail(Failure.NOT_LEADER);
     } else if (served.group().replica().voters().stream().noneMatch(it -> it.node() == target)) {
-      reply.fail(Code.FAILED_PRECONDITION, "etcdserver: bad leader transferee");
+      reply.fail(Failure.BAD_TRANSFEREE);
     } else if (target == served.node().id()) {
       onMoved(true, reply);
     } else {
@@ -152,7 +151,7 @@ final class MaintenanceService {
     if (hasMoved) {
       reply.complete(MoveLeaderResponse.newBuilder());
     } else {
-      reply.fail(Code.UNKNOWN, "etcdserver: request timed out, leader transfer took too long");
+      reply.fail(Failure.TRANSFER_TIMED_OUT);
     }
   }
 }

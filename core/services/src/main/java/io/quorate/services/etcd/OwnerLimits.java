@@ -1,6 +1,6 @@
 package io.quorate.services.etcd;
 
-import io.quorate.api.errors.Code;
+import io.quorate.api.errors.Failure;
 import io.quorate.services.rpc.RpcError;
 
 /// The limits for the owner of a group, so that it cannot take the heap or the loop of a node.
@@ -12,8 +12,8 @@ final class OwnerLimits {
   static final int MAX_WATCHERS = 10_000;
 
   static final RpcError TOO_MANY_LEASES =
-      new RpcError(
-          Code.RESOURCE_EXHAUSTED,
+      RpcError.of(
+          Failure.TOO_MANY_LEASES,
           "quorate: the group has %s leases: revoke some, or let keys share a lease"
               .formatted(MAX_LEASES));
 

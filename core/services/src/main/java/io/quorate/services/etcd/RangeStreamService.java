@@ -1,7 +1,6 @@
 package io.quorate.services.etcd;
 
 import io.quorate.api.KVGrpc;
-import io.quorate.api.errors.Code;
 import io.quorate.api.errors.Failure;
 import io.quorate.base.Bytes;
 import io.quorate.base.MalformedException;
@@ -38,10 +37,6 @@ final class RangeStreamService {
   private static final int FIRST_KEYS = 10;
   private static final int MAX_KEYS = 1 << 20;
   private static final int RESPONSE_TAG = 1 << 3 | 2;
-  private static final String TOO_MUCH_UNREAD =
-      "quorate: too many large responses are waiting for their clients: request key order or a"
-          + " limit";
-
   private final ServedGroup served;
   private final ConsistentReads reads;
   private final LeaderlessStreams leaderless;
@@ -101,7 +96,7 @@ final class RangeStreamService {
       if (invalid != null) {
         this.fail(invalid);
       } else if (unsupported != null) {
-        fail(Code.UNIMPLEMENTED, unsupported);
+        fail(Failure.NOT_SUPPORTED, unsupported);
       } else {
         reads.begin(metadata.consistency(), asked.serializable(), this, () -> begin(asked));
       }
@@ -136,7 +131,7 @@ final class RangeStreamService {
       if (responses.isReady()) {
         served.answer(outcome, this);
       } else {
-        fail(Code.RESOURCE_EXHAUSTED, TOO_MUCH_UNREAD);
+        fail(Failure.TOO_MANY_WAITING_RESPONSES);
       }
     }
 

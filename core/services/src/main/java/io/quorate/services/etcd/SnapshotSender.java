@@ -2,9 +2,8 @@ package io.quorate.services.etcd;
 
 import com.google.protobuf.UnsafeByteOperations;
 import io.quorate.api.SnapshotResponse;
-import io.quorate.api.errors.Code;
+import io.quorate.api.errors.Failure;
 import io.quorate.node.Scheduler;
-import io.quorate.services.rpc.RpcError;
 import io.quorate.services.rpc.StreamRpc;
 import io.quorate.store.state.snapshot.StoreSnapshot;
 
@@ -12,12 +11,6 @@ import io.quorate.store.state.snapshot.StoreSnapshot;
 /// data on the disk, so the stream fails if its client stops reading.
 public final class SnapshotSender {
   private static final long MAX_STALL_NANOS = 60_000_000_000L;
-
-  private static final RpcError STALLED =
-      new RpcError(
-          Code.DEADLINE_EXCEEDED,
-          "quorate: the snapshot has ended, because none of it was read for a minute: save it"
-              + " again");
 
   public interface Sink {
     void send(SnapshotResponse piece, boolean isLast);
@@ -69,7 +62,7 @@ public final class SnapshotSender {
     if (left <= 0) {
       close();
       onStalled.run();
-      responses.fail(STALLED);
+      responses.fail(Failure.SNAPSHOT_STALLED);
       return;
     }
     isTimerSet = true;

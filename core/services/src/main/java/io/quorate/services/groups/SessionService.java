@@ -1,6 +1,5 @@
 package io.quorate.services.groups;
 
-import io.quorate.api.errors.Code;
 import io.quorate.api.errors.Failure;
 import io.quorate.api.quorate.AcknowledgeRequest;
 import io.quorate.api.quorate.AcknowledgeResponse;
@@ -160,7 +159,7 @@ public final class SessionService {
     try {
       return SessionId.Sequence.of(SessionId.parse(session), number, acknowledged);
     } catch (IllegalArgumentException e) {
-      reply.fail(Code.INVALID_ARGUMENT, "quorate: " + e.getMessage());
+      reply.fail(Failure.INVALID_REQUEST, "quorate: " + e.getMessage());
       return null;
     }
   }

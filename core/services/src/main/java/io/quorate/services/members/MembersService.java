@@ -2,7 +2,6 @@ package io.quorate.services.members;
 
 import static java.util.Objects.requireNonNull;
 
-import io.quorate.api.errors.Code;
 import io.quorate.api.errors.Failure;
 import io.quorate.api.quorate.ChangesRequest;
 import io.quorate.api.quorate.ChangesResponse;
@@ -69,7 +68,7 @@ final class MembersService {
     var invalid =
         request.getPeerUrlsCount() == 0 ? null : PeerUrls.check(request.getPeerUrlsList());
     if (invalid != null) {
-      reply.fail(Code.INVALID_ARGUMENT, "quorate: " + invalid.reason());
+      reply.fail(Failure.INVALID_REQUEST, "quorate: " + invalid.reason());
       return;
     }
     planner.consider(
@@ -120,7 +119,7 @@ final class MembersService {
       return staying.getFirst();
     }
     reply.fail(
-        staying.isEmpty() ? Code.NOT_FOUND : Code.FAILED_PRECONDITION,
+        staying.isEmpty() ? Failure.MEMBER_NOT_FOUND : Failure.WRONG_STATE,
         staying.isEmpty()
             ? "quorate: no member has this name or id: see quorate member list"
             : "quorate: several members have this name: use an id from quorate member list");

@@ -1,7 +1,6 @@
 package io.quorate.services.members;
 
 import io.quorate.api.connection.Headers;
-import io.quorate.api.errors.Code;
 import io.quorate.api.errors.Failure;
 import io.quorate.services.rpc.Rpc;
 
@@ -19,6 +18,6 @@ record Objection(Failure failure, String reason) {
 
   /// Fails a call of Quorate's own API.
   void sendTo(Rpc.Reply reply) {
-    reply.fail(Code.FAILED_PRECONDITION, "quorate: " + reason);
+    reply.fail(Failure.WRONG_STATE, "quorate: " + reason);
   }
 }

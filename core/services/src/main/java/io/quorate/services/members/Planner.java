@@ -1,6 +1,5 @@
 package io.quorate.services.members;
 
-import io.quorate.api.errors.Code;
 import io.quorate.api.errors.Failure;
 import io.quorate.base.FeatureLevel;
 import io.quorate.node.Node;
@@ -272,7 +271,7 @@ final class Planner {
         () -> {
           if (waiters.remove(waiter)) {
             reply.fail(
-                Code.UNAVAILABLE,
+                Failure.UNFINISHED,
                 "quorate: %s has not finished yet, and continues by itself: see quorate status"
                     .formatted(what));
           }

@@ -1,6 +1,6 @@
 package io.quorate.services.members;
 
-import io.quorate.api.errors.Code;
+import io.quorate.api.errors.Failure;
 import io.quorate.api.quorate.FormerNode;
 import io.quorate.api.quorate.MembersGrpc;
 import io.quorate.api.quorate.RetireRequest;
@@ -27,7 +27,7 @@ record RetireService(ServedGroup served) {
     var retirement = served.node().retirement();
     if (retirement.oldNodes().isEmpty()) {
       reply.fail(
-          Code.FAILED_PRECONDITION,
+          Failure.WRONG_STATE,
           "quorate: this node knows no nodes of an earlier cluster: use the node that was started"
               + " with --force-new-cluster");
       return;
@@ -40,7 +40,7 @@ record RetireService(ServedGroup served) {
               .toList();
       if (named.isEmpty()) {
         reply.fail(
-            Code.NOT_FOUND,
+            Failure.MEMBER_NOT_FOUND,
             "quorate: the old cluster has no node \"%s\", so none was retired: quorate member retire without arguments lists the old nodes"
                 .formatted(text));
         return;

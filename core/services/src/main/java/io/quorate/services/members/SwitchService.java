@@ -1,6 +1,5 @@
 package io.quorate.services.members;
 
-import io.quorate.api.errors.Code;
 import io.quorate.api.errors.Failure;
 import io.quorate.api.quorate.GroupsGrpc;
 import io.quorate.api.quorate.SwitchGroupRequest;
@@ -66,7 +65,7 @@ final class SwitchService {
     try {
       wanted = eraFor(request, present.target(), voters);
     } catch (IllegalArgumentException e) {
-      reply.fail(Code.INVALID_ARGUMENT, "quorate: " + e.getMessage());
+      reply.fail(Failure.INVALID_REQUEST, "quorate: " + e.getMessage());
       return;
     }
     var target = Target.of(wanted);
@@ -151,7 +150,8 @@ final class SwitchService {
     if (its == null) {
       reply.fail(Failure.GROUP_NOT_FOUND);
     } else if (!target.isMetBy(its.confirmed())) {
-      reply.fail(Code.ABORTED, "quorate: a later switch has replaced this one: see quorate status");
+      reply.fail(
+          Failure.OVERTAKEN, "quorate: a later switch has replaced this one: see quorate status");
     } else {
       var era = its.confirmed();
       reply.complete(

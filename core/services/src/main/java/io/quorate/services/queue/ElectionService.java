@@ -23,6 +23,7 @@ import io.quorate.services.rpc.KeyUses;
 import io.quorate.services.rpc.MethodTable;
 import io.quorate.services.rpc.Right;
 import io.quorate.services.rpc.Rpc;
+import io.quorate.services.rpc.RpcError;
 import io.quorate.services.rpc.Scope;
 import io.quorate.services.rpc.StreamRpc;
 import io.quorate.services.watch.WatchHub;
@@ -96,7 +97,7 @@ final class ElectionService {
   }
 
   private static void fail(String text, Rpc.Reply reply) {
-    reply.fail(Code.UNKNOWN, text);
+    reply.fail(new RpcError(Code.UNKNOWN, text));
   }
 
   private void campaign(Rpc.Metadata metadata, CampaignRequest campaign, Rpc.Reply reply) {

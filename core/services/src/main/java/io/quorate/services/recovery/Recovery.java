@@ -1,6 +1,5 @@
 package io.quorate.services.recovery;
 
-import io.quorate.api.errors.Code;
 import io.quorate.api.errors.Failure;
 import io.quorate.api.quorate.RecoverGroupRequest;
 import io.quorate.api.quorate.RecoverGroupResponse;
@@ -34,8 +33,8 @@ final class Recovery {
   private static final long DEFAULT_BUMP = 1_000_000_000;
 
   private static final RpcError GONE =
-      new RpcError(
-          Code.ABORTED,
+      RpcError.of(
+          Failure.OVERTAKEN,
           "quorate: the chosen replica has left its group, or the group was deleted: see quorate"
               + " status");
 
@@ -82,8 +81,8 @@ final class Recovery {
   }
 
   static RpcError needless(String name) {
-    return new RpcError(
-        Code.FAILED_PRECONDITION,
+    return RpcError.of(
+        Failure.WRONG_STATE,
         "quorate: group %s needs no recovery, because a quorum of its voters is up: see quorate status --group %s"
             .formatted(name, name));
   }
@@ -152,8 +151,8 @@ final class Recovery {
       fail(needless(survivor.name()));
     } else if (survivor.group().replica().applied() != applied) {
       fail(
-          new RpcError(
-              Code.ABORTED,
+          RpcError.of(
+              Failure.OVERTAKEN,
               "quorate: the replica of group %s has applied further entries during the recovery: repeat the command"
                   .formatted(survivor.name())));
     }
@@ -190,8 +189,8 @@ final class Recovery {
         }
       } catch (MalformedException e) {
         fail(
-            new RpcError(
-                Code.DATA_LOSS,
+            RpcError.of(
+                Failure.REPLICA_DAMAGED,
                 "quorate: the replica on %s is damaged (%s): choose another one, or restore a snapshot"
                     .formatted(response.getNodeName(), e.getMessage())));
         return;

@@ -1,6 +1,6 @@
 package io.quorate.services.recovery;
 
-import io.quorate.api.errors.Code;
+import io.quorate.api.errors.Failure;
 import io.quorate.api.quorate.GroupsGrpc;
 import io.quorate.api.quorate.RecoverGroupRequest;
 import io.quorate.base.Bytes;
@@ -60,12 +60,12 @@ public final class RecoveryService {
   private void recover(Rpc.Metadata metadata, RecoverGroupRequest request, Rpc.Reply reply) {
     if (request.getName().equals(GroupEntry.DEFAULT)) {
       reply.fail(
-          Code.INVALID_ARGUMENT,
+          Failure.INVALID_REQUEST,
           "quorate: the group default holds the members, so it cannot be recovered alone: see \"A"
               + " lost quorum\" in docs/operations/recovery.md");
     } else if (request.getBumpRevision() < 0 || request.getBumpRevision() > MAX_BUMP) {
       reply.fail(
-          Code.INVALID_ARGUMENT,
+          Failure.INVALID_REQUEST,
           "quorate: the revision can be bumped by 1 to %s".formatted(MAX_BUMP));
     } else {
       Runnable count = () -> others.count(census -> route(metadata, request, census, reply));
@@ -96,12 +96,12 @@ public final class RecoveryService {
       reply.fail(Recovery.needless(name));
     } else if (chosen.isEmpty() && !survivors.isEmpty()) {
       reply.fail(
-          Code.FAILED_PRECONDITION,
+          Failure.WRONG_STATE,
           "quorate: \"%s\" is no running member with a replica of group %s: choose among %s"
               .formatted(request.getMember(), name, served.node().members().labels(survivors)));
     } else {
       reply.fail(
-          Code.FAILED_PRECONDITION,
+          Failure.WRONG_STATE,
           "quorate: no running node has a usable replica of group %s: start one that has, or use quorate group restore --replace with a snapshot"
               .formatted(name));
     }

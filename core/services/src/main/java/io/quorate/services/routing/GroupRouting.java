@@ -1,6 +1,5 @@
 package io.quorate.services.routing;
 
-import io.quorate.api.errors.Code;
 import io.quorate.api.errors.Failure;
 import io.quorate.node.Node;
 import io.quorate.node.requests.CallFailure;
@@ -23,9 +22,6 @@ import org.jspecify.annotations.Nullable;
 
 /// Passes each call to the group that its metadata name. For an owner, `default` means the home.
 public final class GroupRouting {
-  private static final RpcError JUST_STARTED =
-      new RpcError(Code.UNAVAILABLE, "quorate: the group has just started on this node: try again");
-
   private final Node<Outcome> node;
   private final GroupRegistry groups;
 
@@ -132,7 +128,7 @@ public final class GroupRouting {
         return Objects.requireNonNull(rpc).open(metadata, responses);
       }
       // If the group exists, it is open here when the client tries again.
-      find(metadata, responses::fail, _ -> responses.fail(JUST_STARTED));
+      find(metadata, responses::fail, _ -> responses.fail(Failure.GROUP_JUST_STARTED));
       return IgnoredRequests.INSTANCE;
     };
   }

@@ -1,6 +1,5 @@
 package io.quorate.services.rpc;
 
-import io.quorate.api.errors.Code;
 import io.quorate.api.errors.Failure;
 import io.quorate.node.requests.CallFailure;
 
@@ -21,9 +20,9 @@ public interface Responder {
     fail(RpcError.of(why));
   }
 
-  /// Ends the call with an error that no program has to recognize.
-  default void fail(Code code, String text) {
-    fail(new RpcError(code, text));
+  /// Ends the call with a text that says more than the failure's own.
+  default void fail(Failure why, String text) {
+    fail(RpcError.of(why, text));
   }
 
   /// A responder that keeps responses until its client reads them.

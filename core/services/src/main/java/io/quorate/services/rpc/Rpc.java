@@ -69,7 +69,7 @@ public interface Rpc {
       return new Metadata(requiresLeader, consistency, sequence, name, credentials, caller);
     }
 
-    /// The name of the group, also if it is the default one.
+    /// The name of the group, even if it is the default one.
     public String groupName() {
       return group == null ? GroupEntry.DEFAULT : group;
     }

@@ -15,8 +15,8 @@ import org.jspecify.annotations.Nullable;
 final class Login {
   static final CallError LATE =
       CallError.unavailable(
-          Status.DEADLINE_EXCEEDED.withDescription(
-              "the login did not finish in time: it needs a leader and a quorum"));
+          Status.DEADLINE_EXCEEDED.withDescription(Failure.LOGIN_TIMED_OUT.text()),
+          Failure.LOGIN_TIMED_OUT);
 
   private static final Set<Failure> REFUSALS =
       EnumSet.of(Failure.INVALID_TOKEN, Failure.OLD_TOKEN, Failure.USER_EMPTY);

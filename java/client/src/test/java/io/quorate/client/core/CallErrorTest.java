@@ -30,6 +30,13 @@ class CallErrorTest {
                 TIMED_OUT_AT_LEADER_CHANGE,
                 TIMED_OUT_DISCONNECTED,
                 STOPPED,
+                TRANSFER_TIMED_OUT,
+                TOO_MANY_WAITING_READS,
+                GROUP_JUST_STARTED,
+                SNAPSHOT_STALLED,
+                UNFINISHED,
+                REVISION_NOT_REACHED,
+                DEFRAGMENTATION_FAILED,
                 NO_ANSWER ->
                 Effect.UNKNOWN;
             default -> Effect.NONE;
@@ -40,6 +47,10 @@ class CallErrorTest {
                 TOO_MANY_ANSWERS,
                 TOO_MANY_TRANSACTIONS,
                 NO_LEADER_IN_TIME,
+                TRANSFER_TIMED_OUT,
+                SNAPSHOT_STALLED,
+                DEFRAGMENTATION_FAILED,
+                LOGIN_TIMED_OUT,
                 NO_ANSWER ->
                 true;
             case UNHEALTHY -> false;
