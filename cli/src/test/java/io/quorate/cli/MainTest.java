@@ -73,6 +73,23 @@ class MainTest {
     assertThat(Main.commandFirst(typed.split(" "))).containsExactly(ordered.split(" "));
   }
 
+  @ParameterizedTest
+  @CsvSource({
+    "DIR/new/, names a directory",
+    "- --format=etcd, give the name of a file",
+    "- --format=zookeeper, give the name of a new directory",
+    "- --all-groups, give the name of a new directory",
+    "DIR/broken --format=zookeeper, is a link whose target does not exist",
+    "DIR/broken --all-groups, is a link whose target does not exist"
+  })
+  void unusableNameOfASnapshotIsRefusedBeforeAnyCall(String typed, String advice) throws Exception {
+    Files.createSymbolicLink(directory.resolve("broken"), directory.resolve("missing"));
+    var command = "snapshot save --endpoints=127.0.0.1:1 " + typed;
+    var ran = run(command.replace("DIR", directory.toString()).split(" "));
+    assertThat(ran.exit).isEqualTo(2);
+    assertThat(ran.err).contains(advice);
+  }
+
   @Test
   void commandsAreListedByTheirNames() {
     Main.COMMANDS.forEach((name, type) ->

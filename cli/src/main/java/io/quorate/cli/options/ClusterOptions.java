@@ -3,6 +3,7 @@ package io.quorate.cli.options;
 import io.quorate.api.errors.Failure;
 import io.quorate.cli.output.Failures;
 import io.quorate.cli.process.Logging;
+import io.quorate.client.ClientBuilder;
 import io.quorate.client.QuorateClient;
 import io.quorate.client.QuorateException;
 import io.quorate.server.config.UsageException;
@@ -159,15 +160,30 @@ public final class ClusterOptions {
     return Failures.is(failure, Failure.USER_EMPTY) ? problem + ": log in with --user" : problem;
   }
 
-  /// @param addresses if there are none, the default endpoint is called
+  /// Whether the command logs in with a password.
+  public boolean hasPassword() {
+    return security.user(System.getenv()) != null;
+  }
+
+  /// Connects to the group `default`, without a login.
+  public QuorateClient connectWithoutPassword(List<String> addresses) {
+    var client = builder(addresses);
+    security.applyTlsTo(client, System.getenv());
+    return client.build();
+  }
+
   private QuorateClient connect(List<String> addresses, String name) {
-    Logging.silenceClient();
-    var client =
-        QuorateClient.builder()
-            .endpoints(addresses.isEmpty() ? List.of(DEFAULT_ENDPOINT) : addresses)
-            .timeout(timeout());
+    var client = builder(addresses);
     security.applyTo(client, System.getenv());
     return name.equals(GroupEntry.DEFAULT) ? client.build() : client.group(name).build();
+  }
+
+  /// @param addresses if there are none, the default endpoint is called
+  private ClientBuilder builder(List<String> addresses) {
+    Logging.silenceClient();
+    return QuorateClient.builder()
+        .endpoints(addresses.isEmpty() ? List.of(DEFAULT_ENDPOINT) : addresses)
+        .timeout(timeout());
   }
 
   private Duration timeout() {

@@ -53,6 +53,14 @@ public final class SecurityOptions {
 
   /// @throws UsageException if the options are incomplete
   void applyTo(ClientBuilder client, Map<String, String> environment) {
+    applyTlsTo(client, environment);
+    var login = user(environment);
+    if (login != null) {
+      client.user(login.name, login.password);
+    }
+  }
+
+  void applyTlsTo(ClientBuilder client, Map<String, String> environment) {
     var caFile = given(authorities, "CACERT", environment);
     var certificateFile = given(certificate, "CERT", environment);
     var keyFile = given(key, "KEY", environment);
@@ -67,10 +75,6 @@ public final class SecurityOptions {
     }
     if (skipsVerification(environment)) {
       client.insecureSkipTlsVerify();
-    }
-    var login = user(environment);
-    if (login != null) {
-      client.user(login.name, login.password);
     }
   }
 

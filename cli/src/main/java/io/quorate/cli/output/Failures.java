@@ -33,6 +33,21 @@ public final class Failures {
     return failure.reason().equals(reason.name());
   }
 
+  /// Whether a call has failed as it does while its group has no quorum.
+  public static boolean mayLackQuorum(QuorateException failure) {
+    return switch (Failure.of(failure.reason(), "")) {
+      case NO_LEADER,
+          NO_LEADER_IN_TIME,
+          TIMED_OUT,
+          TIMED_OUT_AT_LEADER_CHANGE,
+          TIMED_OUT_DISCONNECTED,
+          NO_ANSWER,
+          LOGIN_TIMED_OUT ->
+          true;
+      case null, default -> false;
+    };
+  }
+
   public static String describe(QuorateException failure) {
     // Errors that etcd does not have begin with the name of the program already.
     var message = String.valueOf(failure.getMessage()).replaceFirst("^quorate: ", "");

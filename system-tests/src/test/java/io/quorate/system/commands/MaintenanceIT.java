@@ -146,7 +146,9 @@ class MaintenanceIT {
     var real = restored.data(node).resolveSibling("real");
     Files.createDirectory(real);
     Files.createSymbolicLink(restored.data(node), real);
-    out(restored.restore(node, file));
+    var ran = restored.restore(node, file);
+    out(ran);
+    assertThat(ran.err()).contains("Restored the member", "to " + restored.data(node));
     assertThat(restored.data(node)).isSymbolicLink();
     assertThat(real.resolve("identity")).exists();
   }

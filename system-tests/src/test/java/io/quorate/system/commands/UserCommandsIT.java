@@ -84,4 +84,28 @@ class UserCommandsIT {
       assertThat(as("", cluster, "auth status").success()).contains("is off");
     }
   }
+
+  @Test
+  void statusShowsTheRunningNodesIfTheLoginLacksAQuorum() throws Exception {
+    try (var cluster = Cluster.of(2, "login-without-quorum", "--bcrypt-cost=4").startAll()) {
+      root(cluster, "user add root:secret");
+      root(cluster, "auth enable");
+      var status = Cluster.quorate("status", "--timeout=2", "--endpoints=" + cluster.endpoints());
+      var wrong = new ProcessBuilder(status);
+      wrong.environment().put("ETCDCTL_USER", "root:wrong");
+      assertThat(Cluster.run(wrong).out()).isEmpty();
+
+      cluster.kill(2);
+      var right = new ProcessBuilder(status);
+      right.environment().put("ETCDCTL_USER", "root:secret");
+      var ran = Cluster.run(right);
+      assertThat(ran.exit()).isEqualTo(1);
+      assertThat(ran.out())
+          .containsPattern(cluster.clientPort(1) + " +running")
+          .containsPattern(cluster.clientPort(2) + " +no answer")
+          .contains("client certificate");
+      assertThat(as("root:secret", cluster, "group recover orders --timeout=2").err())
+          .contains("A recovery needs a quorum of the group default");
+    }
+  }
 }

@@ -151,7 +151,7 @@ public final class Browser implements AutoCloseable {
     return List.copyOf(requests);
   }
 
-  /// Loads a page anew, also if only the fragment of the URL differs.
+  /// Loads a page anew, even if only the fragment of the URL differs.
   public void open(String url) {
     tab.call("Page.navigate", Map.of("url", "about:blank"));
     var result = tab.call("Page.navigate", Map.of("url", url));

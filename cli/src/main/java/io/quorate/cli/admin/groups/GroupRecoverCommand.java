@@ -1,10 +1,12 @@
 package io.quorate.cli.admin.groups;
 
 import io.quorate.cli.options.ClusterCommand;
+import io.quorate.cli.output.Failures;
 import io.quorate.cli.output.Json;
 import io.quorate.cli.output.Terminal;
 import io.quorate.cli.output.Text;
 import io.quorate.client.GroupRecovery;
+import io.quorate.client.QuorateException;
 import io.quorate.server.config.UsageException;
 import io.quorate.services.recovery.RecoveryService;
 import org.jspecify.annotations.Nullable;
@@ -56,7 +58,12 @@ final class GroupRecoverCommand extends ClusterCommand {
           "bump-revision", "a number from 1 to " + RecoveryService.MAX_BUMP, String.valueOf(bump));
     }
     try (var client = cluster.connectToAllGroups()) {
-      var preview = client.groups().previewRecovery(name, member);
+      GroupRecovery preview;
+      try {
+        preview = client.groups().previewRecovery(name, member);
+      } catch (QuorateException e) {
+        return refuse(e);
+      }
       explain(preview);
       if (!isConfirmed && !confirm()) {
         output.note("The recovery was cancelled.");
@@ -78,6 +85,16 @@ final class GroupRecoverCommand extends ClusterCommand {
               .formatted(name, done.nodeName(), done.revision()));
       return 0;
     }
+  }
+
+  private int refuse(QuorateException failure) {
+    output.note(Failures.describe(failure));
+    if (Failures.mayLackQuorum(failure)) {
+      output.note(
+          "A recovery needs a quorum of the group default. Start its nodes. If they are lost, see"
+              + " \"A lost quorum\" in docs/operations/recovery.md.");
+    }
+    return Failures.EXIT_CODE;
   }
 
   private void explain(GroupRecovery preview) {

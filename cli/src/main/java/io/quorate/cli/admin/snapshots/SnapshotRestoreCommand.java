@@ -65,8 +65,14 @@ final class SnapshotRestoreCommand extends BaseCommand {
   public Integer call() {
     revisions.check();
     var snapshot = source.snapshot(output);
-    var restored = new Restore(config(), revisions.bump, revisions.markCompacted).from(snapshot);
+    var config = config();
+    var restored = new Restore(config, revisions.bump, revisions.markCompacted).from(snapshot);
     SnapshotStatusCommand.print(output, snapshot.coversAllGroups(), restored);
+    if (!output.isJson()) {
+      output.note(
+          "Restored the member %s to %s. Start quorate server with the same flags."
+              .formatted(name, config.dataDir()));
+    }
     return 0;
   }
 

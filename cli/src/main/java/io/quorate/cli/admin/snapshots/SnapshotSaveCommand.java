@@ -66,9 +66,8 @@ final class SnapshotSaveCommand extends ClusterCommand {
 
   @Override
   public Integer call() throws IOException {
-    if (file.toString().equals("-")) {
-      throw new UsageException("a snapshot cannot be written to stdout: give the name of a file");
-    }
+    boolean isDirectory = allGroups || format == Format.ZOOKEEPER;
+    checkName(isDirectory);
     if (allGroups && format == Format.ETCD) {
       throw new UsageException(
           "a file of etcd holds one group: omit --all-groups, and save each group with --group"
@@ -80,7 +79,6 @@ final class SnapshotSaveCommand extends ClusterCommand {
               + " --group NAME");
     }
     try (var all = allGroups ? cluster.connectToAllGroups() : cluster.connect()) {
-      boolean isDirectory = allGroups || format == Format.ZOOKEEPER;
       if (!isDirectory && Files.exists(file) && !Files.isRegularFile(file)) {
         throw new UsageException(
             "FILE must be a new or a regular file, and \"%s\" is neither".formatted(file));
@@ -99,6 +97,24 @@ final class SnapshotSaveCommand extends ClusterCommand {
                     format == Format.ETCD ? "--group for each" : "--all-groups"));
       }
       return 0;
+    }
+  }
+
+  private void checkName(boolean isDirectory) {
+    // A path has lost the slash at its end.
+    var typed = spec.positionalParameters().getFirst().originalStringValues().getFirst();
+    if (typed.equals("-")) {
+      throw new UsageException(
+          "a snapshot cannot be written to stdout: give the name of a "
+              + (isDirectory ? "new directory" : "file"));
+    } else if (typed.endsWith("/") && !isDirectory) {
+      throw new UsageException(
+          "\"%s\" names a directory: give the name of a file, or save a directory with --all-groups"
+              .formatted(typed));
+    } else if (Files.isSymbolicLink(file) && isDirectory && !Files.exists(file)) {
+      throw new UsageException(
+          "\"%s\" is a link whose target does not exist: create the target, or choose another name"
+              .formatted(typed));
     }
   }
 

@@ -9,6 +9,7 @@ import io.quorate.cli.admin.health.MissingReplicas;
 import io.quorate.cli.admin.members.ChangeReport;
 import io.quorate.cli.options.ClusterCommand;
 import io.quorate.cli.options.ClusterOptions;
+import io.quorate.cli.output.Failures;
 import io.quorate.cli.output.Json;
 import io.quorate.cli.output.Table;
 import io.quorate.cli.output.Terminal;
@@ -40,7 +41,7 @@ import picocli.CommandLine.Option;
       "Shows the role, progress and version of each node, the changes under way, and the problems"
           + " of all groups. Asks all members unless --endpoints is given.",
       "The table is about the replicas of one group, which is default unless --group names another."
-          + " Only ALL DATA and DISK USED cover all groups. SIZE is that on disk; quorate group"
+          + " Only ALL DATA and DISK USED cover all groups. SIZE is the size on disk; quorate group"
           + " list shows the size that the quota limits.",
       "ROLE is the protocol's term for the replica. A leader, a follower and an acceptor are all"
           + " voters, as quorate member list and the console call them.",
@@ -89,7 +90,18 @@ public final class StatusCommand extends ClusterCommand {
       List<Row> rows,
       List<GroupStatus> groups,
       List<String> problems,
-      List<String> warnings) {
+      List<String> warnings,
+      List<QuorateException> failures) {
+    Answer(String endpoint) {
+      this(
+          endpoint,
+          new ArrayList<>(),
+          new ArrayList<>(),
+          new ArrayList<>(),
+          new ArrayList<>(),
+          new ArrayList<>());
+    }
+
     /// Empty if the node did not say it.
     String name() {
       return rows.isEmpty() ? "" : rows.getFirst().node.name();
@@ -101,6 +113,7 @@ public final class StatusCommand extends ClusterCommand {
   /// @param furthest the highest index that a node had decided when it was first asked
   /// @param nodeWarnings the endpoints that give each warning
   /// @param summary only root gets it
+  /// @param runningNodes the lines that replace the table if the login needs a missing quorum
   private record View(
       List<Row> rows,
       long furthest,
@@ -111,11 +124,12 @@ public final class StatusCommand extends ClusterCommand {
       Placement placement,
       Optional<SummaryReport> summary,
       List<TreeStatus> trees,
-      DistanceTable distances) {}
+      DistanceTable distances,
+      List<String> runningNodes) {}
 
   @Override
   public Integer call() throws InterruptedException {
-    try (var client = cluster.connectToEachNode()) {
+    try (var client = connect()) {
       if (watch) {
         return watch(client);
       }
@@ -134,6 +148,18 @@ public final class StatusCommand extends ClusterCommand {
     }
   }
 
+  /// Without a quorum, a login with a password fails, so the command cannot list the members.
+  private QuorateClient connect() {
+    try {
+      return cluster.connectToEachNode();
+    } catch (QuorateException e) {
+      if (cluster.hasPassword() && Failures.mayLackQuorum(e)) {
+        return cluster.connect();
+      }
+      throw e;
+    }
+  }
+
   /// On a terminal, each view replaces the last one.
   private int watch(QuorateClient client) throws InterruptedException {
     var screen = output.screen();
@@ -144,7 +170,9 @@ public final class StatusCommand extends ClusterCommand {
       } else if (Terminal.isInteractive()) {
         screen.show(colored(view));
       } else {
-        output.table(table(view));
+        if (view.runningNodes.isEmpty()) {
+          output.table(table(view));
+        }
         planLines(view).forEach(output::line);
         warningLines(view).forEach(output::line);
         ProblemLines.of(view.problems).forEach(output::line);
@@ -160,7 +188,7 @@ public final class StatusCommand extends ClusterCommand {
   private List<String> colored(View view) {
     boolean hasColor = System.getenv("NO_COLOR") == null;
     var lines = new ArrayList<String>();
-    var table = table(view).lines();
+    var table = view.runningNodes.isEmpty() ? table(view).lines() : List.<String>of();
     for (int i = 0; i < table.size(); i++) {
       boolean leads = i > 0 && view.rows.get(i - 1).leads();
       lines.add(leads && hasColor ? GREEN + table.get(i) + PLAIN : table.get(i));
@@ -196,7 +224,8 @@ public final class StatusCommand extends ClusterCommand {
             placement,
             summary(client, rows, placement),
             trees,
-            distances(client, rows));
+            distances(client, rows),
+            rows.isEmpty() ? runningNodes(client, answers) : List.of());
     var asked = rows.stream().map(row -> row.node.nodeId()).toList();
     for (var answer : answers) {
       answer.warnings.forEach(warning ->
@@ -211,6 +240,16 @@ public final class StatusCommand extends ClusterCommand {
     view.warnings.addAll(map(view).warnings());
     view.warnings.addAll(waitingGroups(client, rows, placement));
     return view;
+  }
+
+  private List<String> runningNodes(QuorateClient client, List<Answer> answers) {
+    var failures = answers.stream().flatMap(answer -> answer.failures.stream());
+    if (output.isJson() || !cluster.hasPassword() || failures.noneMatch(Failures::mayLackQuorum)) {
+      return List.of();
+    }
+    try (var anonymous = cluster.connectWithoutPassword(client.addresses())) {
+      return RunningNodes.lines(anonymous);
+    }
   }
 
   private DistanceTable distances(QuorateClient client, List<Row> rows) {
@@ -304,7 +343,7 @@ public final class StatusCommand extends ClusterCommand {
 
   /// The summary, the trees, the changes under way, the map of groups and nodes, and the distances.
   private List<String> planLines(View view) {
-    var lines = new ArrayList<String>();
+    var lines = new ArrayList<>(view.runningNodes);
     view.summary.ifPresent(summary -> lines.addAll(summary.lines()));
     view.trees.forEach(tree ->
         lines.add(
@@ -340,9 +379,7 @@ public final class StatusCommand extends ClusterCommand {
 
   private Answer ask(QuorateClient client, MissingReplicas missing) {
     var endpoint = client.addresses().getFirst();
-    var answer =
-        new Answer(
-            endpoint, new ArrayList<>(), new ArrayList<>(), new ArrayList<>(), new ArrayList<>());
+    var answer = new Answer(endpoint);
     try {
       var node = client.status();
       node.replicas().forEach(replica -> answer.rows.add(new Row(endpoint, node, replica)));
@@ -354,6 +391,7 @@ public final class StatusCommand extends ClusterCommand {
           .forEach(
               refusal -> answer.problems.add(endpoint + ": rejected by another node: " + refusal));
     } catch (QuorateException e) {
+      answer.failures.add(e);
       if (!missing.excuses(client, e)) {
         answer.problems.add(ClusterOptions.problem(endpoint, e));
       }
@@ -415,13 +453,14 @@ public final class StatusCommand extends ClusterCommand {
     for (var row : view.rows) {
       long id = row.node.nodeId();
       var replica = row.replica;
+      var term = Protocols.termOf(replica.protocol().split(" ", 2)[0], replica.term());
       table.row(
           row.endpoint,
           row.node.name(),
           Text.id(id),
           replica.protocol(),
-          replica.phase().isEmpty() ? replica.role() : replica.role() + ", " + replica.phase(),
-          Protocols.termOf(replica.protocol().split(" ", 2)[0], replica.term()),
+          role(replica.role(), replica.phase(), term),
+          term,
           replica.applied(),
           replica.revision(),
           Table.bytes(replica.sizeOnDisk()),
@@ -431,6 +470,13 @@ public final class StatusCommand extends ClusterCommand {
           view.summary.flatMap(summary -> summary.diskUsed(id)).orElse("-"));
     }
     return table;
+  }
+
+  /// The phase of Multi-Paxos ends with a ballot. It is left out if the column TERM has the same.
+  static String role(String role, String phase, String term) {
+    var text = phase.isEmpty() ? role : role + ", " + phase;
+    var ballot = ", ballot " + term;
+    return text.endsWith(ballot) ? text.substring(0, text.length() - ballot.length()) : text;
   }
 
   private JsonObject json(View view) {

@@ -16,6 +16,8 @@ import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class StatusCommandTest {
   /// The column LAG for two nodes. Each takes a new index for every answer.
@@ -67,5 +69,18 @@ class StatusCommandTest {
   @Test
   void nodeThatStaysBehindHasALag() throws IOException {
     assertThat(lags(() -> 5, () -> 12)).containsExactly("7", "0");
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      value = {
+        "ballot 0.2 | leader",
+        "taking over, ballot 0.2 | leader, taking over",
+        "ballot 10.2 | leader, ballot 10.2",
+        "'' | leader"
+      })
+  void roleRepeatsNoBallotThatTheTermShows(String phase, String shown) {
+    assertThat(StatusCommand.role("leader", phase, "0.2")).isEqualTo(shown);
   }
 }
