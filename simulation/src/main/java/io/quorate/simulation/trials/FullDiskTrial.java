@@ -3,11 +3,13 @@ package io.quorate.simulation.trials;
 import static io.quorate.simulation.checks.ViolationException.check;
 
 import io.quorate.api.errors.Failure;
+import io.quorate.base.FeatureLevel;
 import io.quorate.simulation.world.AdminCall;
 import io.quorate.simulation.world.Draw;
 import io.quorate.simulation.world.SimulatedCluster;
 import io.quorate.simulation.world.Site;
 import io.quorate.simulation.world.World;
+import io.quorate.store.cluster.directory.GroupEntry;
 import java.util.List;
 import java.util.function.Function;
 
@@ -48,14 +50,21 @@ public final class FullDiskTrial {
   }
 
   /// Draws the group, the disks and the keys. It does nothing if a quota would end the puts first.
+  /// Nor does it run at a low feature level, at which F1 and F6 do not hold. A cluster stays at
+  /// such a level if a founder has lost its disk before it has reported its version.
   public void run(Draw draw) {
-    if (!cluster.machines.hasQuota()) {
+    if (!cluster.machines.hasQuota() && handlesFullDisks()) {
       var sites = Subjects.sites(cluster);
       run(
           draw.pick(Subjects.groups(cluster)),
           draw.chance(0.6) ? List.of(draw.pick(sites)) : sites,
           draw.pick(List.of(Bulk.values())));
     }
+  }
+
+  private boolean handlesFullDisks() {
+    return cluster.stores(GroupEntry.DEFAULT).stream()
+        .anyMatch(store -> FeatureLevel.FULL_DISKS.isReachedAt(store.featureLevel()));
   }
 
   /// @param victims the nodes with small disks

@@ -141,7 +141,8 @@ public final class SpaceReport {
             list(names),
             node.fullDisks().sparesReplicas()
                 ? "too few voters are up, in step and have room on their disks"
-                : "a member's disk is full, and some node runs a version before 0.6.0");
+                : "a member's disk is full, and some node runs a version before 0.6.0 or has never"
+                    + " reported its version");
   }
 
   private static String list(List<String> names) {
