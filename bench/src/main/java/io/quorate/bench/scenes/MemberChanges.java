@@ -2,11 +2,13 @@ package io.quorate.bench.scenes;
 
 import com.google.protobuf.ByteString;
 import io.grpc.Channel;
+import io.grpc.StatusRuntimeException;
 import io.quorate.api.KVGrpc;
 import io.quorate.api.PutRequest;
 import io.quorate.api.RangeRequest;
 import io.quorate.api.RequestOp;
 import io.quorate.api.TxnRequest;
+import io.quorate.api.errors.Failure;
 import io.quorate.bench.load.Batches;
 import io.quorate.bench.load.Call;
 import io.quorate.bench.load.Dataset;
@@ -180,13 +182,25 @@ public final class MemberChanges {
     }
   }
 
-  /// The call waits for a connection, because the channel may remember that the node was down.
-  private void countAllKeys(int node) {
+  /// The call waits for a connection, because the channel may remember that the node was down. A
+  /// member of etcd refuses the call until it has applied its own promotion.
+  private void countAllKeys(int node) throws InterruptedException {
     var zero = ByteString.copyFrom(new byte[1]);
     var all = RangeRequest.newBuilder().setKey(zero).setRangeEnd(zero).setCountOnly(true).build();
     var channel = contender.channel(node);
     channel.resetConnectBackoff();
-    KVGrpc.newBlockingStub(channel).withWaitForReady().withDeadlineAfter(PATIENCE).range(all);
+    var stub = KVGrpc.newBlockingStub(channel).withWaitForReady().withDeadlineAfter(PATIENCE);
+    while (true) {
+      try {
+        stub.range(all);
+        return;
+      } catch (StatusRuntimeException e) {
+        if (!Failure.NOT_FOR_LEARNER.text().equals(e.getStatus().getDescription())) {
+          throw e;
+        }
+        Thread.sleep(10);
+      }
+    }
   }
 
   /// The values are random, so that no system can compress them.
