@@ -65,7 +65,8 @@
     <commonmark.version>0.29.0</commonmark.version>
     <jspecify.version>1.0.1</jspecify.version>
     <junit.version>6.1.3</junit.version>
-    <netty.version>4.2.21.Final</netty.version>
+    <!-- The version that gRPC asks for. 4.2.21 limits pipelined HTTP requests, and changes some statuses of errors. -->
+    <netty.version>4.2.17.Final</netty.version>
     <nimbus.version>10.10</nimbus.version>
     <nullaway.version>0.14.3</nullaway.version>
     <prometheus.version>1.10.0</prometheus.version>
@@ -73,6 +74,7 @@
     <rocksdb.version>11.8.1</rocksdb.version>
     <slf4j.version>2.0.20</slf4j.version>
     <snakeyaml-engine.version>3.2</snakeyaml-engine.version>
+    <tcnative.version>2.0.81.Final</tcnative.version>
 
     <skipTests>false</skipTests>
     <skipUnitTests>${skipTests}</skipUnitTests>
@@ -112,14 +114,6 @@
         <groupId>io.grpc</groupId>
         <artifactId>grpc-bom</artifactId>
         <version>${grpc.version}</version>
-        <type>pom</type>
-        <scope>import</scope>
-      </dependency>
-      <dependency>
-        <!-- gRPC asks for an older patch release of Netty. -->
-        <groupId>io.netty</groupId>
-        <artifactId>netty-bom</artifactId>
-        <version>${netty.version}</version>
         <type>pom</type>
         <scope>import</scope>
       </dependency>
