@@ -33,7 +33,8 @@ public final class Failures {
     return failure.reason().equals(reason.name());
   }
 
-  /// Whether a call has failed as it does while its group has no quorum.
+  /// Whether a call has failed as it does while its group has no quorum. The client may then report
+  /// one of the nodes that are down.
   public static boolean mayLackQuorum(QuorateException failure) {
     return switch (Failure.of(failure.reason(), "")) {
       case NO_LEADER,
@@ -41,6 +42,7 @@ public final class Failures {
           TIMED_OUT,
           TIMED_OUT_AT_LEADER_CHANGE,
           TIMED_OUT_DISCONNECTED,
+          UNREACHABLE,
           NO_ANSWER,
           LOGIN_TIMED_OUT ->
           true;

@@ -6,7 +6,9 @@ import com.google.gson.JsonParser;
 import io.quorate.system.Cluster;
 import io.quorate.system.Suite;
 import java.nio.file.Files;
+import java.time.Duration;
 import java.util.List;
+import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -98,11 +100,14 @@ class UserCommandsIT {
       cluster.kill(2);
       var right = new ProcessBuilder(status);
       right.environment().put("ETCDCTL_USER", "root:secret");
+      Awaitility.await("the node refuses calls for lack of a leader")
+          .atMost(Duration.ofMinutes(1))
+          .until(() -> Cluster.run(right).out().contains("knows no leader"));
       var ran = Cluster.run(right);
       assertThat(ran.exit()).isEqualTo(1);
       assertThat(ran.out())
           .containsPattern(cluster.clientPort(1) + " +running")
-          .containsPattern(cluster.clientPort(2) + " +no answer")
+          .containsPattern(cluster.clientPort(2) + " +unreachable")
           .contains("client certificate");
       assertThat(as("root:secret", cluster, "group recover orders --timeout=2").err())
           .contains("A recovery needs a quorum of the group default");

@@ -1,7 +1,6 @@
 package io.quorate.cli.admin.status;
 
 import io.quorate.api.errors.Failure;
-import io.quorate.cli.output.Failures;
 import io.quorate.cli.output.Table;
 import io.quorate.client.QuorateClient;
 import io.quorate.client.QuorateException;
@@ -11,19 +10,20 @@ import java.util.List;
 /// What `status` can show if its login fails for lack of a quorum: which nodes are running. A node
 /// says nothing else to a caller without a user.
 final class RunningNodes {
+  private static final String UNREACHABLE = "unreachable";
+
   private RunningNodes() {}
 
   /// @param anonymous a client without a password
-  /// @return a table and advice; empty if no node is running
+  /// @return a table and advice; empty if no node can be reached
   static List<String> lines(QuorateClient anonymous) {
     var table = new Table("ENDPOINT", "STATE");
-    int running = 0;
+    var states = new ArrayList<String>();
     for (int i = 0; i < anonymous.addresses().size(); i++) {
-      boolean answers = answers(anonymous.only(i));
-      table.row(anonymous.addresses().get(i), answers ? "running" : "no answer");
-      running += answers ? 1 : 0;
+      states.add(stateOf(anonymous.only(i)));
+      table.row(anonymous.addresses().get(i), states.getLast());
     }
-    if (running == 0) {
+    if (states.stream().allMatch(UNREACHABLE::equals)) {
       return List.of();
     }
     var lines = new ArrayList<>(table.lines());
@@ -33,12 +33,17 @@ final class RunningNodes {
     return lines;
   }
 
-  private static boolean answers(QuorateClient node) {
+  private static String stateOf(QuorateClient node) {
     try {
       node.status();
-      return true;
+      return "running";
     } catch (QuorateException e) {
-      return Failures.is(e, Failure.USER_EMPTY) || Failures.is(e, Failure.PERMISSION_DENIED);
+      return switch (Failure.of(e.reason(), "")) {
+        case NO_LEADER, NO_LEADER_IN_TIME -> "running, knows no leader";
+        case USER_EMPTY, PERMISSION_DENIED -> "running";
+        case UNREACHABLE -> UNREACHABLE;
+        case null, default -> "no answer";
+      };
     }
   }
 }
