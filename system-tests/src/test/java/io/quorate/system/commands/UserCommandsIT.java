@@ -1,12 +1,12 @@
 package io.quorate.system.commands;
 
+import static io.quorate.test.Patience.PATIENCE;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.gson.JsonParser;
 import io.quorate.system.Cluster;
 import io.quorate.system.Suite;
 import java.nio.file.Files;
-import java.time.Duration;
 import java.util.List;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Tag;
@@ -101,7 +101,7 @@ class UserCommandsIT {
       var right = new ProcessBuilder(status);
       right.environment().put("ETCDCTL_USER", "root:secret");
       Awaitility.await("the node refuses calls for lack of a leader")
-          .atMost(Duration.ofMinutes(1))
+          .atMost(PATIENCE)
           .until(() -> Cluster.run(right).out().contains("knows no leader"));
       var ran = Cluster.run(right);
       assertThat(ran.exit()).isEqualTo(1);
