@@ -30,6 +30,8 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /// Tests transactions across groups on real processes.
 class TransactionIT {
@@ -194,18 +196,19 @@ class TransactionIT {
     assertThat(get("stock", "mine/key")).isEqualTo("2");
   }
 
-  @Test
-  void unknownGroupIsNamed() {
+  /// The client calls the group whose name comes first, and that group calls the others.
+  @ParameterizedTest
+  @CsvSource({"nowhere, GROUP_NOT_FOUND", "unknown, PARTICIPANT_NOT_FOUND"})
+  void unknownGroupIsNamed(String group, String reason) {
     assertThatThrownBy(() ->
             quorate.atomically(transaction -> {
               transaction.in("orders").put("key", "1");
-              transaction.in("nowhere").put("key", "1");
+              transaction.in(group).put("key", "1");
               return true;
             }))
         .isInstanceOfSatisfying(
-            QuorateException.Refused.class,
-            e -> assertThat(e.reason()).isEqualTo("PARTICIPANT_NOT_FOUND"))
-        .hasMessageContaining("there is no group \"nowhere\"");
+            QuorateException.Refused.class, e -> assertThat(e.reason()).isEqualTo(reason))
+        .hasMessageContaining("there is no group \"%s\"", group);
     assertThat(get("orders", "key")).isEmpty();
   }
 
