@@ -15,8 +15,8 @@ import org.springframework.cache.interceptor.SimpleKey;
 import org.springframework.util.ObjectUtils;
 
 /// Turns the keys of Spring's caches into strings that are the same in all instances. `toString()`
-/// is not enough: it may contain an address, and it gives `("a,b", "c")` the text of `("a",
-/// "b,c")`.
+/// is not enough, because it may contain an address. It also gives different keys the same text,
+/// such as `("a,b", "c")` and `("a", "b,c")`.
 final class KeyTexts {
   private KeyTexts() {}
 
