@@ -326,6 +326,15 @@ public enum Failure {
       Code.DEADLINE_EXCEEDED,
       "quorate: the snapshot has ended, because none of it was read for a minute: save it again"),
 
+  // etcd's locks and elections. They send all errors with the code `UNKNOWN` (etcd-L3).
+
+  /// The caller's key was deleted while the caller waited for the lock.
+  LOCK_KEY_DELETED(Code.UNKNOWN, REFUSED, "mutex: session is expired"),
+  NOBODY_ELECTED(Code.UNKNOWN, REFUSED, "election: no leader"),
+  /// The key of the candidate or leader was deleted.
+  NOT_ELECTED(Code.UNKNOWN, REFUSED, "election: not leader"),
+  LEADER_KEY_MISSING(Code.UNKNOWN, REFUSED, "\"leader\" field must be provided"),
+
   // A node sends these with a text that describes the case.
 
   /// A request whose error has no name of its own, and that would fail again.

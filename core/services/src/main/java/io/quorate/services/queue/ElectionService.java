@@ -14,7 +14,7 @@ import io.quorate.api.election.ProclaimRequest;
 import io.quorate.api.election.ProclaimResponse;
 import io.quorate.api.election.ResignRequest;
 import io.quorate.api.election.ResignResponse;
-import io.quorate.api.errors.Code;
+import io.quorate.api.errors.Failure;
 import io.quorate.services.groups.LeaderlessStreams;
 import io.quorate.services.groups.ServedGroup;
 import io.quorate.services.rpc.ApiMethod;
@@ -23,7 +23,6 @@ import io.quorate.services.rpc.KeyUses;
 import io.quorate.services.rpc.MethodTable;
 import io.quorate.services.rpc.Right;
 import io.quorate.services.rpc.Rpc;
-import io.quorate.services.rpc.RpcError;
 import io.quorate.services.rpc.Scope;
 import io.quorate.services.rpc.StreamRpc;
 import io.quorate.services.watch.WatchHub;
@@ -65,10 +64,6 @@ final class ElectionService {
               .at("election/observe")
               .stream(Right.ToOpen.USER, ElectionService::observe));
 
-  private static final String NO_LEADER = "election: no leader";
-  private static final String NOT_LEADER = "election: not leader";
-  private static final String NO_LEADER_KEY = "\"leader\" field must be provided";
-
   private final ServedGroup served;
   private final LocalCalls calls;
   private final OwnerQueue queue;
@@ -96,15 +91,11 @@ final class ElectionService {
     return keys.read(OwnerQueue.rangeOf(request.getName())).demand().checked();
   }
 
-  private static void fail(String text, Rpc.Reply reply) {
-    reply.fail(new RpcError(Code.UNKNOWN, text));
-  }
-
   private void campaign(Rpc.Metadata metadata, CampaignRequest campaign, Rpc.Reply reply) {
     queue.enter(
         metadata,
         new OwnerQueue.Request(
-            campaign.getName(), campaign.getLease(), campaign.getValue(), NOT_LEADER),
+            campaign.getName(), campaign.getLease(), campaign.getValue(), Failure.NOT_ELECTED),
         reply,
         owned ->
             CampaignResponse.newBuilder()
@@ -120,7 +111,7 @@ final class ElectionService {
 
   private void proclaim(Rpc.Metadata metadata, ProclaimRequest proclaim, Rpc.Reply reply) {
     if (!proclaim.hasLeader()) {
-      fail(NO_LEADER_KEY, reply);
+      reply.fail(Failure.LEADER_KEY_MISSING);
       return;
     }
     var leader = proclaim.getLeader();
@@ -139,14 +130,14 @@ final class ElectionService {
           if (done.getSucceeded()) {
             reply.complete(ProclaimResponse.newBuilder().setHeader(done.getHeader()));
           } else {
-            fail(NOT_LEADER, reply);
+            reply.fail(Failure.NOT_ELECTED);
           }
         });
   }
 
   private void resign(Rpc.Metadata metadata, ResignRequest resign, Rpc.Reply reply) {
     if (!resign.hasLeader()) {
-      fail(NO_LEADER_KEY, reply);
+      reply.fail(Failure.LEADER_KEY_MISSING);
       return;
     }
     var leader = resign.getLeader();
@@ -180,7 +171,7 @@ final class ElectionService {
         why -> reply.fail(LocalCalls.forClient(why)),
         found -> {
           if (found.getKvsCount() == 0) {
-            fail(NO_LEADER, reply);
+            reply.fail(Failure.NOBODY_ELECTED);
           } else {
             var response =
                 LeaderResponse.newBuilder().setHeader(found.getHeader()).setKv(found.getKvs(0));

@@ -1,6 +1,7 @@
 package io.quorate.services.queue;
 
 import io.quorate.api.DeleteRangeRequest;
+import io.quorate.api.errors.Failure;
 import io.quorate.api.lock.LockGrpc;
 import io.quorate.api.lock.LockRequest;
 import io.quorate.api.lock.LockResponse;
@@ -40,7 +41,7 @@ final class LockService {
   private void lock(Rpc.Metadata metadata, LockRequest lock, Rpc.Reply reply) {
     queue.enter(
         metadata,
-        new OwnerQueue.Request(lock.getName(), lock.getLease(), null, "mutex: session is expired"),
+        new OwnerQueue.Request(lock.getName(), lock.getLease(), null, Failure.LOCK_KEY_DELETED),
         reply,
         owned -> LockResponse.newBuilder().setHeader(owned.latest()).setKey(owned.key()).build());
   }

@@ -15,7 +15,6 @@ import io.quorate.api.RequestOp;
 import io.quorate.api.ResponseHeader;
 import io.quorate.api.TxnRequest;
 import io.quorate.api.TxnResponse;
-import io.quorate.api.errors.Code;
 import io.quorate.api.errors.Failure;
 import io.quorate.base.Bytes;
 import io.quorate.services.groups.LeaderlessStreams;
@@ -46,7 +45,7 @@ final class OwnerQueue {
   /// @param lease 0: the node grants one
   /// @param value the value of the key; null for an empty one, which does not replace another value
   /// @param whenLost the error if the key is deleted while the client waits
-  record Request(ByteString name, long lease, @Nullable ByteString value, String whenLost) {}
+  record Request(ByteString name, long lease, @Nullable ByteString value, Failure whenLost) {}
 
   /// A name that a client owns now.
   ///
@@ -322,7 +321,7 @@ final class OwnerQueue {
 
     private void lose() {
       written = 0;
-      fail(new RpcError(Code.UNKNOWN, request.whenLost));
+      fail(RpcError.of(request.whenLost));
     }
 
     private void fail(RpcError why) {

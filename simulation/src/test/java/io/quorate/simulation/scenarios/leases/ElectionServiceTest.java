@@ -62,6 +62,7 @@ class ElectionServiceTest {
 
   private String failed(PendingCall<?> call) {
     scenario.until(call::isAnswered, 20 * SECOND);
+    assertThat(call.reason()).as("the name of %s", call.error()).isNotNull();
     return String.valueOf(call.error());
   }
 

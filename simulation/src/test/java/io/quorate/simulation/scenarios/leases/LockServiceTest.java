@@ -61,6 +61,7 @@ class LockServiceTest {
 
   private String failed(PendingCall<?> call) {
     scenario.until(call::isAnswered, 20 * SECOND);
+    assertThat(call.reason()).as("the name of %s", call.error()).isNotNull();
     return String.valueOf(call.error());
   }
 
