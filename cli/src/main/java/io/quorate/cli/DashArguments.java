@@ -41,11 +41,17 @@ final class DashArguments {
 
   /// Advice for an unknown option, unless it looks like a mistyped one.
   static Optional<String> advice(UnmatchedArgumentException e) {
-    var parameters = e.getCommandLine().getCommandSpec().positionalParameters();
-    if (parameters.isEmpty() || !e.isUnknownOption()) {
+    var command = e.getCommandLine().getCommandSpec();
+    var parameters = command.positionalParameters();
+    if (!e.isUnknownOption()) {
       return Optional.empty();
     } else if (parameters.stream().anyMatch(DashArguments::isCommand)) {
       return Optional.of("If it is an option of COMMAND, put -- before COMMAND.");
+    } else if (e.getUnmatched().getFirst().matches("(-w|--write-out)(=.*)?")
+        && command.findOption("--output") != null) {
+      return Optional.of("Instead of etcdctl's -w json, use -o json.");
+    } else if (parameters.isEmpty()) {
+      return Optional.empty();
     }
     return e.getUnmatched().getFirst().matches("--[a-z][a-z-]*(=.*)?")
         ? Optional.empty()

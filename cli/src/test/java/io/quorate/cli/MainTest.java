@@ -179,6 +179,8 @@ class MainTest {
           member add n4 | --peer-urls
           member add a=b --peer-urls=http://127.0.0.1:2 | "a=b" is not a valid name
           member replace n1 --group=b | leave out --group
+          member remove n1 -w json | use -o json
+          group create a/b | not a valid name: a group's name
           """)
   void wrongChangeIsNotSent(String typed, String message) {
     var ran = run((typed + " --endpoints=127.0.0.1:1").split(" "));

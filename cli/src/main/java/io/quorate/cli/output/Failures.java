@@ -17,9 +17,13 @@ public final class Failures {
       case UNKNOWN_AUTHORITY -> ". See --cacert.";
       case CERTIFICATE_REFUSED -> ". See --cert and --key.";
       case USER_EMPTY -> ". Authentication is on: log in with --user.";
+      case USER_WITHOUT_PASSWORD ->
+          ". This user logs in with a client certificate: see --cert and --key.";
       case PERMISSION_DENIED ->
-          ". See the user's roles with quorate user get NAME --detail. An owner may use only its"
-              + " group, and only root may change, restore or defragment a group.";
+          ". See the user's roles with quorate user get NAME --detail. Commands that administer the"
+              + " cluster or its groups need the role root, and an owner may use only its own"
+              + " group.";
+      case NO_ROOT_USER -> ". Add it with quorate user add root.";
       case USER_NOT_FOUND -> ". See quorate user list.";
       case UNKNOWN_METHOD -> ". The node may run an older version: see quorate status.";
       case REQUEST_TOO_LARGE, MESSAGE_TOO_LARGE ->
@@ -51,9 +55,13 @@ public final class Failures {
   }
 
   public static String describe(QuorateException failure) {
-    // Errors that etcd does not have begin with the name of the program already.
-    var message = String.valueOf(failure.getMessage()).replaceFirst("^quorate: ", "");
-    return "quorate: " + message + remedy(failure);
+    return "quorate: " + withoutProgram(String.valueOf(failure.getMessage())) + remedy(failure);
+  }
+
+  /// Errors that etcd does not have begin with the name of the program, which a line should have
+  /// only once.
+  public static String withoutProgram(String message) {
+    return message.replaceFirst("^quorate: ", "");
   }
 
   /// Prints why a command has stopped waiting for a change of members or protocols.

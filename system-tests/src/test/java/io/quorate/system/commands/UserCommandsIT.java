@@ -96,6 +96,7 @@ class UserCommandsIT {
       var wrong = new ProcessBuilder(status);
       wrong.environment().put("ETCDCTL_USER", "root:wrong");
       assertThat(Cluster.run(wrong).out()).isEmpty();
+      assertWatchRepeats(cluster, "PROTOCOL");
 
       cluster.kill(2);
       var right = new ProcessBuilder(status);
@@ -111,6 +112,29 @@ class UserCommandsIT {
           .contains("client certificate");
       assertThat(as("root:secret", cluster, "group recover orders --timeout=2").err())
           .contains("A recovery needs a quorum of the group default");
+      assertWatchRepeats(cluster, "knows no leader");
+    }
+  }
+
+  /// Reads `status --watch` until two lines have the text. The command must then notice that its
+  /// reader has gone.
+  private static void assertWatchRepeats(Cluster cluster, String text) throws Exception {
+    var command =
+        Cluster.quorate(
+            "status",
+            "--watch",
+            "--timeout=2",
+            "--user=root:secret",
+            "--endpoints=" + cluster.endpoints());
+    var watch = new ProcessBuilder(command).redirectErrorStream(true).start();
+    try {
+      try (var out = watch.inputReader()) {
+        assertThat(out.lines().filter(line -> line.contains(text)).limit(2)).hasSize(2);
+      }
+      assertThat(watch.waitFor(PATIENCE)).as("the command has ended").isTrue();
+      assertThat(watch.exitValue()).isZero();
+    } finally {
+      watch.destroyForcibly();
     }
   }
 }

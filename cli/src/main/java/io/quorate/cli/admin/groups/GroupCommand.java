@@ -5,6 +5,7 @@ import io.quorate.cli.admin.status.StatusCommand;
 import io.quorate.cli.options.ClusterCommand;
 import io.quorate.cli.options.CommandGroup;
 import io.quorate.cli.options.ProtocolNames;
+import io.quorate.cli.output.Failures;
 import io.quorate.cli.output.Json;
 import io.quorate.cli.output.Output;
 import io.quorate.client.QuorateClient;
@@ -37,7 +38,8 @@ public final class GroupCommand extends CommandGroup {
   static void requireName(String name) {
     if (!GroupEntry.isName(name)) {
       throw new UsageException(
-          "\"%s\" is not a valid name: %s".formatted(name, Failure.INVALID_GROUP_NAME.text()));
+          "\"%s\" is not a valid name: %s"
+              .formatted(name, Failures.withoutProgram(Failure.INVALID_GROUP_NAME.text())));
     }
   }
 

@@ -91,8 +91,8 @@ final class GroupRecoverCommand extends ClusterCommand {
     output.note(Failures.describe(failure));
     if (Failures.mayLackQuorum(failure)) {
       output.note(
-          "A recovery needs a quorum of the group default. Start its nodes. If they are lost, see"
-              + " \"A lost quorum\" in docs/operations/recovery.md.");
+          "A recovery needs a quorum of the group default. If its nodes are down, start them. If"
+              + " they are lost, see \"A lost quorum\" in docs/operations/recovery.md.");
     }
     return Failures.EXIT_CODE;
   }

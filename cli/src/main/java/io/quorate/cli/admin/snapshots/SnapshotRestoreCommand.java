@@ -19,7 +19,8 @@ import picocli.CommandLine.Option;
       "FILE is a snapshot of Quorate or of etcd 3.4 to 3.7, or a directory that quorate snapshot"
           + " save --all-groups has written.",
       "Run it for each member, with the same snapshot. Only --name, --data-dir and"
-          + " --initial-advertise-peer-urls differ. Then start quorate server with the same flags.",
+          + " --initial-advertise-peer-urls differ. Then start quorate server with the"
+          + " flags that you gave to the restore.",
       "Keys, their history, leases, users and roles are restored. Members, alarms and tokens are"
           + " not."
     },
@@ -70,7 +71,7 @@ final class SnapshotRestoreCommand extends BaseCommand {
     SnapshotStatusCommand.print(output, snapshot.coversAllGroups(), restored);
     if (!output.isJson()) {
       output.note(
-          "Restored the member %s to %s. Start quorate server with the same flags."
+          "Restored the member %s to %s. Start quorate server with this name and this --data-dir."
               .formatted(name, config.dataDir()));
     }
     return 0;

@@ -4,6 +4,7 @@ import com.google.gson.JsonArray;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonPrimitive;
 import io.quorate.cli.options.ClusterCommand;
+import io.quorate.cli.output.Failures;
 import io.quorate.cli.output.Json;
 import io.quorate.cli.output.Table;
 import io.quorate.client.QuorateClient;
@@ -166,7 +167,7 @@ final class SnapshotSaveCommand extends ClusterCommand {
       var why =
           switch (e.code()) {
             case "UNIMPLEMENTED" -> "the node runs a version before 0.3.0";
-            case "FAILED_PRECONDITION" -> e.getMessage();
+            case "FAILED_PRECONDITION" -> Failures.withoutProgram(String.valueOf(e.getMessage()));
             default -> throw e;
           };
       output.note(

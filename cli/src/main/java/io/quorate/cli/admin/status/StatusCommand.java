@@ -137,9 +137,7 @@ public final class StatusCommand extends ClusterCommand {
       if (output.isJson()) {
         output.json(json(view));
       } else {
-        if (!view.rows.isEmpty()) {
-          output.table(table(view));
-        }
+        printTable(view);
         planLines(view).forEach(output::line);
         warningLines(view).forEach(output::note);
         ProblemLines.of(view.problems).forEach(output::note);
@@ -170,9 +168,7 @@ public final class StatusCommand extends ClusterCommand {
       } else if (Terminal.isInteractive()) {
         screen.show(colored(view));
       } else {
-        if (view.runningNodes.isEmpty()) {
-          output.table(table(view));
-        }
+        printTable(view);
         planLines(view).forEach(output::line);
         warningLines(view).forEach(output::line);
         ProblemLines.of(view.problems).forEach(output::line);
@@ -184,11 +180,17 @@ public final class StatusCommand extends ClusterCommand {
     }
   }
 
+  private void printTable(View view) {
+    if (!view.rows.isEmpty()) {
+      output.table(table(view));
+    }
+  }
+
   /// Leaders are green, and problems are red.
   private List<String> colored(View view) {
     boolean hasColor = System.getenv("NO_COLOR") == null;
     var lines = new ArrayList<String>();
-    var table = view.runningNodes.isEmpty() ? table(view).lines() : List.<String>of();
+    var table = view.rows.isEmpty() ? List.<String>of() : table(view).lines();
     for (int i = 0; i < table.size(); i++) {
       boolean leads = i > 0 && view.rows.get(i - 1).leads();
       lines.add(leads && hasColor ? GREEN + table.get(i) + PLAIN : table.get(i));

@@ -76,7 +76,7 @@ final class TlsFailures {
       case TLS ->
           Optional.of(
               new Cause(
-                  "%s. Probably %s"
+                  "%s. If that is the node's client port, then probably %s"
                       .formatted(
                           alert.contains("alert")
                               ? "the handshake failed with " + alert
