@@ -216,6 +216,11 @@ public enum Failure {
       Code.UNKNOWN,
       REFUSED,
       "auth: authentication failed, password was given for no password user"),
+  /// etcd reports success, and keeps the user without a password.
+  NO_PASSWORD_TO_CHANGE(
+      Code.FAILED_PRECONDITION,
+      "quorate: this user was added without a password, and cannot get one: add another user, or"
+          + " delete this one and add it again"),
   PASSWORD_TOO_LONG(Code.UNKNOWN, REFUSED, "bcrypt: password length exceeds 72 bytes"),
   VERIFY_ONLY_KEY(Code.UNKNOWN, REFUSED, "auth: token signing attempted with verify-only key"),
   POLICY_TOO_LARGE(

@@ -73,7 +73,8 @@ public final class Auth {
     calls.write(AuthGrpc.getUserDeleteMethod(), request);
   }
 
-  /// Sets a new password, and ends the user's tokens.
+  /// Sets a new password, and ends the user's tokens. It fails for a user who was added without a
+  /// password.
   public void changePassword(String user, String password) {
     var request =
         AuthUserChangePasswordRequest.newBuilder().setName(user).setPassword(password).build();

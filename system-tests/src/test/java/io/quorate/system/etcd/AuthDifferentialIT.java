@@ -5,10 +5,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
 import io.quorate.api.AuthStatusRequest;
+import io.quorate.api.AuthUserChangePasswordRequest;
 import io.quorate.api.AuthenticateRequest;
 import io.quorate.api.TxnRequest;
 import io.quorate.api.election.ProclaimRequest;
 import io.quorate.api.election.ResignRequest;
+import io.quorate.api.errors.Failure;
 import io.quorate.system.Cluster;
 import io.quorate.system.Etcd;
 import io.quorate.system.EtcdTools;
@@ -120,7 +122,18 @@ class AuthDifferentialIT {
             ? Contestant.NOBODY
             : caller;
     var expected = theirs.ask(request, sender, asJson);
-    assertThat(ours.ask(request, sender, asJson))
+    var actual = ours.ask(request, sender, asJson);
+    if (actual.contains(Failure.NO_PASSWORD_TO_CHANGE.text())) {
+      assertThat(
+              theirs.ask(
+                  authCalls.login(((AuthUserChangePasswordRequest) request).getName()),
+                  Contestant.NOBODY,
+                  false))
+          .as("etcd has ignored the new password")
+          .containsAnyOf(Failure.USER_WITHOUT_PASSWORD.text(), Failure.AUTH_NOT_ENABLED.text());
+      return expected;
+    }
+    assertThat(actual)
         .as(
             "request %s of seed %s, from %s: %s %s",
             number, seed, sender, request.getDescriptorForType().getName(), request)

@@ -41,6 +41,12 @@ class FirstClusterIT {
   private static final String DEV_IN_BACKGROUND =
       "quorate dev >dev.log 2>&1 & until grep -qs Ctrl-C dev.log; do sleep 0.2; done\n";
 
+  private static final String ASKS_FOR_PASSWORD = "quorate user add root\n";
+  private static final String STOP = "kill $(cat prometheus.pid)";
+
+  /// The guide promises that the password opens the console, which logs in like this command.
+  private static final String CONSOLE_LOGIN = "quorate user list --user root:secret\n";
+
   @Test
   void commandsSecureAClusterAndSurviveTheLossOfAZone(@TempDir Path home) throws Exception {
     assumeTrue(Files.exists(Built.ARCHIVE), "the package is missing: build it with -Pdist");
@@ -50,6 +56,8 @@ class FirstClusterIT {
             .matcher(guide)
             .results()
             .map(block -> block.group(1).equals(DEV) ? DEV_IN_BACKGROUND : block.group(1))
+            .map(block -> block.replace(ASKS_FOR_PASSWORD, "echo secret | " + ASKS_FOR_PASSWORD))
+            .map(block -> block.contains(STOP) ? CONSOLE_LOGIN + block : block)
             .collect(Collectors.joining("", PROLOGUE, ""));
     var shell =
         new ProcessBuilder(
@@ -86,7 +94,8 @@ class FirstClusterIT {
             "shipped", // from the node that has returned
             "replaced n3",
             "3 of 3 nodes up",
-            "order/2  shipped");
+            "order/2  shipped",
+            "shop"); // in the list of users
     assertThat(home.resolve("first-cluster/backup/orders.db")).isNotEmptyFile();
   }
 }

@@ -137,7 +137,12 @@ public final class UserCommand extends CommandGroup {
     }
   }
 
-  @Command(name = "passwd", description = "Changes the password of a user, and ends its tokens.")
+  @Command(
+      name = "passwd",
+      description = {
+        "Changes the password of a user, and ends its tokens.",
+        "A user who was added with --no-password cannot get one."
+      })
   static final class Passwd extends AuthCall {
     @Mixin NewPassword password = new NewPassword();
 

@@ -79,7 +79,7 @@ final class AuthService {
           ApiMethod.of(AuthGrpc.getUserChangePasswordMethod(), Scope.CLUSTER, Right.ROOT)
               .at("auth/user/changepw")
               .auditTarget((it, _) -> it.getName())
-              .unary(atOnce(AuthService::changePassword)),
+              .unary(afterBarrier(AuthService::changePassword)),
           ApiMethod.of(AuthGrpc.getUserGrantRoleMethod(), Scope.CLUSTER, Right.ROOT)
               .at("auth/user/grant")
               .auditTarget((it, _) -> it.getUser() + " " + it.getRole())
@@ -255,6 +255,11 @@ final class AuthService {
   /// Without a password, the request may have a hash in base64 (etcd-A15).
   private void changePassword(Call<AuthUserChangePasswordRequest> call) {
     var name = call.request.getName();
+    var user = minVersions.policy().user(name);
+    if (user != null && user.password() == null) {
+      call.reply.fail(Failure.NO_PASSWORD_TO_CHANGE); // The policy would ignore the password.
+      return;
+    }
     if (!call.request.getPassword().isEmpty()) {
       hash(call, call.request.getPassword(), hash -> new PolicyChange.ChangePassword(name, hash));
       return;

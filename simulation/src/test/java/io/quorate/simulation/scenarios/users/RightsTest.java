@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.protobuf.Empty;
 import io.quorate.api.AuthDisableRequest;
 import io.quorate.api.AuthRoleAddRequest;
+import io.quorate.api.AuthUserAddRequest;
 import io.quorate.api.AuthUserChangePasswordRequest;
 import io.quorate.api.AuthUserDeleteRequest;
 import io.quorate.api.AuthUserGrantRoleRequest;
@@ -21,7 +22,9 @@ import io.quorate.api.RangeResponse;
 import io.quorate.api.RequestOp;
 import io.quorate.api.TxnRequest;
 import io.quorate.api.auth.Permission;
+import io.quorate.api.auth.UserAddOptions;
 import io.quorate.api.election.LeaderRequest;
+import io.quorate.api.errors.Failure;
 import io.quorate.api.lock.LockRequest;
 import io.quorate.api.quorate.CreateGroupRequest;
 import io.quorate.api.quorate.DeleteGroupRequest;
@@ -261,6 +264,17 @@ class RightsTest extends AuthFixture {
         AuthUserChangePasswordRequest.newBuilder().setName("ann").setPassword("new"));
     assertThat(ann.puts("ann/key")).isEqualTo(INVALID_TOKEN);
     assertThat(watch.outcome()).isEqualTo(INVALID_TOKEN);
+  }
+
+  @Test
+  void passwordOfAUserWithoutOneIsRefusedInsteadOfIgnored() {
+    var options = UserAddOptions.newBuilder().setNoPassword(true);
+    root.does(AUTH + "UserAdd", AuthUserAddRequest.newBuilder().setName("ann").setOptions(options));
+    var change = AuthUserChangePasswordRequest.newBuilder().setName("ann").setPassword("ann");
+    for (int node = 0; node < 3; node++) {
+      assertThat(root.at(node).tries(AUTH + "UserChangePassword", change))
+          .endsWith(Failure.NO_PASSWORD_TO_CHANGE.text());
+    }
   }
 
   @Test
