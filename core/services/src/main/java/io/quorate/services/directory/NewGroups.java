@@ -31,10 +31,8 @@ public final class NewGroups {
     var own = served.group().replica().era();
     var voters = staying(own.voters());
     // The removal of another node would wait forever for a group without a quorum.
-    if (served.store().plan().hasBegun()
-        && voters.stream().filter(voter -> served.node().isReachable(voter.node())).count()
-            <= voters.size() / 2) {
-      reply.fail(Failure.MEMBERS_CHANGED);
+    if (served.store().plan().hasBegun() && !reachesMajority(voters)) {
+      reply.fail(reachesMajority(own.voters()) ? Failure.MEMBERS_CHANGED : Failure.NO_LEADER);
       return null;
     }
     try {
@@ -52,6 +50,11 @@ public final class NewGroups {
       reply.fail(Failure.INVALID_REQUEST, "quorate: " + e.getMessage());
       return null;
     }
+  }
+
+  private boolean reachesMajority(List<ReplicaId> voters) {
+    return voters.stream().filter(voter -> served.node().isReachable(voter.node())).count()
+        > voters.size() / 2;
   }
 
   /// If all nodes that are up are drained or full, the group begins on the voters of `default`.

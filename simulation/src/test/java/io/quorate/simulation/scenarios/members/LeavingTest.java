@@ -203,6 +203,18 @@ class LeavingTest {
     scenario.verify();
   }
 
+  @Test
+  void creationWithoutAQuorumBlamesNoChangeOfMembers() {
+    var scenario = ChangeScenario.of(4, RAFT);
+    var first = scenario.site(1);
+    scenario.remove(first, scenario.site(4));
+    scenario.site(2).host.crash(Loss.EVERYTHING);
+    scenario.site(3).host.crash(Loss.EVERYTHING);
+    scenario.world.run(10 * SECOND);
+    assertThat(scenario.errorOf(scenario.calls.create(first, "late", "")))
+        .contains(Failure.NO_LEADER.text());
+  }
+
   /// Only the leaving node knows that the stop-sign is decided, and a learner asks nobody. In
   /// `default`, the leaving node is still a learner of the next era.
   @ParameterizedTest
