@@ -6,6 +6,7 @@ import io.quorate.journal.Identity;
 import io.quorate.node.settings.Protocols;
 import io.quorate.server.config.ServerConfig;
 import io.quorate.server.config.UsageException;
+import io.quorate.server.restore.ClusterSnapshot;
 import io.quorate.server.restore.ForcedCluster;
 import io.quorate.server.restore.Restore;
 import java.nio.file.Files;
@@ -20,8 +21,8 @@ final class StartupChecks {
 
   /// A node without data forms a new cluster with the members in its flags, or joins them.
   ///
-  /// @throws UsageException if it can do neither, or if it would take the place of an etcd without
-  ///   its data
+  /// @throws UsageException if it can do neither, or if it would start empty beside etcd's data or
+  ///   a backup
   static void requireWayIntoCluster(ServerConfig config) {
     if (Files.exists(config.dataDir().resolve(Identity.FILE))) {
       return;
@@ -29,6 +30,12 @@ final class StartupChecks {
     if (Files.exists(config.dataDir().resolve(Restore.BUILDING))) {
       throw new UsageException(
           "the restore of a snapshot into %s did not finish: run quorate snapshot restore again, or delete the directory"
+              .formatted(config.dataDir().toAbsolutePath()));
+    }
+    if (ClusterSnapshot.isSavedIn(config.dataDir())) {
+      throw new UsageException(
+          ("%s is a backup, not a data directory, so this node would start empty: run quorate"
+                  + " snapshot restore with this backup and a new --data-dir")
               .formatted(config.dataDir().toAbsolutePath()));
     }
     var ofEtcd = EtcdData.find(config).orElse(null);

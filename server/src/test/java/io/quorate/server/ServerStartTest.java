@@ -108,6 +108,21 @@ class ServerStartTest {
   }
 
   @Test
+  void emptyNodeRefusesABackupAsItsDirectory() throws Exception {
+    var backup =
+        List.of(
+            Files.createFile(directory.resolve("default.db")),
+            Files.createFile(directory.resolve("groups.txt")));
+    var config = ServerConfig.parse(List.of("--data-dir=" + directory), Map.of());
+    assertThatThrownBy(() -> Claim.take(config))
+        .isInstanceOf(UsageException.class)
+        .hasMessageContainingAll("is a backup", "quorate snapshot restore");
+    try (var files = Files.list(directory)) {
+      assertThat(files).containsExactlyInAnyOrderElementsOf(backup);
+    }
+  }
+
+  @Test
   void defaultDirectoryOfEtcdCountsUnlessADirectoryIsGiven() {
     assertThat(ServerConfig.parse(List.of("--name=n1"), Map.of()).etcdDirs())
         .containsExactly(Path.of("n1.etcd"));

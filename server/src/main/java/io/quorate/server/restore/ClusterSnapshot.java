@@ -33,6 +33,12 @@ public record ClusterSnapshot(Path path, boolean skipHashCheck, Progress progres
 
   private static final String SNAPSHOT = ".db";
 
+  /// Whether a directory holds the snapshots of a finished save.
+  public static boolean isSavedIn(Path directory) {
+    return Files.exists(directory.resolve(LIST))
+        && Files.exists(directory.resolve(GroupEntry.DEFAULT + SNAPSHOT));
+  }
+
   /// Chooses the file for the next group that is saved to a directory. If its name differs only in
   /// case from the name of an earlier group, the file gets a suffix, because many file systems
   /// ignore case.
