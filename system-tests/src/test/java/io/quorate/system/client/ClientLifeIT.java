@@ -13,6 +13,8 @@ import io.quorate.client.Watch;
 import io.quorate.client.WatchListener;
 import io.quorate.system.Cluster;
 import io.quorate.system.Suite;
+import java.net.InetAddress;
+import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -127,6 +129,20 @@ class ClientLifeIT {
       assertThat(ran.out().lines()).as(ran.err()).containsExactly("elected", "job done");
       assertThat(client.lock("job").tryAcquire(PATIENCE)).isPresent();
       assertThat(client.election("scheduler").leader()).isEmpty();
+    }
+  }
+
+  /// While one attempt to connect gets no answer, the client begins another one.
+  @Test
+  void secondAttemptAlsoResolvesANameWithAnUnderscore(@TempDir Path directory) throws Exception {
+    var hosts = Files.writeString(directory.resolve("hosts"), "127.0.0.1 shop_store_1\n");
+    try (var silent = new ServerSocket(0, 50, InetAddress.getLoopbackAddress())) {
+      var endpoints = "--endpoints=shop_store_1:" + silent.getLocalPort();
+      var command = new ProcessBuilder(Cluster.quorate("get", "key", "--timeout=6", endpoints));
+      command.environment().put("QUORATE_JAVA_OPTS", "-Djdk.net.hosts.file=" + hosts);
+      assertThat(Cluster.run(command).err())
+          .contains("did not answer in time")
+          .doesNotContain("Invalid DNS name");
     }
   }
 

@@ -153,27 +153,27 @@ public final class GrpcTransport implements Transport {
       if (!isClosed) {
         dialling.add(this);
       }
-      try {
-        var byName = channel(Addresses.withoutScheme(address));
-        if (isAnother) {
-          lookups.execute(() -> resolve(byName));
-        } else {
-          dial(byName);
-        }
-      } catch (IllegalArgumentException e) {
-        lookups.execute(() -> resolve(null)); // gRPC refuses some names, such as those with "_"
+      if (isAnother || !dialByName()) {
+        lookups.execute(this::resolve);
       }
     }
 
-    /// @param byName is used if the name has no further address; null if gRPC refuses the name
-    void resolve(@Nullable NettyChannelBuilder byName) {
+    /// @return false if gRPC refuses the name, as it does if the name has an underscore
+    private boolean dialByName() {
+      try {
+        dial(channel(Addresses.withoutScheme(address)));
+        return true;
+      } catch (IllegalArgumentException e) {
+        return false;
+      }
+    }
+
+    void resolve() {
       var name = Addresses.withoutScheme(address);
       try {
         var all = InetAddress.getAllByName(name.substring(0, name.lastIndexOf(':')));
         loop.execute(() -> {
-          if (byName != null && all.length == 1) {
-            dial(byName);
-          } else {
+          if (all.length > 1 || !dialByName()) {
             addressesLeft = all.length;
             addresses = all;
             dialNext();
@@ -181,9 +181,7 @@ public final class GrpcTransport implements Transport {
         });
       } catch (UnknownHostException e) {
         loop.execute(() -> {
-          if (byName != null) {
-            dial(byName); // a proxy may know the name
-          } else {
+          if (!dialByName()) { // a proxy may know the name
             fail(Failures.describe(Status.UNAVAILABLE.withCause(e), address));
           }
         });
