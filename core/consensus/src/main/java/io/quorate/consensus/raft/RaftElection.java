@@ -196,10 +196,12 @@ final class RaftElection {
   }
 
   /// About one election timeout. It grows with the place among the voters, so that members that
-  /// gave way to the same candidate do not start at the same time.
+  /// gave way to the same candidate do not start at the same time. Each step is longer than the
+  /// delay of a request for votes, which may be a tenth of the timeout. The head start ends before
+  /// a member [may give way again][#mayGiveWay].
   private long headStart() {
-    int place = raft.era.voters().indexOf(raft.self.id());
-    return raft.self.timing().electionNanos() / 10 * (7 + place);
+    int place = Math.min(raft.era.voters().indexOf(raft.self.id()), 8);
+    return raft.self.timing().electionNanos() / 20 * (14 + 3 * place);
   }
 
   // The vote itself (thesis 3.4)

@@ -18,6 +18,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /// C16 with partial connectivity between five nodes. If a node with the newest log reaches a
@@ -241,9 +242,11 @@ class PartialConnectivityTest {
 
   /// SR31 with long delays: the leader 5 is silent, node 1 receives nothing, and nodes 2, 3 and 4
   /// must elect a leader. They first defer to node 1 in vain. With equal timeouts, they would then
-  /// split the votes repeatedly.
+  /// split the votes repeatedly. In the further seeds, Raft splits the votes if the head starts of
+  /// two nodes differ by no more than the delay between them.
   @ParameterizedTest
   @MethodSource("protocolsAndSeeds")
+  @CsvSource({"raft, 17", "raft, 34", "raft, 41"})
   void deafNodeWithLongDelays(String protocol, long seed) {
     var cluster = new Cluster(protocol, NODES, seed, Era.Options.DEFAULT);
     cluster.spread(FAR);
