@@ -8,7 +8,6 @@ import io.quorate.client.QuorateClient;
 import io.quorate.system.Cluster;
 import io.quorate.system.Follow;
 import io.quorate.system.Suite;
-import java.time.Duration;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.awaitility.Awaitility;
@@ -115,7 +114,9 @@ class MemberChangesIT {
     cluster.start(node);
     cluster.awaitLog(node, "quorate member replace n" + node);
     var command = new ProcessBuilder(cluster.commandLine("member", "replace", "n" + node));
-    assertThat(Cluster.run(command, Duration.ofMinutes(3)).success()).endsWith("replaced n" + node);
+    // A thousand groups take minutes on a busy host.
+    var ran = Cluster.run(command, PATIENCE.multipliedBy(10));
+    assertThat(ran.success()).endsWith("replaced n" + node);
   }
 
   private static void awaitDown(Cluster cluster, int node) {

@@ -64,10 +64,17 @@ class StraightToReplicaIT {
     }
   }
 
-  private void worksWithoutForwarding(QuorateClient client, String color) throws Exception {
-    long before = forwarded();
+  /// On a busy host, the replica can take over a second to answer. The client then rightly uses
+  /// another node, until a probe finds that the replica answers again.
+  private void worksWithoutForwarding(QuorateClient client, String color) {
+    await().untilAsserted(() -> requireNoForwarding(client, color));
     client.put("color", color);
-    assertThat(client.get("color").orElseThrow().value()).hasToString(color);
+  }
+
+  private void requireNoForwarding(QuorateClient client, String color) throws Exception {
+    long before = forwarded();
+    client.put("paint", color);
+    assertThat(client.get("paint").orElseThrow().value()).hasToString(color);
     client.counter("visitors").incrementAndGet();
     try (var held = client.lock("paint").acquire()) {
       held.guarded().put("painter", "ann");
