@@ -87,7 +87,9 @@ final class Scripts {
     @Override
     public void executionFinished(TestIdentifier test, TestExecutionResult result) {
       played += test.isTest() ? 1 : 0;
-      if (result.getThrowable().filter(thrown -> !isBeforeItBegan(thrown)).isPresent()) {
+      // A test that an assumption has skipped also has a throwable.
+      if (result.getStatus() == TestExecutionResult.Status.FAILED
+          && result.getThrowable().filter(thrown -> !isBeforeItBegan(thrown)).isPresent()) {
         names.add(test.getLegacyReportingName() + " " + test.getDisplayName());
         if (isLast.test(names.getLast())) {
           token.cancel();
