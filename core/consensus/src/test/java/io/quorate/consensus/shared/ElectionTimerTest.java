@@ -8,6 +8,7 @@ import io.quorate.consensus.Links;
 import io.quorate.consensus.ReplicaId;
 import io.quorate.consensus.Self;
 import java.util.List;
+import java.util.LongSummaryStatistics;
 import java.util.Random;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -50,6 +51,18 @@ final class ElectionTimerTest {
   void aLeaderIsGivenUpAfterOneToTwoElectionTimeouts() {
     timer.onLeaderMessage(nanos(5_000), LEADER);
     assertThat(millis(timer)).isBetween(6_000L, 7_000L);
+  }
+
+  /// Members with equal timeouts would start their elections together, and split the votes.
+  @Test
+  void timeoutsSpreadOverTheirWholeRange() {
+    var timeouts = new LongSummaryStatistics();
+    for (int i = 0; i < 100; i++) {
+      timer.onLeaderMessage(nanos(5_000), LEADER);
+      timeouts.accept(millis(timer));
+    }
+    assertThat(timeouts.getMin()).isLessThan(6_100);
+    assertThat(timeouts.getMax()).isGreaterThan(6_900);
   }
 
   @Test

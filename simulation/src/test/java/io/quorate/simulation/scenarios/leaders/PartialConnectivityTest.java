@@ -241,9 +241,8 @@ class PartialConnectivityTest {
   }
 
   /// SR31 with long delays: the leader 5 is silent, node 1 receives nothing, and nodes 2, 3 and 4
-  /// must elect a leader. They first defer to node 1 in vain. With equal timeouts, they would then
-  /// split the votes repeatedly. In the further seeds, Raft splits the votes if the head starts of
-  /// two nodes differ by no more than the delay between them.
+  /// must elect a leader. They first defer to node 1 in vain. In the further seeds, Raft splits the
+  /// votes if the head starts of two nodes differ by no more than the delay between them.
   @ParameterizedTest
   @MethodSource("protocolsAndSeeds")
   @CsvSource({"raft, 17", "raft, 34", "raft, 41"})
