@@ -418,7 +418,13 @@ class GatewayConnectionTest {
     var response = call("/v3/watch", "{}", "Grpc-Timeout", "50m").get(PATIENCE_SECONDS, SECONDS);
     assertThat(response.statusCode()).isEqualTo(504);
     assertThat(response.body()).startsWith("{\"error\":{\"code\":4,").endsWith("}}\n");
-    assertThat(next(streams).events).contains("cancel");
+    // The response may overtake the cancellation, which follows a varying number of other events.
+    var events = next(streams).events;
+    var last = next(events);
+    while (List.of("request", "end").contains(last)) {
+      last = next(events);
+    }
+    assertThat(last).isEqualTo("cancel");
   }
 
   @Test
