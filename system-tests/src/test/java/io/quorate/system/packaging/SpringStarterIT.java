@@ -133,6 +133,10 @@ class SpringStarterIT {
     }
     copyTests("java/spring", "src/test/java/io/quorate/spring", project);
     copyTests("java/spring-test", "src/test/java/io/quorate/spring/test", project);
+    var patience = "java/io/quorate/test/Patience.java";
+    project.write(
+        "src/test/" + patience,
+        Files.readString(Built.ROOT.resolve("test-support/src/main/" + patience)));
     assertThat(project.maven("test"))
         .contains("-- in shop.VisitorsTest", "-- in shop.ShopTest", "this instance leads as mailer")
         .contains(
