@@ -26,6 +26,10 @@ import org.jspecify.annotations.Nullable;
 /// The placer keeps no state. It derives each move under way again from the voters that the group
 /// has, and prefers the nodes that the plan names. So a move that has lost its reason, or does not
 /// fit, is taken back.
+///
+/// The placer learns of a new era late, so a move may finish just as it is taken back. The way back
+/// then looks like a move without a reason. It is not taken back in turn, because the plan and the
+/// group could swap their voters for ever.
 public final class Placer {
   /// `default` grows to this many voters, unless it has a number of its own.
   public static final int DEFAULT_VOTERS = 7;
@@ -38,6 +42,7 @@ public final class Placer {
   /// @param down the nodes that do not answer
   /// @param dead those among them that have been down for so long that they should be replaced
   /// @param full the nodes whose disk is full, so that their replicas stop following
+  /// @param takenBack the groups whose last move was to take one back
   /// @param reports the reports of the nodes that are up
   public record View(
       ClusterPlan plan,
@@ -45,6 +50,7 @@ public final class Placer {
       Set<Long> down,
       Set<Long> dead,
       Set<Long> full,
+      Set<Integer> takenBack,
       Map<Long, NodeReport> reports) {}
 
   /// @param moves at most one for each group
@@ -159,6 +165,9 @@ public final class Placer {
                       ? new Reason(Kind.PARTITION, node)
                       : Reason.of(Kind.NO_QUORUM)));
       return present;
+    } else if (isOnItsWayBack(group, present, planned)) {
+      reasons.put(group, Reason.of(Kind.TAKEN_BACK));
+      return planned;
     }
     var leaving = without(present, planned);
     var coming = without(planned, present);
@@ -168,6 +177,14 @@ public final class Placer {
         isPossible ? balance.reasonToGoOn(group, present, leaving.first(), coming.first()) : null;
     reasons.put(group, reason == null ? Reason.of(Kind.TAKEN_BACK) : reason);
     return reason == null ? present : planned;
+  }
+
+  /// Whether the plan has taken a move back, and the group can still return to its former voters.
+  private boolean isOnItsWayBack(int group, Set<Long> present, Set<Long> planned) {
+    return view.takenBack.contains(group)
+        && planned.size() == wantedVoters(group, planned.size())
+        && without(planned, present).stream()
+            .allMatch(node -> mayContinue(group, node) && !view.down.contains(node));
   }
 
   private static NavigableSet<Long> without(Set<Long> nodes, Set<Long> others) {

@@ -68,6 +68,10 @@ public final class PlacerTask {
   /// The reasons of the last decision; empty unless this node leads.
   private SortedMap<Integer, Reason> reasons = new TreeMap<>();
 
+  /// The groups whose last move, among those that this node has planned, was to take one back. It
+  /// outlasts the leadership, which a move of `default` may interrupt.
+  private final Set<Integer> takenBack = new TreeSet<>();
+
   private long surveysAt;
 
   /// Since when the disks have been uneven; `Long.MAX_VALUE` if they are not.
@@ -141,7 +145,7 @@ public final class PlacerTask {
         .filter(each -> !reports.containsKey(each))
         .forEach(down::add);
     return new Placer.View(
-        situation.plan, situation.groups, down, situation.dead, situation.full, reports);
+        situation.plan, situation.groups, down, situation.dead, situation.full, takenBack, reports);
   }
 
   private void onReports(SortedMap<Long, NodeReport> reports) {
@@ -223,6 +227,11 @@ public final class PlacerTask {
       var reason = reasons.get(move.group());
       if (reason == null || !reason.kind().moves()) {
         reason = Reason.of(Reason.Kind.TAKEN_BACK);
+      }
+      if (reason.kind() == Reason.Kind.TAKEN_BACK) {
+        takenBack.add(move.group());
+      } else {
+        takenBack.remove(move.group());
       }
       begunMoves.merge(reason.kind(), 1L, Long::sum);
       described.add(MoveHistory.describe(nameOf(move.group()), move, reason, node.members()));

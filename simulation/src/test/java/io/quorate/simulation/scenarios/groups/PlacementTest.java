@@ -400,6 +400,25 @@ class PlacementTest {
     assertThat(scenario.voters(GROUP_A)).isEqualTo(before);
   }
 
+  /// The undrain comes so soon that the move finishes although it is taken back.
+  @ParameterizedTest
+  @ValueSource(ints = {20, 60})
+  void movesComeToRestAfterABriefDrain(int millis) {
+    var scenario = ChangeScenario.placed(6, 3, 600 * SECOND);
+    scenario.world.network().apart(8 * ChangeScenario.MILLISECOND);
+    scenario.calls.await(scenario.calls.setReplicas(scenario.site(1), "default", 3));
+    scenario.settle();
+    var drained = scenario.followerOf(Node.DEFAULT_GROUP);
+
+    scenario.calls.await(scenario.calls.drain(placer(scenario), drained.host.nodeId()));
+    scenario.world.run(millis * ChangeScenario.MILLISECOND);
+    scenario.calls.await(scenario.calls.undrain(placer(scenario), drained.host.nodeId()));
+    scenario.world.run(5 * SECOND);
+
+    scenario.cluster.checkAtRest(SECOND);
+    scenario.verify();
+  }
+
   @Test
   void drainedNodeThatIsOffIsNoSignOfAPartition() {
     var scenario = placed(5, 3);
