@@ -210,7 +210,8 @@ class SimulationTest {
   @Tag("slow")
   @Test
   void electionAcrossRegionsMayWaitForAnImage() {
-    checked(9004528, Part.REGIONS);
+    checked(9004528, Part.REGIONS); // Zab
+    checked(1000171); // Multi-Paxos
   }
 
   private static Totals runWith(long seeds, Part... parts) {

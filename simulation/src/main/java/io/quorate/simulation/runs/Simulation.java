@@ -37,6 +37,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
@@ -242,12 +243,16 @@ public final class Simulation {
       // A node may only be able to open the other groups when `default` has a leader.
       world.runUntil(cluster::hasBegunEverywhere, STEP, Profile.LEADER_WITHIN + SECOND);
     }
-    world.run(Profile.LEADER_WITHIN);
-    for (var group : cluster.groups()) {
-      int number = cluster.numberOf(group);
-      if (world.leaderOf(number) == null && awaitsImage(number)) {
-        world.runUntil(() -> world.leaderOf(number) != null, STEP, REPAIR);
-      }
+    var awaitedImage = new TreeSet<Integer>();
+    for (long left = Profile.LEADER_WITHIN; left > 0; left -= STEP) {
+      world.run(Math.min(left, STEP));
+      cluster.groups().stream()
+          .map(cluster::numberOf)
+          .filter(this::awaitsImage)
+          .forEach(awaitedImage::add);
+    }
+    for (int number : awaitedImage) {
+      world.runUntil(() -> world.leaderOf(number) != null, STEP, REPAIR);
     }
     checkLeaders("four election timeouts after the faults");
     world.keepLeaders(); // also on nodes that had not started before
@@ -297,14 +302,17 @@ public final class Simulation {
     }
   }
 
-  /// Zab has no leader before a quorum has its history. If that needs an image, each piece takes a
-  /// round trip, so no number of election timeouts bounds the wait across regions.
+  /// Zab has no leader before a quorum has its history, and a proposer of Multi-Paxos does not lead
+  /// before it has caught up. If that needs an image, each piece takes a round trip, so no number
+  /// of election timeouts bounds the wait across regions.
   private boolean awaitsImage(int number) {
     return mix.regions != null
+        && world.leaderOf(number) == null
         && world.hosts().stream()
             .filter(host -> World.hasBegun(host, number))
             .map(host -> requireNonNull(requireNonNull(host.node()).table().get(number)).replica())
-            .anyMatch(replica -> replica.isInstalling() && replica.era().protocol().equals("zab"));
+            .anyMatch(
+                replica -> replica.isInstalling() && !replica.era().protocol().equals("raft"));
   }
 
   private void checkLeaders(String when) {
