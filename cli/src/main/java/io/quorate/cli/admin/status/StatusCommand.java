@@ -137,7 +137,7 @@ public final class StatusCommand extends ClusterCommand {
       if (output.isJson()) {
         output.json(json(view));
       } else {
-        printTable(view);
+        tableLines(view).forEach(output::line);
         planLines(view).forEach(output::line);
         warningLines(view).forEach(output::note);
         ProblemLines.of(view.problems).forEach(output::note);
@@ -168,7 +168,7 @@ public final class StatusCommand extends ClusterCommand {
       } else if (Terminal.isInteractive()) {
         screen.show(colored(view));
       } else {
-        printTable(view);
+        tableLines(view).forEach(output::line);
         planLines(view).forEach(output::line);
         warningLines(view).forEach(output::line);
         ProblemLines.of(view.problems).forEach(output::line);
@@ -180,17 +180,16 @@ public final class StatusCommand extends ClusterCommand {
     }
   }
 
-  private void printTable(View view) {
-    if (!view.rows.isEmpty()) {
-      output.table(table(view));
-    }
+  /// Without any row, the table has no heading either.
+  private List<String> tableLines(View view) {
+    return view.rows.isEmpty() ? List.of() : table(view).lines();
   }
 
   /// Leaders are green, and problems are red.
   private List<String> colored(View view) {
     boolean hasColor = System.getenv("NO_COLOR") == null;
     var lines = new ArrayList<String>();
-    var table = view.rows.isEmpty() ? List.<String>of() : table(view).lines();
+    var table = tableLines(view);
     for (int i = 0; i < table.size(); i++) {
       boolean leads = i > 0 && view.rows.get(i - 1).leads();
       lines.add(leads && hasColor ? GREEN + table.get(i) + PLAIN : table.get(i));

@@ -15,6 +15,10 @@ import org.jspecify.annotations.Nullable;
 final class RaftElection {
   private static final long NEVER = Long.MIN_VALUE;
 
+  /// Voters after this place share its [head start][#headStart], so that each head start stays
+  /// below two election timeouts.
+  private static final int LAST_PLACE = 8;
+
   private final Raft raft;
   private final ElectionTimer timer;
 
@@ -200,7 +204,7 @@ final class RaftElection {
   /// delay of a request for votes, which may be a tenth of the timeout. The head start ends before
   /// a member [may give way again][#mayGiveWay].
   private long headStart() {
-    int place = Math.min(raft.era.voters().indexOf(raft.self.id()), 8);
+    int place = Math.min(raft.era.voters().indexOf(raft.self.id()), LAST_PLACE);
     return raft.self.timing().electionNanos() / 20 * (14 + 3 * place);
   }
 
