@@ -214,6 +214,12 @@ class SimulationTest {
     checked(1000171); // Multi-Paxos
   }
 
+  @Tag("full")
+  @Test
+  void deadSpaceMayWaitForTheWatchOfAVanishedClient() {
+    checked(1001960);
+  }
+
   private static Totals runWith(long seeds, Part... parts) {
     var totals = new Totals();
     Sweep.run(0, seeds, seed -> totals.add(checked(seed, parts)));

@@ -16,6 +16,10 @@ public final class Accounts {
   /// What a store takes beside its versions: the directory, sessions and users.
   private static final long CONSTANT_BYTES = 24 << 10;
 
+  /// A client may vanish without cancelling its watch. The node keeps the history for that watch
+  /// for 60 seconds, and can only then reclaim its space.
+  private static final long TIDY_WITHIN = (60 + 20) * SECOND;
+
   private Accounts() {}
 
   /// F4: each counted size equals a recount, and the unread responses are within their limit.
@@ -56,7 +60,7 @@ public final class Accounts {
   public static void checkDeadSpace(SimulatedCluster cluster) {
     check(
         cluster.world.runUntil(
-            () -> allStores(cluster).stream().allMatch(Accounts::isTidy), SECOND / 2, 20 * SECOND),
+            () -> allStores(cluster).stream().allMatch(Accounts::isTidy), SECOND / 2, TIDY_WITHIN),
         "F5",
         "dead space stays");
   }
