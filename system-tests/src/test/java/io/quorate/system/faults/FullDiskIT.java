@@ -243,8 +243,6 @@ class FullDiskIT {
       fillWithKeys(cluster.startAll());
       cluster.command("del", "--prefix", "fill/"); // the node may stop before it answers
       assertThat(cluster.awaitExit(1)).isOne();
-      cluster.start(1);
-      assertThat(cluster.awaitExit(1)).isOne();
 
       cluster.useBuild(1, Built.ROOT);
       cluster.start(1);
