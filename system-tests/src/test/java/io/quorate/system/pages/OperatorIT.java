@@ -158,14 +158,15 @@ class OperatorIT {
     assertThat(machines.err()).contains("The group solo is left out").doesNotContain("--force");
   }
 
+  /// The four replicas still find their nodes when one node is down and another one is drained.
   private static void changeSettings(ConsolePage page) {
     var browser = page.browser();
     browser.click("#groups button", "Settings… of stock");
-    browser.type("dialog [name=replicas]", "5");
+    browser.type("dialog [name=replicas]", "4");
     browser.type("dialog [name=quota]", "512");
     page.confirm(
-        "group set stock --replicas=5 --quota=512MiB", "The settings of stock are changed.");
-    page.awaitRow("#groups", "stock", "\t5\t", "of 512.0 MiB");
+        "group set stock --replicas=4 --quota=512MiB", "The settings of stock are changed.");
+    page.awaitRow("#groups", "stock", "\t4\t", "of 512.0 MiB");
   }
 
   private void seeTheDeadNode(ConsolePage page) throws Exception {
