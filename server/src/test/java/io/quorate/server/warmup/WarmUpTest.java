@@ -19,8 +19,9 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 @Tag("full")
 class WarmUpTest {
-  /// A busy machine may need more than one attempt.
-  private static final int ATTEMPTS = 5;
+  /// On a busy machine, the nodes may use up a short warm-up for their start. So each attempt is
+  /// twice as long as the one before, up to this limit.
+  private static final int MAX_SECONDS = 32;
 
   @TempDir Path directory = Path.of("");
 
@@ -33,11 +34,11 @@ class WarmUpTest {
   @ParameterizedTest
   @MethodSource("io.quorate.node.settings.Protocols#names")
   void warmUpServesAndLeavesNoFiles(String protocol) throws Exception {
-    var config = config("--warm-up=2s", "--protocol=" + protocol);
     long calls = 0;
-    for (int attempt = 0; attempt < ATTEMPTS && calls == 0; attempt++) {
+    for (int seconds = 2; seconds <= MAX_SECONDS && calls == 0; seconds *= 2) {
+      var config = config("--warm-up=" + seconds + "s", "--protocol=" + protocol);
       var result = WarmUp.run(config);
-      assertThat(result.took()).isGreaterThan(Duration.ofSeconds(2));
+      assertThat(result.took()).isGreaterThan(Duration.ofSeconds(seconds));
       calls = result.calls();
       assertThat(config.dataDir()).isEmptyDirectory();
     }

@@ -7,6 +7,7 @@ import io.quorate.system.Cluster;
 import io.quorate.system.Follow;
 import io.quorate.system.Node;
 import io.quorate.system.Suite;
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -40,6 +41,22 @@ class ForwardingIT {
     }
   }
 
+  /// Proves that the calls so far were forwarded.
+  private static void assertLacksTheHome(Cluster cluster, int node) {
+    assertThat(cluster.log(node))
+        .contains("group shop: this node is receiving an image")
+        .doesNotContain("group shop: this node has installed an image");
+  }
+
+  /// A restart discards the part of the image that has arrived. This gives the next calls a whole
+  /// minute, because on a busy machine all calls together take longer.
+  private static void restartTransfer(Cluster cluster, int node) throws IOException {
+    assertLacksTheHome(cluster, node);
+    cluster.kill(node);
+    cluster.start(node);
+    cluster.awaitReady(node);
+  }
+
   @Test
   @Tag(Suite.FULL)
   void ownerWorksThroughANodeThatLacksTheHome(@TempDir Path directory) throws Exception {
@@ -63,14 +80,18 @@ class ForwardingIT {
         Cluster.run(at(cluster, joined, "put", "color", "red", ANN)).success();
         watch.await("red");
       }
+
+      restartTransfer(cluster, joined);
       var stranger = at(cluster, joined, "get", "color", "--group=shop", "--user=bob:secret");
       assertThat(Cluster.run(stranger).err()).contains("permission denied");
+      var hash = Cluster.run(at(cluster, joined, "endpoint", "hashkv", ANN));
+      assertThat(hash.out() + hash.err()).contains("no replica of the group");
+
+      restartTransfer(cluster, joined);
       var snapshot = directory.resolve("shop.db");
       Cluster.run(at(cluster, joined, "snapshot", "save", snapshot.toString(), ANN)).success();
       assertThat(Files.size(snapshot)).isGreaterThan(MEGABYTES * 1_000_000L);
-
-      var hash = Cluster.run(at(cluster, joined, "endpoint", "hashkv", ANN));
-      assertThat(hash.out() + hash.err()).contains("no replica of the group");
+      assertLacksTheHome(cluster, joined);
     }
   }
 }
