@@ -303,14 +303,15 @@ public final class Simulation {
   }
 
   /// Zab has no leader before a quorum has its history, and a proposer of Multi-Paxos does not lead
-  /// before it has caught up. If that needs an image, each piece takes a round trip, so no number
-  /// of election timeouts bounds the wait across regions.
+  /// before it has caught up. If a voter needs an image for that, each piece takes a round trip, so
+  /// no number of election timeouts bounds the wait across regions.
   private boolean awaitsImage(int number) {
     return mix.regions != null
         && world.leaderOf(number) == null
         && world.hosts().stream()
             .filter(host -> World.hasBegun(host, number))
             .map(host -> requireNonNull(requireNonNull(host.node()).table().get(number)).replica())
+            .filter(replica -> replica.era().voters().contains(replica.id()))
             .anyMatch(
                 replica -> replica.isInstalling() && !replica.era().protocol().equals("raft"));
   }
