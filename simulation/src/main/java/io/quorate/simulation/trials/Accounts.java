@@ -17,7 +17,7 @@ public final class Accounts {
   private static final long CONSTANT_BYTES = 24 << 10;
 
   /// A client may vanish without cancelling its watch. The node keeps the history for that watch
-  /// for 60 seconds, and can only then reclaim its space.
+  /// for 60 seconds (`HistoryKeeper.MAX_STALLED_SECONDS`), and can only then reclaim its space.
   private static final long TIDY_WITHIN = (60 + 20) * SECOND;
 
   private Accounts() {}

@@ -20,7 +20,7 @@ import picocli.CommandLine.Option;
           + " save --all-groups has written.",
       "Run it for each member, with the same snapshot. Only --name, --data-dir and"
           + " --initial-advertise-peer-urls differ. Then start quorate server with the"
-          + " flags that the old node had, but with the new --data-dir.",
+          + " same --name and --data-dir, and with the member's URLs and other usual flags.",
       "Keys, their history, leases, users and roles are restored. Members, alarms and tokens are"
           + " not."
     },

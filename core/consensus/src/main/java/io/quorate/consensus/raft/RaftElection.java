@@ -15,8 +15,7 @@ import org.jspecify.annotations.Nullable;
 final class RaftElection {
   private static final long NEVER = Long.MIN_VALUE;
 
-  /// Voters after this place share its [head start][#headStart], so that each head start stays
-  /// below two election timeouts.
+  /// Voters after this place share its [head start][#headStart].
   private static final int LAST_PLACE = 8;
 
   private final Raft raft;
@@ -201,8 +200,8 @@ final class RaftElection {
 
   /// About one election timeout. It grows with the place among the voters, so that members that
   /// gave way to the same candidate do not start at the same time. Each step is longer than the
-  /// delay of a request for votes, which may be a tenth of the timeout. The head start ends before
-  /// a member [may give way again][#mayGiveWay].
+  /// delay of a request for votes, which may be a tenth of the timeout. The head start stays below
+  /// two timeouts, so it ends before a member [may give way again][#mayGiveWay].
   private long headStart() {
     int place = Math.min(raft.era.voters().indexOf(raft.self.id()), LAST_PLACE);
     return raft.self.timing().electionNanos() / 20 * (14 + 3 * place);

@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// The placer learns of a new era late, so a move may finish just as it is taken back. The way back
 /// then looks like a move without a reason. It is not taken back in turn, because the plan and the
-/// group could swap their voters for ever.
+/// group could swap their voters endlessly.
 public final class Placer {
   /// `default` grows to this many voters, unless it has a number of its own.
   public static final int DEFAULT_VOTERS = 7;

@@ -409,7 +409,7 @@ public final class Call<Q, A> {
     void begin(long now) {
       newest = this;
       nextStart = now + patience;
-      // With a timeout below the latency, a call without a deadline would be repeated for ever.
+      // With a timeout below the latency, a call without a deadline would be repeated forever.
       due = now + Math.max(task.view().timeout(), kind.mayOverlap ? MIN_ATTEMPT : 0);
       connect();
     }
