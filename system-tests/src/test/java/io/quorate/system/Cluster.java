@@ -179,6 +179,16 @@ public final class Cluster implements AutoCloseable {
     return run(commandLine(arguments));
   }
 
+  /// Repeats a command until it succeeds, and returns its output. `status` needs this after a
+  /// change, because it fails while the leadership of a group moves.
+  public String awaitSuccess(String... arguments) {
+    return Awaitility.await()
+        .atMost(PATIENCE)
+        .pollInSameThread()
+        .until(() -> command(arguments), ran -> ran.exit() == 0)
+        .out();
+  }
+
   /// Restores the data directory of a node that is not running.
   public Ran restore(int node, Path file, String... more) throws IOException, InterruptedException {
     var command = quorate("snapshot", "restore", file.toString());

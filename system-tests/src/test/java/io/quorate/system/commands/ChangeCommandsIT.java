@@ -34,7 +34,7 @@ class ChangeCommandsIT {
       fails(cluster.command("member", "add", "n1", "--peer-urls=" + url), 2, "member replace n1");
       var added = json(cluster, "member", "add", "n2", "--learner", "--peer-urls=" + url);
       var id = added.get("node").getAsString();
-      assertThat(cluster.command("status").success())
+      assertThat(cluster.awaitSuccess("status"))
           .contains(
               Version.QUORATE, "under way: %s waits for an empty node at %s".formatted(id, url));
 
@@ -45,8 +45,8 @@ class ChangeCommandsIT {
           .forEach(flags::add);
       cluster.startWith(2, flags.toArray(String[]::new));
       cluster.awaitMembers("n1", "n2");
-      assertThat(cluster.command("member", "promote", "n2").success())
-          .isEqualTo("promoted n2 (%s)", id);
+      // The cluster refuses a promotion while the learner lags, or is slow to answer.
+      assertThat(cluster.awaitSuccess("member", "promote", "n2")).isEqualTo("promoted n2 (%s)", id);
       cluster.awaitMembers("n1", "n2");
       assertThat(json(cluster, "status").getAsJsonArray("members").asList())
           .extracting(each -> each.getAsJsonObject().get("votingGroups").getAsInt())

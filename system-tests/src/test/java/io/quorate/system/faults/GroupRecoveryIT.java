@@ -92,7 +92,8 @@ class GroupRecoveryIT {
           .contains("permission denied");
       as("root", cluster, "member", "remove", "n" + lost).success();
       assertThat(replicas(cluster)).hasSize(2);
-      assertThat(as("root", cluster, "status", "--map").success()).contains(GROUP);
+      assertThat(cluster.awaitSuccess("status", "--map", "--user=root:" + Homes.PASSWORD))
+          .contains(GROUP);
     }
   }
 }

@@ -119,7 +119,7 @@ class PlacementIT {
                 .singleElement()
                 .satisfies(group -> assertThat(group.learners()).contains(idOf(now, 1))));
     load.awaitProgress();
-    assertThat(run(cluster, "status").success()).contains("drained");
+    assertThat(cluster.awaitSuccess("status")).contains("drained");
     run(cluster, "member", "drain", "n1", "--undo").success();
     awaitBalance(cluster);
   }
@@ -163,7 +163,7 @@ class PlacementIT {
 
   /// No command takes a node without a replica for a problem.
   private static void checkCommands(Cluster cluster) throws Exception {
-    assertThat(run(cluster, "status", "--map").success()).contains("(zone)", "L leader");
+    assertThat(cluster.awaitSuccess("status", "--map")).contains("(zone)", "L leader");
     assertThat(run(cluster, "group", "list").success()).contains("REPLICAS");
     assertThat(run(cluster, "group", "describe", "orders").success()).doesNotContain("stock");
     assertThat(run(cluster, "hashkv", "--group=orders").success()).endsWith("all agree");

@@ -76,7 +76,7 @@ class RegionsIT {
                     .map(ZoneDistance::zone)
                     .containsExactly("a", "b", "c"));
         load.awaitProgress();
-        assertThat(cluster.command("status").success()).contains("A WRITE TO default");
+        assertThat(cluster.awaitSuccess("status")).contains("A WRITE TO default");
         load.judge(1, 2, 3);
       }
     }

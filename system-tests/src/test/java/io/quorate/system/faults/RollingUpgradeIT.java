@@ -82,10 +82,10 @@ class RollingUpgradeIT {
         var load = new CheckedLoad(cluster, 4, 1)) {
       cluster.command("group", "create", "orders", "--protocol=paxos").success();
       cluster.command("put", "color", "blue", "--group=orders").success();
-      assertThat(cluster.command("status").success()).contains("0.2.0");
+      assertThat(cluster.awaitSuccess("status")).contains("0.2.0");
       upgrade(cluster, 1, load);
       upgrade(cluster, 2, load);
-      assertThat(cluster.command("status").success()).contains("0.2.0", Version.QUORATE);
+      assertThat(cluster.awaitSuccess("status")).contains("0.2.0", Version.QUORATE);
       assertThat(cluster.command("protocol", "switch", "zab").exit()).isEqualTo(1);
 
       upgrade(cluster, 3, load);
@@ -110,7 +110,7 @@ class RollingUpgradeIT {
       try (var held = client.inGroup("orders").lock("job").acquire()) {
         upgrade(cluster, 1, load);
         upgrade(cluster, 2, load);
-        assertThat(cluster.command("status").success()).contains("0.3.0", Version.QUORATE);
+        assertThat(cluster.awaitSuccess("status")).contains("0.3.0", Version.QUORATE);
         assertThat(client.groups().switchProtocol("orders", "zab").changed()).isTrue();
         client.inGroup("orders").put("large", LARGE);
         cluster.command("defrag", "--group=orders").success();
@@ -147,7 +147,7 @@ class RollingUpgradeIT {
         ByteCounter.causeSnapshot(sums);
         upgrade(cluster, 1, load);
         upgrade(cluster, 2, load);
-        assertThat(cluster.command("status").success()).contains(version, Version.QUORATE);
+        assertThat(cluster.awaitSuccess("status")).contains(version, Version.QUORATE);
         for (var drained : List.of("n1", "n4")) {
           cluster.command("member", "drain", drained).success();
           load.awaitProgress();
