@@ -5,14 +5,17 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.client.Member;
 import io.quorate.client.QuorateClient;
+import io.quorate.server.net.FreePorts;
 import io.quorate.system.Cluster;
 import io.quorate.system.Programs;
+import io.quorate.system.Suite;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.UnaryOperator;
+import java.util.regex.Pattern;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -43,6 +46,64 @@ class PeersIT {
       pki.start(cluster, joiner, "n2", asClient);
       cluster.awaitLog(1, "\"CN=root\" is valid for no host, but node ");
     }
+  }
+
+  @Test
+  @Tag(Suite.FULL)
+  void httpUrlGetsAWarningWhoseAdviceWorks() throws Exception {
+    var pki = Pki.create("plaintext-url");
+    try (var cluster = Cluster.of(3, "plaintext-url")) {
+      for (int node = 1; node <= 3; node++) {
+        pki.files().addNode("n" + node, List.of(), inDays(365));
+        pki.start(cluster, node, "n" + node);
+      }
+      for (int node = 1; node <= 3; node++) {
+        cluster.awaitReady(node);
+      }
+      var unused = "--peer-urls=http://127.0.0.1:" + FreePorts.next();
+      var id = followAdvice(cluster, pki, "add", "n4", "--learner", unused);
+      followAdvice(cluster, pki, "update", id, unused);
+      member(cluster, pki, "remove", id).success();
+
+      cluster.kill(3);
+      cluster.wipe(3);
+      var plaintext = "--peer-urls=" + cluster.peerUrl(3);
+      followAdvice(cluster, pki, "replace", "n3", "--no-wait", plaintext);
+      pki.start(cluster, 3, "n3", "--initial-cluster-state=existing");
+      cluster.awaitReady(3);
+      pki.etcdctl(cluster, 3, "put", "a", "b");
+      assertThat(member(cluster, pki, "list").success()).doesNotContain("http://");
+    }
+  }
+
+  /// Runs a command that must warn, and then the command that the warning names.
+  ///
+  /// @return the ID of the member
+  private static String followAdvice(Cluster cluster, Pki pki, String... arguments)
+      throws Exception {
+    var ran = member(cluster, pki, arguments);
+    ran.success();
+    var advice = Pattern.compile("uses TLS.* run: quorate member (.*)").matcher(ran.err());
+    assertThat(advice.find()).as(ran.err()).isTrue();
+    var words = advice.group(1).split(" ", -1);
+    var corrected = member(cluster, pki, words);
+    corrected.success();
+    assertThat(corrected.err()).isEmpty();
+    return words[1];
+  }
+
+  private static Cluster.Ran member(Cluster cluster, Pki pki, String... arguments)
+      throws Exception {
+    var command = Cluster.quorate("member");
+    command.addAll(List.of(arguments));
+    command.addAll(
+        List.of(
+            "--timeout=60",
+            "--endpoints=" + cluster.endpoint(1),
+            "--cacert=" + pki.ca(),
+            "--cert=" + pki.files().certificate("root"),
+            "--key=" + pki.files().key("root")));
+    return Cluster.run(command);
   }
 
   @Test

@@ -152,9 +152,11 @@ public final class MemberCommand extends CommandGroup {
     @Override
     public Integer call() {
       try (var client = cluster.connectToAnyMember()) {
-        var found = MemberNames.find(client.membership().list(), member);
+        var members = client.membership().list();
+        var found = MemberNames.find(members, member);
         client.membership().update(found.nodeId(), peerUrls);
         print(output, "updated", found);
+        PlaintextWarning.of(found.nodeId(), peerUrls, members).ifPresent(output::note);
         return 0;
       }
     }
