@@ -10,6 +10,7 @@ import io.quorate.store.cluster.directory.GroupEntry;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.DirectoryNotEmptyException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
@@ -89,6 +90,27 @@ public record ClusterSnapshot(Path path, boolean skipHashCheck, Progress progres
       throw notEmpty(directory);
     }
     return taken;
+  }
+
+  /// Undoes [#prepare], unless the directory has other files. The marker then stays, because only
+  /// it lets the next save use the directory.
+  ///
+  /// @param isNew whether [#prepare] has created the directory
+  public static void abandon(Path directory, ExclusiveFile marker, boolean isNew)
+      throws IOException {
+    try (var inside = Files.list(directory)) {
+      if (!inside.allMatch(directory.resolve(UNFINISHED)::equals)) {
+        return;
+      }
+    }
+    marker.delete();
+    try {
+      if (isNew) {
+        Files.delete(directory);
+      }
+    } catch (DirectoryNotEmptyException e) {
+      // Another save has begun there.
+    }
   }
 
   private static UsageException notEmpty(Path directory) {

@@ -63,6 +63,10 @@ class HomeIT {
       etcdctl(cluster, "bob", "snapshot", "save", folder.resolve("bob.db").toString());
       as(cluster, "bob", "snapshot", "save", folder.resolve("etcd.db").toString(), "--format=etcd")
           .success();
+      var refused = folder.resolve("refused");
+      assertThat(as(cluster, "bob", "snapshot", "save", refused.toString(), "--all-groups").err())
+          .contains("permission denied");
+      assertThat(refused).doesNotExist();
       assertThat(etcdctl(cluster, "ann", "get", "color")).contains("red");
       assertThat(etcdctl(cluster, "root", "get", "color")).isEmpty();
       assertThat(as(cluster, "bob", "get", "color").success()).contains("blue");

@@ -14,6 +14,7 @@ import io.quorate.server.restore.SnapshotFile;
 import io.quorate.store.cluster.directory.GroupEntry;
 import java.io.Closeable;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -26,6 +27,7 @@ final class BackupDownload implements BackupSink, Closeable {
 
   private final Path directory;
   private final Output output;
+  private final boolean isNew;
   private final ExclusiveFile marker;
   private final Map<String, Saved> saved = new LinkedHashMap<>();
   private @Nullable SnapshotDownload current;
@@ -34,6 +36,7 @@ final class BackupDownload implements BackupSink, Closeable {
   BackupDownload(Path directory, Output output) {
     this.directory = directory;
     this.output = output;
+    this.isNew = Files.notExists(directory);
     try {
       marker = ClusterSnapshot.prepare(directory);
     } catch (IOException e) {
@@ -74,11 +77,14 @@ final class BackupDownload implements BackupSink, Closeable {
     return saved;
   }
 
-  /// Deletes an incomplete file.
+  /// Deletes an incomplete file. A save that has failed before its first snapshot leaves nothing.
   @Override
   public void close() throws IOException {
     try (marker) {
       closeCurrent();
+      if (saved.isEmpty()) {
+        ClusterSnapshot.abandon(directory, marker, isNew);
+      }
     }
   }
 
