@@ -110,6 +110,11 @@ class UserCommandsIT {
           .containsPattern(cluster.clientPort(1) + " +running")
           .containsPattern(cluster.clientPort(2) + " +unreachable")
           .contains("client certificate");
+      right.command().add("--output=json");
+      assertThat(Cluster.run(right).out())
+          .containsPattern(cluster.clientPort(1) + "\",\"state\":\"running")
+          .contains(cluster.clientPort(2) + "\",\"state\":\"unreachable\"")
+          .contains("\"withoutLogin\":", "client certificate");
       assertThat(as("root:secret", cluster, "group recover orders --timeout=2").err())
           .contains("A recovery needs a quorum of the group default");
       assertWatchRepeats(cluster, "knows no leader");

@@ -1,6 +1,8 @@
 package io.quorate.cli.admin.status;
 
+import com.google.gson.JsonObject;
 import io.quorate.api.errors.Failure;
+import io.quorate.cli.output.Json;
 import io.quorate.cli.output.Table;
 import io.quorate.client.QuorateClient;
 import io.quorate.client.QuorateException;
@@ -9,28 +11,44 @@ import java.util.List;
 
 /// What `status` can show if its login fails for lack of a quorum: which nodes are running. A node
 /// says nothing else to a caller without a user.
-final class RunningNodes {
-  private static final String UNREACHABLE = "unreachable";
+///
+/// @param nodes empty if no node can be reached
+record RunningNodes(List<State> nodes) {
+  static final RunningNodes NONE = new RunningNodes(List.of());
 
-  private RunningNodes() {}
+  private static final String UNREACHABLE = "unreachable";
+  private static final String ADVICE =
+      "A node needs a quorum to check a password. To see the replicas without a quorum, log in"
+          + " with a client certificate instead of --user.";
+
+  record State(String endpoint, String state) {}
 
   /// @param anonymous a client without a password
-  /// @return a table and advice; empty if no node can be reached
-  static List<String> lines(QuorateClient anonymous) {
-    var table = new Table("ENDPOINT", "STATE");
-    var states = new ArrayList<String>();
+  static RunningNodes ask(QuorateClient anonymous) {
+    var nodes = new ArrayList<State>();
     for (int i = 0; i < anonymous.addresses().size(); i++) {
-      states.add(stateOf(anonymous.only(i)));
-      table.row(anonymous.addresses().get(i), states.getLast());
+      nodes.add(new State(anonymous.addresses().get(i), stateOf(anonymous.only(i))));
     }
-    if (states.stream().allMatch(UNREACHABLE::equals)) {
+    boolean reachesNone = nodes.stream().allMatch(node -> node.state.equals(UNREACHABLE));
+    return reachesNone ? NONE : new RunningNodes(nodes);
+  }
+
+  /// A table and the advice.
+  List<String> lines() {
+    if (nodes.isEmpty()) {
       return List.of();
     }
+    var table = new Table("ENDPOINT", "STATE");
+    nodes.forEach(node -> table.row(node.endpoint, node.state));
     var lines = new ArrayList<>(table.lines());
-    lines.add(
-        "A node needs a quorum to check a password. To see the replicas without a quorum, log in"
-            + " with a client certificate instead of --user.");
+    lines.add(ADVICE);
     return lines;
+  }
+
+  JsonObject json() {
+    var states =
+        Json.array(nodes, node -> Json.object("endpoint", node.endpoint, "state", node.state));
+    return Json.object("nodes", states, "advice", ADVICE);
   }
 
   private static String stateOf(QuorateClient node) {

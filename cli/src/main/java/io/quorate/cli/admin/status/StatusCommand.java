@@ -81,7 +81,7 @@ public final class StatusCommand extends ClusterCommand {
       names = "--map",
       description =
           "Show the map even if all is well, and short round trips too. --group shows the map as"
-              + " well.")
+              + " well. If authentication is on, only root sees the map.")
   boolean showsMap;
 
   /// What one node said.
@@ -113,7 +113,7 @@ public final class StatusCommand extends ClusterCommand {
   /// @param furthest the highest index that a node had decided when it was first asked
   /// @param nodeWarnings the endpoints that give each warning
   /// @param summary only root gets it
-  /// @param runningNodes the lines that replace the table if the login needs a missing quorum
+  /// @param runningNodes replaces the table if the login needs a missing quorum
   private record View(
       List<Row> rows,
       long furthest,
@@ -125,7 +125,7 @@ public final class StatusCommand extends ClusterCommand {
       Optional<SummaryReport> summary,
       List<TreeStatus> trees,
       DistanceTable distances,
-      List<String> runningNodes) {}
+      RunningNodes runningNodes) {}
 
   @Override
   public Integer call() throws InterruptedException {
@@ -226,7 +226,7 @@ public final class StatusCommand extends ClusterCommand {
             summary(client, rows, placement),
             trees,
             distances(client, rows),
-            rows.isEmpty() ? runningNodes(client, answers) : List.of());
+            rows.isEmpty() ? runningNodes(client, answers) : RunningNodes.NONE);
     var asked = rows.stream().map(row -> row.node.nodeId()).toList();
     for (var answer : answers) {
       answer.warnings.forEach(warning ->
@@ -243,13 +243,13 @@ public final class StatusCommand extends ClusterCommand {
     return view;
   }
 
-  private List<String> runningNodes(QuorateClient client, List<Answer> answers) {
+  private RunningNodes runningNodes(QuorateClient client, List<Answer> answers) {
     var failures = answers.stream().flatMap(answer -> answer.failures.stream());
-    if (output.isJson() || !cluster.hasPassword() || failures.noneMatch(Failures::mayLackQuorum)) {
-      return List.of();
+    if (!cluster.hasPassword() || failures.noneMatch(Failures::mayLackQuorum)) {
+      return RunningNodes.NONE;
     }
     try (var anonymous = cluster.connectWithoutPassword(client.addresses())) {
-      return RunningNodes.lines(anonymous);
+      return RunningNodes.ask(anonymous);
     }
   }
 
@@ -344,7 +344,7 @@ public final class StatusCommand extends ClusterCommand {
 
   /// The summary, the trees, the changes under way, the map of groups and nodes, and the distances.
   private List<String> planLines(View view) {
-    var lines = new ArrayList<>(view.runningNodes);
+    var lines = new ArrayList<>(view.runningNodes.lines());
     view.summary.ifPresent(summary -> lines.addAll(summary.lines()));
     view.trees.forEach(tree ->
         lines.add(
@@ -503,6 +503,9 @@ public final class StatusCommand extends ClusterCommand {
               tree ->
                   Json.object(
                       "group", tree.name(), "sessions", tree.sessions(), "znodes", tree.znodes())));
+    }
+    if (!view.runningNodes.nodes().isEmpty()) {
+      object.add("withoutLogin", view.runningNodes.json());
     }
     object.add("problems", Json.array(view.problems, JsonPrimitive::new));
     var warnings = new ArrayList<String>();
