@@ -37,6 +37,7 @@ class ChangeCommandsIT {
       assertThat(cluster.awaitSuccess("status"))
           .contains(
               Version.QUORATE, "under way: %s waits for an empty node at %s".formatted(id, url));
+      fails(cluster.command("member", "promote", id), 1, "did not answer: start it if it is down");
 
       var flags = new ArrayList<>(cluster.flags(2));
       flags.removeIf(flag -> flag.matches("--(name|initial-.*)=.*"));

@@ -159,7 +159,9 @@ record QuorumCheck(
     var report = up.get(node);
     if (report == null || !plan.isMember(node)) {
       return new Objection(
-          Failure.LEARNER_NOT_READY, "%s is not running: start it".formatted(members.label(node)));
+          Failure.LEARNER_NOT_READY,
+          "%s did not answer: start it if it is down, and try again"
+              .formatted(members.label(node)));
     }
     int replicas = new Roles(plan).plannedReplicasOn(node);
     return report.currentGroups() >= replicas

@@ -210,21 +210,25 @@ public final class SpaceReport {
           case ImageEvent.Begun(var from, long bytes, var need) ->
               "this node is receiving an image%s from %s, because %s"
                   .formatted(
-                      bytes == 0 ? "" : " of about " + DiskStates.inMebibytes(bytes),
+                      bytes == 0 ? "" : " of about " + imageSize(bytes),
                       node.members().label(from.node()),
                       describe(need));
           case ImageEvent.Installed(long bytes, long nanos) ->
               "this node has installed an image of %s in %s ms"
-                  .formatted(DiskStates.inMebibytes(bytes), nanos / 1_000_000);
+                  .formatted(imageSize(bytes), nanos / 1_000_000);
           case ImageEvent.Dropped _ ->
               "this node has dropped an unfinished image, and asks again if it still needs one";
           case ImageEvent.NotNeeded _ -> "this node no longer waits for room for an image";
           case ImageEvent.NoRoom(long bytes, long missingBytes, boolean fitsAlone) ->
               "the disk has no room for a copy of %s, so a replica cannot catch up or move here. %s"
-                  .formatted(
-                      DiskStates.inMebibytes(bytes), remedy(number, missingBytes, fitsAlone));
+                  .formatted(imageSize(bytes), remedy(number, missingBytes, fitsAlone));
         };
     return GroupEntry.logLine(name.isEmpty() ? "number " + number : name, text);
+  }
+
+  /// The size is rounded up.
+  static String imageSize(long bytes) {
+    return bytes < 1 << 20 ? Math.ceilDiv(bytes, 1 << 10) + " KiB" : DiskStates.inMebibytes(bytes);
   }
 
   private static String describe(ImageEvent.Need need) {
