@@ -53,6 +53,10 @@ public final class CatchUp implements ImageLimits.Receiver {
   /// Entries up to this index are decided somewhere.
   private long target;
 
+  /// A replica that does not follow asks for this index when its group has shrunk. Unlike
+  /// [#target], the entry may not exist, because the replica may only be late with a compaction.
+  private long guessedTarget;
+
   /// An image of a lower index is ignored, so its request times out.
   private long earliestImage;
 
@@ -195,8 +199,7 @@ public final class CatchUp implements ImageLimits.Receiver {
       nextSource = others.indexOf(hint);
     }
     if (isIdle() && target > replica.decided()) {
-      emptyAnswers = 0;
-      pullFrom(Math.max(others.indexOf(hint), 0));
+      beginWith(hint);
     } else if (hasAnswered
         && !isStoring()
         && retries > 0
@@ -208,11 +211,17 @@ public final class CatchUp implements ImageLimits.Receiver {
     }
   }
 
+  private void beginWith(ReplicaId hint) {
+    emptyAnswers = 0;
+    pullFrom(Math.max(others.indexOf(hint), 0));
+  }
+
   /// The replica does not follow, and its leader has reported the size of the group.
   public void onGroupSize(ReplicaId leader, long bytes) {
     groupBytes = bytes;
-    if (hasShrunk() && isIdle() && !replica.isEmpty()) {
-      onBehind(leader, replica.decided() + 1);
+    if (hasShrunk() && isIdle() && !replica.isEmpty() && !others.isEmpty()) {
+      guessedTarget = replica.decided() + 1;
+      beginWith(leader);
     }
   }
 
@@ -224,6 +233,7 @@ public final class CatchUp implements ImageLimits.Receiver {
   /// The replica follows again.
   public void onFollowing() {
     groupBytes = Long.MAX_VALUE;
+    guessedTarget = 0;
     if (isIdle() && !others.isEmpty() && target > replica.decided()) {
       pullFrom(source);
     }
@@ -297,7 +307,7 @@ public final class CatchUp implements ImageLimits.Receiver {
   private void askEntries() {
     state = Waiting.FOR_ANSWER;
     boolean isHeld = !replica.isFollowing() && !replica.isEmpty() && !hasShrunk();
-    if (isStopped || isHeld || replica.decided() >= target) {
+    if (isStopped || isHeld || replica.decided() >= Math.max(target, guessedTarget)) {
       endShortage();
       await(Waiting.IDLE, Long.MAX_VALUE);
       limits.endReceiving(this);

@@ -20,6 +20,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// Three nodes with a replica of each group, and with a protocol for each. One full disk stops
 /// nothing, and each full node finds its way back.
@@ -135,6 +136,32 @@ class QuorumWithRoomTest {
     assertThat(fitness(full, GROUP_A)).isEqualTo(Fitness.DISK_FULL);
     endCrowding.run();
     awaitFit();
+    scenario.verify();
+  }
+
+  /// The full replica is larger than the leader's only because its compaction is late. It lacks no
+  /// entry, and no later write brings one.
+  @ParameterizedTest
+  @ValueSource(strings = {"a", "b"})
+  void replicaThatLacksNothingReturnsToAnIdleGroup(String name) {
+    int group = name.equals("a") ? GROUP_A : GROUP_B;
+    scenario.lead(second, group);
+    fill(name, "filler/", 30);
+    scenario.world.run(2 * SECOND);
+    full.host.hangStorage(1500 * MILLISECOND);
+    deleteAndCompact(name, "filler/");
+    var endCrowding = full.host.disk().crowd(IN_RESERVE);
+    scenario.until("it stops following", () -> fitness(full, group) == Fitness.DISK_FULL);
+    var stopped = scenario.group(full, group).replica();
+    var leader = scenario.group(second, group).replica();
+    assertThat(stopped.decided()).isEqualTo(leader.decided());
+    assertThat(stopped.sizeBytes()).isGreaterThan(leader.sizeBytes() + 500_000);
+
+    endCrowding.run();
+    scenario.world.run(10 * SECOND);
+
+    assertThat(fitness(full, group)).isEqualTo(Fitness.FIT);
+    scenario.until("it sleeps", stopped::isAsleep);
     scenario.verify();
   }
 
