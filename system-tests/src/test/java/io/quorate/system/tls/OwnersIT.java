@@ -172,9 +172,7 @@ class OwnersIT {
   private String quorate(String user, String... arguments) throws Exception {
     var command = Cluster.quorate(arguments);
     command.add("--endpoints=" + cluster.endpoint(1));
-    command.add("--cacert=" + pki.ca());
-    command.add("--cert=" + pki.files().certificate(user));
-    command.add("--key=" + pki.files().key(user));
+    command.addAll(pki.clientFlags(user));
     return Cluster.run(command).success();
   }
 }

@@ -96,13 +96,9 @@ class PeersIT {
       throws Exception {
     var command = Cluster.quorate("member");
     command.addAll(List.of(arguments));
-    command.addAll(
-        List.of(
-            "--timeout=60",
-            "--endpoints=" + cluster.endpoint(1),
-            "--cacert=" + pki.ca(),
-            "--cert=" + pki.files().certificate("root"),
-            "--key=" + pki.files().key("root")));
+    command.add("--timeout=60");
+    command.add("--endpoints=" + cluster.endpoint(1));
+    command.addAll(pki.clientFlags("root"));
     return Cluster.run(command);
   }
 

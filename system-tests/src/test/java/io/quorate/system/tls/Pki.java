@@ -73,10 +73,14 @@ record Pki(CertificateDirectory files) {
   String etcdctl(Cluster cluster, int node, String... arguments)
       throws IOException, InterruptedException {
     var etcdctl = EtcdTools.etcdctl("https://" + cluster.endpoint(node), arguments);
-    etcdctl.command().add("--cacert=" + ca());
-    etcdctl.command().add("--cert=" + files.certificate("root"));
-    etcdctl.command().add("--key=" + files.key("root"));
+    etcdctl.command().addAll(clientFlags("root"));
     return Cluster.run(etcdctl).success();
+  }
+
+  /// The flags with which `quorate` or `etcdctl` trusts this CA and logs in as a user.
+  List<String> clientFlags(String user) {
+    return List.of(
+        "--cacert=" + ca(), "--cert=" + files.certificate(user), "--key=" + files.key(user));
   }
 
   KeyAndChain pair(String name) {

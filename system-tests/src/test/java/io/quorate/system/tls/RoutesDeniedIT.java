@@ -185,12 +185,8 @@ class RoutesDeniedIT {
 
   private static void quorate(Cluster cluster, Pki pki, String... arguments) throws Exception {
     var command = new ArrayList<>(Cluster.quorate(arguments));
-    command.addAll(
-        List.of(
-            "--endpoints=https://" + cluster.endpoint(1),
-            "--cacert=" + pki.ca(),
-            "--cert=" + pki.files().certificate("root"),
-            "--key=" + pki.files().key("root")));
+    command.add("--endpoints=https://" + cluster.endpoint(1));
+    command.addAll(pki.clientFlags("root"));
     Cluster.run(command).success();
   }
 
