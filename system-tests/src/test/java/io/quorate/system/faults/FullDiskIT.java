@@ -87,9 +87,7 @@ class FullDiskIT {
   }
 
   private static void deleteAndCompact(Cluster cluster, int at) throws Exception {
-    Awaitility.await("the delete is answered") // a busy host may need longer than one timeout
-        .atMost(PATIENCE)
-        .until(() -> cluster.command("del", "--prefix", "fill/").exit() == 0);
+    cluster.awaitSuccess("del", "--prefix", "fill/"); // a busy host may exceed one timeout
     try (var node = Node.at(cluster.endpoint(at))) {
       cluster
           .command("compact", String.valueOf(node.get("none").getHeader().getRevision()))
