@@ -55,7 +55,8 @@ class OwnersIT {
           isOver.set(true);
         }
 
-        assertThat(database.sql("select count(*) from orders")).isEqualTo(others.get().toString());
+        int rounds = others.get(); // waits for the last round, which may still insert a row
+        assertThat(database.sql("select count(*) from orders")).isEqualTo(String.valueOf(rounds));
         assertThat(Files.readString(directory.resolve("first.log"))).doesNotContain("Demoting");
         assertThat(staying.kubectl("get", "configmap", "paint", FACTS)).contains("red");
         assertThat(quorate("root", "get", "/service/shop/leader", "--group=postgres"))
