@@ -11,7 +11,7 @@ final class PlaintextWarning {
   private PlaintextWarning() {}
 
   /// @param node the member that has got the URLs
-  /// @param members from before or after the change
+  /// @param members from before the change
   static Optional<String> of(long node, List<String> peerUrls, List<Member> members) {
     var inUse =
         members.stream()
@@ -24,7 +24,7 @@ final class PlaintextWarning {
     }
     var corrected = peerUrls.stream().map(url -> url.replace("http://", "https://")).distinct();
     return Optional.of(
-        "Warning: the cluster uses TLS between its nodes, but a peer URL with http:// does not. Unless you intend that, run: quorate member update %s --peer-urls %s"
+        "Warning: the cluster uses TLS between its nodes, but a peer URL with http:// does not. Unless you intend that, use https:// in the flags of the node too, and run: quorate member update %s --peer-urls %s"
             .formatted(Text.id(node), String.join(",", corrected.toList())));
   }
 
