@@ -86,23 +86,38 @@ final class FileFolder implements Folder, AutoCloseable {
       if (isNew) {
         RocksEngines.create(directory.toAbsolutePath());
       }
-      try (var file = FileChannel.open(path, Set.of(CREATE, APPEND), OwnerOnly.FILE)) {
-        if (file.size() != position) {
-          throw EngineException.damage(
-              "the store cannot be written: %s has %s bytes instead of %s"
-                  .formatted(path, file.size(), position));
-        }
-        for (int at = 0; at < bytes.length(); ) {
-          at += file.write(bytes.slice(at, Math.min(STEP, bytes.length() - at)).asByteBuffer());
-        }
-        file.force(false);
-      }
+      SpaceRecovery.runOnFile(() -> write(path, position, bytes));
       if (isNew) {
         Directories.force(directory);
         expected.add(path);
       }
     } catch (IOException e) {
       throw failed("written", name, e);
+    }
+  }
+
+  /// Appends and syncs. A write that fails is undone, so that it can be repeated. A sync that fails
+  /// is final, because the kernel may have dropped the pages that it could not write.
+  private void write(Path path, long position, Bytes bytes) throws IOException {
+    try (var file = FileChannel.open(path, Set.of(CREATE, APPEND), OwnerOnly.FILE)) {
+      if (file.size() != position) {
+        throw EngineException.damage(
+            "the store cannot be written: %s has %s bytes instead of %s"
+                .formatted(path, file.size(), position));
+      }
+      try {
+        for (int at = 0; at < bytes.length(); ) {
+          at += file.write(bytes.slice(at, Math.min(STEP, bytes.length() - at)).asByteBuffer());
+        }
+      } catch (IOException e) {
+        file.truncate(position);
+        throw e;
+      }
+      try {
+        file.force(false);
+      } catch (IOException e) {
+        throw failed("written", path.getFileName().toString(), e);
+      }
     }
   }
 

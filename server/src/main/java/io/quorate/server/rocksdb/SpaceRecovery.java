@@ -1,5 +1,6 @@
 package io.quorate.server.rocksdb;
 
+import java.io.IOException;
 import java.time.Duration;
 import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
@@ -9,11 +10,11 @@ import org.rocksdb.WriteOptions;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Waits while RocksDB recovers from a disk that was full for a moment.
+/// Lets the store's writes wait if the disk is full for a moment.
 ///
-/// A rewrite can take the last free space, so that a flush beside it fails. The rewrite then fails
-/// too and frees that space. But RocksDB refuses all writes until it looks at the disk again, which
-/// it does every five seconds.
+/// A rewrite can take the last free space, so that a flush or an append to a value file fails. The
+/// rewrite then fails too and frees that space. But RocksDB refuses all writes until it looks at
+/// the disk again, which it does every five seconds.
 final class SpaceRecovery {
   /// Long enough for two attempts of RocksDB. A disk that is full for longer stops the node.
   static final Duration PATIENCE = Duration.ofSeconds(12);
@@ -21,41 +22,56 @@ final class SpaceRecovery {
   private static final Logger LOG = LoggerFactory.getLogger(SpaceRecovery.class);
   private static final Duration PAUSE = Duration.ofMillis(50);
 
-  /// A change of the database that may be repeated.
-  interface Change {
-    void run() throws RocksDBException;
+  /// A change of the database or of a file that may be repeated.
+  interface Change<E extends Exception> {
+    void run() throws E;
   }
 
   private SpaceRecovery() {}
 
   /// Runs a change, and repeats it while RocksDB refuses it for lack of space.
-  static void run(RocksDB database, Change change) throws RocksDBException {
+  static void run(RocksDB database, Change<RocksDBException> change) throws RocksDBException {
     try {
       change.run();
     } catch (RocksDBException e) {
-      if (!isLackOfSpace(e)) {
-        throw e;
-      }
-      repeat(database, change, e);
+      repeat(
+          e,
+          () -> {
+            // A flush that fails would delay the recovery, so an empty write asks whether it has
+            // ended.
+            try (var unlogged = new WriteOptions().setDisableWAL(true);
+                var nothing = new WriteBatch()) {
+              database.write(unlogged, nothing);
+            }
+            change.run();
+          });
     }
   }
 
-  private static void repeat(RocksDB database, Change change, RocksDBException first)
-      throws RocksDBException {
+  /// Runs a change of a file beside the database, and repeats it while the disk is full.
+  static void runOnFile(Change<IOException> change) throws IOException {
+    try {
+      change.run();
+    } catch (IOException e) {
+      repeat(e, change);
+    }
+  }
+
+  private static <E extends Exception> void repeat(E first, Change<E> change) throws E {
+    if (!isLackOfSpace(first)) {
+      throw first;
+    }
     LOG.warn(
         "the store waits up to {} s for space on the disk: {}",
         PATIENCE.toSeconds(),
         first.getMessage());
     long start = System.nanoTime();
     while (System.nanoTime() - start < PATIENCE.toNanos() && pause()) {
-      // A flush that fails would delay the recovery, so an empty write asks whether it has ended.
-      try (var unlogged = new WriteOptions().setDisableWAL(true);
-          var nothing = new WriteBatch()) {
-        database.write(unlogged, nothing);
+      try {
         change.run();
         LOG.info("the store has space again, and continues");
         return;
-      } catch (RocksDBException e) {
+      } catch (Exception e) {
         if (!isLackOfSpace(e)) {
           throw e;
         }
@@ -64,12 +80,17 @@ final class SpaceRecovery {
     throw first;
   }
 
-  /// A write that was waiting for the failed flush ends as `Incomplete`.
-  private static boolean isLackOfSpace(RocksDBException e) {
-    var status = e.getStatus();
-    return status != null
-        && (status.getSubCode() == Status.SubCode.NoSpace
-            || status.getCode() == Status.Code.Incomplete);
+  private static boolean isLackOfSpace(Exception failure) {
+    if (failure instanceof RocksDBException e) {
+      // A write that was waiting for the failed flush ends as `Incomplete`.
+      var status = e.getStatus();
+      return status != null
+          && (status.getSubCode() == Status.SubCode.NoSpace
+              || status.getCode() == Status.Code.Incomplete);
+    }
+    // Java has no type for this error, only the text of the C library.
+    return failure instanceof IOException
+        && String.valueOf(failure.getMessage()).contains("No space left on device");
   }
 
   /// @return false if the thread is interrupted

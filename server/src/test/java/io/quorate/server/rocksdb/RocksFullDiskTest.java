@@ -18,6 +18,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
@@ -27,7 +28,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.Status;
 
-/// The disk is full because the names of RocksDB's next files are links to `/dev/full`.
+/// The disk is full because the names of the engine's next files are links to `/dev/full`.
 @Tag("slow")
 @EnabledOnOs(OS.LINUX)
 class RocksFullDiskTest {
@@ -81,13 +82,42 @@ class RocksFullDiskTest {
   void failureThatStaysIsReported(Status.SubCode cause, boolean isRepeated) {
     var failure = new RocksDBException(new Status(Status.Code.IOError, cause, ""));
     var attempts = new AtomicInteger();
-    SpaceRecovery.Change change =
+    SpaceRecovery.Change<RocksDBException> change =
         () -> {
           attempts.incrementAndGet();
           throw failure;
         };
 
     assertThatThrownBy(() -> SpaceRecovery.run(engine.database(), change)).isSameAs(failure);
+    assertThat(attempts.get() > 1).isEqualTo(isRepeated);
+  }
+
+  @Test
+  void appendToAValueFileWaitsForSpace() throws Exception {
+    var link = Files.createDirectories(directory.resolve("values")).resolve("1.values");
+    Files.createSymbolicLink(link, Path.of("/dev/full"));
+    var freed =
+        CompletableFuture.runAsync(
+            () -> link.toFile().delete(), CompletableFuture.delayedExecutor(1, TimeUnit.SECONDS));
+
+    engine.folder().append("1.values", 0, KEY);
+
+    freed.get();
+    assertThat(link).isRegularFile().hasContent("key");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"No space left on device, true", "Input/output error, false"})
+  void failureOfAFileThatStaysIsReported(String message, boolean isRepeated) {
+    var failure = new IOException(message);
+    var attempts = new AtomicInteger();
+    SpaceRecovery.Change<IOException> change =
+        () -> {
+          attempts.incrementAndGet();
+          throw failure;
+        };
+
+    assertThatThrownBy(() -> SpaceRecovery.runOnFile(change)).isSameAs(failure);
     assertThat(attempts.get() > 1).isEqualTo(isRepeated);
   }
 

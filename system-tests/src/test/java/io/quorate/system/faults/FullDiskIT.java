@@ -6,6 +6,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
 import io.grpc.StatusRuntimeException;
+import io.quorate.base.Bytes;
+import io.quorate.server.rocksdb.RocksEngines;
 import io.quorate.system.Built;
 import io.quorate.system.Cluster;
 import io.quorate.system.Node;
@@ -14,15 +16,19 @@ import io.quorate.system.SmallDisk;
 import io.quorate.system.Suite;
 import java.io.IOException;
 import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
 import java.util.Random;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 /// Fills real file systems, and follows "A full disk" in `docs/operations/recovery.md`.
 class FullDiskIT {
@@ -115,6 +121,29 @@ class FullDiskIT {
                 .isGreaterThan((DISK_MEBIBYTES << 20) * 2L / 3);
           }
         });
+  }
+
+  @Test
+  void appendThatFitsOnlyInPartIsRepeated(@TempDir Path root) throws Exception {
+    try (var disk = SmallDisk.mount(root.resolve("small"), "32m");
+        var engines = new RocksEngines(disk.directory());
+        var engine = engines.open("1")) {
+      var before = "before";
+      var value = randomText(4 << 20);
+      engine.folder().append("1.values", 0, Bytes.utf8(before));
+      int free = Math.toIntExact(Files.getFileStore(disk.directory()).getUsableSpace());
+      var rewrite = disk.directory().resolve("rewrite");
+      Files.write(rewrite, new byte[free - value.length() / 2]);
+      var freed =
+          CompletableFuture.runAsync(
+              () -> rewrite.toFile().delete(),
+              CompletableFuture.delayedExecutor(1, TimeUnit.SECONDS));
+
+      engine.folder().append("1.values", before.length(), Bytes.utf8(value));
+
+      freed.get();
+      assertThat(Path.of(engine.folder().pathOf("1.values"))).hasContent(before + value);
+    }
   }
 
   @Test
