@@ -96,8 +96,9 @@ final class FileFolder implements Folder, AutoCloseable {
     }
   }
 
-  /// Appends and syncs. A write that fails is undone, so that it can be repeated. A sync that fails
-  /// is final, because the kernel may have dropped the pages that it could not write.
+  /// Appends and syncs. A write that fails is undone, so that it can be repeated; if it cannot be
+  /// undone, its failure is final. A sync that fails is final too, because the kernel may have
+  /// dropped the pages that it could not write.
   private void write(Path path, long position, Bytes bytes) throws IOException {
     try (var file = FileChannel.open(path, Set.of(CREATE, APPEND), OwnerOnly.FILE)) {
       if (file.size() != position) {
@@ -110,7 +111,12 @@ final class FileFolder implements Folder, AutoCloseable {
           at += file.write(bytes.slice(at, Math.min(STEP, bytes.length() - at)).asByteBuffer());
         }
       } catch (IOException e) {
-        file.truncate(position);
+        try {
+          file.truncate(position);
+        } catch (IOException notUndone) {
+          e.addSuppressed(notUndone);
+          throw failed("written", path.getFileName().toString(), e);
+        }
         throw e;
       }
       try {
