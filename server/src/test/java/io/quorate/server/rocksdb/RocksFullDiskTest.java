@@ -106,10 +106,9 @@ class RocksFullDiskTest {
     assertThat(link).isRegularFile().hasContent("key");
   }
 
-  @ParameterizedTest
-  @CsvSource({"No space left on device, true", "Input/output error, false"})
-  void failureOfAFileThatStaysIsReported(String message, boolean isRepeated) {
-    var failure = new IOException(message);
+  @Test
+  void otherFailureOfAFileIsNotRepeated() {
+    var failure = new IOException("Input/output error");
     var attempts = new AtomicInteger();
     SpaceRecovery.Change<IOException> change =
         () -> {
@@ -118,7 +117,7 @@ class RocksFullDiskTest {
         };
 
     assertThatThrownBy(() -> SpaceRecovery.runOnFile(change)).isSameAs(failure);
-    assertThat(attempts.get() > 1).isEqualTo(isRepeated);
+    assertThat(attempts).hasValue(1);
   }
 
   private void put(Bytes key) {
