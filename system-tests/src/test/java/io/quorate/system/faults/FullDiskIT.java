@@ -269,7 +269,8 @@ class FullDiskIT {
       cluster.useBuild(1, Releases.build("0.5.0"));
       fillWithKeys(cluster.startAll());
       cluster.command("del", "--prefix", "fill/"); // the node may stop before it answers
-      assertThat(cluster.awaitExit(1)).isOne();
+      // That release does not always stop by itself. The delete is in its journal in either case.
+      cluster.kill(1);
 
       cluster.useBuild(1, Built.ROOT);
       cluster.start(1);
