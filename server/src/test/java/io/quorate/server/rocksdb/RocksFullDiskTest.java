@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.quorate.base.Bytes;
 import io.quorate.store.storage.engine.Batch;
 import io.quorate.store.storage.engine.Engine.Family;
+import io.quorate.store.storage.engine.EngineException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -58,10 +59,7 @@ class RocksFullDiskTest {
   void engineContinuesAfterARewriteHasFilledTheDisk(String next) throws Exception {
     fillDisk();
     assertThat(rewrite()).get().asString().contains("No space left");
-    var freed =
-        CompletableFuture.runAsync(
-            () -> links.forEach(link -> link.toFile().delete()),
-            CompletableFuture.delayedExecutor(1, TimeUnit.SECONDS));
+    var freed = freeDiskSoon();
 
     switch (next) {
       case "write" -> put(KEY);
@@ -94,16 +92,24 @@ class RocksFullDiskTest {
 
   @Test
   void appendToAValueFileWaitsForSpace() throws Exception {
-    var link = Files.createDirectories(directory.resolve("values")).resolve("1.values");
-    Files.createSymbolicLink(link, Path.of("/dev/full"));
-    var freed =
-        CompletableFuture.runAsync(
-            () -> link.toFile().delete(), CompletableFuture.delayedExecutor(1, TimeUnit.SECONDS));
+    var file = fillDiskOfValueFile("1.values");
+    var freed = freeDiskSoon();
 
     engine.folder().append("1.values", 0, KEY);
 
     freed.get();
-    assertThat(link).isRegularFile().hasContent("key");
+    assertThat(file).isRegularFile().hasContent("key");
+  }
+
+  /// Takes the 12 seconds of [SpaceRecovery#PATIENCE].
+  @Test
+  @Tag("full")
+  void appendFailsIfTheDiskStaysFull() throws Exception {
+    var file = fillDiskOfValueFile("1.values");
+
+    assertThatThrownBy(() -> engine.folder().append("1.values", 0, KEY))
+        .isInstanceOf(EngineException.class)
+        .hasMessageContainingAll(file.toString(), "No space left");
   }
 
   @Test
@@ -135,9 +141,24 @@ class RocksFullDiskTest {
 
   private void fillDisk() throws IOException {
     for (int number = 1; number < 3_000; number++) {
-      var link = directory.resolve("%06d.sst".formatted(number));
-      links.add(Files.createSymbolicLink(link, Path.of("/dev/full")));
+      linkToFullDevice(directory.resolve("%06d.sst".formatted(number)));
     }
+  }
+
+  private Path fillDiskOfValueFile(String name) throws IOException {
+    var file = Files.createDirectories(directory.resolve("values")).resolve(name);
+    linkToFullDevice(file);
+    return file;
+  }
+
+  private void linkToFullDevice(Path file) throws IOException {
+    links.add(Files.createSymbolicLink(file, Path.of("/dev/full")));
+  }
+
+  private CompletableFuture<Void> freeDiskSoon() {
+    return CompletableFuture.runAsync(
+        () -> links.forEach(link -> link.toFile().delete()),
+        CompletableFuture.delayedExecutor(1, TimeUnit.SECONDS));
   }
 
   private Optional<String> rewrite() throws Exception {
