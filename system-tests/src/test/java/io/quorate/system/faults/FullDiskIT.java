@@ -263,7 +263,7 @@ class FullDiskIT {
   @Test
   @Tag(Suite.FULL)
   @Tag(Suite.UPGRADE)
-  void nodeRecoversFromADeleteThatStoppedTheLastRelease() throws Exception {
+  void nodeFinishesADeleteThatTheLastReleaseBeganOnAFullDisk() throws Exception {
     try (var cluster = Cluster.of(1, "full-loop", SMALL_JOURNAL)) {
       useSmallDisk(cluster, 1);
       cluster.useBuild(1, Releases.build("0.5.0"));
