@@ -8,7 +8,7 @@ import io.quorate.client.Put;
 import io.quorate.client.QuorateClient;
 import io.quorate.client.Transaction;
 import io.quorate.server.rocksdb.RocksEngines;
-import io.quorate.store.mvcc.Meta;
+import io.quorate.store.storage.mvcc.Meta;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;

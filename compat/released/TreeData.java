@@ -39,7 +39,7 @@ public final class TreeData {
     Runtime.getRuntime().halt(0);
   }
 
-  private static ZooKeeper connect(String endpoint) throws Exception {
+  static ZooKeeper connect(String endpoint) throws Exception {
     var connected = new CountDownLatch(1);
     var tree =
         new ZooKeeper(
