@@ -2,38 +2,37 @@ package io.quorate.simulation.mutants;
 
 import static java.util.stream.Collectors.joining;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.fail;
 
+import io.quorate.simulation.scenarios.fixtures.Scenario;
 import io.quorate.simulation.scenarios.fixtures.Variants;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.Comparator;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.Random;
+import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.platform.engine.TestExecutionResult.Status;
 
-/// Checks that the simulator detects deliberate bugs.
+/// Checks that the scenarios and the simulator detect each deliberate bug. With the profile `slow`,
+/// two mutants run at a time.
 @Tag("full")
 @Tag("mutants")
 class MutantTest {
-  private static final String OURS = "io.quorate.";
   private static final String ALL = "ALL";
   private static final String HISTORY = "HISTORY";
 
-  /// Number of quickly detected mutants to run, and of benign ones.
-  private static final int KILLED = 6;
-
-  private static final int BENIGN = 1;
+  /// A mutant with a scenario is also hunted with seeds if this many usually detect it.
   private static final int SOON = 6;
 
   /// A mutant counts as undetected after this multiple of its usual number of seeds.
@@ -46,12 +45,20 @@ class MutantTest {
 
   static final Path ROOT = Path.of(System.getProperty("basedir", "."), "..");
 
-  private final MutantCompiler compiler = new MutantCompiler(ROOT);
+  /// All mutants share the original code, so that the JVM compiles it once.
+  private static final Scripts ORIGINAL = new Scripts(new MutantLoader(ROOT, Map.of()));
 
-  /// A bug may show with only one protocol.
+  /// A bug may show with only one protocol. The scenarios run without the invariant checks, because
+  /// their own assertions must fail.
   @BeforeAll
-  static void runAllVariants() {
+  static void runAllVariantsUnwatched() {
     System.setProperty(Variants.FULL, "true");
+    System.setProperty(Scenario.UNWATCHED, "true");
+  }
+
+  @AfterAll
+  static void watchAgain() {
+    System.clearProperty(Scenario.UNWATCHED);
   }
 
   private static List<Mutant> mutants() {
@@ -59,12 +66,8 @@ class MutantTest {
     return Mutant.all().stream().filter(mutant -> mutant.id().matches(only)).toList();
   }
 
-  private static List<Mutant> scriptedMutants() {
-    return mutants().stream().filter(mutant -> !mutant.scripts().isEmpty()).toList();
-  }
-
-  private MutantLoader load(Mutant mutant) throws IOException {
-    return new MutantLoader(ROOT, compiler.compile(mutant));
+  private static MutantLoader load(Mutant mutant) throws IOException {
+    return new MutantLoader(ROOT, new MutantCompiler(ROOT).compile(mutant));
   }
 
   private static long firstSeed() {
@@ -73,62 +76,59 @@ class MutantTest {
 
   @ParameterizedTest
   @MethodSource("mutants")
-  void fitsAndCompiles(Mutant mutant) throws Exception {
-    assertThat(compiler.compile(mutant)).isNotEmpty();
-  }
-
-  private static List<String> scripts() {
-    return scriptedMutants().stream()
-        .flatMap(mutant -> mutant.scripts().stream())
-        .map(Mutant.Script::test)
-        .distinct()
-        .toList();
-  }
-
-  /// The tests that fail with a mutant must pass without one in the same environment.
-  @ParameterizedTest
-  @MethodSource("scripts")
-  void scenariosPassWithoutMutants(String test) throws Exception {
-    var scripts = new Scripts(new MutantLoader(ROOT, Map.of()));
-    assertThat(scripts.failing(OURS + test)).isEmpty();
-  }
-
-  /// A scenario must fail with its bug, or it tests nothing.
-  @ParameterizedTest
-  @MethodSource("scriptedMutants")
-  void scenariosFailWithTheirMutants(Mutant mutant) throws Exception {
-    var scripts = new Scripts(load(mutant));
+  @Execution(ExecutionMode.CONCURRENT)
+  void mutantDoesWhatItsFileSays(Mutant mutant) throws Exception {
+    long start = System.nanoTime();
+    var loader = load(mutant);
+    var findings = new ArrayList<String>();
     for (var script : mutant.scripts()) {
-      assertThat(scripts.failing(OURS + script.test(), script.name()))
-          .as("what fails of %s", script)
-          .anyMatch(failing -> failing.contains(script.name()));
+      failScenario(mutant, script, loader);
+      findings.add("fails " + script.scenario());
     }
+    if (mutant.isBenign()) {
+      findings.add(passSeeds(mutant, loader));
+    } else if (mutant.scripts().isEmpty() || mutant.isCaughtWithin(SOON)) {
+      findings.add(failSeed(mutant, loader));
+    }
+    System.out.printf(
+        Locale.ROOT,
+        "%-6s %5.1f s  %s%n",
+        mutant.id(),
+        (System.nanoTime() - start) / 1e9,
+        String.join("; ", findings));
   }
 
-  /// Runs a few mutants, chosen by the first seed.
-  @Test
-  void mutantsAreCaught() throws Exception {
-    long from = firstSeed();
-    for (var mutant : drawn(from)) {
-      int most = mutant.isBenign() ? BENIGN_SEEDS : PATIENCE * mutant.usually();
-      var kill =
-          new Hunt(load(mutant), mutant.hunted()).hunt(from, most, Long.MAX_VALUE, ALL).kill();
-      System.out.printf("%-5s %s%n", mutant.id(), kill.map(Object::toString).orElse("survives"));
-      if (mutant.isBenign()) {
-        assertThat(kill).as("invariants violated by mutant %s", mutant).isEmpty();
-      } else if (kill.isEmpty()) {
-        fail("mutant %s survives %d seeds from %d".formatted(mutant, most, from));
-      }
-    }
+  /// A scenario must pass without the bug and fail with it, or it tests nothing.
+  private static void failScenario(Mutant mutant, Mutant.Script script, MutantLoader loader)
+      throws ClassNotFoundException {
+    var named = ORIGINAL.runNamed(script);
+    assertThat(named)
+        .as("the tests that %s names as %s, without the bug", mutant.id(), script)
+        .isNotEmpty()
+        .noneMatch(test -> test.result().getStatus() == Status.FAILED);
+    assertThat(new Scripts(loader).runUntilBug(named))
+        .as("one of the tests %s fails with the mutant %s", script, mutant)
+        .anyMatch(Scripts.Played::showsBug);
   }
 
-  private static List<Mutant> drawn(long from) {
-    var mutants = new ArrayList<>(mutants());
-    Collections.shuffle(mutants, new Random(from));
-    var soon = mutants.stream().filter(each -> each.isCaughtWithin(SOON));
-    var drawn = new ArrayList<>(soon.limit(KILLED).toList());
-    mutants.stream().filter(Mutant::isBenign).limit(BENIGN).forEach(drawn::add);
-    return drawn;
+  private static String failSeed(Mutant mutant, MutantLoader loader)
+      throws ReflectiveOperationException {
+    int most = PATIENCE * mutant.usually();
+    var result = new Hunt(loader, mutant.hunted()).hunt(firstSeed(), most, Long.MAX_VALUE, ALL);
+    assertThat(result.kill())
+        .as("one of %s seeds from %s detects the mutant %s", most, firstSeed(), mutant)
+        .isPresent();
+    return "breaks %s at seed number %s, usually within %s"
+        .formatted(result.kill().orElseThrow().invariant(), result.seeds(), mutant.usually());
+  }
+
+  private static String passSeeds(Mutant mutant, MutantLoader loader)
+      throws ReflectiveOperationException {
+    var hunt = new Hunt(loader, mutant.hunted());
+    assertThat(hunt.hunt(firstSeed(), BENIGN_SEEDS, Long.MAX_VALUE, ALL).kill())
+        .as("the invariant that the benign mutant %s breaks", mutant)
+        .isEmpty();
+    return "is benign, and passes %s seeds as it must".formatted(BENIGN_SEEDS);
   }
 
   /// Prints a table of all mutants with the median number of seeds over several streams.

@@ -3,23 +3,48 @@ package io.quorate.simulation.mutants;
 import static org.junit.platform.engine.discovery.DiscoverySelectors.selectClass;
 import static org.junit.platform.engine.discovery.DiscoverySelectors.selectMethod;
 
+import java.lang.reflect.Method;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.function.Predicate;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
+import org.junit.platform.commons.annotation.Testable;
+import org.junit.platform.commons.support.AnnotationSupport;
+import org.junit.platform.commons.support.HierarchyTraversalMode;
+import org.junit.platform.commons.support.ReflectionSupport;
 import org.junit.platform.engine.CancellationToken;
 import org.junit.platform.engine.DiscoverySelector;
 import org.junit.platform.engine.TestExecutionResult;
+import org.junit.platform.engine.discovery.DiscoverySelectors;
 import org.junit.platform.launcher.TestExecutionListener;
 import org.junit.platform.launcher.TestIdentifier;
 import org.junit.platform.launcher.core.LauncherDiscoveryRequestBuilder;
 import org.junit.platform.launcher.core.LauncherExecutionRequestBuilder;
 import org.junit.platform.launcher.core.LauncherFactory;
 
-/// Runs tests of any module with the code of a mutant.
+/// Runs the tests of any module that a mutant names, with the code of one class loader.
 final class Scripts {
-  /// See `Scenario`.
-  private static final String UNWATCHED = "scenarios.unwatched";
+  private static final String OURS = "io.quorate.";
+
+  /// A test that has run. A parameterized method has one for each of its arguments.
+  ///
+  /// @param id JUnit's unique id, which is the same for each class loader
+  /// @param name the name of the method, and the display name
+  record Played(String id, String name, TestExecutionResult result) {
+    /// A failure before the scenario begins does not count, because it says nothing about the
+    /// scenario.
+    boolean showsBug() {
+      // A test that an assumption has skipped also has a throwable.
+      return result.getStatus() == TestExecutionResult.Status.FAILED
+          && result.getThrowable().filter(thrown -> !isBeforeItBegan(thrown)).isPresent();
+    }
+
+    private static boolean isBeforeItBegan(Throwable thrown) {
+      return Stream.of(thrown.getStackTrace())
+          .anyMatch(frame ->
+              frame.getClassName().endsWith(".Scenario") && frame.getMethodName().equals("begin"));
+    }
+  }
 
   private final MutantLoader loader;
 
@@ -27,80 +52,75 @@ final class Scripts {
     this.loader = loader;
   }
 
-  /// The names of the failing tests: the method and the display name of parameterized ones. Only
-  /// assertions of the test itself and errors of production code count, because the invariant
-  /// checks are disabled. A failure before the scenario begins does not count.
+  /// Runs and returns the tests that a script names. If its name is not a part of a method's name,
+  /// it names an argument, such as a transcript. Only a run of the whole class can find that test.
+  List<Played> runNamed(Mutant.Script script) throws ClassNotFoundException {
+    var type = loader.loadClass(OURS + script.test());
+    var methods = methodsNamed(type, script.name()).map(each -> selectMethod(type, each)).toList();
+    var played = new ArrayList<Played>();
+    run(
+        methods.isEmpty() ? List.of(selectClass(type)) : methods,
+        CancellationToken.disabled(),
+        played::add);
+    return played.stream().filter(test -> test.name().contains(script.name())).toList();
+  }
+
+  /// The test methods with exactly this name, or else those whose names contain it.
+  private static Stream<Method> methodsNamed(Class<?> type, String name) {
+    var tests =
+        ReflectionSupport.findMethods(
+            type,
+            method ->
+                method.getName().contains(name)
+                    && AnnotationSupport.isAnnotated(method, Testable.class),
+            HierarchyTraversalMode.TOP_DOWN);
+    var exact = tests.stream().filter(method -> method.getName().equals(name)).toList();
+    return (exact.isEmpty() ? tests : exact).stream();
+  }
+
+  /// Runs tests that [#runNamed] has found with another loader, until one of them shows a bug.
   ///
-  /// @param test a test class
-  List<String> failing(String test) throws ClassNotFoundException {
-    return failing(List.of(selectClass(loader.loadClass(test))), name -> false);
-  }
-
-  /// The same up to the first test whose name contains `name`. If a test method has exactly this
-  /// name, only this method runs.
-  List<String> failing(String test, String name) throws ClassNotFoundException {
-    var type = loader.loadClass(test);
-    var named =
-        Stream.of(type.getDeclaredMethods())
-            .filter(method -> method.getName().equals(name))
-            .map(method -> selectMethod(type, method))
-            .toList();
-    return failing(
-        named.isEmpty() ? List.of(selectClass(type)) : named, failing -> failing.contains(name));
-  }
-
-  private static List<String> failing(
-      List<? extends DiscoverySelector> selectors, Predicate<String> isLast) {
+  /// @return the tests that have run
+  List<Played> runUntilBug(List<Played> tests) {
     var token = CancellationToken.create();
-    var failures = new Failures(token, isLast);
-    var request = LauncherDiscoveryRequestBuilder.request().selectors(selectors).build();
-    System.setProperty(UNWATCHED, "true");
-    try {
-      LauncherFactory.create()
-          .execute(
-              LauncherExecutionRequestBuilder.request(request)
-                  .cancellationToken(token)
-                  .listeners(failures)
-                  .build());
-    } finally {
-      System.clearProperty(UNWATCHED);
-    }
-    if (failures.played == 0) {
-      throw new IllegalStateException("no tests in " + selectors);
-    }
-    return failures.names;
+    var played = new ArrayList<Played>();
+    run(
+        tests.stream().map(Played::id).map(DiscoverySelectors::selectUniqueId).toList(),
+        token,
+        test -> {
+          played.add(test);
+          if (test.showsBug()) {
+            token.cancel();
+          }
+        });
+    return played;
   }
 
-  private static final class Failures implements TestExecutionListener {
-    final List<String> names = new ArrayList<>();
-    int played;
-
-    private final CancellationToken token;
-    private final Predicate<String> isLast;
-
-    /// @param token is cancelled after a failure whose name fulfils `isLast`
-    Failures(CancellationToken token, Predicate<String> isLast) {
-      this.token = token;
-      this.isLast = isLast;
-    }
-
-    @Override
-    public void executionFinished(TestIdentifier test, TestExecutionResult result) {
-      played += test.isTest() ? 1 : 0;
-      // A test that an assumption has skipped also has a throwable.
-      if (result.getStatus() == TestExecutionResult.Status.FAILED
-          && result.getThrowable().filter(thrown -> !isBeforeItBegan(thrown)).isPresent()) {
-        names.add(test.getLegacyReportingName() + " " + test.getDisplayName());
-        if (isLast.test(names.getLast())) {
-          token.cancel();
-        }
-      }
-    }
-
-    private static boolean isBeforeItBegan(Throwable thrown) {
-      return Stream.of(thrown.getStackTrace())
-          .anyMatch(frame ->
-              frame.getClassName().endsWith(".Scenario") && frame.getMethodName().equals("begin"));
+  private void run(
+      List<? extends DiscoverySelector> selectors, CancellationToken token, Consumer<Played> then) {
+    var listener =
+        new TestExecutionListener() {
+          @Override
+          public void executionFinished(TestIdentifier test, TestExecutionResult result) {
+            if (test.isTest()) {
+              var name = test.getLegacyReportingName() + " " + test.getDisplayName();
+              then.accept(new Played(test.getUniqueId(), name, result));
+            }
+          }
+        };
+    var launcher = LauncherFactory.create();
+    var thread = Thread.currentThread();
+    var before = thread.getContextClassLoader();
+    thread.setContextClassLoader(loader); // JUnit finds the class of a unique id with it
+    try {
+      var request = LauncherDiscoveryRequestBuilder.request().selectors(selectors).build();
+      launcher.execute(
+          LauncherExecutionRequestBuilder.request(request)
+              .cancellationToken(token)
+              .listeners(listener)
+              .build());
+    } finally {
+      thread.setContextClassLoader(before);
     }
   }
 }
