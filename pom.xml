@@ -319,6 +319,21 @@
             </configuration>
           </execution>
           <execution>
+            <!-- The modules that shade their jar give this a phase. -->
+            <id>keep-time</id>
+            <phase>none</phase>
+            <goals>
+              <goal>exec</goal>
+            </goals>
+            <configuration>
+              <executable>${maven.multiModuleProjectDirectory}/.build/keep-time</executable>
+              <toolchain>none</toolchain>
+              <arguments>
+                <argument>${project.build.directory}/${project.build.finalName}.jar</argument>
+              </arguments>
+            </configuration>
+          </execution>
+          <execution>
             <!-- Finds the JDK 25 for compiler and tests, because Maven may run on another one. Reports a missing JDK. -->
             <id>require-jdk</id>
             <inherited>false</inherited>

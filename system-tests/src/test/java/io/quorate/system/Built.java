@@ -5,17 +5,15 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.StringJoiner;
+import java.util.stream.Stream;
 
 /// The files that the build of the other modules has created.
 public final class Built {
   public static final Path ROOT = Path.of("..").toAbsolutePath().normalize();
 
-  /// The jars of the `quorate` command: those of the package, unless the last build made none.
+  /// The jars of the `quorate` command: those of the package, unless it is missing or outdated.
   public static final Path LIB =
-      ROOT.resolve(
-          modified("cli/target/package.made-of") > modified("cli/target/lib/.built")
-              ? "cli/target/package/lib"
-              : "cli/target/lib");
+      ROOT.resolve(isPackageCurrent() ? "cli/target/package/lib" : "cli/target/lib");
 
   /// The client for applications, with its libraries inside.
   public static final Path CLIENT_JAR = jar("java/client-jar/target", "client");
@@ -30,9 +28,12 @@ public final class Built {
 
   private Built() {}
 
-  /// @return 0 if the file does not exist
-  private static long modified(String file) {
-    return ROOT.resolve(file).toFile().lastModified();
+  /// The script `quorate` has the same rule.
+  private static boolean isPackageCurrent() {
+    long made = ROOT.resolve("cli/target/package.made-of").toFile().lastModified();
+    var jars =
+        ROOT.resolve("cli/target/lib").toFile().listFiles((_, name) -> name.endsWith(".jar"));
+    return jars != null && Stream.of(jars).allMatch(jar -> jar.lastModified() <= made);
   }
 
   /// The class path of a program that depends on `quorate-embedded`.
