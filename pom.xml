@@ -100,7 +100,7 @@
     <!-- Most tests end before the optimizing compiler pays off. -->
     <test.jit>-XX:TieredStopAtLevel=1</test.jit>
     <!-- JUnit's tag expressions for the unit tests and the system tests that run. Surefire reads `groups`. -->
-    <groups>!slow &amp; !full</groups>
+    <groups>!slow</groups>
     <system.tags>smoke</system.tags>
     <!-- The number of processes that run the system tests. -->
     <system.forks>2</system.forks>
@@ -268,6 +268,30 @@
             <!-- Failsafe itself ignores -DskipTests. -->
             <skipTests>${skipTests}</skipTests>
           </configuration>
+          <executions>
+            <execution>
+              <goals>
+                <goal>integration-test</goal>
+                <goal>verify</goal>
+              </goals>
+              <configuration>
+                <groups>(${system.tags}) &amp; !timing</groups>
+                <forkCount>${system.forks}</forkCount>
+              </configuration>
+            </execution>
+            <execution>
+              <!-- Tests that race against a lease or a timeout have the host for themselves. -->
+              <id>timing</id>
+              <goals>
+                <goal>integration-test</goal>
+              </goals>
+              <configuration>
+                <groups>(${system.tags}) &amp; timing</groups>
+                <forkCount>1</forkCount>
+                <reportNameSuffix>timing</reportNameSuffix>
+              </configuration>
+            </execution>
+          </executions>
         </plugin>
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
@@ -516,11 +540,10 @@
       </properties>
     </profile>
     <profile>
-      <!-- The tests that .ci/run adds to those of `mvn verify`. -->
+      <!-- The unit tests that `mvn verify` leaves out, except for the long runs of seeds and mutants. -->
       <id>slow</id>
       <properties>
-        <groups>slow &amp; !full</groups>
-        <system.tags>!smoke &amp; !full &amp; !consumers</system.tags>
+        <groups>slow &amp; !sweeps &amp; !mutants</groups>
       </properties>
     </profile>
     <profile>

@@ -152,33 +152,26 @@
         </configuration>
       </plugin>
       <plugin>
-        <!-- Runs the tests with real processes, which need the jars. -->
+        <!-- Saves the class path for built.xml. -->
         <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-failsafe-plugin</artifactId>
+        <artifactId>maven-dependency-plugin</artifactId>
         <executions>
           <execution>
+            <phase>package</phase>
             <goals>
-              <goal>integration-test</goal>
-              <goal>verify</goal>
+              <goal>build-classpath</goal>
             </goals>
             <configuration>
-              <groups>(${system.tags}) &amp; !timing</groups>
-              <forkCount>${system.forks}</forkCount>
-            </configuration>
-          </execution>
-          <execution>
-            <!-- Tests that race against a lease or a timeout have the host for themselves. -->
-            <id>timing</id>
-            <goals>
-              <goal>integration-test</goal>
-            </goals>
-            <configuration>
-              <groups>(${system.tags}) &amp; timing</groups>
-              <forkCount>1</forkCount>
-              <reportNameSuffix>timing</reportNameSuffix>
+              <outputFile>${project.build.directory}/classpath</outputFile>
+              <pathSeparator>,</pathSeparator>
             </configuration>
           </execution>
         </executions>
+      </plugin>
+      <plugin>
+        <!-- Runs the tests with real processes, which need the jars. -->
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-failsafe-plugin</artifactId>
       </plugin>
     </plugins>
   </build>

@@ -209,7 +209,7 @@ class ServerTest {
 
   /// Scrapes must neither delay a stop nor access a closed store.
   @RepeatedTest(5)
-  @Tag("full")
+  @Tag("slow")
   void pagesAreUnavailableAfterTheStoreCloses() throws Exception {
     nodes(1);
     int metrics = FreePorts.next();

@@ -114,7 +114,7 @@ class StoreThreadsTest {
 
   @ParameterizedTest
   @ValueSource(ints = {1, 2, 3})
-  @Tag("full")
+  @Tag("slow")
   void longRunAgreesWithTheModel(int seed, @TempDir Path directory) throws Exception {
     run(seed, 1_500, directory);
   }

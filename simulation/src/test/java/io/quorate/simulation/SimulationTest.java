@@ -15,6 +15,9 @@ import io.quorate.simulation.world.Trace;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Function;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -30,11 +33,17 @@ class SimulationTest {
 
   private static final long LEAST_CHANGES = 48;
 
-  /// Minimum number of seeds of the sweep, unless their number is given.
-  private static final long LEAST = 120;
+  /// The number of seeds of the sweep, unless `-Dseeds` gives it.
+  private static final long SWEPT = 1_700;
+
+  /// A sweep with fewer seeds need not reach all situations.
+  private static final long ENOUGH_FOR_COVERAGE = 360;
 
   /// Maximum number of seeds that look for a rare situation.
   private static final long MOST = 600;
+
+  /// Seeds between two lines of progress.
+  private static final int PROGRESS_STEP = 100;
 
   /// Situations that the runs must reach.
   private static final List<String> MOMENTS =
@@ -214,7 +223,7 @@ class SimulationTest {
     checked(1000171); // Multi-Paxos
   }
 
-  @Tag("full")
+  @Tag("slow")
   @Test
   void deadSpaceMayWaitForTheWatchOfAVanishedClient() {
     checked(1001960);
@@ -286,7 +295,7 @@ class SimulationTest {
     assertThat(runWith(PER_PART, Part.CHANGES).answered).isGreaterThan(100L * PER_PART);
   }
 
-  @Tag("full")
+  @Tag("slow")
   @Test
   @Tag("sweeps")
   void changeSweep() {
@@ -303,47 +312,62 @@ class SimulationTest {
     assertThat(totals.answered).isGreaterThan(100 * LEAST_CHANGES);
   }
 
-  @Tag("full")
-  @ParameterizedTest
-  @MethodSource("protocols")
+  /// Each seed draws its protocol, as in `quorate sim`. Each protocol must reach all situations.
+  @Tag("slow")
+  @Test
   @Tag("sweeps")
-  void seedSweep(Protocol protocol) {
-    long start = System.nanoTime();
-    var totals = new Totals();
+  void seedSweep() {
+    long seeds = Long.getLong("seeds", SWEPT);
+    boolean checksCoverage = seeds >= ENOUGH_FOR_COVERAGE;
+    var byName = new ConcurrentSkipListMap<String, Totals>();
+    Function<Protocol, Totals> totals =
+        protocol -> byName.computeIfAbsent(protocol.name(), _ -> new Totals());
+    var done = new AtomicLong();
     Sweep.runUntil(
-        () -> totals.isComplete(protocol),
+        () -> protocols().stream().allMatch(each -> totals.apply(each).isComplete(each)),
         Long.getLong("from", 0),
-        Long.getLong("seeds", LEAST),
-        Long.getLong("seeds", MOST),
+        seeds,
+        checksCoverage ? seeds + MOST : seeds,
         seed -> {
-          var report = run(protocol, seed);
-          keepsPromises(report);
-          totals.add(report);
+          var report = checked(seed);
+          totals.apply(report.plan().protocol()).add(report);
+          long count = done.incrementAndGet();
+          if (count % PROGRESS_STEP == 0) {
+            System.out.printf("%s of %s seeds%n", count, seeds);
+          }
         });
+    byName.forEach(SimulationTest::print);
+    if (checksCoverage) {
+      protocols().forEach(protocol -> checkCoverage(protocol, totals.apply(protocol)));
+    }
+  }
+
+  private static void print(String protocol, Totals totals) {
     System.out.printf(
-        "%d seeds, %d events, %.1f s, calls: %d answered, %d unknown; keys: %d explained, %d"
+        "%s: %s seeds, %s events, calls: %s answered, %s unknown; keys: %s explained, %s"
             + " undecided%n%s%n%s%n",
+        protocol,
         totals.seeds,
         totals.events,
-        (System.nanoTime() - start) / 1e9,
         totals.answered,
         totals.unknown,
         totals.searched,
         totals.undecided,
         totals.faults,
         totals.coverage);
-    if (totals.seeds >= LEAST) {
-      assertThat(totals.coverage.keySet())
-          .as("situations that the runs reached")
-          .containsAll(MOMENTS)
-          .containsAll(momentsOf(protocol));
-      assertThat(totals.faults.keySet())
-          .as("the faults that struck")
-          .containsExactlyInAnyOrderElementsOf(Fault.kinds());
-      assertThat(totals.unknown).as("calls of unknown outcome").isPositive();
-      assertThat(totals.undecided)
-          .as("keys with an undecided search")
-          .isLessThanOrEqualTo(totals.searched / 20);
-    }
+  }
+
+  private static void checkCoverage(Protocol protocol, Totals totals) {
+    assertThat(totals.coverage.keySet())
+        .as("situations that the runs with %s reached", protocol.name())
+        .containsAll(MOMENTS)
+        .containsAll(momentsOf(protocol));
+    assertThat(totals.faults.keySet())
+        .as("the faults that struck %s", protocol.name())
+        .containsExactlyInAnyOrderElementsOf(Fault.kinds());
+    assertThat(totals.unknown).as("calls of unknown outcome").isPositive();
+    assertThat(totals.undecided)
+        .as("keys with an undecided search")
+        .isLessThanOrEqualTo(totals.searched / 20);
   }
 }

@@ -24,6 +24,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.IntStream;
 import org.awaitility.Awaitility;
 import org.awaitility.core.ConditionTimeoutException;
+import org.jspecify.annotations.Nullable;
 
 /// A cluster of server processes on loopback with data below `target/`. Nodes are numbered from 1.
 /// Closing it ends all processes.
@@ -42,7 +43,10 @@ public final class Cluster implements AutoCloseable {
   /// How a node starts.
   private static final class Launch {
     List<String> runner = List.of();
-    List<String> program = server();
+
+    /// Null for the server of this build.
+    @Nullable List<String> program;
+
     final List<String> flags = new ArrayList<>();
 
     /// The length of the log before the last start.
@@ -52,6 +56,7 @@ public final class Cluster implements AutoCloseable {
   private final ProcessCluster nodes;
   private final Map<Integer, Launch> launches = new ConcurrentHashMap<>();
   private final List<String> flags;
+  private boolean isUnderLoad;
 
   private Cluster(Path directory, int size, List<String> flags) throws IOException {
     this.nodes =
@@ -93,12 +98,19 @@ public final class Cluster implements AutoCloseable {
   }
 
   /// Most nodes of tests end before the optimizing compiler pays off.
-  private static List<String> server() {
+  private List<String> server() {
     var command = quorate("server");
-    if (!Suite.isFull()) {
+    if (!(isUnderLoad && Suite.isFull())) {
       command.add(1, "QUORATE_JAVA_OPTS=-XX:TieredStopAtLevel=1");
     }
     return command;
+  }
+
+  /// For a test that keeps the nodes busy for minutes in a full run. Their next starts use the
+  /// optimizing compiler there, as in production.
+  public Cluster underLoad() {
+    isUnderLoad = true;
+    return this;
   }
 
   /// The command line without the launcher, which sets a locale and chooses flags of the JVM.
@@ -277,6 +289,11 @@ public final class Cluster implements AutoCloseable {
     launch(node).flags.add(flag);
   }
 
+  /// The flags that [#addFlag] has given to a node.
+  public List<String> addedFlags(int node) {
+    return List.copyOf(launch(node).flags);
+  }
+
   /// @param more additional flags for this start
   public void start(int node, String... more) throws IOException {
     var all = flags(node);
@@ -290,14 +307,14 @@ public final class Cluster implements AutoCloseable {
   /// Small hosts have no client loops by default. So in a full run, the odd nodes get them unless
   /// their test decides. Earlier releases may lack the flag.
   private boolean getsClientLoops(int node) {
-    return Suite.isFull() && node % 2 == 1 && launch(node).program.equals(server());
+    return Suite.isFull() && node % 2 == 1 && launch(node).program == null;
   }
 
   /// @param flags all flags
   public void startWith(int node, String... flags) throws IOException {
     var launch = launch(node);
     var command = new ArrayList<>(launch.runner);
-    command.addAll(launch.program);
+    command.addAll(launch.program == null ? server() : launch.program);
     launch.logged = log(node).length();
     host(node).process().start(command, List.of(flags));
   }

@@ -15,7 +15,7 @@ import java.util.List;
 /// The cache is in the temporary directory, so it survives `mvn clean`. `-Dconsumers.cache=PATH`
 /// moves it.
 public final class Programs {
-  /// The tag of tests that run only in `.ci/full consumers`.
+  /// The tag of tests that run only in `.ci/release consumers`.
   public static final String TAG = "consumers";
 
   public static final Duration INSTALL_TIME = Duration.ofMinutes(15);

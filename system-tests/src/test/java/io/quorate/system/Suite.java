@@ -3,29 +3,39 @@ package io.quorate.system;
 import io.quorate.node.settings.Protocols;
 import java.util.List;
 
-/// The tags that assign a system test to a command, and the size of the run. A test without a tag
-/// runs in `.ci/run`, beside another one.
+/// The tags that assign a test to a part of the checks, and the size of the run. A system test
+/// without a tag runs in `.ci/full system`, beside another one.
 public final class Suite {
   /// Runs in `mvn verify`. It may need nothing but the JDK.
   public static final String SMOKE = "smoke";
 
-  /// Runs only in `.ci/full`.
-  public static final String FULL = "full";
+  /// Runs in `.ci/run`. It tries one way into the product, or opens the data of a release.
+  public static final String DOOR = "door";
 
-  /// Runs with some of its variants in `.ci/run`, and with all in `.ci/full`.
+  /// Runs a linter or a type checker, in `.ci/run`.
+  public static final String LINT = "lint";
+
+  /// A unit test that reads pages of the manual, or the sources of other tests. It runs in `mvn
+  /// verify`, and in a short part of its own, so that an edit of those files voids only that part.
+  public static final String SOURCES = "sources";
+
+  /// A system test that reads pages of the manual. It has a part of its own for the same reason.
+  public static final String MANUAL = "manual";
+
+  /// Runs with some of its variants in the shorter commands, and with all in `.ci/full`.
   public static final String VARIANTS = "variants";
 
   /// Races against a lease or a timeout of a few seconds, so no other class runs beside it. It goes
   /// with any of the other tags.
   public static final String TIMING = "timing";
 
-  // The parts of `.ci/full` with these names select these tags.
+  // The parts with these names select these tags.
   public static final String FAULTS = "faults";
   public static final String JUDGE = "judge";
   public static final String SOAK = "soak";
   public static final String UPGRADE = "upgrade";
 
-  /// Programs that use ZooKeeper run against a tree: `.ci/full zookeeper`.
+  /// Programs that use ZooKeeper run against a tree: `.ci/release zookeeper`.
   public static final String ZOOKEEPER = "zookeeper";
 
   /// The source of arguments for tests of an API.

@@ -34,14 +34,12 @@ class SimCommandTest {
   }
 
   @Test
-  @Tag("full")
   void changesSwitchProtocols() {
     assertThat(run("--changes", "--seed", "7", "--faults", "calm", "--protocol", "zab")).isZero();
     assertThat(out.toString()).contains("(group switched)", "seed 7, no violation");
   }
 
   @Test
-  @Tag("full")
   void traceHasALinePerEventAndIsReproducible() {
     run("--seed", "3", "--keep", "none", "--nodes", "3", "--trace");
     var first = out.toString().lines().filter(line -> line.contains(" node ")).toList();
@@ -53,7 +51,6 @@ class SimCommandTest {
   }
 
   @Test
-  @Tag("full")
   void manySeedsRunOnAllCores() {
     assertThat(run("--seeds", "6", "--from", "1", "--threads", "3")).isZero();
     assertThat(out.toString()).contains("6 seeds from 1 ").contains("no violation");

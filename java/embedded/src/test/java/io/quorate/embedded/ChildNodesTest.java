@@ -29,7 +29,6 @@ class ChildNodesTest {
   }
 
   @Test
-  @Tag("full")
   void nodesAreAddedRestartedAndRemoved(@TempDir Path parent) throws IOException {
     var directory = parent.resolve("a b+%");
     try (var cluster = start("zab", directory)) {

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// ShedLock's test kit without changes, and the promises that go beyond it.
-@Tag("full")
+@Tag("slow")
 class LockProviderTest extends AbstractExtensibleLockProviderIntegrationTest {
   private static final EmbeddedCluster CLUSTER = EmbeddedCluster.start();
   private static final QuorateClient CLIENT = CLUSTER.connect();

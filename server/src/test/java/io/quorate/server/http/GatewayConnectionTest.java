@@ -403,7 +403,7 @@ class GatewayConnectionTest {
   }
 
   @Test
-  @Tag("full")
+  @Tag("slow")
   void longCallIsCancelledAfterItsClientHasEndedItsSide() throws Exception {
     var socket = send(post("/v3/kv/range", "{}"));
     next(calls);

@@ -103,7 +103,6 @@ class RocksFullDiskTest {
 
   /// Takes the 12 seconds of [SpaceRecovery#PATIENCE].
   @Test
-  @Tag("full")
   void appendFailsIfTheDiskStaysFull() throws Exception {
     var file = fillDiskOfValueFile("1.values");
 

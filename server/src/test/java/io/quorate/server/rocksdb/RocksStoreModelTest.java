@@ -8,7 +8,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 
-@Tag("full")
+@Tag("slow")
 class RocksStoreModelTest extends StoreModelSuite {
   @TempDir private Path directory;
 

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-@Tag("full")
+@Tag("slow")
 class WarmUpTest {
   /// On a busy machine, the nodes may use up a short warm-up for their start. So each attempt is
   /// twice as long as the one before, up to this limit.

@@ -91,7 +91,7 @@ class CourseTest {
 
   @ParameterizedTest
   @EnumSource(names = "FREE", mode = EnumSource.Mode.EXCLUDE)
-  @Tag("full")
+  @Tag("slow")
   void reachesItsLessonWithOtherSeeds(Scene scene) {
     for (var protocol : scene.protocols()) {
       for (long seed = 2; seed <= 4; seed++) {
@@ -130,7 +130,7 @@ class CourseTest {
   /// A script may wait in vain, but it must not act on a node that does not exist.
   @ParameterizedTest
   @EnumSource
-  @Tag("full")
+  @Tag("slow")
   void survivesTheLossOfAllNodes(Scene scene) {
     var usual = Lab.Setup.of(scene);
     for (int share = 1; share < 4; share++) {

@@ -93,7 +93,7 @@ class LabTest {
 
   @ParameterizedTest
   @CsvSource({"paxos, 4, TRANSACTIONS", "zab, 7, CHANGES"})
-  @Tag("full")
+  @Tag("slow")
   void recordingDoesNotChangeTheRunOfASeed(String protocol, long seed, Plan.Part part) {
     var plan = shortPlan(seed, protocol, part);
     var recorder = new Recorder(0, 3_000_000, 20_000);

@@ -26,7 +26,7 @@ import org.junit.platform.engine.TestExecutionResult.Status;
 
 /// Checks that the scenarios and the simulator detect each deliberate bug. With the profile `slow`,
 /// two mutants run at a time.
-@Tag("full")
+@Tag("slow")
 @Tag("mutants")
 class MutantTest {
   private static final String ALL = "ALL";

@@ -12,7 +12,6 @@ import io.quorate.client.QuorateException;
 import io.quorate.client.Watch;
 import io.quorate.client.WatchListener;
 import io.quorate.system.Cluster;
-import io.quorate.system.Suite;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.nio.file.Files;
@@ -24,12 +23,10 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// A Java client whose program ends, or whose cluster is replaced.
-@Tag(Suite.FULL)
 class ClientLifeIT {
   /// No wait of a test outlasts it, so a lock that becomes free was released.
   private static final Duration LONG_LEASE = Duration.ofHours(1);

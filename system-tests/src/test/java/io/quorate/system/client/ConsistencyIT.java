@@ -12,14 +12,11 @@ import io.quorate.client.QuorateClient;
 import io.quorate.client.QuorateException;
 import io.quorate.system.Cluster;
 import io.quorate.system.Cluster.Ran;
-import io.quorate.system.Suite;
 import java.time.Duration;
 import java.util.List;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Tests reads at each consistency level, with and without a quorum.
-@Tag(Suite.FULL)
 class ConsistencyIT {
   private static final ByteSequence KEY = ByteSequence.of("key");
   private static final Query QUERY = Query.of(KeyRange.single(KEY));

@@ -8,7 +8,6 @@ import io.quorate.client.LockListener;
 import io.quorate.client.Put;
 import io.quorate.client.QuorateClient;
 import io.quorate.embedded.EmbeddedCluster;
-import io.quorate.system.Suite;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -17,11 +16,9 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.LongStream;
 import org.awaitility.Awaitility;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// The watches, leases, locks, sessions and open transactions of a client outlast changes.
-@Tag(Suite.FULL)
 class ContinuityIT {
   private static final Duration TTL = Duration.ofSeconds(5);
 

@@ -17,7 +17,6 @@ import io.quorate.client.QuorateException;
 import io.quorate.client.Watch;
 import io.quorate.client.WatchListener;
 import io.quorate.system.Cluster;
-import io.quorate.system.Suite;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -31,7 +30,6 @@ import java.util.concurrent.TimeUnit;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Tests groups beside `default` on real processes.
@@ -124,7 +122,6 @@ class GroupIT {
   }
 
   @Test
-  @Tag(Suite.FULL)
   void leadersSpreadAfterARollingRestart() throws Exception {
     for (int i = 0; i < 9; i++) {
       quorate.groups().create("spread-" + i, List.of("raft", "paxos", "zab").get(i % 3));

@@ -14,7 +14,6 @@ import io.quorate.client.Watch;
 import io.quorate.client.WatchListener;
 import io.quorate.embedded.EmbeddedCluster;
 import io.quorate.server.tls.CertificateDirectory;
-import io.quorate.system.Suite;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -23,12 +22,10 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.awaitility.Awaitility;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// The Java client logs in by itself, and keeps what it holds.
-@Tag(Suite.FULL)
 class LoginIT {
   private static final Duration LEASE = Duration.ofSeconds(6);
 

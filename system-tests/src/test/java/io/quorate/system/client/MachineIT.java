@@ -17,7 +17,6 @@ import io.quorate.client.Replicated;
 import io.quorate.embedded.EmbeddedCluster;
 import io.quorate.system.Cluster;
 import io.quorate.system.Etcd;
-import io.quorate.system.Suite;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
@@ -27,7 +26,6 @@ import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -86,7 +84,6 @@ class MachineIT {
   }
 
   @Test
-  @Tag(Suite.FULL)
   void survivesAKillASwitchAReplacementAndARestore() throws Exception {
     var backup = directory.resolve("backup");
     List<Long> saved;
@@ -174,7 +171,6 @@ class MachineIT {
   }
 
   /// Each copy has a heap of only 1.25 times its state.
-  @Tag(Suite.FULL)
   @Test
   void aLargeStateNeedsLittleMoreMemory() throws Exception {
     try (var cluster = Cluster.of(3, "machine-large").startAll()) {

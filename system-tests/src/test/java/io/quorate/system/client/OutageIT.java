@@ -8,12 +8,9 @@ import static org.awaitility.Awaitility.await;
 import io.quorate.client.QuorateClient;
 import io.quorate.client.QuorateException;
 import io.quorate.system.Cluster;
-import io.quorate.system.Suite;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// What a program and the command say when nodes are killed. `ClientDiagnosisTest` has more cases.
-@Tag(Suite.FULL)
 class OutageIT {
 
   @Test

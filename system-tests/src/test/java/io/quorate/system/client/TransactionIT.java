@@ -16,7 +16,6 @@ import io.quorate.client.SoftwareTransaction;
 import io.quorate.client.TransactionStatus;
 import io.quorate.system.Cluster;
 import io.quorate.system.SharedCluster;
-import io.quorate.system.Suite;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -28,7 +27,6 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -369,7 +367,6 @@ class TransactionIT {
 
   /// Nodes are killed at random while money moves between groups with different protocols.
   @Test
-  @Tag(Suite.FULL)
   void sumStaysTheSameWhileNodesAreKilled() throws Exception {
     long seed = Long.getLong("bank.seed", 1);
     var random = new Random(seed);

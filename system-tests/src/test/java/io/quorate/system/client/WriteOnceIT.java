@@ -6,17 +6,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.quorate.client.QuorateClient;
 import io.quorate.system.Cluster;
 import io.quorate.system.Etcd;
-import io.quorate.system.Suite;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicBoolean;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Writes that take effect once, by the Java client.
-@Tag(Suite.FULL)
 class WriteOnceIT {
   private static final int THREADS = 4;
   private static final int KILLS = 4;

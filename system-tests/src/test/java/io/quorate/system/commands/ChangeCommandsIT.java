@@ -8,10 +8,8 @@ import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
 import io.quorate.server.config.Version;
 import io.quorate.system.Cluster;
-import io.quorate.system.Suite;
 import java.util.ArrayList;
 import org.awaitility.Awaitility;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// The commands that change members and protocols.
@@ -65,7 +63,6 @@ class ChangeCommandsIT {
   }
 
   @Test
-  @Tag(Suite.FULL)
   void optionsChangeAndQuorumsAreProtected() throws Exception {
     try (var cluster = Cluster.of(3, "protocol-commands").startAll()) {
       cluster.command("group", "create", "orders").success();
@@ -103,7 +100,6 @@ class ChangeCommandsIT {
   }
 
   @Test
-  @Tag(Suite.FULL)
   void bankKeepsItsMoneyThroughASwitchAndAKill() throws Exception {
     var out = Cluster.run(Cluster.quorate("demo", "bank", "--seconds=6", "--clients=2")).success();
     assertThat(out).contains("group raft switched to Zab", "and started again");

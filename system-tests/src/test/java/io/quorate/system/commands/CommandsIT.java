@@ -122,6 +122,7 @@ class CommandsIT {
   }
 
   @Test
+  @Tag(Suite.DOOR)
   void putsGetsAndDeletes() throws Exception {
     assertThat(out("put", "kv/1", "one")).startsWith("OK, revision ");
     assertThat(out("put", "kv/1", "uno", "--prev-kv")).contains("KEY", "kv/1", "one");
@@ -161,7 +162,6 @@ class CommandsIT {
 
   /// Without a locale, as under cron and systemd, with and without the launcher.
   @Test
-  @Tag(Suite.FULL)
   void keysKeepTheirBytesWithoutALocale() throws Exception {
     var umlauts = List.of("$(printf 'umlaut/k\\303\\244se')", "$(printf 'umlaut/k\\303\\266se')");
     for (var quorate : List.of(Cluster.quorate(), Cluster.withoutLauncher())) {
@@ -229,7 +229,6 @@ class CommandsIT {
   }
 
   @Test
-  @Tag(Suite.FULL)
   void keepAliveRenewsUntilInterrupted() throws Exception {
     out("lease", "grant", "9", "--id=7c");
     try (var keepAlive = new Follow(command("lease", "keep-alive", "7c"))) {

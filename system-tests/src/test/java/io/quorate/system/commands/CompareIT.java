@@ -8,18 +8,15 @@ import com.google.gson.JsonParser;
 import io.quorate.node.settings.Protocols;
 import io.quorate.server.disk.Directories;
 import io.quorate.system.Cluster;
-import io.quorate.system.Suite;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.awaitility.Awaitility;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Tests `./quorate compare` with the launcher and real processes.
-@Tag(Suite.FULL)
 class CompareIT {
   private static final String LAUNCHER =
       Path.of("..", "quorate").toAbsolutePath().normalize().toString();

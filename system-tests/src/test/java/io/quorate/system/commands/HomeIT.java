@@ -9,13 +9,11 @@ import io.quorate.server.net.FreePorts;
 import io.quorate.system.Cluster;
 import io.quorate.system.EtcdTools;
 import io.quorate.system.Homes;
-import io.quorate.system.Suite;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.file.Path;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -107,7 +105,6 @@ class HomeIT {
   }
 
   @Test
-  @Tag(Suite.FULL)
   void aBackupKeepsOwnersAndLimits() throws Exception {
     var all = folder.resolve("all");
     var ofDefault = folder.resolve("default.db");

@@ -30,7 +30,6 @@ import io.quorate.system.EtcdTools;
 import io.quorate.system.Node;
 import io.quorate.system.SharedCluster;
 import io.quorate.system.SmallDisk;
-import io.quorate.system.Suite;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -40,7 +39,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import org.awaitility.Awaitility;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Tests tasks of operators with `etcdctl` and `quorate`.
@@ -84,7 +82,6 @@ class MaintenanceIT {
   }
 
   @Test
-  @Tag(Suite.FULL)
   void snapshotStartsANewCluster() throws Exception {
     var file = Path.of("target", "it", "snapshot.db").toAbsolutePath();
     Files.deleteIfExists(file);
@@ -291,7 +288,6 @@ class MaintenanceIT {
   }
 
   @Test
-  @Tag(Suite.FULL)
   void nodeWithoutALeaderSavesWithAWarning() throws Exception {
     var directory = Path.of("target", "it", "leaderless-backup").toAbsolutePath();
     Directories.delete(directory);

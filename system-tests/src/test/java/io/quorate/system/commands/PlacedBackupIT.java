@@ -4,10 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.client.GroupOptions;
 import io.quorate.system.Cluster;
-import io.quorate.system.Suite;
 import java.nio.file.Path;
 import java.util.List;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -55,7 +53,6 @@ class PlacedBackupIT {
 
   /// Follows "A lost quorum" in `docs/operations/recovery.md`. Two of five nodes survive.
   @Test
-  @Tag(Suite.FULL)
   void survivorsOfWhichNoneHasAllGroupsAreSavedAndRestored() throws Exception {
     var backup = folder.resolve("survivors");
     var groups = List.of("a", "b", "c", "d", "e");

@@ -14,6 +14,7 @@ import io.quorate.server.tls.Issuer;
 import io.quorate.server.tls.PemFiles;
 import io.quorate.system.Built;
 import io.quorate.system.Cluster;
+import io.quorate.system.Suite;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -26,6 +27,7 @@ import java.util.List;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipFile;
 import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 
@@ -86,6 +88,7 @@ class TlsCommandsIT {
   }
 
   @Test
+  @Tag(Suite.DOOR)
   void optionsAndVariablesNameTheFiles() throws Exception {
     run(endpoint, "--cacert=@ca.crt put a 1 --cert=@app.crt --key=@app.key").success();
     var get = new ProcessBuilder(Cluster.quorate("get", "a", "--endpoints=https://" + endpoint));

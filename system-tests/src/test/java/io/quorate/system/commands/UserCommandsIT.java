@@ -5,15 +5,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.gson.JsonParser;
 import io.quorate.system.Cluster;
-import io.quorate.system.Suite;
 import java.nio.file.Files;
 import java.util.List;
 import org.awaitility.Awaitility;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// `quorate user`, `role` and `auth`, and other commands as a user without the role `root`.
-@Tag(Suite.FULL)
 class UserCommandsIT {
   private static Cluster.Ran as(String user, Cluster cluster, String arguments) throws Exception {
     var command = new ProcessBuilder(cluster.commandLine(arguments.split(" ", -1)));

@@ -90,7 +90,6 @@ class DifferentialIT {
 
   /// The neighbour sends requests of the same kind, with the same keys and leases.
   @Test
-  @Tag(Suite.FULL)
   void anOwnerSeesAnEtcdOfItsOwn() throws Exception {
     try (var etcd = new Etcd("differential-etcd-home");
         var cluster =

@@ -22,12 +22,10 @@ import io.quorate.system.Etcd;
 import io.quorate.system.EtcdTools;
 import io.quorate.system.Node;
 import io.quorate.system.SharedCluster;
-import io.quorate.system.Suite;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Random;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -36,7 +34,6 @@ class EtcdExportIT {
   private static final String OPEN = "authentication is off in this file";
 
   @Test
-  @Tag(Suite.FULL)
   void dataAndUsersOfEtcdReturnToIt() throws Exception {
     try (var first = new Etcd("export-trip-first");
         var cluster = Cluster.of(1, "export-trip");
@@ -100,7 +97,6 @@ class EtcdExportIT {
   }
 
   @Test
-  @Tag(Suite.FULL)
   void revisionSurvivesWithoutAChangeAtIt() throws Exception {
     try (var cluster = Cluster.of(1, "export-revision").startAll()) {
       save(cluster);

@@ -15,13 +15,11 @@ import io.quorate.system.Etcd;
 import io.quorate.system.EtcdTools;
 import io.quorate.system.Node;
 import io.quorate.system.SharedCluster;
-import io.quorate.system.Suite;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -30,7 +28,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 class EtcdSnapshotIT {
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
-  @Tag(Suite.FULL)
   void restoredClusterAnswersAsEtcd(boolean isOld) throws Exception {
     var name = isOld ? "import-old" : "import-new";
     try (var etcd = new Etcd(name + "-etcd", isOld ? EtcdTools.etcdOfDebian() : EtcdTools.etcd());
@@ -78,7 +75,6 @@ class EtcdSnapshotIT {
   }
 
   @Test
-  @Tag(Suite.FULL)
   void copyOfTheDatabaseNeedsAFlagAndDamageIsRefused() throws Exception {
     try (var etcd = new Etcd("import-copy-etcd");
         var cluster = Cluster.of(1, "import-copy");

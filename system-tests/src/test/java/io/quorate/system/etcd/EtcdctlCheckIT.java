@@ -5,16 +5,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.quorate.system.Cluster;
 import io.quorate.system.Cluster.Ran;
 import io.quorate.system.EtcdTools;
-import io.quorate.system.Suite;
 import java.time.Duration;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /// Tests `etcdctl check`, which generates load and then deletes all keys with one request.
-@Tag(Suite.FULL)
 class EtcdctlCheckIT {
   private static Ran etcdctl(Cluster cluster, String... arguments) throws Exception {
     var ran = Cluster.run(EtcdTools.etcdctl(cluster.endpoints(), arguments), Duration.ofMinutes(2));
@@ -40,7 +37,7 @@ class EtcdctlCheckIT {
   @EnabledIfSystemProperty(named = "check.perf", matches = "s|m")
   void checkPerf(String protocol) throws Exception {
     EtcdTools.etcdctl();
-    try (var cluster = Cluster.of(3, "check", "--protocol=" + protocol).startAll()) {
+    try (var cluster = Cluster.of(3, "check", "--protocol=" + protocol).underLoad().startAll()) {
       var load = "--load=" + System.getProperty("check.perf");
       assertThat(etcdctl(cluster, "check", "perf", load).out().lines())
           .filteredOn(line -> line.startsWith("PASS"))

@@ -28,6 +28,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 @ParameterizedClass
 @MethodSource(Suite.PROTOCOLS)
 @Tag(Suite.VARIANTS)
+@Tag(Suite.DOOR)
 class EtcdctlIT {
   @Parameter String protocol = "";
 

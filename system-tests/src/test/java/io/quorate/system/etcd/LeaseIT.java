@@ -146,7 +146,6 @@ class LeaseIT {
   }
 
   @Test
-  @Tag(Suite.FULL)
   @Tag(Suite.TIMING)
   void keepAliveSurvivesTheLossOfTheLeader() throws Exception {
     int leader = cluster().awaitLeader();

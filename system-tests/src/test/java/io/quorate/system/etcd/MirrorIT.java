@@ -16,18 +16,15 @@ import io.quorate.system.Etcd;
 import io.quorate.system.EtcdTools;
 import io.quorate.system.Follow;
 import io.quorate.system.Node;
-import io.quorate.system.Suite;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import org.awaitility.Awaitility;
 import org.awaitility.core.ConditionTimeoutException;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Tests `etcdctl make-mirror` between Quorate and the real etcd in both directions.
-@Tag(Suite.FULL)
 class MirrorIT {
   /// More keys than the mirror reads in one page.
   private static final int KEYS = 1_100;

@@ -38,12 +38,14 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 
 /// Tests the other services of the client port: health, reflection and pages. Checks that no method
 /// is missing.
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@Tag(Suite.DOOR)
 class SurfaceIT {
   private @Nullable Cluster cluster;
   private @Nullable Node node;

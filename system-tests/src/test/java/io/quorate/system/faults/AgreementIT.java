@@ -5,14 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.system.Cluster;
 import io.quorate.system.Node;
-import io.quorate.system.Suite;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /// The flags set the consensus options of a new cluster, and do not change them later.
-@Tag(Suite.FULL)
 class AgreementIT {
   private static void write(Cluster cluster, int node, String key) {
     try (var client = Node.at(cluster.endpoint(node))) {

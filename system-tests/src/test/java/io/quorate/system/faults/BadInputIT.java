@@ -14,7 +14,6 @@ import io.quorate.system.Cluster;
 import io.quorate.system.Node;
 import io.quorate.system.SharedCluster;
 import io.quorate.system.SmallDisk;
-import io.quorate.system.Suite;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.net.InetAddress;
@@ -27,7 +26,6 @@ import java.util.List;
 import java.util.Random;
 import java.util.concurrent.TimeUnit;
 import org.awaitility.Awaitility;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -257,7 +255,6 @@ class BadInputIT {
 
   /// No reserve helps against another program.
   @Test
-  @Tag(Suite.FULL)
   void failedWriteStopsTheNode() throws Exception {
     try (var cluster = Cluster.of(3, "full", "--snapshot-bytes=1048576");
         var small = SmallDisk.mount(cluster.data(3).resolveSibling("small"), "150m")) {
@@ -296,7 +293,6 @@ class BadInputIT {
     assertStopsWithout("glob:**");
   }
 
-  @Tag(Suite.FULL)
   @ParameterizedTest
   @ValueSource(strings = {"**/journal/*", "**/identity", "**/MANIFEST-*", "**.sst", "**.values"})
   void nodeStopsWhenSomeFilesAreDeleted(String files) throws Exception {

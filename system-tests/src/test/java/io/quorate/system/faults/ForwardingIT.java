@@ -6,14 +6,12 @@ import com.google.protobuf.ByteString;
 import io.quorate.system.Cluster;
 import io.quorate.system.Follow;
 import io.quorate.system.Node;
-import io.quorate.system.Suite;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -58,7 +56,6 @@ class ForwardingIT {
   }
 
   @Test
-  @Tag(Suite.FULL)
   void ownerWorksThroughANodeThatLacksTheHome(@TempDir Path directory) throws Exception {
     try (var cluster = Cluster.of(1, "forwarding", "--catch-up-rate=4194304").startAll()) {
       cluster.command("group", "create", "shop").success();

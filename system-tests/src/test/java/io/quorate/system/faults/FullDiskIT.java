@@ -176,7 +176,6 @@ class FullDiskIT {
   }
 
   @Test
-  @Tag(Suite.FULL)
   void threeDisksFullOfLongKeysAreFreed() throws Exception {
     try (var cluster = Cluster.of(3, "three-full", SMALL_JOURNAL)) {
       for (int node = 1; node <= 3; node++) {
@@ -195,7 +194,6 @@ class FullDiskIT {
 
   /// Each file of values keeps most of its values, which must be copied within the reserve.
   @Test
-  @Tag(Suite.FULL)
   void deleteOfAThirdOfTheValuesMakesRoom() throws Exception {
     try (var cluster = Cluster.of(1, "third-full", SMALL_JOURNAL)) {
       useSmallDisk(cluster, 1);
@@ -220,7 +218,6 @@ class FullDiskIT {
 
   /// Another program has taken the last byte.
   @Test
-  @Tag(Suite.FULL)
   void nodeStartsOnADiskWithoutAnySpace() throws Exception {
     try (var cluster = Cluster.of(1, "no-space", SMALL_JOURNAL)) {
       useSmallDisk(cluster, 1);
@@ -240,7 +237,6 @@ class FullDiskIT {
   }
 
   @Test
-  @Tag(Suite.FULL)
   @Tag(Suite.UPGRADE)
   void oneFullDiskRefusesPutsUntilTheLastNodeIsUpgraded() throws Exception {
     try (var cluster = Cluster.of(3, "full-mixed", SMALL_JOURNAL)) {
@@ -261,9 +257,8 @@ class FullDiskIT {
   }
 
   @Test
-  @Tag(Suite.FULL)
   @Tag(Suite.UPGRADE)
-  void nodeFinishesADeleteThatTheLastReleaseBeganOnAFullDisk() throws Exception {
+  void nodeFinishesADeleteThatVersion5BeganOnAFullDisk() throws Exception {
     try (var cluster = Cluster.of(1, "full-loop", SMALL_JOURNAL)) {
       useSmallDisk(cluster, 1);
       cluster.useBuild(1, Releases.build("0.5.0"));

@@ -9,11 +9,9 @@ import io.quorate.client.KeyRange;
 import io.quorate.client.Query;
 import io.quorate.system.Cluster;
 import io.quorate.system.Homes;
-import io.quorate.system.Suite;
 import java.util.List;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Follows "A group without a quorum" in `docs/operations/recovery.md`, on three nodes with
@@ -42,7 +40,6 @@ class GroupRecoveryIT {
   }
 
   @Test
-  @Tag(Suite.FULL)
   void groupContinuesFromItsLastReplica() throws Exception {
     try (var cluster = Cluster.of(3, "group-recovery", "--bcrypt-cost=4").startAll()) {
       Homes.create(cluster);

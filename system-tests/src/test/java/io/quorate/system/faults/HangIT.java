@@ -19,7 +19,6 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// A node whose disk hangs sends its clients elsewhere, and serves again when the disk works.
-@Tag(Suite.FULL)
 @Tag(Suite.TIMING)
 class HangIT {
   /// @param bytes size of a value. The journal's thread writes large values. If flushes take less

@@ -34,7 +34,6 @@ import io.quorate.server.rpc.BytesMarshaller;
 import io.quorate.simulation.workloads.HeavyRequest;
 import io.quorate.system.Cluster;
 import io.quorate.system.Node;
-import io.quorate.system.Suite;
 import java.io.BufferedReader;
 import java.io.InputStream;
 import java.io.InputStreamReader;
@@ -52,7 +51,6 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.RepeatedTest;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 
@@ -190,7 +188,6 @@ class HeavyCallersIT {
   }
 
   @Test
-  @Tag(Suite.FULL)
   void eachHeavyRequestIsAnswered() throws Exception {
     for (var request : (Iterable<HeavyRequest>) HeavyRequest.all()::iterator) {
       var json = json(request);

@@ -20,7 +20,6 @@ import org.junit.jupiter.params.provider.CsvSource;
 ///
 /// `-Djudge.rounds=N` repeats each kind of fault N times, and `-Djudge.seed=N` chooses their order
 /// and their nodes.
-@Tag(Suite.FULL)
 @Tag(Suite.JUDGE)
 class JudgeIT {
   private static final int ROUNDS = Integer.getInteger("judge.rounds", 1);

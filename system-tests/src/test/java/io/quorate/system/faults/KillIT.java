@@ -18,6 +18,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 ///
 /// `-Dkill.seconds=600` runs longer, and `-Dkill.seed=N` repeats the random choices of a run.
 @Tag(Suite.FAULTS)
+@Tag(Suite.DOOR)
 class KillIT {
   private static final int SECONDS = Integer.getInteger("kill.seconds", 10);
 
@@ -41,7 +42,7 @@ class KillIT {
                 Stream.of("--snapshot-bytes=1048576", Suite.DEFAULT_TIMEOUT),
                 Stream.of(Suite.flagsOf(protocol)))
             .toArray(String[]::new);
-    try (var cluster = Cluster.of(3, "kill", flags);
+    try (var cluster = Cluster.of(3, "kill", flags).underLoad();
         var hanging = HangingDisk.mountIfAllowed(cluster.data(1).resolveSibling("hanging"))) {
       if (hanging != null) {
         cluster.data(1, hanging.directory().resolve("n1"));

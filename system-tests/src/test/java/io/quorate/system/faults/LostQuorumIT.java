@@ -11,12 +11,10 @@ import io.quorate.client.QuorateClient;
 import io.quorate.server.disk.Directories;
 import io.quorate.system.Cluster;
 import io.quorate.system.Releases;
-import io.quorate.system.Suite;
 import java.net.URI;
 import java.nio.file.Files;
 import java.util.List;
 import org.awaitility.Awaitility;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Recovers a cluster from one node with `--force-new-cluster`.
@@ -53,7 +51,6 @@ class LostQuorumIT {
   }
 
   @Test
-  @Tag(Suite.FULL)
   void oneOfThreeNodesKeepsAllGroupsAndTheClusterGrowsAgain() throws Exception {
     try (var cluster = Cluster.of(3, "lost-quorum", "--protocol=paxos").startAll()) {
       List<List<String>> written;

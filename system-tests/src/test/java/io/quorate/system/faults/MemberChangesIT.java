@@ -7,11 +7,9 @@ import io.quorate.client.Changes;
 import io.quorate.client.QuorateClient;
 import io.quorate.system.Cluster;
 import io.quorate.system.Follow;
-import io.quorate.system.Suite;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.awaitility.Awaitility;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Changes the members of real processes under a [CheckedLoad].
@@ -52,7 +50,6 @@ class MemberChangesIT {
   }
 
   @Test
-  @Tag(Suite.FULL)
   void clusterGrowsFromOneToFiveNodesAndBack() throws Exception {
     try (var cluster = Cluster.of(1, "grow", "--protocol=paxos", SMALL_LOG).startAll();
         var load = new CheckedLoad(cluster, WRITERS, 1)) {
@@ -68,7 +65,6 @@ class MemberChangesIT {
   }
 
   @Test
-  @Tag(Suite.FULL)
   void allNodesAreReplacedAroundASwitchAndTheLeaderIsRemoved() throws Exception {
     try (var cluster = Cluster.of(3, "replace", SMALL_LOG).startAll();
         var load = new CheckedLoad(cluster, WRITERS, 2)) {
@@ -129,7 +125,6 @@ class MemberChangesIT {
   }
 
   @Test
-  @Tag(Suite.FULL)
   void emptyNodesJoinWithoutACommand() throws Exception {
     try (var cluster = Cluster.of(3, "auto-join", "--auto-join=true", "--protocol=zab").startAll();
         var load = new CheckedLoad(cluster, WRITERS, 3);
@@ -149,7 +144,6 @@ class MemberChangesIT {
     }
   }
 
-  @Tag(Suite.FULL)
   @Test
   void nodeWithAThousandGroupsIsReplaced() throws Exception {
     var groups = IntStream.range(0, 1_000).mapToObj(i -> "g" + i).toList();

@@ -6,16 +6,13 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.quorate.server.net.FreePorts;
 import io.quorate.system.Cluster;
 import io.quorate.system.Homes;
-import io.quorate.system.Suite;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.Executors;
 import java.util.stream.IntStream;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Exceeds the limits that keep the memory of a node with many owners bounded.
-@Tag(Suite.FULL)
 class OwnerLimitsIT {
   private static final Duration HOUR = Duration.ofHours(1);
 

@@ -14,7 +14,6 @@ import org.junit.jupiter.api.Test;
 ///
 /// `-Dpartition.seconds=600` runs longer, and `-Dpartition.seed=N` repeats the random choices of a
 /// run.
-@Tag(Suite.FULL)
 @Tag(Suite.FAULTS)
 class PartitionIT {
   private static final int SECONDS = Integer.getInteger("partition.seconds", 30);

@@ -8,14 +8,12 @@ import io.quorate.client.Changes;
 import io.quorate.client.GroupOptions;
 import io.quorate.client.Placement;
 import io.quorate.system.Cluster;
-import io.quorate.system.Suite;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import org.awaitility.Awaitility;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Seven nodes in three zones hold seven groups with three replicas each. They serve checked
@@ -40,7 +38,6 @@ class PlacementIT {
   }
 
   @Test
-  @Tag(Suite.FULL)
   void nothingIsLostWhileNodesJoinDrainAndAreKilled() throws Exception {
     try (var cluster =
         Cluster.of(3, "placement", "--replace-dead-after=15s", "--snapshot-bytes=1048576")) {

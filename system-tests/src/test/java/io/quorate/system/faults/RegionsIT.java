@@ -15,15 +15,19 @@ import io.quorate.system.Suite;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.stream.Stream;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /// Clusters across regions, on a private network with real distance. [#main] runs there.
-@Tag(Suite.FULL)
 class RegionsIT {
+  /// The last release whose nodes do not measure their distances.
+  private static final String WITHOUT_DISTANCES = "0.5.0";
+
   private static void runOnPrivateNetwork(String... arguments) throws Exception {
     var ran = PrivateNetwork.run(Duration.ofMinutes(8), RegionsIT.class, arguments);
     assertThat(ran.exit()).as("%s%s", ran.out(), ran.err()).isZero();
@@ -35,7 +39,7 @@ class RegionsIT {
       if (arguments.length == 0) {
         loseTheLargerSite();
       } else {
-        upgrade(arguments[0], Path.of(arguments[1]));
+        upgrade(arguments[0], arguments[1], Path.of(arguments[2]));
       }
       System.exit(0);
     } catch (Exception | AssertionError e) {
@@ -44,14 +48,18 @@ class RegionsIT {
     }
   }
 
-  @ParameterizedTest
-  @MethodSource("io.quorate.node.settings.Protocols#names")
-  @Tag(Suite.UPGRADE)
-  void version5IsUpgradedOverDistantLinks(String protocol) throws Exception {
-    runOnPrivateNetwork(protocol, Releases.build("0.5.0").toString());
+  static Stream<Arguments> upgrades() {
+    return Releases.upgradesSince(WITHOUT_DISTANCES);
   }
 
-  private static void upgrade(String protocol, Path release) throws Exception {
+  @ParameterizedTest
+  @MethodSource("upgrades")
+  @Tag(Suite.UPGRADE)
+  void releaseIsUpgradedOverDistantLinks(String version, String protocol) throws Exception {
+    runOnPrivateNetwork(version, protocol, Releases.build(version).toString());
+  }
+
+  private static void upgrade(String version, String protocol, Path release) throws Exception {
     try (var cluster =
         Cluster.of(3, "regions-" + protocol, Suite.DEFAULT_TIMEOUT, "--protocol=" + protocol)) {
       for (int node = 1; node <= 3; node++) {
@@ -63,7 +71,9 @@ class RegionsIT {
           var client = cluster.connect()) {
         for (int node = 1; node <= 3; node++) {
           load.awaitProgress();
-          assertThat(client.membership().distances("default")).isEmpty();
+          if (version.equals(WITHOUT_DISTANCES)) {
+            assertThat(client.membership().distances("default")).isEmpty();
+          }
           assertThat(cluster.terminate(node)).isZero();
           cluster.useBuild(node, Built.ROOT);
           cluster.start(node);

@@ -8,15 +8,12 @@ import io.quorate.api.MemberListRequest;
 import io.quorate.server.net.FreePorts;
 import io.quorate.system.Cluster;
 import io.quorate.system.Node;
-import io.quorate.system.Suite;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.UnaryOperator;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Tests restarts with other flags than at the first start.
-@Tag(Suite.FULL)
 class RestartIT {
   private static void restart(Cluster cluster, UnaryOperator<String> change) throws Exception {
     for (int node = 1; node <= cluster.size(); node++) {

@@ -4,7 +4,6 @@ import static io.quorate.test.Patience.PATIENCE;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.client.GroupOptions;
-import io.quorate.node.settings.Protocols;
 import io.quorate.server.config.Version;
 import io.quorate.server.net.FreePorts;
 import io.quorate.system.Built;
@@ -29,7 +28,7 @@ import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /// Upgrades the nodes of a release one by one, under a [CheckedLoad]. It builds the releases.
-@Tag(Suite.FULL)
+/// [Releases#protocolsOf] chooses the protocols.
 @Tag(Suite.UPGRADE)
 class RollingUpgradeIT {
   private static final String LARGE = "x".repeat(600_000);
@@ -39,16 +38,15 @@ class RollingUpgradeIT {
   }
 
   static Stream<Arguments> withPlacement() {
-    return withEachProtocol(Releases.since("0.4.0"));
+    return Releases.upgradesSince("0.4.0");
   }
 
   static Stream<Arguments> withTrees() {
-    return withEachProtocol(Releases.since("0.5.0"));
+    return Releases.upgradesSince("0.5.0");
   }
 
-  private static Stream<Arguments> withEachProtocol(List<String> versions) {
-    return versions.stream()
-        .flatMap(version -> Protocols.names().stream().map(name -> Arguments.of(version, name)));
+  static List<String> protocolsOfVersion3() {
+    return Releases.protocolsOf("0.3.0");
   }
 
   private static Cluster released(String name, String version, String... flags) throws Exception {
@@ -101,7 +99,7 @@ class RollingUpgradeIT {
 
   /// One node also goes back to the release, and the protocol is switched while versions are mixed.
   @ParameterizedTest
-  @MethodSource("io.quorate.node.settings.Protocols#names")
+  @MethodSource("protocolsOfVersion3")
   void version3IsUpgradedWhileALockIsHeld(String protocol) throws Exception {
     try (var cluster = released("upgrade-lock", "0.3.0", "--protocol=" + protocol);
         var load = new CheckedLoad(cluster, 4, 3);

@@ -30,7 +30,6 @@ import org.junit.jupiter.api.Timeout;
 /// drained and a disk hangs. Each node writes more than its disk holds.
 ///
 /// `-Dsoak.minutes=N` sets the duration, and `-Dsoak.seed=N` repeats the random choices.
-@Tag(Suite.FULL)
 @Tag(Suite.SOAK)
 class SoakIT {
   private static final Duration DURATION = Duration.ofMinutes(Long.getLong("soak.minutes", 20));
@@ -65,7 +64,7 @@ class SoakIT {
   @Test
   @Timeout(value = 1, unit = TimeUnit.HOURS)
   void nothingIsLostAndUsageIsLevel() throws Exception {
-    var cluster = Cluster.of(NODES, "soak", Suite.DEFAULT_TIMEOUT);
+    var cluster = Cluster.of(NODES, "soak", Suite.DEFAULT_TIMEOUT).underLoad();
     var directory = cluster.data(1).getParent();
     var hanging = startOnSmallDisks(cluster);
     Homes.create(cluster);

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.quorate.system.Cluster;
 import io.quorate.system.Cluster.Ran;
 import io.quorate.system.DebianPrograms;
+import io.quorate.system.Suite;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -16,6 +17,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -60,6 +62,7 @@ class ChartScriptsIT {
   }
 
   @Test
+  @Tag(Suite.LINT)
   void scriptsHaveNoLint() throws Exception {
     var command =
         new ArrayList<>(List.of(DebianPrograms.find("shellcheck", "shellcheck").toString()));

@@ -53,6 +53,7 @@ class MonitoringIT {
   }
 
   @Test
+  @Tag(Suite.MANUAL)
   void eachAlertPassesItsTestAndIsDocumented() throws Exception {
     var promtool = DebianPrograms.find("promtool", "prometheus").toString();
     Cluster.run(List.of(promtool, "check", "rules", ALERTS.toString())).success();
@@ -64,7 +65,6 @@ class MonitoringIT {
   }
 
   @Test
-  @Tag(Suite.FULL)
   void queriesFindTheMetricsOfRealNodes() throws Exception {
     try (var cluster = Cluster.of(3, "monitoring", certificateFlags()).startAll()) {
       startPrometheus(cluster);

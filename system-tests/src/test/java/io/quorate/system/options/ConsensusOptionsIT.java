@@ -17,12 +17,10 @@ import io.quorate.client.QuorateClient;
 import io.quorate.system.Cluster;
 import io.quorate.system.LocalNodes;
 import io.quorate.system.Node;
-import io.quorate.system.Suite;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -67,7 +65,6 @@ class ConsensusOptionsIT {
   }
 
   @Test
-  @Tag(Suite.FULL)
   void commandSetsTheQuorums() throws Exception {
     try (var nodes = new LocalNodes(directory, 1)) {
       grown(nodes);
@@ -77,7 +74,6 @@ class ConsensusOptionsIT {
   }
 
   @Test
-  @Tag(Suite.FULL)
   void clientSetsTheQuorums() throws Exception {
     try (var nodes = new LocalNodes(directory, 1)) {
       grown(nodes);
@@ -87,7 +83,6 @@ class ConsensusOptionsIT {
   }
 
   @Test
-  @Tag(Suite.FULL)
   void leaderlessReadsNeedNoLeader() throws Exception {
     try (var cluster =
             Cluster.of(3, "leaderless", STEADY, "--protocol=paxos", "--leaderless-reads")
@@ -134,7 +129,6 @@ class ConsensusOptionsIT {
   }
 
   @Test
-  @Tag(Suite.FULL)
   void flagGivesTheLeaderALease() throws Exception {
     try (var nodes = new LocalNodes(directory, 1)) {
       grown(nodes, "--leader-lease=120000");
@@ -143,7 +137,6 @@ class ConsensusOptionsIT {
   }
 
   @Test
-  @Tag(Suite.FULL)
   void commandGivesTheLeaderALease() throws Exception {
     try (var nodes = new LocalNodes(directory, 1)) {
       grown(nodes);
@@ -153,7 +146,6 @@ class ConsensusOptionsIT {
   }
 
   @Test
-  @Tag(Suite.FULL)
   void clientGivesTheLeaderALease() throws Exception {
     try (var nodes = new LocalNodes(directory, 1)) {
       grown(nodes);
@@ -163,7 +155,6 @@ class ConsensusOptionsIT {
   }
 
   @Test
-  @Tag(Suite.FULL)
   void flagForTheDriftShortensTheLease() throws Exception {
     try (var nodes = new LocalNodes(directory, 1)) {
       grown(nodes, "--leader-lease=120000", "--clock-drift=499999");
@@ -172,7 +163,6 @@ class ConsensusOptionsIT {
   }
 
   @Test
-  @Tag(Suite.FULL)
   void commandForTheDriftShortensTheLease() throws Exception {
     try (var nodes = new LocalNodes(directory, 1)) {
       grown(nodes, "--leader-lease=120000");
@@ -182,7 +172,6 @@ class ConsensusOptionsIT {
   }
 
   @Test
-  @Tag(Suite.FULL)
   void clientsDriftShortensTheLease() throws Exception {
     try (var nodes = new LocalNodes(directory, 1)) {
       grown(nodes, "--leader-lease=120000");
@@ -235,7 +224,6 @@ class ConsensusOptionsIT {
   }
 
   @Test
-  @Tag(Suite.FULL)
   void leaderWithoutAQuorumStaysForTheElectionTimeout() throws Exception {
     try (var nodes = new LocalNodes(directory, 1)) {
       nodes.start("--election-timeout=8000");
@@ -249,7 +237,6 @@ class ConsensusOptionsIT {
 
   /// A node that starts gives a leader two heartbeats to show itself.
   @Test
-  @Tag(Suite.FULL)
   void firstElectionWaitsForTwoHeartbeats() throws Exception {
     try (var nodes = new LocalNodes(directory, 2)) {
       long start = System.nanoTime();

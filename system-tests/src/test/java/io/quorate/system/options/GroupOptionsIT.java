@@ -8,13 +8,11 @@ import io.quorate.client.GroupOptions;
 import io.quorate.client.GroupStatus;
 import io.quorate.client.QuorateClient;
 import io.quorate.system.LocalNodes;
-import io.quorate.system.Suite;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -62,7 +60,6 @@ class GroupOptionsIT {
   }
 
   @Test
-  @Tag(Suite.FULL)
   void groupLivesOnAsManyNodesAsItHasReplicas() throws Exception {
     nodes.start(LocalNodes.CALM);
     nodes.grow(LocalNodes.CALM);
@@ -79,7 +76,6 @@ class GroupOptionsIT {
   }
 
   @Test
-  @Tag(Suite.FULL)
   void groupLivesAndIsLedInItsZones() throws Exception {
     nodes.start("--zone=far");
     nodes.grow("--zone=a");

@@ -17,7 +17,6 @@ import io.quorate.system.Cluster;
 import io.quorate.system.Homes;
 import io.quorate.system.LocalNodes;
 import io.quorate.system.Node;
-import io.quorate.system.Suite;
 import io.quorate.system.WatchCall;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -34,7 +33,6 @@ import org.apache.zookeeper.CreateMode;
 import org.apache.zookeeper.ZooDefs.Ids;
 import org.apache.zookeeper.ZooKeeper;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -267,7 +265,6 @@ class NodeFlagsIT {
 
   /// Only a process of its own sets up the log.
   @Test
-  @Tag(Suite.FULL)
   void logHasOnlyWarningsAsJson() throws Exception {
     try (var cluster = Cluster.of(1, "log-flags")) {
       cluster.start(

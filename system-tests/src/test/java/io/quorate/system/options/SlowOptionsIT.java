@@ -15,7 +15,6 @@ import io.quorate.client.Query;
 import io.quorate.client.QuorateClient;
 import io.quorate.client.Transaction;
 import io.quorate.system.LocalNodes;
-import io.quorate.system.Suite;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -25,7 +24,6 @@ import java.util.List;
 import java.util.Random;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Execution;
@@ -37,7 +35,6 @@ import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
 
 /// The effects that take much time or data to show. Times are only checked as lower bounds.
-@Tag(Suite.FULL)
 @Execution(ExecutionMode.CONCURRENT)
 class SlowOptionsIT {
   /// As in etcd, nothing changes the interval of compactions by revisions.

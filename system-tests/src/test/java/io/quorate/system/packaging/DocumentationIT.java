@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Test;
 
 /// Compiles the Java examples of the documentation as Java 17 and runs them in their order, with
 /// the client's jar as the only library.
-@Tag(Suite.FULL)
+@Tag(Suite.MANUAL)
 class DocumentationIT {
   private static final Path JDK = Path.of(System.getProperty("java.home"), "bin");
   private static final Path DOCS = Path.of("..", "docs");

@@ -77,6 +77,7 @@ class EmbeddedJarIT {
   }
 
   @Test
+  @Tag(Suite.DOOR)
   void jarHasNothingThatAProgramCouldHaveToo() throws IOException {
     try (var jar = new JarFile(Built.EMBEDDED_JAR.toFile())) {
       var names = jar.stream().map(JarEntry::getName).filter(name -> !name.endsWith("/")).toList();
@@ -94,13 +95,13 @@ class EmbeddedJarIT {
   }
 
   @Test
+  @Tag(Suite.DOOR)
   void nodesRunInTheProgramOnJava25() throws Exception {
     var printed = Cluster.run(program(JDK), START).success();
     assertThat(printed).contains("stored hello", "works", "BoringSSL").doesNotContain(" ERROR ");
   }
 
   @Test
-  @Tag(Suite.FULL)
   void nodesRunInAChildProcessOnOlderJavaAndEndWithTheProgram() throws Exception {
     var older = olderJavas();
     if (older.isEmpty()) {

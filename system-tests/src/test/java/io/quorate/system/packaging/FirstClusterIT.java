@@ -20,7 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
 ///
 /// The script has a network and processes of its own, so the guide's addresses stay as they are,
 /// and nothing outlives it. Each host is a directory, which stand-ins for `ssh` and `scp` reach.
-@Tag(Suite.FULL)
+@Tag(Suite.MANUAL)
 class FirstClusterIT {
   private static final Pattern COMMANDS = Pattern.compile("```sh\n(.*?)```", Pattern.DOTALL);
 

@@ -87,6 +87,7 @@ class PackageIT {
   }
 
   @Test
+  @Tag(Suite.DOOR)
   void packageHasOnlyRuntimeFiles() {
     assertThat(List.of("README.md", "LICENSE", "CHANGELOG.md", "packaging/Dockerfile"))
         .allMatch(each -> Files.exists(HOME.resolve(each)));
@@ -120,6 +121,7 @@ class PackageIT {
   }
 
   @Test
+  @Tag(Suite.DOOR)
   void archiveIsUsed() throws Exception {
     var log = PLACE.resolve("aot.log");
     var printed = serve("data", Map.of("QUORATE_JAVA_OPTS", "-Xlog:class+load:file=" + log));
@@ -202,7 +204,6 @@ class PackageIT {
 
   /// The log says that it warmed up, but has no lines of the nodes used for that.
   @Test
-  @Tag(Suite.FULL)
   void warmsUpBeforeServing() throws Exception {
     var printed = serve("warm", Map.of("QUORATE_WARM_UP", "1s"));
     assertThat(printed).filteredOn(line -> line.contains("warmed up with")).hasSize(1);
@@ -212,7 +213,6 @@ class PackageIT {
   }
 
   @Test
-  @Tag(Suite.FULL)
   void archiveOfAnotherJvmIsIgnored() throws Exception {
     var archive = HOME.resolve("lib/server.aot");
     var whole = PLACE.resolve("server.aot.whole");
@@ -259,7 +259,6 @@ class PackageIT {
   }
 
   @Test
-  @Tag(Suite.FULL)
   void newerJavaRunsANodeWithPlainOptions() throws Exception {
     var log = PLACE.resolve("plain.log");
     var printed = serve("plain", javaOfVersion("26-ea", "-Xlog:arguments:file=" + log));
@@ -274,7 +273,6 @@ class PackageIT {
   }
 
   @Test
-  @Tag(Suite.FULL)
   void manyCoresGetTheParallelCollectorUnlessAnotherIsChosen() throws Exception {
     var options = "-XX:ActiveProcessorCount=16 -Xlog:gc:stderr";
 
@@ -306,6 +304,7 @@ class PackageIT {
   }
 
   @Test
+  @Tag(Suite.MANUAL)
   void linksOfTheDocumentsHaveTargets() throws IOException {
     assertThat(Markdown.pages(HOME)).hasSizeGreaterThan(30);
     assertThat(Markdown.deadLinks(HOME)).isEmpty();
@@ -313,6 +312,7 @@ class PackageIT {
 
   /// `DocumentedCommandsTest` checks their subcommands and options.
   @Test
+  @Tag(Suite.MANUAL)
   void commandsOfTheDocumentsFitThePackage() throws IOException {
     assertThat(HOME.resolve("README.md"))
         .content()

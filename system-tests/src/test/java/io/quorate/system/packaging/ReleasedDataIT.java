@@ -13,6 +13,7 @@ import io.quorate.system.EtcdTools;
 import io.quorate.system.Node;
 import io.quorate.system.Releases;
 import io.quorate.system.Suite;
+import io.quorate.system.zookeeper.RecordedLogins;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -26,6 +27,7 @@ import java.util.zip.GZIPInputStream;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
@@ -37,28 +39,37 @@ class ReleasedDataIT {
       Path.of(System.getProperty("java.home"), "bin", "java").toString();
   private static final Path SCRIPTS = Path.of("../compat/released").toAbsolutePath();
 
-  /// The files of the last release, or of all in a full run.
-  private static List<Path> files(String ending) throws IOException {
-    return files(Suite.isFull() ? Releases.DATA : Releases.data(Releases.last()), ending);
-  }
-
-  private static List<Path> files(Path directory, String ending) throws IOException {
-    try (var files = Files.walk(directory)) {
+  /// The files of all releases.
+  private static List<Path> allFiles(String ending) throws IOException {
+    try (var files = Files.walk(Releases.DATA)) {
       var found = files.filter(file -> file.toString().endsWith(ending)).sorted().toList();
       assertThat(found).isNotEmpty();
       return found;
     }
   }
 
-  /// At least one for each protocol.
+  /// The files of all releases in a full run. Otherwise only the file of the release that has
+  /// introduced this kind of data, because its format is the oldest.
+  private static List<Path> files(String ending) throws IOException {
+    return Suite.isFull() ? allFiles(ending) : allFiles(ending).subList(0, 1);
+  }
+
+  /// A file of each release, for each of the release's [protocols][Releases#protocolsOf].
+  private static Stream<Path> filesByProtocol(String ending) {
+    return Releases.COMMITS.keySet().stream()
+        .flatMap(version ->
+            Releases.protocolsOf(version).stream()
+                .map(protocol -> Releases.data(version).resolve(protocol + ending)));
+  }
+
   static Stream<Path> dataDirectories() throws IOException {
     return Suite.isFull()
-        ? Stream.concat(files("-TERM.tar.gz").stream(), files("-KILL.tar.gz").stream())
-        : files("-1-KILL.tar.gz").stream();
+        ? Stream.concat(allFiles("-TERM.tar.gz").stream(), allFiles("-KILL.tar.gz").stream())
+        : filesByProtocol("-1-KILL.tar.gz");
   }
 
   static Stream<Path> snapshots() throws IOException {
-    return files(Suite.isFull() ? ".snapshot.gz" : "raft.snapshot.gz").stream();
+    return Suite.isFull() ? allFiles(".snapshot.gz").stream() : filesByProtocol(".snapshot.gz");
   }
 
   private static String run(String... command) throws Exception {
@@ -76,7 +87,7 @@ class ReleasedDataIT {
   }
 
   private static Path unpack(Path archive) throws Exception {
-    var name = archive.getParent().getFileName() + "-" + archive.getFileName();
+    var name = versionOf(archive) + "-" + archive.getFileName();
     var directory = Path.of("target", "it", "released", name).toAbsolutePath();
     Directories.delete(directory);
     Files.createDirectories(directory);
@@ -104,6 +115,7 @@ class ReleasedDataIT {
       var flags =
           members.get(node - 1).flags(members, "released-" + net, directory.resolve("n" + node));
       flags.add("--warm-up=0s");
+      flags.addAll(cluster.addedFlags(node));
       if (Files.exists(directory.resolve("zone"))) {
         flags.add("--zone=" + Files.readString(directory.resolve("zone")).strip() + node);
       }
@@ -127,7 +139,6 @@ class ReleasedDataIT {
 
   /// The lost node never publishes the feature level that changes of members need.
   @Test
-  @Tag(Suite.FULL)
   void diskThatWasLostBeforeTheUpgradeIsReplaced() throws Exception {
     var directory = unpack(Releases.data("0.2.0").resolve("raft-3-TERM.tar.gz"));
     var expected = Files.readAllLines(directory.resolve("expected"));
@@ -152,6 +163,7 @@ class ReleasedDataIT {
 
   @ParameterizedTest
   @MethodSource("dataDirectories")
+  @Tag(Suite.DOOR)
   void dataDirectoryOpensCompletely(Path archive) throws Exception {
     var directory = unpack(archive);
     var expected = Files.readAllLines(directory.resolve("expected"));
@@ -174,7 +186,6 @@ class ReleasedDataIT {
   }
 
   @Test
-  @Tag(Suite.FULL)
   void defragmentationMovesOldValuesToFiles() throws Exception {
     var directory = unpack(Releases.data("0.3.0").resolve("raft-1-KILL.tar.gz"));
     var expected = new ArrayList<>(strip(Files.readAllLines(directory.resolve("expected"))));
@@ -196,6 +207,7 @@ class ReleasedDataIT {
   }
 
   @Test
+  @Tag(Suite.DOOR)
   void groupsKeepLocksAndSessionsAndFinishTheirTransactions() throws Exception {
     for (var archive : files("groups-1-prepared.tar.gz")) {
       try (var cluster = Cluster.of(1, "released/groups");
@@ -208,6 +220,7 @@ class ReleasedDataIT {
   }
 
   @Test
+  @Tag(Suite.DOOR)
   void backupOfAllGroupsIsRestored() throws Exception {
     for (var archive : files("groups-backup.tar.gz")) {
       try (var cluster = Cluster.of(1, "released/restored-groups")) {
@@ -220,14 +233,14 @@ class ReleasedDataIT {
   }
 
   @Test
-  @Tag(Suite.FULL)
+  @Tag(Suite.DOOR)
   void erasAndUsersAreKeptAndALargeDeleteIsFinished() throws Exception {
     for (var archive : files("changed-3-deleting.tar.gz")) {
       try (var cluster = Cluster.of(3, "released/changed")) {
         var endpoints = start(cluster, unpack(archive));
         try (var root = RecordedChanges.connect(endpoints, "root")) {
-          var version = archive.getParent().getFileName().toString();
-          RecordedChanges.checkLargeDelete(root, Releases.since("0.5.0").contains(version));
+          RecordedChanges.checkLargeDelete(
+              root, Releases.since("0.5.0").contains(versionOf(archive)));
           RecordedChanges.checkEras(root);
         }
         cluster.kill(1); // the quorum now needs the successor of the first n3
@@ -237,7 +250,6 @@ class ReleasedDataIT {
   }
 
   @Test
-  @Tag(Suite.FULL)
   void backupWithUsersIsRestored() throws Exception {
     for (var archive : files("users-backup.tar.gz")) {
       try (var cluster = Cluster.of(1, "released/restored-users")) {
@@ -249,6 +261,7 @@ class ReleasedDataIT {
 
   /// The nodes were killed. Each group is read through the drained node, which forwards the calls.
   @Test
+  @Tag(Suite.DOOR)
   void placedGroupsKeepValueFilesMachinesAndOwners() throws Exception {
     for (var archive : files("placed-4-killed.tar.gz")) {
       var directory = unpack(archive);
@@ -262,7 +275,6 @@ class ReleasedDataIT {
   }
 
   @Test
-  @Tag(Suite.FULL)
   void backupOfPlacedGroupsIsRestored() throws Exception {
     for (var archive : files("placed-backup.tar.gz")) {
       try (var cluster = Cluster.of(1, "released/restored-placed")) {
@@ -274,6 +286,7 @@ class ReleasedDataIT {
 
   /// The nodes were killed.
   @Test
+  @Tag(Suite.DOOR)
   void treeKeepsItsZnodesAndALongLeaseItsUsedTime() throws Exception {
     for (var archive : files("tree-3-killed.tar.gz")) {
       var directory = unpack(archive);
@@ -290,7 +303,6 @@ class ReleasedDataIT {
   }
 
   @Test
-  @Tag(Suite.FULL)
   void backupOfATreeIsRestored() throws Exception {
     for (var archive : files("tree-backup.tar.gz")) {
       var address = "127.0.0.1:" + FreePorts.next();
@@ -303,16 +315,39 @@ class ReleasedDataIT {
     }
   }
 
-  /// Each release of the list has its data, and the manual names its commit.
+  /// The nodes were killed. The store of `default` on n4 was copied from another node as files.
   @Test
-  void eachReleaseIsRecorded() throws Exception {
-    try (var recorded = Files.list(Releases.DATA)) {
-      assertThat(recorded.map(each -> each.getFileName().toString()))
-          .containsExactlyInAnyOrderElementsOf(Releases.COMMITS.keySet());
+  @Tag(Suite.DOOR)
+  void zonesLoginsAndACopiedStoreAreKept(@TempDir Path folder) throws Exception {
+    for (var archive : files("zoned-4-copied.tar.gz")) {
+      var directory = unpack(archive);
+      var logins = new RecordedLogins(folder.resolve(versionOf(archive)));
+      try (var cluster = Cluster.of(4, "released/zoned")) {
+        logins.flags().forEach(flag -> cluster.addFlag(1, flag));
+        var endpoints = start(cluster, directory);
+        logins.checkSession(directory.resolve("session"));
+        logins.checkAcls();
+        RecordedZones.checkKeys(endpoints.getLast());
+        RecordedZones.checkZonesSteerTheGroup(endpoints);
+      }
     }
-    var manual = Files.readString(Built.ROOT.resolve("docs/reliability.md"));
-    Releases.COMMITS.forEach((version, commit) ->
-        assertThat(manual).contains("| %s (commit `%s`) |".formatted(version, commit)));
+  }
+
+  @Test
+  void backupWithZonesAndLoginsIsRestored(@TempDir Path folder) throws Exception {
+    for (var archive : files("zoned-backup.tar.gz")) {
+      var logins = new RecordedLogins(folder.resolve(versionOf(archive)));
+      try (var cluster = Cluster.of(1, "released/restored-zoned")) {
+        logins.flags().forEach(flag -> cluster.addFlag(1, flag));
+        restore(cluster, unpack(archive));
+        logins.checkAcls();
+        RecordedZones.checkKeys(cluster.endpoint(1));
+      }
+    }
+  }
+
+  private static String versionOf(Path archive) {
+    return archive.getParent().getFileName().toString();
   }
 
   private static List<String> strip(List<String> lines) {
@@ -321,6 +356,7 @@ class ReleasedDataIT {
 
   @ParameterizedTest
   @MethodSource("snapshots")
+  @Tag(Suite.DOOR)
   void snapshotIsRestoredCompletely(Path packed) throws Exception {
     var protocol = packed.getFileName().toString().replace(".snapshot.gz", "");
     var source = unpack(packed.resolveSibling(protocol + "-3-TERM.tar.gz"));
@@ -338,9 +374,10 @@ class ReleasedDataIT {
 
   /// With the libraries of the package, and with the jar for applications alone.
   @Test
+  @Tag(Suite.DOOR)
   void programCompiledAgainstTheReleasedClientRuns() throws Exception {
     try (var cluster = Cluster.of(1, "released/program").startAll()) {
-      for (var program : files("client-program.jar")) {
+      for (var program : allFiles("client-program.jar")) {
         for (var client : List.of(Built.LIB + "/*", Built.CLIENT_JAR.toString())) {
           assertThat(run(JAVA, "-cp", program + ":" + client, "ClientProgram", cluster.endpoint(1)))
               .contains("all answers are right");
@@ -351,6 +388,7 @@ class ReleasedDataIT {
 
   /// Other packages could differ from those of the application's own libraries.
   @Test
+  @Tag(Suite.DOOR)
   void clientJarContainsOnlyPackagesOfTheClient() throws Exception {
     try (var jar = new JarFile(Built.CLIENT_JAR.toFile())) {
       assertThat(jar.stream().map(JarEntry::getName).filter(name -> name.endsWith(".class")))
@@ -360,6 +398,7 @@ class ReleasedDataIT {
   }
 
   @Test
+  @Tag(Suite.DOOR)
   void artifactsKeepTheirPublicApi() throws Exception {
     var starter = Built.jar("java/spring/target", "spring-boot-starter");
     var springTest = Built.jar("java/spring-test/target", "spring-boot-test");
@@ -378,7 +417,7 @@ class ReleasedDataIT {
             Built.jar("java/testing/target", "testing").toString(),
             springTest.toString(),
             starter.toString());
-    for (var released : files(Releases.DATA, "public-api.txt")) {
+    for (var released : allFiles("public-api.txt")) {
       var missing = new ArrayList<>(Files.readAllLines(released));
       assertThat(missing).isNotEmpty();
       missing.removeAll(today.lines().toList());

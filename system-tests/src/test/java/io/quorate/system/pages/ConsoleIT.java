@@ -79,6 +79,7 @@ class ConsoleIT {
   }
 
   @Test
+  @Tag(Suite.DOOR)
   void clusterViewShowsNodesGroupsAndRates() throws Exception {
     browser.open(page.origin() + "/");
     browser.awaitText("#problems", "No problems");
@@ -281,7 +282,6 @@ class ConsoleIT {
 
   @Test
   @Order(Integer.MAX_VALUE - 1)
-  @Tag(Suite.FULL)
   void pageSaysWhenItsNodeIsCutOffOrLost() throws Exception {
     var third = nameOf(3);
     page.open("cluster");

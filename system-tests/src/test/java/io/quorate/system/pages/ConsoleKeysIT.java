@@ -15,7 +15,6 @@ import io.quorate.client.Transaction;
 import io.quorate.embedded.EmbeddedCluster;
 import io.quorate.system.ByteCounter;
 import io.quorate.system.Cluster;
-import io.quorate.system.Suite;
 import java.nio.file.Files;
 import java.util.HexFormat;
 import java.util.List;
@@ -23,13 +22,11 @@ import java.util.Locale;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.AutoClose;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 
 /// The console's view of keys, and its login, with one node.
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
-@Tag(Suite.FULL)
 class ConsoleKeysIT {
   @AutoClose private final Browser browser = Browser.start();
   @AutoClose private final EmbeddedCluster cluster = EmbeddedCluster.start();

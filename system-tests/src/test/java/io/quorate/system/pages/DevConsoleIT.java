@@ -4,19 +4,16 @@ import static io.quorate.test.Patience.PATIENCE;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.system.Dev;
-import io.quorate.system.Suite;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.file.Path;
 import org.junit.jupiter.api.AutoClose;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Stops and starts the nodes of `./quorate dev` in the console.
-@Tag(Suite.FULL)
 class DevConsoleIT {
   @AutoClose private final Browser browser = Browser.start();
 

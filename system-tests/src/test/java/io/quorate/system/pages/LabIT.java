@@ -7,7 +7,6 @@ import static org.assertj.core.api.Assertions.within;
 import com.sun.net.httpserver.HttpServer;
 import io.quorate.system.Cluster;
 import io.quorate.system.Follow;
-import io.quorate.system.Suite;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -17,14 +16,12 @@ import java.util.List;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
 
 /// The page of `quorate lab` in Chromium.
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
-@Tag(Suite.FULL)
 class LabIT {
   private static final String TIME = "Number(document.getElementById('time').dataset.time)";
 

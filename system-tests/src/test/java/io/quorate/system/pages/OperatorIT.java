@@ -10,19 +10,16 @@ import io.quorate.embedded.EmbeddedNode;
 import io.quorate.system.ByteCounter;
 import io.quorate.system.Cluster;
 import io.quorate.system.Homes;
-import io.quorate.system.Suite;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// An operator and an owner look at six nodes in three zones, while one node dies and another is
 /// drained. The console and the commands must give the same answers.
-@Tag(Suite.FULL)
 class OperatorIT {
   private static final List<String> ZONES = List.of("a", "a", "b", "b", "c", "c");
   private static final List<String> GROUPS = List.of("orders", "stock", "users");

@@ -4,13 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.system.Cluster;
 import io.quorate.system.Homes;
-import io.quorate.system.Suite;
 import java.util.List;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// The console of a cluster with owners, as root and as an owner see it.
-@Tag(Suite.FULL)
 class OwnerConsoleIT {
   @Test
   void rootManagesOwnersAndAnOwnerSeesOnlyItsHome() throws Exception {

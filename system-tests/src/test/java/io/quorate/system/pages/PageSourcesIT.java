@@ -3,13 +3,16 @@ package io.quorate.system.pages;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.system.Cluster;
+import io.quorate.system.Suite;
 import io.quorate.system.Tools;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Checks the JavaScript of the pages with TypeScript and ESLint.
+@Tag(Suite.LINT)
 class PageSourcesIT {
   @Test
   void scriptsHaveNoTypeErrorsAndNoLint() throws Exception {

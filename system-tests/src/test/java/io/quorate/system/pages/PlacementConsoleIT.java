@@ -7,18 +7,15 @@ import io.quorate.client.GroupOptions;
 import io.quorate.client.QuorateClient;
 import io.quorate.embedded.EmbeddedNode;
 import io.quorate.system.Cluster;
-import io.quorate.system.Suite;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// The console of a cluster with placement: the map, and the other views at a node that lacks a
 /// replica.
-@Tag(Suite.FULL)
 class PlacementConsoleIT {
   /// The last one must not become an element of the page.
   private static final List<String> ZONES = List.of("a", "a", "b", "<b>c</b>");

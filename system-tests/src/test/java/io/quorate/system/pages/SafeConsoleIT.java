@@ -18,7 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// Follows `docs/operations/security.md` from its ten lines to an open console, and manages users
 /// there.
-@Tag(Suite.FULL)
+@Tag(Suite.MANUAL)
 class SafeConsoleIT {
   private static final Pattern SCRIPT = Pattern.compile("```sh\n(.*?)```", Pattern.DOTALL);
 

@@ -9,7 +9,6 @@ import io.quorate.client.Permission;
 import io.quorate.server.net.FreePorts;
 import io.quorate.system.Cluster;
 import io.quorate.system.Homes;
-import io.quorate.system.Suite;
 import io.quorate.system.zookeeper.TreeCluster;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -25,11 +24,9 @@ import org.apache.zookeeper.data.Id;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// A tree in the console of a node that has no replica of it.
-@Tag(Suite.FULL)
 class TreeConsoleIT {
   private static final String HASH = "cDqRkq1qCwMGE1fTqRB9ZTlW8RY=";
 

@@ -2,14 +2,20 @@ package io.quorate.system.sources;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.system.Built;
+import io.quorate.system.Releases;
+import io.quorate.system.Suite;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// Checks that readers can find the pages of the manual.
+@Tag(Suite.SOURCES)
 class ManualTest {
   private static final Path DOCS = Path.of("..", "docs");
 
@@ -40,5 +46,17 @@ class ManualTest {
   })
   void releasedReferencesStillLeadToTheirSubject(String page, String subject) {
     assertThat(DOCS.resolve(page)).content().contains(subject);
+  }
+
+  /// Each release of the list has its data, and the manual names its commit.
+  @Test
+  void eachReleaseIsRecorded() throws Exception {
+    try (var recorded = Files.list(Releases.DATA)) {
+      assertThat(recorded.map(each -> each.getFileName().toString()))
+          .containsExactlyInAnyOrderElementsOf(Releases.COMMITS.keySet());
+    }
+    var manual = Files.readString(Built.ROOT.resolve("docs/reliability.md"));
+    Releases.COMMITS.forEach((version, commit) ->
+        assertThat(manual).contains("| %s (commit `%s`) |".formatted(version, commit)));
   }
 }

@@ -3,10 +3,13 @@ package io.quorate.system.sources;
 import io.quorate.system.Built;
 import io.quorate.system.Cluster;
 import io.quorate.system.DebianPrograms;
+import io.quorate.system.Suite;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// Checks shell scripts with ShellCheck. `ChartScriptsIT` does that for the chart.
+@Tag(Suite.LINT)
 class ScriptsIT {
   @ParameterizedTest
   @ValueSource(
@@ -14,11 +17,15 @@ class ScriptsIT {
         ".ci/common",
         ".ci/run",
         ".ci/full",
+        ".ci/release",
+        ".ci/inputs",
         ".ci/search",
         ".ci/parts",
         ".ci/verdict",
         ".ci/tools",
         ".build/last/end-verify",
+        ".build/discard-stale",
+        ".build/keep-time",
         ".build/report",
         ".build/set-version",
         ".build/stamp",

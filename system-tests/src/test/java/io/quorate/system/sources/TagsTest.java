@@ -15,15 +15,18 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Checks that some command runs each test with all its variants.
+@Tag(Suite.SOURCES)
 class TagsTest {
-  /// The tags that have a part of their own in `.ci/full`.
+  /// The tags that have a part of their own in `.ci/full` or `.ci/release`.
   private static final List<String> PARTS =
       List.of(
           "sweeps",
           "mutants",
+          Suite.MANUAL,
           Suite.FAULTS,
           Suite.UPGRADE,
           Suite.JUDGE,
@@ -32,8 +35,11 @@ class TagsTest {
           Suite.ZOOKEEPER);
 
   private static final Pattern TAG = Pattern.compile("(?m)^ *@Tag\\((.*)\\)");
+  private static final Pattern TAG_AROUND_TESTS =
+      Pattern.compile("@(Before|After)\\w+\\s+@Tag|@Tag\\(.*\\)\\s+@(Before|After)");
   private static final Pattern VARIES =
       Pattern.compile("(Suite|Variants)\\.(isFull|PROTOCOLS|protocols)\\b");
+  private static final Pattern READS_PAGES = Pattern.compile("\\.md\"|Markdown\\.pages");
 
   private static final Map<Path, String> SOURCES = new TreeMap<>();
 
@@ -58,8 +64,16 @@ class TagsTest {
   @Test
   void eachTagIsKnown() {
     var known = new ArrayList<>(PARTS);
-    known.addAll(List.of(Suite.SMOKE, "slow", Suite.FULL, Suite.VARIANTS, Suite.TIMING));
+    known.addAll(List.of(Suite.SMOKE, Suite.DOOR, Suite.LINT, Suite.SOURCES));
+    known.addAll(List.of("slow", Suite.VARIANTS, Suite.TIMING));
     SOURCES.forEach((file, source) -> assertThat(tagsOf(source)).as("%s", file).isSubsetOf(known));
+  }
+
+  /// JUnit ignores a tag there, so its part would silently lack the test.
+  @Test
+  void noTagIsAtAMethodThatRunsAroundTests() {
+    SOURCES.forEach((file, source) ->
+        assertThat(TAG_AROUND_TESTS.matcher(source).find()).as("%s", file).isFalse());
   }
 
   @Test
@@ -69,6 +83,18 @@ class TagsTest {
     SOURCES.forEach((file, source) -> {
       if (VARIES.matcher(source).find()) {
         assertThat(tagsOf(source)).as("%s", file).containsAnyElementsOf(selected);
+      }
+    });
+  }
+
+  /// Otherwise `.ci/inputs` would keep the result of the test's part after an edit of the page.
+  @Test
+  void eachTestThatReadsPagesSaysSo() {
+    SOURCES.forEach((file, source) -> {
+      if (READS_PAGES.matcher(source).find()) {
+        assertThat(tagsOf(source))
+            .as("%s", file)
+            .containsAnyOf(Suite.SOURCES, Suite.MANUAL, Programs.TAG);
       }
     });
   }

@@ -8,7 +8,6 @@ import io.quorate.client.QuorateClient;
 import io.quorate.server.net.FreePorts;
 import io.quorate.system.Cluster;
 import io.quorate.system.Programs;
-import io.quorate.system.Suite;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -49,7 +48,6 @@ class PeersIT {
   }
 
   @Test
-  @Tag(Suite.FULL)
   void httpUrlGetsAWarningWhoseAdviceWorks() throws Exception {
     var pki = Pki.create("plaintext-url");
     try (var cluster = Cluster.of(3, "plaintext-url")) {

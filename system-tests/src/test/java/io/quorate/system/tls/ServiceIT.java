@@ -16,7 +16,6 @@ import io.netty.channel.unix.DomainSocketAddress;
 import io.quorate.system.Built;
 import io.quorate.system.Cluster;
 import io.quorate.system.EtcdTools;
-import io.quorate.system.Suite;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -24,7 +23,6 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Assumptions;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -41,7 +39,6 @@ class ServiceIT {
   }
 
   @Test
-  @Tag(Suite.FULL)
   void nodesReportReadinessOnlyWithAQuorum() throws Exception {
     Assumptions.assumeTrue(Epoll.isAvailable());
     var etcd =

@@ -9,18 +9,15 @@ import io.quorate.client.KeyRange;
 import io.quorate.client.Member;
 import io.quorate.client.QuorateClient;
 import io.quorate.system.Cluster;
-import io.quorate.system.Suite;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.regex.Pattern;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// The Java client of an owner calls the node that has the home, with mutual TLS.
-@Tag(Suite.FULL)
 class StraightToReplicaIT {
   /// A drain has to leave three nodes.
   private static final List<Integer> NODES = List.of(1, 2, 3, 4);

@@ -19,7 +19,6 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// Real HDFS, HBase, Solr and Kafka coordinate through a tree, without and with Kerberos.
-@Tag(Suite.FULL)
 @Tag(Suite.ZOOKEEPER)
 class FailOverOfProgramsIT {
   /// Longer than the lease of their sessions, so that a lost session would show.

@@ -15,7 +15,6 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// kazoo and the client in C log in to a tree, with Kerberos and with DIGEST-MD5 on the same port.
-@Tag(Suite.FULL)
 @Tag(Suite.ZOOKEEPER)
 class LoginsOfOtherClientsIT {
   private static final Path DIRECTORY =

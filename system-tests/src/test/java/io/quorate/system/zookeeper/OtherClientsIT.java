@@ -18,7 +18,6 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Curator, kazoo, and the clients in C and Go use a tree.
-@Tag(Suite.FULL)
 @Tag(Suite.ZOOKEEPER)
 class OtherClientsIT {
   private static final Path C_CLIENT = Path.of("/usr/lib/zookeeper/bin/cli_mt");

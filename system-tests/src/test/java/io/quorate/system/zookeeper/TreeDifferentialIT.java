@@ -62,7 +62,6 @@ class TreeDifferentialIT {
 
   /// Two of the three nodes have no replica, and forward their connections.
   @Test
-  @Tag(Suite.FULL)
   void saslAndCertificatesGiveZooKeepersAnswers(@TempDir Path data) throws Exception {
     var certificates = CertificateDirectory.open(data.resolve("tls"));
     var end = Instant.now().plus(Duration.ofDays(365));

@@ -8,7 +8,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.gson.JsonParser;
 import io.quorate.system.Cluster;
-import io.quorate.system.Suite;
 import java.io.DataOutputStream;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -31,12 +30,10 @@ import org.apache.zookeeper.proto.ConnectRequest;
 import org.apache.zookeeper.server.EphemeralType;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Starts a real ZooKeeper from the files that `snapshot save --format zookeeper` writes.
-@Tag(Suite.FULL)
 @SuppressWarnings("try") // closing ZooKeeper's client may be interrupted
 class TreeExportIT {
   private static final long TTL_MILLIS = 3_600_000;

@@ -50,7 +50,6 @@ class TreeIT {
   }
 
   @Test
-  @Tag(Suite.FULL)
   void devServesZkCli(@TempDir Path directory) throws Exception {
     int port = Dev.freePorts();
     try (var dev =
@@ -73,6 +72,7 @@ class TreeIT {
 
   /// Only one of the three nodes has a replica at first, so the others forward.
   @Test
+  @Tag(Suite.DOOR)
   void sessionAndWatchesSurviveMovesKillsAndSwitches() throws Exception {
     try (var cluster = new TreeCluster(3, "faults")) {
       assertThat(cluster.nodes.command("status").err())

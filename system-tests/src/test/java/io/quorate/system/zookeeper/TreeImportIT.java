@@ -216,7 +216,6 @@ class TreeImportIT {
   }
 
   @Test
-  @Tag(Suite.FULL)
   void znodeAboveTheRequestLimitIsNamed(@TempDir Path own) throws Exception {
     var path = "/" + "long-name-".repeat(10);
     var limit = "--max-request-bytes=100000";

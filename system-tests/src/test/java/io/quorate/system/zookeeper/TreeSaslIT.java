@@ -42,7 +42,6 @@ import org.apache.zookeeper.proto.GetDataRequest;
 import org.apache.zookeeper.proto.GetSASLRequest;
 import org.apache.zookeeper.proto.RequestHeader;
 import org.awaitility.Awaitility;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -158,7 +157,6 @@ class TreeSaslIT {
   }
 
   @Test
-  @Tag(Suite.FULL)
   void silentClientMustLogInSoon() throws Exception {
     try (var cluster =
             TreeCluster.withGroup(
@@ -205,7 +203,6 @@ class TreeSaslIT {
   }
 
   @Test
-  @Tag(Suite.FULL)
   void kerberosGivesTheMappedNameOrLogsWhyNot() throws Exception {
     try (var kdc = Kdc.start(directory.resolve("kdc"))) {
       var jaasFile = kdc.jaasFile("Server", SERVICE);

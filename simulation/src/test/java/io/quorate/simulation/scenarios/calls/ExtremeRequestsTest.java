@@ -120,7 +120,6 @@ class ExtremeRequestsTest {
 
   @ParameterizedTest
   @MethodSource("methods")
-  @Tag("full")
   void nodeServesAndRestartsAfterEachRequest(MethodDescriptor method) {
     var random = new Random(SEED);
     var ofMetadata = ExtremeRequest.changesOfMetadata();

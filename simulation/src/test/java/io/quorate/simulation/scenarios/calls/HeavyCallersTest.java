@@ -134,7 +134,7 @@ class HeavyCallersTest extends AuthFixture {
 
   /// The requests of [ExtremeRequestsTest], from no user and from one who may use their keys.
   @Test
-  @Tag("full")
+  @Tag("slow")
   void workForExtremeValuesIsBounded() {
     var owner = owner(ExtremeRequest.NAME);
     ExtremeRequestsTest.methods()

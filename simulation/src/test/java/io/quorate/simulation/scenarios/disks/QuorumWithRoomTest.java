@@ -257,7 +257,7 @@ class QuorumWithRoomTest {
   }
 
   @Test
-  @Tag("full")
+  @Tag("slow")
   void smallDeletesAlternateWithCompactions() {
     var padding = "x".repeat(900);
     for (int i = 0; i < 300; i++) {
@@ -281,7 +281,7 @@ class QuorumWithRoomTest {
 
   @ParameterizedTest
   @EnumSource
-  @Tag("full")
+  @Tag("slow")
   void oneFullNodeReturnsByItself(FullDiskTrial.Bulk bulk) {
     new FullDiskTrial(scenario.cluster).run("default", List.of(full), bulk);
     scenario.verify();
@@ -313,7 +313,7 @@ class QuorumWithRoomTest {
   }
 
   @Test
-  @Tag("full")
+  @Tag("slow")
   void defaultNeverJoinsAgainByItself() {
     full.host.disk().crowd(SOME_ROOM + (2 << 20));
     fill("default", "stays/", 80);

@@ -124,7 +124,7 @@ class GroupTest extends GroupFixture {
 
   /// Nodes crash while the groups write their checkpoints into a new segment.
   @Test
-  @Tag("full")
+  @Tag("slow")
   void sleepingGroupsSurviveNewJournalSegments() {
     for (int i = 0; i < 40; i++) {
       create(0, "g" + i, i % 2 == 0 ? "paxos" : "zab");

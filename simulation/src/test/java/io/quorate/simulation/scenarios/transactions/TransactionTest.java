@@ -45,7 +45,7 @@ class TransactionTest extends TransactionScenario {
 
   /// With a small stack, few groups are enough to reveal a recursion over them.
   @Test
-  @Tag("full")
+  @Tag("slow")
   void wideTransactionNeedsNoDeepStack() throws Exception {
     var parts = new ArrayList<>(List.of(writing("a", "k", "1")));
     for (int i = 0; i < 200; i++) {
