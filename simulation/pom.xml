@@ -97,13 +97,14 @@
             <artifactId>maven-surefire-plugin</artifactId>
             <configuration>
               <properties>
+                <!-- Two threads run tests. The pool has more, because a thread that waits for other tests counts too. -->
                 <configurationParameters>
                   junit.jupiter.execution.parallel.enabled=true
                   junit.jupiter.execution.parallel.mode.classes.default=concurrent
                   junit.jupiter.execution.parallel.config.strategy=fixed
                   junit.jupiter.execution.parallel.config.fixed.parallelism=2
-                  junit.jupiter.execution.parallel.config.fixed.max-pool-size=2
-                  junit.jupiter.execution.parallel.config.executor-service=FORK_JOIN_POOL
+                  junit.jupiter.execution.parallel.config.fixed.max-pool-size=4
+                  junit.jupiter.execution.parallel.config.executor-service=WORKER_THREAD_POOL
                 </configurationParameters>
               </properties>
             </configuration>

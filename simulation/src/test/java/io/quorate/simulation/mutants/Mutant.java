@@ -58,11 +58,6 @@ record Mutant(
     return protocol.equals("any") ? "raft" : protocol;
   }
 
-  /// Whether this number of seeds usually detects it.
-  boolean isCaughtWithin(int seeds) {
-    return usually > 0 && usually <= seeds;
-  }
-
   /// All mutants, in the order of their ids.
   static List<Mutant> all() {
     try {

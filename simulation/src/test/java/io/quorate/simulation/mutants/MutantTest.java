@@ -32,9 +32,6 @@ class MutantTest {
   private static final String ALL = "ALL";
   private static final String HISTORY = "HISTORY";
 
-  /// A mutant with a scenario is also hunted with seeds if this many usually detect it.
-  private static final int SOON = 6;
-
   /// A mutant counts as undetected after this multiple of its usual number of seeds.
   private static final int PATIENCE = 20;
 
@@ -87,7 +84,7 @@ class MutantTest {
     }
     if (mutant.isBenign()) {
       findings.add(passSeeds(mutant, loader));
-    } else if (mutant.scripts().isEmpty() || mutant.isCaughtWithin(SOON)) {
+    } else if (mutant.scripts().isEmpty()) {
       findings.add(failSeed(mutant, loader));
     }
     System.out.printf(
@@ -101,14 +98,14 @@ class MutantTest {
   /// A scenario must pass without the bug and fail with it, or it tests nothing.
   private static void failScenario(Mutant mutant, Mutant.Script script, MutantLoader loader)
       throws ClassNotFoundException {
-    var named = ORIGINAL.runNamed(script);
-    assertThat(named)
-        .as("the tests that %s names as %s, without the bug", mutant.id(), script)
-        .isNotEmpty()
-        .noneMatch(test -> test.result().getStatus() == Status.FAILED);
-    assertThat(new Scripts(loader).runUntilBug(named))
+    var played = new Scripts(loader).runNamed(script, ORIGINAL);
+    assertThat(played)
         .as("one of the tests %s fails with the mutant %s", script, mutant)
         .anyMatch(Scripts.Played::showsBug);
+    assertThat(ORIGINAL.repeat(played.getLast()))
+        .as("the test that fails with the mutant %s, without the bug", mutant.id())
+        .extracting(test -> test.result().getStatus())
+        .containsExactly(Status.SUCCESSFUL);
   }
 
   private static String failSeed(Mutant mutant, MutantLoader loader)

@@ -2,11 +2,11 @@ package io.quorate.simulation.mutants;
 
 import static org.junit.platform.engine.discovery.DiscoverySelectors.selectClass;
 import static org.junit.platform.engine.discovery.DiscoverySelectors.selectMethod;
+import static org.junit.platform.engine.discovery.DiscoverySelectors.selectUniqueId;
 
 import java.lang.reflect.Method;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.junit.platform.commons.annotation.Testable;
 import org.junit.platform.commons.support.AnnotationSupport;
@@ -15,7 +15,6 @@ import org.junit.platform.commons.support.ReflectionSupport;
 import org.junit.platform.engine.CancellationToken;
 import org.junit.platform.engine.DiscoverySelector;
 import org.junit.platform.engine.TestExecutionResult;
-import org.junit.platform.engine.discovery.DiscoverySelectors;
 import org.junit.platform.launcher.TestExecutionListener;
 import org.junit.platform.launcher.TestIdentifier;
 import org.junit.platform.launcher.core.LauncherDiscoveryRequestBuilder;
@@ -52,17 +51,29 @@ final class Scripts {
     this.loader = loader;
   }
 
-  /// Runs and returns the tests that a script names. If its name is not a part of a method's name,
-  /// it names an argument, such as a transcript. Only a run of the whole class can find that test.
-  List<Played> runNamed(Mutant.Script script) throws ClassNotFoundException {
+  /// Runs the tests that a script names, until one of them shows a bug.
+  ///
+  /// @param original has the code without a bug
+  /// @return the tests that have run
+  List<Played> runNamed(Mutant.Script script, Scripts original) throws ClassNotFoundException {
     var type = loader.loadClass(OURS + script.test());
     var methods = methodsNamed(type, script.name()).map(each -> selectMethod(type, each)).toList();
-    var played = new ArrayList<Played>();
-    run(
-        methods.isEmpty() ? List.of(selectClass(type)) : methods,
-        CancellationToken.disabled(),
-        played::add);
-    return played.stream().filter(test -> test.name().contains(script.name())).toList();
+    return run(methods.isEmpty() ? original.findArgument(script) : methods);
+  }
+
+  /// Runs a test again that has run with another loader.
+  List<Played> repeat(Played test) {
+    return run(List.of(selectUniqueId(test.id())));
+  }
+
+  /// For a script that names an argument, such as a transcript. JUnit knows the arguments of a
+  /// method only once it runs it.
+  private List<? extends DiscoverySelector> findArgument(Mutant.Script script)
+      throws ClassNotFoundException {
+    return run(List.of(selectClass(loader.loadClass(OURS + script.test())))).stream()
+        .filter(test -> test.name().contains(script.name()))
+        .map(test -> selectUniqueId(test.id()))
+        .toList();
   }
 
   /// The test methods with exactly this name, or else those whose names contain it.
@@ -78,33 +89,20 @@ final class Scripts {
     return (exact.isEmpty() ? tests : exact).stream();
   }
 
-  /// Runs tests that [#runNamed] has found with another loader, until one of them shows a bug.
-  ///
-  /// @return the tests that have run
-  List<Played> runUntilBug(List<Played> tests) {
+  /// Ends after the first test that shows a bug.
+  private List<Played> run(List<? extends DiscoverySelector> selectors) {
     var token = CancellationToken.create();
     var played = new ArrayList<Played>();
-    run(
-        tests.stream().map(Played::id).map(DiscoverySelectors::selectUniqueId).toList(),
-        token,
-        test -> {
-          played.add(test);
-          if (test.showsBug()) {
-            token.cancel();
-          }
-        });
-    return played;
-  }
-
-  private void run(
-      List<? extends DiscoverySelector> selectors, CancellationToken token, Consumer<Played> then) {
     var listener =
         new TestExecutionListener() {
           @Override
           public void executionFinished(TestIdentifier test, TestExecutionResult result) {
             if (test.isTest()) {
               var name = test.getLegacyReportingName() + " " + test.getDisplayName();
-              then.accept(new Played(test.getUniqueId(), name, result));
+              played.add(new Played(test.getUniqueId(), name, result));
+              if (played.getLast().showsBug()) {
+                token.cancel();
+              }
             }
           }
         };
@@ -122,5 +120,6 @@ final class Scripts {
     } finally {
       thread.setContextClassLoader(before);
     }
+    return played;
   }
 }

@@ -34,10 +34,30 @@ class ApplierTest {
   /// A state machine with slow storage: it is never ready, and calls back later.
   private final SlowMachine machine = new SlowMachine();
 
-  private final Applier<String> applier =
-      new Applier<>(
-          machine, SELF, 1, () -> ERA, () -> 0, new SharedBudget(1 << 20).part(), new Silent());
+  private final Applier<String> applier = start();
   private final EntryIndex index = new EntryIndex();
+
+  private Applier<String> start() {
+    return new Applier<>(
+        machine, SELF, 1, () -> ERA, () -> 0, new SharedBudget(1 << 20).part(), new Silent());
+  }
+
+  @Test
+  void batchOfAnInstalledImageCannotTakeEffectAgain() {
+    applier.onInstalled(new StateMachine.Durable(new Point(1, 1), kept(1)));
+
+    assertThat(applier.mayTakeEffect(new BatchId(SELF, 1, 1))).isFalse();
+    assertThat(applier.mayTakeEffect(new BatchId(SELF, 1, 2))).isTrue();
+  }
+
+  @Test
+  void batchFromBeforeARestartCannotTakeEffectAgain() {
+    machine.durable = new StateMachine.Durable(new Point(1, 1), kept(1));
+    var restarted = start();
+
+    assertThat(restarted.mayTakeEffect(new BatchId(SELF, 1, 1))).isFalse();
+    assertThat(restarted.mayTakeEffect(new BatchId(SELF, 1, 2))).isTrue();
+  }
 
   /// A replaced state may still call back. This must not affect the state that replaced it.
   @Test
@@ -97,10 +117,11 @@ class ApplierTest {
     }
 
     final List<Runnable> asked = new ArrayList<>();
+    Durable durable = Durable.NOTHING;
 
     @Override
     public Durable durableState() {
-      return Durable.NOTHING;
+      return durable;
     }
 
     @Override

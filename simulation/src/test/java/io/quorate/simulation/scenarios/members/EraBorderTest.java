@@ -8,6 +8,8 @@ import io.quorate.consensus.Protocol;
 import io.quorate.consensus.raft.Raft;
 import io.quorate.node.Node;
 import io.quorate.simulation.scenarios.fixtures.ChangeScenario;
+import io.quorate.simulation.world.Site;
+import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -48,6 +50,44 @@ class EraBorderTest {
     assertThat(scenario.group(reader, GROUP_A).replica().era().voters()).hasSize(4);
     cuts.forEach(Runnable::run);
     assertThat(scenario.calls.await(read).getCount()).isEqualTo(scenario.keys(first, "a").size());
+  }
+
+  /// The node restarts alone, so only its own disk can have the entries before the stop-sign.
+  @ParameterizedTest
+  @MethodSource("io.quorate.simulation.scenarios.fixtures.Scenario#protocols")
+  void replicaThatFetchesAStopSignKeepsTheEntriesBeforeIt(Protocol protocol) {
+    var scenario = ChangeScenario.of(3, protocol);
+    var first = scenario.site(1);
+    var lagging = scenario.site(3);
+    scenario.lead(first, Node.DEFAULT_GROUP);
+    scenario.lead(first, GROUP_A);
+    var cuts = cutOff(scenario, lagging);
+    for (int i = 0; i < 3; i++) {
+      scenario.calls.await(scenario.put(first, "a"));
+    }
+    long era = scenario.cluster.checker.era(GROUP_A).number();
+    scenario.calls.switchGroup(first, ChangeScenario.switching("a", protocol.name()));
+    scenario.until("the era ends", () -> scenario.cluster.checker.era(GROUP_A).number() > era);
+
+    cuts.forEach(Runnable::run);
+    scenario.until(
+        "the node that lags enters the next era",
+        () -> scenario.group(lagging, GROUP_A).replica().era().number() > era);
+    cutOff(scenario, lagging);
+    scenario.world.run(SECOND / 10); // its journal becomes durable
+    scenario.restart(lagging);
+    scenario.world.run(SECOND);
+
+    var restarted = scenario.group(lagging, GROUP_A).replica();
+    assertThat(restarted.era().number()).isGreaterThan(era);
+    assertThat(restarted.applied()).isGreaterThanOrEqualTo(restarted.era().base());
+  }
+
+  /// @return what mends the links
+  private static List<Runnable> cutOff(ChangeScenario scenario, Site site) {
+    return Stream.of(scenario.site(1), scenario.site(2))
+        .flatMap(other -> Stream.of(scenario.cut(site, other), scenario.cut(other, site)))
+        .toList();
   }
 
   @Test
