@@ -234,7 +234,12 @@
                 <transformer implementation="org.apache.maven.plugins.shade.resource.AppendingTransformer">
                   <resource>META-INF/NOTICE.txt</resource>
                 </transformer>
-                <transformer implementation="org.apache.maven.plugins.shade.resource.ManifestResourceTransformer"/>
+                <transformer implementation="org.apache.maven.plugins.shade.resource.ManifestResourceTransformer">
+                  <manifestEntries>
+                    <!-- Removes this entry. It names the JDK of Maven, so the same sources would give different jars. -->
+                    <Build-Tool-Jdk-Spec/>
+                  </manifestEntries>
+                </transformer>
               </transformers>
             </configuration>
           </execution>

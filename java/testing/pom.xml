@@ -144,6 +144,8 @@
                 <transformer implementation="org.apache.maven.plugins.shade.resource.ManifestResourceTransformer">
                   <manifestEntries>
                     <Automatic-Module-Name>io.quorate.testing</Automatic-Module-Name>
+                    <!-- Removes this entry. It names the JDK of Maven, so the same sources would give different jars. -->
+                    <Build-Tool-Jdk-Spec/>
                   </manifestEntries>
                 </transformer>
               </transformers>
