@@ -18,7 +18,7 @@ BEGIN {
 
 {
   line[NR] = $0
-  path[NR] = file = substr($0, 67)
+  path[NR] = file = substr($0, index($0, "  ") + 2)
   if (file ~ /\/src\/test\/java\/.*\.java$/) file_of[class_of(file)] = file
 }
 
@@ -28,7 +28,7 @@ END {
 }
 
 function counts(file) {
-  if (file ~ /\.md$|^docs\// && file !~ /\/src\/main\//) return reads_all_pages || is_named_page(file)
+  if (file ~ /\.md$|^docs\// && file !~ /\/src\//) return reads_all_pages || is_named_page(file)
   if (reads_all_tests) return 1
   if (file ~ /^(\.github\/|\.build\/budgets$)/) return 0
   if (file ~ /^compat\/etcd\/judge\//) return part == "judge"
@@ -68,29 +68,34 @@ function find_used_tests(    class, i) {
   }
 }
 
-# Notes the tags of a class and of its methods, each between spaces, and the class that it extends.
+# Notes the tags of a class and of its methods, each between spaces. TagsTest ensures that tags have these forms, and
+# that no class inherits a tag other than slow and variants.
 function read_tags(class,    file, text, tag) {
   file = file_of[class]
   while ((getline text <file) > 0) {
-    if (text ~ /^ *@(Tag\(|(Variants\.)?OneProtocol)/) {
-      tag = text ~ /Variants|OneProtocol/ ? "variants" : text ~ /Programs\.TAG/ ? "consumers" : tolower(text)
-      gsub(/.*\((suite\.)?"?|"?\).*/, "", tag)
+    if (text ~ /^[ \t]*@(Tag\(|(Variants\.)?OneProtocol)/) {
+      tag = text
+      sub(/\).*/, "", tag)
+      tag = tag ~ /Variants|OneProtocol/ ? "variants" : tag ~ /Programs\.TAG/ ? "consumers" : tolower(tag)
+      gsub(/.*\((suite\.)?|"/, "", tag)
       tags[class] = tags[class] " " tag " "
       if (text ~ /^@/) class_tags[class] = class_tags[class] " " tag " "
-    } else if (text ~ /class [A-Za-z0-9]+ extends /) {
+    } else if (text ~ /^[a-z ]*class [A-Za-z0-9]+ extends / && text !~ /^ /) {
       has_parent[class] = 1
     }
   }
   close(file)
 }
 
-# Whether the part may run a test of the class. A class that extends another one may inherit any tag.
-function runs(class) {
-  if (class !~ /(Test|IT)$/) return 0
-  if (part == "verify") return class ~ /Test$/ ? class_tags[class] !~ / slow / : tags[class] ~ / smoke /
-  if (part == "unit") return class ~ /Test$/ && class_tags[class] !~ has_own_part && (tags[class] ~ / (slow|variants) / || class in has_parent)
-  if (part == "system") return class ~ /IT$/ && class_tags[class] !~ has_own_part && (tags[class] ~ / variants / || class_tags[class] !~ / (smoke|door|lint) /)
-  return index(tags[class], " " tag_of[part] " ")
+# Whether the part may run a test of the class.
+function runs(class,    is_unit) {
+  is_unit = class ~ /(Test|Tests|TestCase|\.Test[^.]*)$/ # as for Surefire
+  if (!is_unit && class !~ /IT$/) return 0
+  if (part == "verify") return is_unit ? class_tags[class] !~ / slow / : tags[class] ~ / smoke /
+  if (part != "unit" && part != "system") return index(tags[class], " " tag_of[part] " ")
+  if (class_tags[class] ~ has_own_part) return 0
+  if (part == "unit") return is_unit && (tags[class] ~ / (slow|variants) / || class in has_parent)
+  return !is_unit && (tags[class] ~ / variants / || class_tags[class] !~ / (smoke|door|lint) /)
 }
 
 function use(class,    file, package) {

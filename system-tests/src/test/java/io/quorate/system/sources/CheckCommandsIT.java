@@ -144,6 +144,8 @@ class CheckCommandsIT {
     "touch cli/src/main/java/New.java",
     "rm cli/src/main/java/Main.java",
     "echo edit >>pom.xml",
+    "chmod +x cli/src/main/java/Main.java",
+    "export MAVEN_OPTS=-Dmaven.test.failure.ignore",
     "echo 26 >jdk/release"
   })
   void changeOfTheProductVoidsAllResults(String change) throws Exception {
@@ -242,11 +244,32 @@ class CheckCommandsIT {
     assertThat(ran.out()).endsWith("did not run: 16.");
   }
 
-  @Test
-  void noResultIsKeptOutsideAClone() throws Exception {
-    var all = partsRunBy("rm -rf .git && .ci/run");
+  @ParameterizedTest
+  @CsvSource({"rm -rf .git", "echo junk >.git/index", "echo { >>.ci/inputs.awk"})
+  void noResultIsKeptIfTheInputsAreUnknown(String damage) throws Exception {
+    var all = partsRunBy(damage + " && .ci/run");
 
     assertThat(partsRunBy(".ci/run")).isEqualTo(all).endsWith("doors");
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "head -c 900 /dev/zero >lint.inputs",
+    "echo x y passed >lint.result",
+    ": >lint.result"
+  })
+  void damagedResultIsNotKept(String damage) throws Exception {
+    shell(".ci/run && cd target/checks && " + damage).success();
+
+    assertThat(partsRunBy(".ci/run --continue")).isEqualTo("lint");
+  }
+
+  @Test
+  void earlierResultsDoNotStandInForARepetition() throws Exception {
+    shell(".ci/full unit judge && echo edit >>" + PAGE).success();
+
+    assertThat(shell("FAILS=package .ci/full --again unit judge").exit()).isOne();
+    assertThat(partsRunBy(".ci/full unit judge")).isEqualTo("build unit judge");
   }
 
   @Test

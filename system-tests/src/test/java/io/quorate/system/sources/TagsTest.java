@@ -34,6 +34,8 @@ class TagsTest {
           Programs.TAG,
           Suite.ZOOKEEPER);
 
+  private static final List<String> OF_THE_SIMULATOR = List.of("sweeps", "mutants");
+
   private static final Pattern TAG = Pattern.compile("(?m)^ *@Tag\\((.*)\\)");
   private static final Pattern TAG_AROUND_TESTS =
       Pattern.compile("@(Before|After)\\w+\\s+@Tag|@Tag\\(.*\\)\\s+@(Before|After)");
@@ -61,19 +63,35 @@ class TagsTest {
         .toList();
   }
 
-  @Test
-  void eachTagIsKnown() {
-    var known = new ArrayList<>(PARTS);
-    known.addAll(List.of(Suite.SMOKE, Suite.DOOR, Suite.LINT, Suite.SOURCES));
-    known.addAll(List.of("slow", Suite.VARIANTS, Suite.TIMING));
-    SOURCES.forEach((file, source) -> assertThat(tagsOf(source)).as("%s", file).isSubsetOf(known));
-  }
-
   /// JUnit ignores a tag there, so its part would silently lack the test.
   @Test
   void noTagIsAtAMethodThatRunsAroundTests() {
     SOURCES.forEach((file, source) ->
         assertThat(TAG_AROUND_TESTS.matcher(source).find()).as("%s", file).isFalse());
+  }
+
+  /// A part runs either unit tests or system tests, and some only those of a few modules. It would
+  /// not find other tests with its tag. `.ci/inputs` does not follow a tag to the subclasses.
+  @Test
+  void eachTagIsAtATestThatItsPartFinds() {
+    SOURCES.forEach((file, source) -> {
+      var name = file.toString();
+      var allowed = new ArrayList<>(List.of(Suite.VARIANTS));
+      if (name.endsWith("IT.java")) {
+        allowed.addAll(PARTS);
+        allowed.removeAll(OF_THE_SIMULATOR);
+        allowed.addAll(List.of(Suite.SMOKE, Suite.DOOR, Suite.LINT, Suite.TIMING));
+      } else {
+        allowed.add("slow");
+      }
+      if (name.matches("simulation/.*Test.java") && tagsOf(source).contains("slow")) {
+        allowed.addAll(OF_THE_SIMULATOR);
+      }
+      if (name.matches("(core|server|cli|system-tests)/.*Test.java")) {
+        allowed.add(Suite.SOURCES);
+      }
+      assertThat(tagsOf(source)).as("%s", file).isSubsetOf(allowed);
+    });
   }
 
   @Test

@@ -13,8 +13,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Runs `.build/set-version` on a copy of the files that name the version.
-@Tag(Suite.MANUAL)
-class SetVersionIT {
+@Tag(Suite.SOURCES)
+class SetVersionTest {
   private static final String VERSION = Pattern.quote(Version.QUORATE);
 
   /// The version after a space or a quote is a part of a sentence, or of the table of feature
