@@ -154,6 +154,19 @@
         <version>${assertj.version}</version>
       </dependency>
       <dependency>
+        <!-- etcd's Java client, for tests and benchmarks. -->
+        <groupId>io.etcd</groupId>
+        <artifactId>jetcd-core</artifactId>
+        <version>0.8.7</version>
+        <exclusions>
+          <!-- Vert.x adds it only if Maven runs on a newer Java. Maven would compile again whenever that differs. -->
+          <exclusion>
+            <groupId>tools.jackson.core</groupId>
+            <artifactId>*</artifactId>
+          </exclusion>
+        </exclusions>
+      </dependency>
+      <dependency>
         <!-- ZooKeeper and its client, for tests and benchmarks. Both work without Netty. -->
         <groupId>org.apache.zookeeper</groupId>
         <artifactId>zookeeper</artifactId>

@@ -85,7 +85,6 @@
       <!-- etcd's Java client. -->
       <groupId>io.etcd</groupId>
       <artifactId>jetcd-core</artifactId>
-      <version>0.8.7</version>
     </dependency>
     <dependency>
       <groupId>org.apache.zookeeper</groupId>

@@ -108,7 +108,6 @@
       <!-- etcd's Java client, which the tests run against Quorate. -->
       <groupId>io.etcd</groupId>
       <artifactId>jetcd-core</artifactId>
-      <version>0.8.7</version>
       <scope>test</scope>
     </dependency>
     <dependency>
