@@ -179,7 +179,7 @@ final class NodeLifecycle {
     }
     var unverified = new PeerWarning(config, started.groups());
     unverified.logOn(parts.loops.next());
-    var words = new FourLetterWords(config.zooKeeper(), started.groups(), parts.listeners.calls());
+    var words = new FourLetterWords(config.zooKeeper(), config.tls().client().certAuth(), started.groups(), parts.listeners.calls());
     Supplier<List<String>> warnings =
         () ->
             Stream.of(

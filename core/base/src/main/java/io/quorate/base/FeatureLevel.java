@@ -57,7 +57,10 @@ public enum FeatureLevel {
 
   /// An image holds the spans of its store, and may hold the engine's own files instead of its
   /// entries.
-  ENGINE_FILES(21, "0.6.0");
+  ENGINE_FILES(21, "0.6.0"),
+
+  /// A session of a tree keeps its password, as in ZooKeeper.
+  FIXED_PASSWORDS(22, "0.7.0");
 
   /// The number of the highest level that this version supports. A node does not join an era, nor
   /// open a state, with a higher one.

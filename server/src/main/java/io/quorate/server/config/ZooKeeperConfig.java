@@ -68,11 +68,11 @@ public record ZooKeeperConfig(
     for (var each : FlagType.list("URL").parse(flag, text)) {
       var url = url(flag, each);
       var address = url.endpoint.bindAddress();
-      if (address.getPort() != 0
+      if (url.endpoint.port() != 0
           && urls.stream().anyMatch(other -> other.endpoint.bindAddress().equals(address))) {
         throw new UsageException(
             "--%s has the port %s twice: give each group a port of its own"
-                .formatted(flag, address.getPort()));
+                .formatted(flag, url.endpoint.port()));
       }
       urls.add(url);
     }

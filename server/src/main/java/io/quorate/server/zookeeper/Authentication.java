@@ -18,8 +18,8 @@ import org.jspecify.annotations.Nullable;
 /// Authenticates one connection. It passes the client's frames on to the tree, adds the identity of
 /// its certificate, and replaces each step of SASL by a [Verdict]. Used on the connection's loop.
 final class Authentication {
-  /// The time for an exchange. Where SASL is required, it counts from the request to connect. A
-  /// client may have to ask its KDC in that time.
+  /// The time that a client has for its next token. Where SASL is required, that also holds for the
+  /// first one. A client may have to ask its KDC in that time.
   private static final int SECONDS = 30;
 
   /// The client's connection.
@@ -53,8 +53,13 @@ final class Authentication {
   /// Null unless an exchange is under way. A connection has only one.
   private @Nullable SaslExchange exchange;
 
+  /// The step that waits for its turn or is running, and the address in whose queue it is.
+  private @Nullable Runnable step;
+
+  private String address = "";
+  private long tokens;
   private boolean hasConnected;
-  private boolean hasBegunExchange;
+
   private boolean hasLoggedIn;
 
   /// The size of the request for which another thread prepares a verdict; 0 if there is none.
@@ -127,7 +132,7 @@ final class Authentication {
   private Bytes connect() throws MalformedException {
     hasConnected = true;
     if (sasl != null && sasl.config().isRequired()) {
-      client.after(SECONDS, this::requireLogin);
+      awaitToken();
     }
     var request = take(Integer.BYTES + new WireReader(frames).u32());
     var subject = client.subject();
@@ -154,9 +159,23 @@ final class Authentication {
     return request;
   }
 
-  private void requireLogin() {
-    if (!hasLoggedIn) {
-      client.abort("the client has not logged in with SASL within %s seconds".formatted(SECONDS));
+  /// The time in which a token waits for its turn does not count.
+  private void awaitToken() {
+    long before = tokens;
+    client.after(
+        SECONDS,
+        () -> {
+          if (tokens == before) {
+            client.abort(
+                "the client has not logged in with SASL within %s seconds".formatted(SECONDS));
+          }
+        });
+  }
+
+  /// The connection has ended.
+  void end() {
+    if (sasl != null && step != null) {
+      sasl.remove(address, step);
     }
   }
 
@@ -178,36 +197,34 @@ final class Authentication {
       return;
     }
     var token = Jute.string(in).toArray();
-    if (!hasBegunExchange) {
-      hasBegunExchange = true;
+    if (tokens++ == 0) {
       exchange = steps.newExchange();
-      client.after(SECONDS, this::requireEndOfExchange);
+      address = client.address();
     }
-    if (exchange == null) {
+    var current = exchange;
+    if (current == null) {
       onStep(xid, new SaslExchange.Failed("the client has begun a second exchange"), steps);
-    } else if (steps.run(
-        client.address(), exchange, token, step -> client.resume(() -> onStep(xid, step, steps)))) {
-      busyBytes = frame.length();
-    } else {
-      // The client would take an error as final. After a lost connection, it tries again.
-      client.abort("too many clients log in with SASL at once");
+      return;
     }
+    busyBytes = frame.length();
+    step =
+        () -> {
+          var result = current.step(token);
+          client.resume(() -> onStep(xid, result, steps));
+        };
+    steps.add(address, step);
   }
 
-  private void requireEndOfExchange() {
-    if (exchange != null) {
-      requireLogin();
-    }
-  }
-
-  private void onStep(int xid, SaslExchange.Step step, SaslSteps steps) {
+  private void onStep(int xid, SaslExchange.Step result, SaslSteps steps) {
+    step = null;
     busyBytes = 0;
     var config = steps.config();
     var reply = new WireWriter();
-    switch (step) {
+    switch (result) {
       case SaslExchange.Passed(var token, var name) -> {
         Replies.sasl(xid, ErrorCode.OK, token == null ? null : Bytes.of(token), reply);
         if (name == null) {
+          awaitToken();
           decide(List.of(), reply, Verdict.End.NOTHING);
         } else {
           exchange = null;

@@ -246,6 +246,7 @@ final class ClientChannel extends ChannelInboundHandlerAdapter implements Authen
   /// Takes no further input.
   private void end() {
     isOver = true;
+    authentication.end();
     input.clear();
     memory.hold(0);
     if (channel.isActive()) {

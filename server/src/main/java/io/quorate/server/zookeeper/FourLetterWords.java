@@ -35,13 +35,19 @@ public final class FourLetterWords {
   private record Tree(Optional<ServedGroup> here, long zxid, long sessions, long znodes) {}
 
   private final ZooKeeperConfig config;
+  private final boolean certificatesNameUsers;
   private final Optional<ServiceWiring> groups;
   private final Optional<RemoteTrees> remote;
   private final RpcCounters calls;
 
+  /// @param certificatesNameUsers whether `--client-cert-auth` is set
   /// @param groups empty if the node is out of service
   public FourLetterWords(
-      ZooKeeperConfig config, Optional<ServiceWiring> groups, RpcCounters calls) {
+      ZooKeeperConfig config,
+      boolean certificatesNameUsers,
+      Optional<ServiceWiring> groups,
+      RpcCounters calls) {
+    this.certificatesNameUsers = certificatesNameUsers;
     this.config = config;
     this.groups = groups;
     this.calls = calls;
@@ -55,7 +61,7 @@ public final class FourLetterWords {
   }
 
   String answer(String word, ZooKeeperConfig.Url url) {
-    var tree = groups.flatMap(all -> serving(all.registry(), url.group()));
+    var tree = groups.flatMap(all -> serving(all.registry(), url));
     var traffic = calls.tree(url.group());
     return switch (word) {
       case "ruok" -> "imok";
@@ -76,7 +82,7 @@ public final class FourLetterWords {
     for (var url : config.listen()) {
       groups
           .map(ServiceWiring::registry)
-          .flatMap(registry -> refusal(registry, url.group()))
+          .flatMap(registry -> refusal(registry, url))
           .ifPresent(why ->
               lines.add(
                   "the port %s refuses ZooKeeper's clients: %s"
@@ -85,34 +91,40 @@ public final class FourLetterWords {
     return lines;
   }
 
-  private static Optional<String> refusal(GroupRegistry registry, String group) {
-    var here = registry.named(group);
-    if (registry.numberOf(group).isEmpty()) {
+  private Optional<String> refusal(GroupRegistry registry, ZooKeeperConfig.Url url) {
+    var number = registry.numberOf(url.group());
+    var here = registry.named(url.group());
+    if (number.isEmpty()) {
       return Optional.of("create the group that its URL names");
+    } else if (here != null && !here.mayBeTree()) {
+      return Optional.of("its group has other keys: delete the group, and create it again");
+    } else if (here != null && here.store().alarms().isCorrupt()) {
+      return Optional.of("its group has the alarm CORRUPT");
     }
-    return here == null || here.mayBeTree()
+    var policy = registry.ofDefault().store().policy();
+    boolean admitsSome =
+        (certificatesNameUsers && url.endpoint().isTls())
+            || TreeService.admits(policy, url.user().orElse(null), url.group(), number.getAsInt());
+    return admitsSome
         ? Optional.empty()
-        : Optional.of("its group has other keys: delete the group, and create it again");
+        : Optional.of(
+            "authentication is on, so its URL needs ?user=NAME, with a user who may read and write"
+                + " all keys of the group");
   }
 
-  /// Empty unless the group takes clients through this node.
-  private Optional<Tree> serving(GroupRegistry registry, String group) {
-    var number = registry.numberOf(group);
-    if (number.isEmpty() || registry.ofDefault().node().outOfService() != null) {
+  /// Empty unless the group takes clients through this port.
+  private Optional<Tree> serving(GroupRegistry registry, ZooKeeperConfig.Url url) {
+    if (refusal(registry, url).isPresent() || registry.ofDefault().node().outOfService() != null) {
       return Optional.empty();
     }
-    var here = registry.named(group);
-    if (here == null) {
-      return remote
-          .filter(_ -> registry.isElsewhere(number.getAsInt()))
-          .flatMap(trees -> trees.serving(number.getAsInt()))
-          .map(FourLetterWords::treeOf);
+    int number = registry.numberOf(url.group()).orElseThrow();
+    if (registry.isElsewhere(number)) {
+      return remote.flatMap(trees -> trees.serving(number)).map(FourLetterWords::treeOf);
     }
-    boolean isFit =
-        here.mayBeTree()
-            && here.group().leadership().leader() != null
-            && here.group().fitness().refusal() == null;
-    return isFit ? Optional.of(treeOf(here)) : Optional.empty();
+    return Optional.ofNullable(registry.named(url.group()))
+        .filter(here -> here.group().leadership().leader() != null)
+        .filter(here -> here.group().fitness().refusal() == null)
+        .map(FourLetterWords::treeOf);
   }
 
   private static Tree treeOf(ServedGroup here) {

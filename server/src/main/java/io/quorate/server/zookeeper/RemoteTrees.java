@@ -1,5 +1,6 @@
 package io.quorate.server.zookeeper;
 
+import io.quorate.api.AlarmType;
 import io.quorate.api.quorate.GroupStatus;
 import io.quorate.node.Node;
 import io.quorate.services.ServiceWiring;
@@ -14,7 +15,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 
-/// Follows the groups that this node has a port for, but no replica of. It asks their voters at
+/// Follows the groups that this node has a port for, but no fit replica of. It asks their voters at
 /// intervals, so a probe neither waits for another node nor causes a call. Used on the node loop.
 final class RemoteTrees {
   private static final long INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(1);
@@ -45,9 +46,11 @@ final class RemoteTrees {
     var replicas = new KnownReplicas(node, registry);
     for (var name : names) {
       var number = registry.numberOf(name);
-      if (number.isPresent() && registry.named(name) == null) {
+      if (number.isPresent() && registry.isElsewhere(number.getAsInt())) {
         int group = number.getAsInt();
-        replicas.votersOf(group).forEach(each -> ask(new Voter(group, each), name));
+        replicas.votersOf(group).stream()
+            .filter(each -> each != node.id())
+            .forEach(each -> ask(new Voter(group, each), name));
       }
     }
     node.after(INTERVAL_NANOS, this::follow);
@@ -77,6 +80,9 @@ final class RemoteTrees {
         .filter(each -> each.getKey().group == group && node.isReachable(each.getKey().node))
         .map(each -> each.getValue().status)
         .filter(status -> status.getLeaderNodeId() != 0)
+        .filter(status ->
+            status.getAlarmsList().stream()
+                .noneMatch(alarm -> alarm.getAlarm() == AlarmType.CORRUPT))
         .filter(status -> status.hasTree() || status.getRevision() == 1)
         .max(Comparator.comparingLong(GroupStatus::getRevision));
   }

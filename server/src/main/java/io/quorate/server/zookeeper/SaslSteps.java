@@ -5,21 +5,32 @@ import io.quorate.server.rpc.OnDemandThread;
 import io.quorate.server.zookeeper.sasl.SaslAcceptor;
 import io.quorate.server.zookeeper.sasl.SaslExchange;
 import java.time.Duration;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.SequencedMap;
+import java.util.SequencedSet;
 import java.util.concurrent.Executor;
-import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
-/// Runs the steps of all exchanges outside the loops, because they read files and decrypt. The
-/// limits are the same as for logins with a password.
+/// Runs the steps of all exchanges outside the loops, because they read files and decrypt.
+///
+/// No step is refused, because some clients never try again. A connection has only one step under
+/// way, so the limits on connections also limit the queue. The addresses take turns, so the clients
+/// behind one address do not delay all others.
 final class SaslSteps {
-  private static final int WAITING_PER_ADDRESS = 256;
-  private static final int WAITING = 4_096;
-
   private final SaslAcceptor acceptor;
-  private final AddressLimit waiting = new AddressLimit(WAITING_PER_ADDRESS, WAITING);
-  private final Executor worker = new OnDemandThread("quorate-sasl", Duration.ofSeconds(10));
+  private final Executor worker;
+
+  /// By address, in the order of their turns. No set is empty.
+  private final SequencedMap<String, SequencedSet<Runnable>> waiting = new LinkedHashMap<>();
 
   SaslSteps(SaslAcceptor acceptor) {
+    this(acceptor, new OnDemandThread("quorate-sasl", Duration.ofSeconds(10)));
+  }
+
+  SaslSteps(SaslAcceptor acceptor, Executor worker) {
     this.acceptor = acceptor;
+    this.worker = worker;
   }
 
   SaslConfig config() {
@@ -30,17 +41,35 @@ final class SaslSteps {
     return acceptor.newExchange();
   }
 
-  /// @param then runs on the worker
-  /// @return false if too many steps wait
-  boolean run(
-      String address, SaslExchange exchange, byte[] token, Consumer<SaslExchange.Step> then) {
-    if (!waiting.acquire(address)) {
-      return false;
+  /// Runs a step on the worker, when it is the turn of its address.
+  void add(String address, Runnable step) {
+    synchronized (this) {
+      waiting.computeIfAbsent(address, _ -> new LinkedHashSet<>()).add(step);
     }
     worker.execute(() -> {
-      waiting.release(address);
-      then.accept(exchange.step(token));
+      var next = takeNext();
+      if (next != null) {
+        next.run();
+      }
     });
-    return true;
+  }
+
+  /// Forgets a step that has not begun, because its connection has ended.
+  synchronized void remove(String address, Runnable step) {
+    waiting.computeIfPresent(
+        address, (_, steps) -> steps.remove(step) && steps.isEmpty() ? null : steps);
+  }
+
+  private synchronized @Nullable Runnable takeNext() {
+    var turn = waiting.pollFirstEntry();
+    if (turn == null) {
+      return null;
+    }
+    var steps = turn.getValue();
+    var step = steps.removeFirst();
+    if (!steps.isEmpty()) {
+      waiting.putLast(turn.getKey(), steps);
+    }
+    return step;
   }
 }

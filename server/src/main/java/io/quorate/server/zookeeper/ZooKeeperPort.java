@@ -72,7 +72,7 @@ public final class ZooKeeperPort {
       ZooKeeperConfig.Url url, ChannelFactory<? extends ServerChannel> listeners)
       throws IOException {
     int most = parts.config.maxClientConnections();
-    var open = new AddressLimit(most == 0 ? Integer.MAX_VALUE : most, Integer.MAX_VALUE);
+    var open = new AddressLimit(most == 0 ? Integer.MAX_VALUE : most);
     var binding =
         new ServerBootstrap()
             .group(loops)

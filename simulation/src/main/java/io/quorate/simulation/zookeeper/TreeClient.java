@@ -24,7 +24,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// A client of ZooKeeper. It pings, closes a silent connection, and reconnects with its session and
-/// its watches. It never repeats a request. Each reply is checked against the model (ZK2).
+/// its watches. It repeats only the write on which it [insists][#insistOn]. Each reply is checked
+/// against the model (ZK2).
 public final class TreeClient {
   static final long TIMEOUT = 4_000_000_000L;
 
@@ -68,6 +69,11 @@ public final class TreeClient {
     /// Whether the client has seen a later connection succeed.
     boolean isReplaced() {
       return number < lastConnected;
+    }
+
+    /// Whether the client has given up this connection before the reply to its handshake.
+    boolean isAbandoned() {
+      return !isConnected && !this.equals(link);
     }
 
     @Override
@@ -119,6 +125,8 @@ public final class TreeClient {
   /// Netty does.
   private boolean isEager;
 
+  private TreeRequest.@Nullable Write insisted;
+
   private int answered;
   private int unknown;
   private int notified;
@@ -167,6 +175,13 @@ public final class TreeClient {
     link.socket.send(out.toBytes());
     if (sendsEarly()) {
       send(events.onReconnect(lastZxid));
+      repeatInsisted();
+    }
+  }
+
+  private void repeatInsisted() {
+    if (insisted != null) {
+      send(insisted);
     }
   }
 
@@ -205,6 +220,20 @@ public final class TreeClient {
   /// From now on, it does not wait for the reply to a reconnect before it sends requests.
   public void beEager() {
     isEager = true;
+  }
+
+  /// Sends this write first on each new connection, until it is answered.
+  public void insistOn(TreeRequest.Write write) {
+    insisted = write;
+  }
+
+  public boolean insists() {
+    return insisted != null;
+  }
+
+  /// The password of the last reply to a handshake.
+  public Bytes password() {
+    return password;
   }
 
   /// Begins a new connection now, whose requests arrive only after this time.
@@ -341,6 +370,9 @@ public final class TreeClient {
         send(events.onReconnect(lastZxid));
       }
     }
+    if (isNew || !isEager) {
+      repeatInsisted();
+    }
   }
 
   /// The next connection opens a new session.
@@ -371,8 +403,10 @@ public final class TreeClient {
 
   private void onReply(Pending asked, ModelTree.Reply reply) {
     switch (asked.request) {
-      case TreeRequest.Write write ->
-          requireEqual(write, reply, history.replyTo(session, asked.xid));
+      case TreeRequest.Write write -> {
+        requireEqual(write, reply, history.replyTo(session, asked.xid));
+        insisted = write.equals(insisted) ? null : insisted;
+      }
       case TreeRequest.Read read -> {
         check(
             reply.zxid() >= syncedZxid,

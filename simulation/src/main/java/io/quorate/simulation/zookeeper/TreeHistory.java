@@ -143,22 +143,31 @@ public final class TreeHistory {
     var sent = requireNonNull(session.writes.get(xid));
     var step = tree.write(sent.request, command.session(), command.timeMillis(), hasSpace);
     if (sent.reply == null) {
-      check(
-          xid > session.lastAppliedXid,
-          "ZK1",
-          "write %s of a session is applied after %s",
-          xid,
-          session.lastAppliedXid);
-      check(
-          !sent.link.isReplaced(),
-          "ZK1",
-          "%s is applied after its client has reconnected",
-          sent.request);
-      session.lastAppliedXid = xid;
+      // As in ZooKeeper, a reconnect that arrives late can bring its writes along.
+      if (sent.link.isAbandoned()) {
+        coverage.record("write behind an abandoned reconnect applied");
+      } else {
+        requireInTime(session, xid, sent);
+      }
       sent.reply = step.reply();
     }
     check(step.reply().equals(sent.reply), "ZK1", "%s is applied twice", sent.request);
     return keep(step.tree());
+  }
+
+  private static void requireInTime(Session session, int xid, Sent sent) {
+    check(
+        xid > session.lastAppliedXid,
+        "ZK1",
+        "write %s of a session is applied after %s",
+        xid,
+        session.lastAppliedXid);
+    check(
+        !sent.link.isReplaced(),
+        "ZK1",
+        "%s is applied after its client has reconnected",
+        sent.request);
+    session.lastAppliedXid = xid;
   }
 
   private ModelTree onEnd(ModelTree tree, long id, boolean hasExpired) {

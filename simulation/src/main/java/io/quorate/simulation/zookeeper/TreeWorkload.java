@@ -155,6 +155,7 @@ public final class TreeWorkload implements Workload {
 
   @Override
   public void finish() {
+    clients.forEach(this::writeAfterAMissedReply);
     clients.forEach(this::readAll);
     clients.forEach(TreeClient::die);
     var last = newClient();
@@ -166,6 +167,21 @@ public final class TreeWorkload implements Workload {
     last.die();
     await("the end of the last session", () -> sessionsAre(0));
     history.end();
+  }
+
+  /// The client never reads the reply to one reconnect, and begins each later connection with a
+  /// write (ZK5).
+  private void writeAfterAMissedReply(TreeClient client) {
+    await("a connection", client::isIdle);
+    client.reconnect(0);
+    client.holdResponses(SECOND);
+    world.run(STEP);
+    client.insistOn(write());
+    client.reconnect(0);
+    check(
+        world.runUntil(() -> !client.insists(), STEP, PATIENCE),
+        "ZK5",
+        "the cluster is healed, but the write of a client that reconnects is never answered");
   }
 
   private boolean sessionsAre(int count) {

@@ -21,7 +21,7 @@ class ProbesIT {
   private static final int ROUNDS = 30;
 
   /// Sends a request and ends its side of the connection, as `nc -N` does.
-  private static String halfClosing(int port, String request) throws IOException {
+  static String halfClosing(int port, String request) throws IOException {
     try (var socket = new Socket(InetAddress.getLoopbackAddress(), port)) {
       socket.setSoTimeout(PATIENCE_MILLIS);
       socket.getOutputStream().write(request.getBytes(UTF_8));

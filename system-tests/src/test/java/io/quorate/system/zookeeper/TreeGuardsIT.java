@@ -301,6 +301,10 @@ class TreeGuardsIT {
         assertThatThrownBy(() -> new RawSession(ports.get(refused)))
             .isInstanceOf(IOException.class);
       }
+      for (int port : ports) {
+        assertThat(ProbesIT.halfClosing(port, "isro"))
+            .isEqualTo(port == ports.get(1) ? "rw" : "null");
+      }
       for (var reason :
           List.of(
               "the URL needs ?user=NAME",

@@ -23,6 +23,7 @@ import java.util.Map;
 import java.util.Random;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.IntStream;
 import org.apache.jute.Record;
 import org.apache.zookeeper.CreateMode;
 import org.apache.zookeeper.ZooDefs.Ids;
@@ -213,6 +214,18 @@ class TreeImportIT {
         .singleElement()
         .asString()
         .contains("1 znodes", "/ann", "SHA-1");
+  }
+
+  @Test
+  void aclAboveTheLimitGivesAWarning(@TempDir Path own) throws Exception {
+    var hosts =
+        IntStream.range(0, 100).mapToObj(i -> new ACL(31, new Id("ip", "10.0.0." + i))).toList();
+    try (var real = new RealZooKeeper(own, own);
+        var session = new RawSession(real.port())) {
+      session.call(OpCode.create, new CreateRequest("/wide", null, hosts, 0));
+    }
+
+    assertThat(read(own, own).warnings()).singleElement().asString().contains("/wide", "2 KiB");
   }
 
   @Test

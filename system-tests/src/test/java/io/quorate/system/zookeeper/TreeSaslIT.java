@@ -24,6 +24,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
@@ -157,6 +158,58 @@ class TreeSaslIT {
   }
 
   @Test
+  void loginsFromOneAddressAllWaitForTheirTurn() throws Exception {
+    var sessions = new ArrayList<RawSession>();
+    try (var cluster = TreeCluster.withGroup(1, "sasl-storm", passwordsFlag("Server"))) {
+      while (sessions.size() < 600) {
+        sessions.add(new RawSession(cluster.port(1)));
+      }
+      cluster.nodes.signal(1, "STOP");
+      for (var session : sessions) {
+        session.send(OpCode.sasl, RawSession.encode(new GetSASLRequest(new byte[0])));
+      }
+      cluster.nodes.signal(1, "CONT");
+
+      for (var session : sessions) {
+        assertThat(session.reply().header().getErr()).isZero();
+        session.close();
+      }
+    }
+  }
+
+  @Test
+  void wrongKerberosFileStopsTheStart() throws Exception {
+    try (var kdc = Kdc.start(directory.resolve("kdc"))) {
+      var jaasFile = "--zookeeper-jaas-file=" + kdc.jaasFile("Server", SERVICE);
+      var valid = Files.readString(kdc.krb5Conf());
+      var causes =
+          Map.of(
+              "includedir /missing/krb5.conf.d\n" + valid,
+              "/missing/krb5.conf.d",
+              "\ufeff" + valid,
+              "byte order mark",
+              valid.replace("}", ""),
+              "Not closed",
+              "include %s\n%s"
+                  .formatted(Files.writeString(directory.resolve("part"), "\ufeff[a]"), valid),
+              "part as UTF-8",
+              valid.replaceFirst("default_realm.*", "$0 # ours"),
+              "a line of its own",
+              valid.replace("[libdefaults]", "[libdefaults]\npermitted_enctypes = DEFAULT -rc4"),
+              "names the type of no key");
+      for (var cause : causes.entrySet()) {
+        var file = Files.writeString(directory.resolve("krb5.conf"), cause.getKey());
+        try (var cluster = Cluster.of(1, "krb5-conf", jaasFile, "--zookeeper-krb5-conf=" + file)) {
+          cluster.start(1);
+
+          assertThat(cluster.awaitExit(1)).isNotZero();
+          assertThat(cluster.log(1)).contains(file.toString(), cause.getValue());
+        }
+      }
+    }
+  }
+
+  @Test
   void silentClientMustLogInSoon() throws Exception {
     try (var cluster =
             TreeCluster.withGroup(
@@ -211,7 +264,11 @@ class TreeSaslIT {
           Files.writeString(
               directory.resolve("krb5.conf"),
               Files.readString(kdc.krb5Conf())
-                  .replace("[libdefaults]", "[libdefaults]\nclockskew = 10"));
+                  .replace(
+                      "[libdefaults]",
+                      "[libdefaults]\n"
+                          + "clockskew = 10\n"
+                          + "permitted_enctypes = aes256-cts, aes128-cts-hmac-sha1-96"));
       var nameNode = subjectOf(kdc, "nn/host1");
       kdc.keytab("zookeeper/other");
       try (var cluster =

@@ -42,8 +42,6 @@ final class Closing {
   /// The listener has logged the cause.
   static final RpcError REFUSED = of(Code.CANCELLED, "the client has not authenticated");
 
-  static final RpcError MAY_BE_ABANDONED =
-      of(Code.CANCELLED, "the client may have given up this connection before its write");
   static final RpcError UNSUPPORTED =
       of(Code.UNIMPLEMENTED, "the client has sent a request with an unknown opcode");
 

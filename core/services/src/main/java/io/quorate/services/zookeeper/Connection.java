@@ -16,6 +16,7 @@ import io.quorate.store.zookeeper.TreeChange;
 import io.quorate.store.zookeeper.TreeCommand;
 import io.quorate.store.zookeeper.TreeKeys;
 import io.quorate.store.zookeeper.TreeRead;
+import io.quorate.store.zookeeper.TreeSession;
 import io.quorate.store.zookeeper.wire.Acl;
 import io.quorate.store.zookeeper.wire.ConnectRequest;
 import io.quorate.store.zookeeper.wire.ErrorCode;
@@ -41,6 +42,11 @@ final class Connection implements StreamRpc.Requests, Watches.Client {
 
   /// A reply may have this part of the size of a response, because it is copied while it grows.
   private static final int REPLY_PART = 4;
+
+  /// How long a write waits if requests have arrived before the reply to a reconnect has left. The
+  /// client may have given up this connection, and have written elsewhere since. Its host then
+  /// answers the reply with a reset, which ends the connection before the write begins.
+  private static final long EARLY_WRITE_NANOS = 250_000_000;
 
   private final TreeService tree;
   private final ServedGroup served;
@@ -73,10 +79,11 @@ final class Connection implements StreamRpc.Requests, Watches.Client {
   /// one would miss events when it sets its watches again.
   private long lastZxid;
 
-  /// Whether the client may have moved to another connection before this one was accepted. A ping
-  /// proves that it has not, because clients ping only after the reply to their handshake.
-  private boolean mayBeAbandoned;
+  /// The reply to the handshake is in the outbox. No step begins before that reply has left,
+  /// because a step may close the connection, and the client would never learn of its session.
+  private boolean isAccepting;
 
+  private long writesWaitUntil = Long.MIN_VALUE;
   private boolean hasOpenedSession;
 
   /// The client has asked to end its session, and has left. Its requests still take effect.
@@ -128,7 +135,7 @@ final class Connection implements StreamRpc.Requests, Watches.Client {
       } else if (session == 0) {
         connect(ConnectRequest.decode(frame));
       } else if (renewals != null && Packet.hasOpCode(frame, OpCode.PING)) {
-        mayBeAbandoned = false;
+
         sendAtOnce(out -> Replies.ping(lastZxid, out));
       } else {
         inbox.add(frame);
@@ -149,12 +156,15 @@ final class Connection implements StreamRpc.Requests, Watches.Client {
     }
     isAdvancing = true;
     flush();
+    if (isAccepting && outbox.isEmpty()) {
+      onAccepted();
+    }
     while (!isClosed && !isStepping && (!inbox.isEmpty() || verdict != null) && outbox.hasRoom()) {
       step();
       flush();
     }
     isAdvancing = false;
-    if (!inbox.hasRoom() && !isStepping && responses.isReady()) {
+    if ((isAccepting || (!inbox.hasRoom() && !isStepping)) && responses.isReady()) {
       // The steps wait for a renewal, and no ping can arrive to cause one.
       renew();
     }
@@ -187,7 +197,10 @@ final class Connection implements StreamRpc.Requests, Watches.Client {
       var packets = inbox.takeStep();
       tree.services().load().onCalls(served.node().now(), packets.size());
       switch (packets.getFirst().operation()) {
-        case Operation.Write _ when mayBeAbandoned -> close(Closing.MAY_BE_ABANDONED);
+        case Operation.Write _ when served.node().now() < writesWaitUntil -> {
+          inbox.putBack(packets);
+          served.node().after(writesWaitUntil - served.node().now(), this::endStep);
+        }
         case Operation.Write _ -> write(packets);
         case Operation.Read _ -> read(packets);
         case Operation.Other other -> answer(packets.getFirst().xid(), other);
@@ -241,9 +254,7 @@ final class Connection implements StreamRpc.Requests, Watches.Client {
         () -> commands.propose(handshake.command(tree.settings()), call));
   }
 
-  private void onConnected(Handshake handshake, TreeCommand.Connected connected, long began) {
-    var granted = connected.session();
-    mayBeAbandoned = connected.mayBeAbandoned();
+  private void onConnected(Handshake handshake, TreeSession granted, long began) {
     hasOpenedSession = handshake.isNew();
     number = granted.connection();
     timeoutNanos = granted.timeoutMillis() * 1_000_000L;
@@ -258,8 +269,18 @@ final class Connection implements StreamRpc.Requests, Watches.Client {
       renewals.onGrant(began);
     }
     handshake.accept(granted, outbox.writer());
+    isAccepting = true;
     renew();
-    endStep();
+    advance();
+  }
+
+  private void onAccepted() {
+    isAccepting = false;
+    isStepping = false;
+    // Requests may also wait behind the verdict on a certificate.
+    if (!hasOpenedSession && (!inbox.isEmpty() || verdict != null)) {
+      writesWaitUntil = served.node().now() + EARLY_WRITE_NANOS;
+    }
   }
 
   /// The replica has applied a command that gives the session a connection with this number.

@@ -1,6 +1,7 @@
 package io.quorate.services.zookeeper;
 
 import io.quorate.base.Bytes;
+import io.quorate.base.FeatureLevel;
 import io.quorate.base.MalformedException;
 import io.quorate.base.WireWriter;
 import io.quorate.services.groups.ServedGroup;
@@ -14,9 +15,9 @@ import java.nio.ByteBuffer;
 /// Opens the session of a connection, or reconnects to it. Both are commands. So when the node
 /// answers, it has applied all that the client has seen at other nodes.
 ///
-/// A request to reconnect can arrive after a later one of the same client, followed by writes that
-/// the client has given up. To find such requests, each reply to a reconnect ends the password with
-/// the number of its connection. Clients send the password of the last reply that they have got.
+/// A session keeps its password. But version 0.6.0 refuses the first writes of a client unless its
+/// password ends with the number of its last connection. So until all nodes have left that version,
+/// each reply to a reconnect updates this number.
 final class Handshake {
   /// Each session stays on the heap of every replica. Those that are being opened can exceed this.
   static final int MAX_SESSIONS = 100_000;
@@ -90,9 +91,9 @@ final class Handshake {
     return Bytes.of(SnapshotFormat.digest().digest(text.toBytes().array()));
   }
 
-  static TreeCommand.Connected resultOf(Outcome.Done done) {
+  static TreeSession resultOf(Outcome.Done done) {
     try {
-      return TreeCommand.Connected.CODEC.decode(done.body());
+      return TreeSession.CODEC.decode(done.body());
     } catch (MalformedException e) {
       throw new IllegalStateException("the store returned an invalid session: " + done.body(), e);
     }
@@ -100,7 +101,8 @@ final class Handshake {
 
   void accept(TreeSession granted, WireWriter out) {
     var next = password;
-    if (granted.passwordHash().equals(hash(secret()))) {
+    if (!FeatureLevel.FIXED_PASSWORDS.isReachedAt(served.store().featureLevel())
+        && granted.passwordHash().equals(hash(secret()))) {
       var numbered = new WireWriter();
       numbered.raw(secret());
       numbered.u32((int) granted.connection());

@@ -51,6 +51,10 @@ final class Outbox {
     return first.length() + (rest == null ? 0 : rest.length());
   }
 
+  boolean isEmpty() {
+    return length() == 0;
+  }
+
   boolean hasRoom() {
     return length() < roomBytes();
   }

@@ -17,6 +17,8 @@ import io.quorate.services.rpc.Scope;
 import io.quorate.services.rpc.Shares;
 import io.quorate.services.rpc.StreamRpc;
 import io.quorate.services.rpc.Unread;
+import io.quorate.store.cluster.users.Policy;
+import io.quorate.store.cluster.users.User;
 import io.quorate.store.storage.mvcc.KeyRange;
 import io.quorate.store.zookeeper.TreeChange;
 import java.io.ByteArrayInputStream;
@@ -29,6 +31,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
 /// The connections of ZooKeeper's clients to one group on this node.
 public final class TreeService {
@@ -100,7 +103,24 @@ public final class TreeService {
 
   /// ACLs restrict a connection further, but etcd's permissions do not know them.
   private static Demand demand(Rpc.Metadata metadata) {
-    return new KeyUses(metadata.groupName()).readAndWrite(ALL_KEYS).demand();
+    return usesOf(metadata.groupName()).demand();
+  }
+
+  private static KeyUses usesOf(String group) {
+    return new KeyUses(group).readAndWrite(ALL_KEYS);
+  }
+
+  /// Whether a policy lets a user connect to a group.
+  ///
+  /// @param name null for a client without a user
+  public static boolean admits(Policy policy, @Nullable String name, String group, int number) {
+    if (!policy.isEnabled()) {
+      return true;
+    }
+    var user = name == null ? null : policy.user(name);
+    return user != null
+        && user.home() != User.LOST_HOME
+        && usesOf(group).use().isAllowed(policy.rightsOf(user), number);
   }
 
   private StreamRpc.Requests open(Rpc.Metadata metadata, StreamRpc.Responses responses) {

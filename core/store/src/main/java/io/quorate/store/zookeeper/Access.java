@@ -12,7 +12,7 @@ import java.util.regex.Pattern;
 /// What the identities of a connection allow.
 public record Access(List<Identity> identities) {
   /// Each write of a znode or of its children stores the ACL again.
-  static final int MAX_ACL_BYTES = 2 << 10;
+  public static final int MAX_ACL_BYTES = 2 << 10;
 
   private static final Bytes HIDDEN_HASH = Bytes.utf8(":x");
 

@@ -126,29 +126,28 @@ public final class Tree {
       BuiltIn.ZNODES.forEach((path, znode) -> draft.putZnode(path, znode, Bytes.EMPTY));
       context.becomeTree();
     }
-    return connect(open.session(), new TreeCommand.Connected(session, false), draft);
+    return connect(open.session(), session, draft);
   }
 
   private Outcome reconnect(TreeCommand.Reconnect reconnect) {
     var session = session(reconnect.session());
-    var nextHash =
+    var secretHash =
         context.hasLevel(FeatureLevel.SASL) ? reconnect.secretHash() : reconnect.passwordHash();
     if (session == null
-        || !List.of(reconnect.passwordHash(), nextHash).contains(session.passwordHash())) {
+        || !List.of(reconnect.passwordHash(), secretHash).contains(session.passwordHash())) {
       return new Outcome.Failed(Failure.SESSION_ENDED);
     }
-    boolean knowsLastConnection =
-        session.passwordHash().equals(reconnect.passwordHash())
-            || reconnect.knownConnection() == (int) session.connection();
-    var connected = new TreeCommand.Connected(session.reconnected(nextHash), !knowsLastConnection);
-    return connect(reconnect.session(), connected, new Draft(writes));
+    var nextHash =
+        context.hasLevel(FeatureLevel.FIXED_PASSWORDS) ? session.passwordHash() : secretHash;
+    return connect(reconnect.session(), session.reconnected(nextHash), new Draft(writes));
   }
 
-  private Outcome connect(long id, TreeCommand.Connected connected, Draft draft) {
-    draft.putSession(id, connected.session());
-    draft.report(new TreeChange.Reconnection(id, connected.session().connection()));
+  /// The response is the session.
+  private Outcome connect(long id, TreeSession session, Draft draft) {
+    draft.putSession(id, session);
+    draft.report(new TreeChange.Reconnection(id, session.connection()));
     draft.commit(observer);
-    return done(TreeCommand.Connected.CODEC.encode(connected));
+    return done(TreeSession.CODEC.encode(session));
   }
 
   private @Nullable TreeSession session(long id) {

@@ -1,7 +1,6 @@
 package io.quorate.store.zookeeper;
 
 import io.quorate.base.Bytes;
-import io.quorate.base.Codec;
 import io.quorate.base.MalformedException;
 import io.quorate.base.WireReader;
 import io.quorate.base.WireWriter;
@@ -49,11 +48,12 @@ public sealed interface TreeCommand extends Action.Writing {
 
   /// Gives a session its next connection.
   ///
-  /// A password consists of a secret and of the number of the connection that has handed it out.
-  /// The first reconnect replaces the stored hash of the whole password by the hash of the secret.
+  /// At the feature levels 20 and 21, a password consists of a secret and of the number of the
+  /// connection that has handed it out. There, the first reconnect replaces the stored hash of the
+  /// whole password by the hash of the secret. Such a session goes on accepting any number.
   ///
   /// @param passwordHash the hash of the whole password
-  /// @param knownConnection the number in the password
+  /// @param knownConnection the number in the password, which only version 0.6.0 uses
   record Reconnect(long session, Bytes passwordHash, Bytes secretHash, int knownConnection)
       implements TreeCommand {
     static Reconnect read(Bytes request) throws MalformedException {
@@ -75,20 +75,6 @@ public sealed interface TreeCommand extends Action.Writing {
       out.u32(knownConnection);
       return Command.of(Tree.RECONNECT, out.toBytes());
     }
-  }
-
-  /// The response to [Open] and [Reconnect].
-  ///
-  /// @param mayBeAbandoned whether the client did not know the connection before this one. Then it
-  ///   may have sent this request first, and have given it up
-  record Connected(TreeSession session, boolean mayBeAbandoned) {
-    public static final Codec<Connected> CODEC =
-        Codec.of(
-            (connected, out) -> {
-              TreeSession.CODEC.write(connected.session, out);
-              out.bool(connected.mayBeAbandoned);
-            },
-            in -> new Connected(TreeSession.CODEC.read(in), in.bool()));
   }
 
   /// Consecutive writes of a connection.

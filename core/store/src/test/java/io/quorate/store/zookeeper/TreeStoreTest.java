@@ -213,43 +213,50 @@ class TreeStoreTest {
     open(harness);
     assertThat(write(create)).isEqualTo(ErrorCode.INVALID_ACL.number());
 
-    raiseToSasl();
+    raiseTo(FeatureLevel.SASL);
     assertThat(write(create)).isZero();
   }
 
-  private void raiseToSasl() {
-    int level = FeatureLevel.SASL.number();
+  private void raiseTo(FeatureLevel wanted) {
+    int level = wanted.number();
     harness.entry(
         List.of(
             new Publication(1, "", List.of(), "", level).command(),
             StoreHarness.raiseLevel(level).getLast()));
   }
 
-  private TreeCommand.Connected reconnect(String password, int knownConnection)
-      throws MalformedException {
-    var command =
-        new TreeCommand.Reconnect(
-            SESSION, Bytes.utf8(password), Bytes.utf8("secret"), knownConnection);
-    return TreeCommand.Connected.CODEC.decode(apply(harness, command).body());
+  private TreeSession reconnect(String password) throws MalformedException {
+    var command = new TreeCommand.Reconnect(SESSION, Bytes.utf8(password), Bytes.utf8("secret"), 0);
+    return TreeSession.CODEC.decode(apply(harness, command).body());
   }
 
   @Test
-  void sessionOfAnEarlierVersionGetsNumberedPasswords() throws Exception {
+  void sessionOfAnEarlierVersionKeepsAcceptingNumberedPasswords() throws Exception {
     open(harness);
     var released = new WireWriter();
     released.u64(SESSION);
     released.bytes(HASH);
     var command = Command.of(Tree.RECONNECT, released.toBytes()).encode();
     assertThat(harness.entry(List.of(command)).getFirst().failure()).isNull();
-    assertThat(reconnect("hash", 0).session().passwordHash()).isEqualTo(HASH);
+    assertThat(reconnect("hash").passwordHash()).isEqualTo(HASH);
 
-    raiseToSasl();
-    var first = reconnect("hash", 0);
-    assertThat(first.mayBeAbandoned()).isFalse();
-    assertThat(first.session().connection()).isEqualTo(4);
-    assertThat(reconnect("numbered", 4).mayBeAbandoned()).isFalse();
-    assertThat(reconnect("numbered", 4).mayBeAbandoned()).isTrue();
-    assertThat(reconnect("hash", 0).mayBeAbandoned()).isTrue();
+    raiseTo(FeatureLevel.SASL);
+    assertThat(reconnect("hash").passwordHash()).isEqualTo(Bytes.utf8("secret"));
+    assertThat(reconnect("numbered").connection()).isEqualTo(5);
+
+    raiseTo(FeatureLevel.FIXED_PASSWORDS);
+    assertThat(reconnect("numbered").connection()).isEqualTo(6);
+    assertThat(reconnect("hash").connection()).isEqualTo(7);
+  }
+
+  @Test
+  void sessionKeepsItsWholePassword() throws Exception {
+    raiseTo(FeatureLevel.FIXED_PASSWORDS);
+    open(harness);
+
+    assertThat(reconnect("hash").passwordHash()).isEqualTo(HASH);
+    var other = new TreeCommand.Reconnect(SESSION, Bytes.utf8("other"), Bytes.utf8("secret"), 0);
+    assertThat(apply(harness, other).failure()).isEqualTo(Failure.SESSION_ENDED);
   }
 
   @Test

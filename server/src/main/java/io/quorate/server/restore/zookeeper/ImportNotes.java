@@ -1,6 +1,7 @@
 package io.quorate.server.restore.zookeeper;
 
 import io.quorate.store.zookeeper.Access;
+import io.quorate.store.zookeeper.wire.Acl;
 import io.quorate.store.zookeeper.wire.Identity;
 import java.util.ArrayList;
 import java.util.List;
@@ -40,6 +41,10 @@ final class ImportNotes {
     note(
         MemoryTree.NOBODY::equals,
         "are missing in ZooKeeper's files, so they admit nobody." + REMEDY);
+    noteAcls(
+        acl -> Acl.CODEC.encode(acl).length() > Access.MAX_ACL_BYTES,
+        "are larger than %s KiB. They stay in force, but no client can set such an ACL again."
+            .formatted(Access.MAX_ACL_BYTES >> 10));
     if (tree.hasQuotas()) {
       notes.add(
           "The quotas under /zookeeper/quota have no effect here. Give the group a quota instead.");
@@ -54,9 +59,11 @@ final class ImportNotes {
   }
 
   private void note(Predicate<Identity> test, String text) {
-    var paths =
-        tree.paths(
-            znode -> znode.acl().entries().stream().anyMatch(each -> test.test(each.identity())));
+    noteAcls(acl -> acl.entries().stream().anyMatch(each -> test.test(each.identity())), text);
+  }
+
+  private void noteAcls(Predicate<Acl> test, String text) {
+    var paths = tree.paths(znode -> test.test(znode.acl()));
     if (!paths.isEmpty()) {
       notes.add(
           "The ACLs of %s znodes, such as %s, %s"

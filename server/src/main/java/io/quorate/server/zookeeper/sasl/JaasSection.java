@@ -11,13 +11,15 @@ import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.security.NoSuchAlgorithmException;
 import java.security.URIParameter;
+import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.regex.Pattern;
 import javax.security.auth.Subject;
-import javax.security.auth.kerberos.KerberosKey;
 import javax.security.auth.kerberos.KerberosPrincipal;
 import javax.security.auth.kerberos.KeyTab;
 import javax.security.auth.login.AppConfigurationEntry;
@@ -52,6 +54,23 @@ final class JaasSection {
     return Optional.ofNullable(passwords.get(user));
   }
 
+  /// What works, but perhaps not as the operator expects.
+  List<String> warnings() {
+    var lines = new ArrayList<String>();
+    if (kerberos != null && hasPasswords()) {
+      lines.add(
+          ("it has a keytab, and passwords for %s. ZooKeeper ignores the passwords of such a file,"
+                  + " but this node accepts them: remove the options user_NAME that are not in use")
+              .formatted(new TreeSet<>(passwords.keySet())));
+    }
+    if (kerberos != null && kerberos.defaultRealm.isEmpty()) {
+      lines.add(
+          "it has principal=\"*\", and no krb5.conf names a default_realm. So the rule DEFAULT"
+              + " shortens no name: set default_realm in the file of --zookeeper-krb5-conf");
+    }
+    return lines;
+  }
+
   /// The bytes of the file, by which a change shows.
   static byte[] bytesOf(Path file) throws IOException {
     requireFile("the file", file);
@@ -62,7 +81,7 @@ final class JaasSection {
     return Files.readAllBytes(file);
   }
 
-  private static void requireFile(String what, Path file) throws IOException {
+  static void requireFile(String what, Path file) throws IOException {
     if (!Files.isRegularFile(file)) {
       throw new IOException("%s %s does not exist, or is no file".formatted(what, file));
     } else if (!Files.isReadable(file)) {
@@ -139,29 +158,31 @@ final class JaasSection {
       throw new IOException("the Krb5LoginModule needs the options keyTab and principal");
     }
     var path = keytabAt(file);
+    var realm = KerberosFiles.defaultRealm();
     if (name.equals(ANY_PRINCIPAL)) {
+      var prefix = SaslExchange.SERVICE + "/";
+      KerberosFiles.requireKey(path, each -> each.startsWith(prefix), prefix + "HOST");
       var keytab = KeyTab.getUnboundInstance(path.toFile());
       var subject = new Subject(false, Set.of(), Set.of(), Set.of(keytab));
-      return new Kerberos(path, subject, SaslExchange.SERVICE, defaultRealmOr(""));
+      return new Kerberos(path, subject, SaslExchange.SERVICE, realm.orElse(""));
     }
     KerberosPrincipal principal;
     try {
       principal = new KerberosPrincipal(name);
     } catch (IllegalArgumentException e) {
       throw new IOException(
-          "the principal \"%s\" must look like zookeeper/HOST@REALM".formatted(name), e);
+          "the principal \"%s\" must look like zookeeper/HOST@REALM, unless krb5.conf names a default_realm"
+              .formatted(name),
+          e);
     }
+    // The JDK ignores the case of these names.
+    KerberosFiles.requireKey(path, principal.getName()::equalsIgnoreCase, principal.getName());
     var keytab = KeyTab.getInstance(principal, path.toFile());
-    KerberosKey[] keys = keytab.getKeys(principal);
-    if (keys.length == 0) {
-      throw new IOException(
-          "the keytab %s has no key for %s: klist -k lists its keys".formatted(path, principal));
-    }
     return new Kerberos(
         path,
         new Subject(false, Set.of(principal), Set.of(), Set.of(keytab)),
         name.split("[/@]", -1)[0],
-        defaultRealmOr(principal.getRealm()));
+        realm.orElse(principal.getRealm()));
   }
 
   private static Path keytabAt(String text) throws IOException {
@@ -181,14 +202,6 @@ final class JaasSection {
       if (in.read() != 5) { // the first byte of each keytab
         throw new IOException("%s is not a keytab: write one with kadmin's ktadd".formatted(path));
       }
-    }
-  }
-
-  private static String defaultRealmOr(String otherwise) {
-    try {
-      return new KerberosPrincipal("anyone").getRealm();
-    } catch (IllegalArgumentException e) {
-      return otherwise; // there is no krb5.conf
     }
   }
 }

@@ -32,7 +32,7 @@ public final class SaslAcceptor {
                 .formatted(file));
       }
       // The JDK has one configuration of Kerberos for the whole process.
-      System.setProperty("java.security.krb5.conf", file.toString());
+      System.setProperty(KerberosFiles.CONFIGURATION, file.toString());
     }
     try {
       bytes = JaasSection.bytesOf(config.jaasFile());
@@ -40,6 +40,13 @@ public final class SaslAcceptor {
     } catch (IOException e) {
       throw new UsageException(describe(config, e));
     }
+    logWarnings();
+  }
+
+  private void logWarnings() {
+    section
+        .warnings()
+        .forEach(text -> LOG.warn("check the JAAS file {}: {}", config.jaasFile(), text));
   }
 
   private static String describe(SaslConfig config, IOException failure) {
@@ -63,6 +70,7 @@ public final class SaslAcceptor {
         section = JaasSection.read(config, now);
         bytes = now;
         LOG.info("read the changed JAAS file {}", config.jaasFile());
+        logWarnings();
       }
     } catch (IOException e) {
       log.warn("the earlier JAAS file stays in use: " + describe(config, e));

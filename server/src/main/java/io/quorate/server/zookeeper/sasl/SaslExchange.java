@@ -30,11 +30,18 @@ public final class SaslExchange {
   /// What to do about the errors of Kerberos, by a part of the JDK's text, which is all it offers.
   private static final Map<String, String> ADVICE =
       Map.of(
-          "Clock skew", "set the clocks of the client and of this node",
-          "Ticket expired", "renew the client's ticket, and check the clocks",
-          "Checksum failed", "the ticket is for another principal or key than the keytab has",
-          "Cannot find key", "the keytab lacks the ticket's principal or its type of key",
-          "Specified version of key", "the keytab is older or newer than the client's ticket");
+          "Clock skew",
+          "set the clocks of the client and of this node",
+          "Ticket expired",
+          "renew the client's ticket, and check the clocks",
+          "Checksum failed",
+          "the ticket is for another principal or key than the keytab has",
+          "Cannot find key",
+          "the keytab lacks the ticket's principal or its type of key",
+          "not supported/enabled",
+          "use keys for AES, or set allow_weak_crypto = true in krb5.conf",
+          "Specified version of key",
+          "the keytab is older or newer than the client's ticket");
 
   /// The result of a step.
   public sealed interface Step {}

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.server.config.ServerConfig;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
@@ -109,14 +110,50 @@ class SaslAcceptorTest {
           Server { a.Krb5LoginModule required keyTab="/no/file" principal="z/h@R"; }; | does not exist
           Server { a.Krb5LoginModule required keyTab="DIR/jaas.conf" principal="*"; }; | not a keytab
           Server { a.Krb5LoginModule required keyTab="DIR/empty" principal="z/h@R"; }; | no key for z/h@R
+          Server { a.Krb5LoginModule required keyTab="DIR/empty" principal="*"; }; | no key for zookeeper/HOST
+          Server { a.Krb5LoginModule required keyTab="DIR/rc4" principal="zookeeper/h@R"; }; | (RC4): add a key for AES
+          Server { a.Krb5LoginModule required keyTab="DIR/rc4" principal="*"; }; | allow_weak_crypto
+          Server { a.Krb5LoginModule required keyTab="DIR/cut" principal="*"; }; | cut off or damaged
           """)
   void wrongFileIsRefusedWithItsCause(String text, String cause) throws IOException {
     Files.write(directory.resolve("empty"), new byte[] {5, 2});
+    Files.write(directory.resolve("rc4"), keytab(23));
+    Files.write(directory.resolve("cut"), Arrays.copyOf(keytab(17), 40));
 
     assertThatThrownBy(() -> open(text.replace("DIR", directory.toString())))
         .hasMessageContainingAll("--zookeeper-jaas-file", cause)
         .hasMessageNotContaining("hidden")
         .hasNoCause();
+  }
+
+  /// A keytab with one key of 16 bytes for `zookeeper/h@R`.
+  private static byte[] keytab(int type) {
+    var out = ByteBuffer.allocate(54).putShort((short) 0x502).putInt(48).putShort((short) 2);
+    for (var text : List.of("R", "zookeeper", "h")) {
+      out.putShort((short) text.length()).put(text.getBytes(ISO_8859_1));
+    }
+    return out.putInt(1)
+        .putInt(0)
+        .put((byte) 1)
+        .putShort((short) type)
+        .putShort((short) 16)
+        .array();
+  }
+
+  @Test
+  void passwordsBesideAKeytabGiveAWarning() throws IOException {
+    var keytab = Files.write(directory.resolve("keytab"), keytab(17));
+    var acceptor =
+        open(
+            "Server { a.Krb5LoginModule required keyTab=\"%s\" principal=\"zookeeper/h@R\" user_super=\"hidden\"; };"
+                .formatted(keytab));
+
+    assertThat(acceptor.currentSection().warnings())
+        .singleElement()
+        .asString()
+        .contains("passwords for [super]")
+        .doesNotContain("hidden");
+    assertThat(open(ANN).currentSection().warnings()).isEmpty();
   }
 
   @Test

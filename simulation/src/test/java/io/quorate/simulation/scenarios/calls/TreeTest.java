@@ -120,7 +120,7 @@ class TreeTest {
     client.beEager();
     client.reconnect(SECOND);
     client.send(create("/late"));
-    client.holdRequests(2 * SECOND);
+    client.holdRequests(SECOND + 100 * MILLISECOND); // the end of the connection follows
     client.use(leader.host);
     client.reconnect(0);
     scenario.until("it has reconnected", client::isIdle);
@@ -129,12 +129,32 @@ class TreeTest {
     world.run(3 * SECOND);
 
     scenario.until("it is connected", client::isIdle);
-    // The abandoned request has taken the session, so the client has missed a connection.
-    client.ping();
+    assertThat(world.coverage().counts())
+        .doesNotContainKey("write behind an abandoned reconnect applied");
     int answered = client.answered();
     call(client, create("/late"));
     assertThat(client.answered()).isEqualTo(answered + 1);
     assertThat(client.session()).isEqualTo(session);
+  }
+
+  @Test
+  void clientThatHasMissedAReplyIsServedOnItsNextConnection() {
+    start();
+    var client = clientAt(follower);
+    client.beEager();
+    var password = client.password();
+    for (int i = 1; i <= 3; i++) {
+      client.reconnect(0);
+      client.holdResponses(SECOND);
+      world.run(100 * MILLISECOND);
+      int answered = client.answered();
+
+      client.reconnect(0);
+      call(client, create("/n" + i));
+
+      assertThat(client.answered()).as("its watches and its write").isEqualTo(answered + 2);
+      assertThat(client.password()).isEqualTo(password);
+    }
   }
 
   @Test
