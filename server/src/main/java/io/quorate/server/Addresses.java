@@ -14,10 +14,7 @@ final class Addresses {
 
   /// Different URLs may mean the same address: `localhost` and `127.0.0.1`.
   static List<SocketAddress> toBind(List<Endpoint> endpoints) {
-    return endpoints.stream()
-        .map(endpoint -> (SocketAddress) endpoint.bindAddress())
-        .distinct()
-        .toList();
+    return endpoints.stream().map(Endpoint::bindAddress).distinct().toList();
   }
 
   static String urls(List<Endpoint> endpoints) {
@@ -30,11 +27,14 @@ final class Addresses {
   private static String urlsOf(List<? extends SocketAddress> sockets, List<Endpoint> at) {
     var urls = new LinkedHashSet<String>();
     for (var socket : sockets) {
-      int port = ((InetSocketAddress) socket).getPort();
+      if (!(socket instanceof InetSocketAddress bound)) {
+        continue;
+      }
+      int port = bound.getPort();
       int asked = at.stream().anyMatch(endpoint -> endpoint.port() == port) ? port : 0;
-      var address = ((InetSocketAddress) socket).getAddress();
-      for (var endpoint : at) {
-        var wanted = endpoint.bindAddress().getAddress();
+      var address = bound.getAddress();
+      for (var endpoint : at.stream().filter(each -> each.socketFile().isEmpty()).toList()) {
+        var wanted = ((InetSocketAddress) endpoint.bindAddress()).getAddress();
         if (endpoint.port() == asked
             && (wanted.equals(address)
                 || (wanted.isAnyLocalAddress() && address.isAnyLocalAddress()))) {

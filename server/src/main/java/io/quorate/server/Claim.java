@@ -3,14 +3,28 @@ package io.quorate.server;
 import io.quorate.journal.DiskException;
 import io.quorate.server.config.Endpoint;
 import io.quorate.server.config.ServerConfig;
+import io.quorate.server.config.UrlConfig;
 import io.quorate.server.config.UsageException;
 import io.quorate.server.disk.DirectoryLock;
 import java.io.IOException;
+import java.net.ConnectException;
 import java.net.Socket;
+import java.net.SocketAddress;
+import java.net.StandardProtocolFamily;
+import java.net.UnixDomainSocketAddress;
+import java.nio.channels.SocketChannel;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.Path;
+import java.util.HashSet;
 import java.util.List;
 
 /// What a node must have exclusively before it starts: its data directory and its addresses.
 public final class Claim implements AutoCloseable {
+  // The type in the mode of a file.
+  private static final int TYPE_BITS = 0xf000;
+  private static final int SOCKET_TYPE = 0xc000;
+
   private final DirectoryLock directory;
 
   private Claim(DirectoryLock directory) {
@@ -25,6 +39,7 @@ public final class Claim implements AutoCloseable {
     StartupChecks.requireWayIntoCluster(config);
     var directory = DirectoryLock.take(config.dataDir());
     try {
+      requireDistinctSockets(config.urls());
       requireFree("client", config.urls().listenClient());
       requireFree("HTTP", config.urls().listenHttp());
       requireFree("metrics", config.urls().listenMetrics());
@@ -36,16 +51,61 @@ public final class Claim implements AutoCloseable {
     return new Claim(directory);
   }
 
+  /// Unlike a port, a socket's file can be bound again, which cuts off the first listener.
+  private static void requireDistinctSockets(UrlConfig urls) throws IOException {
+    var taken = new HashSet<Path>();
+    for (var endpoints : List.of(urls.listenClient(), urls.listenHttp(), urls.listenMetrics())) {
+      for (var file :
+          endpoints.stream().flatMap(each -> each.socketFile().stream()).distinct().toList()) {
+        if (!taken.add(file.toFile().getCanonicalFile().toPath())) {
+          throw new IOException(
+              "two listen URLs name the socket %s: give each its own".formatted(file));
+        }
+      }
+    }
+  }
+
   private static void requireFree(String listener, List<Endpoint> endpoints) throws IOException {
-    for (var address : Addresses.toBind(endpoints)) {
-      // Binds without listening, so that no client connects.
-      try (var socket = new Socket()) {
-        socket.setReuseAddress(true);
-        socket.bind(address);
+    for (var endpoint : endpoints) {
+      try {
+        var file = endpoint.socketFile();
+        if (file.isPresent()) {
+          requireFree(file.get());
+        } else {
+          requireFree(endpoint.bindAddress());
+        }
       } catch (IOException e) {
         throw Addresses.cannotBind(listener, endpoints, e);
       }
     }
+  }
+
+  /// Binds without listening, so that no client connects.
+  private static void requireFree(SocketAddress address) throws IOException {
+    try (var socket = new Socket()) {
+      socket.setReuseAddress(true);
+      socket.bind(address);
+    }
+  }
+
+  /// Deletes a Unix socket that a killed process has left behind, but never another file.
+  private static void requireFree(Path file) throws IOException {
+    var address = UnixDomainSocketAddress.of(file);
+    if (Files.exists(file, LinkOption.NOFOLLOW_LINKS)) {
+      int mode = (int) Files.getAttribute(file, "unix:mode", LinkOption.NOFOLLOW_LINKS);
+      if ((mode & TYPE_BITS) != SOCKET_TYPE) {
+        throw new IOException(file + " exists, and is not a socket itself: choose another path");
+      }
+      try (var _ = SocketChannel.open(address)) {
+        throw new IOException("another process listens at " + file);
+      } catch (ConnectException e) {
+        Files.delete(file);
+      }
+    }
+    try (var socket = SocketChannel.open(StandardProtocolFamily.UNIX)) {
+      socket.bind(address);
+    }
+    Files.delete(file);
   }
 
   @Override

@@ -56,8 +56,7 @@ final class ClientListeners {
   private final ChannelGroup http1;
 
   private final ConnectionLimit listeners =
-      new ConnectionLimit(
-          Sockets.ofThisMachine()::newListener, ConnectionLimit.below(ProcessFacts.maxOpenFiles()));
+      new ConnectionLimit(ConnectionLimit.below(ProcessFacts.maxOpenFiles()));
 
   private volatile @Nullable ClientPort grpc;
   private volatile @Nullable DirectPort direct;
@@ -196,8 +195,12 @@ final class ClientListeners {
     loops.onNode(() -> loop.take(page));
   }
 
+  /// Makes one listener for each address, in the order in which they are bound. Netty does not tell
+  /// its factory the address, but Unix sockets need another kind of listener.
   private ChannelFactory<ServerChannel> listenersAt(List<Endpoint> urls) {
-    return () -> tls.guard(listeners.newChannel(), urls);
+    var addresses = Addresses.toBind(urls).iterator();
+    return () ->
+        tls.guard(listeners.add(Sockets.ofThisMachine().newListener(addresses.next())), urls);
   }
 
   Optional<DirectPort> direct() {
@@ -217,6 +220,7 @@ final class ClientListeners {
     return grpc == null
         ? List.of()
         : grpc.addresses().stream()
+            .filter(InetSocketAddress.class::isInstance)
             .map(address -> ((InetSocketAddress) address).getPort())
             .toList();
   }

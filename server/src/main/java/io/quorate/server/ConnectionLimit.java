@@ -1,9 +1,9 @@
 package io.quorate.server;
 
 import io.netty.channel.Channel;
-import io.netty.channel.ChannelFactory;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.netty.channel.ChannelOption;
 import io.netty.channel.ServerChannel;
 import io.quorate.server.rocksdb.RocksEngines;
 import java.util.ArrayList;
@@ -15,7 +15,7 @@ import org.slf4j.LoggerFactory;
 ///
 /// At the limit, the listeners accept no connection until a client disconnects. All loops of
 /// connections share it.
-final class ConnectionLimit implements ChannelFactory<ServerChannel> {
+final class ConnectionLimit {
   /// Descriptors for storage, journal, other nodes and the JVM itself.
   private static final long MIN_RESERVED = 640;
 
@@ -35,15 +35,13 @@ final class ConnectionLimit implements ChannelFactory<ServerChannel> {
 
   private static final Logger LOG = LoggerFactory.getLogger(ConnectionLimit.class);
 
-  private final ChannelFactory<? extends ServerChannel> sockets;
   private final long limit;
   private final List<Channel> listeners = new ArrayList<>();
   private long open;
   private boolean hasLogged;
 
   /// @param limit maximum number of open connections
-  ConnectionLimit(ChannelFactory<? extends ServerChannel> sockets, long limit) {
-    this.sockets = sockets;
+  ConnectionLimit(long limit) {
     this.limit = limit;
   }
 
@@ -64,9 +62,9 @@ final class ConnectionLimit implements ChannelFactory<ServerChannel> {
         : (int) Math.max(MIN_FILES, (maxOpenFiles - below(maxOpenFiles) - OTHERS) / ENGINES);
   }
 
-  @Override
-  public synchronized ServerChannel newChannel() {
-    var listener = sockets.newChannel();
+  /// Applies the limit to a new listener.
+  synchronized ServerChannel add(ServerChannel listener) {
+    listener.config().setOption(ChannelOption.SO_REUSEADDR, true);
     listener.pipeline().addFirst(new Counter());
     listeners.add(listener);
     return listener;
@@ -75,7 +73,11 @@ final class ConnectionLimit implements ChannelFactory<ServerChannel> {
   private final class Counter extends ChannelInboundHandlerAdapter {
     @Override
     public void channelRead(ChannelHandlerContext context, Object accepted) {
-      onOpened((Channel) accepted);
+      var connection = (Channel) accepted;
+      // Otherwise a client that has vanished would count for ever.
+      connection.config().setOption(ChannelOption.SO_KEEPALIVE, true);
+      connection.config().setOption(ChannelOption.TCP_NODELAY, true);
+      onOpened(connection);
       context.fireChannelRead(accepted);
     }
   }

@@ -9,13 +9,17 @@ import io.netty.channel.ServerChannel;
 import io.netty.channel.SingleThreadIoEventLoop;
 import io.netty.channel.epoll.Epoll;
 import io.netty.channel.epoll.EpollIoHandler;
+import io.netty.channel.epoll.EpollServerDomainSocketChannel;
 import io.netty.channel.epoll.EpollServerSocketChannel;
 import io.netty.channel.epoll.EpollSocketChannel;
 import io.netty.channel.nio.NioIoHandler;
+import io.netty.channel.socket.nio.NioServerDomainSocketChannel;
 import io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.netty.channel.socket.nio.NioSocketChannel;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import io.netty.util.concurrent.RejectedExecutionHandlers;
+import java.net.InetSocketAddress;
+import java.net.SocketAddress;
 import java.util.concurrent.Executor;
 
 /// The socket implementation: epoll where available, else NIO.
@@ -47,7 +51,12 @@ enum Sockets {
     return serverType;
   }
 
-  ServerChannel newListener() {
+  ServerChannel newListener(SocketAddress at) {
+    if (!(at instanceof InetSocketAddress)) {
+      return this == EPOLL
+          ? new EpollServerDomainSocketChannel()
+          : new NioServerDomainSocketChannel();
+    }
     return this == EPOLL ? new EpollServerSocketChannel() : new NioServerSocketChannel();
   }
 

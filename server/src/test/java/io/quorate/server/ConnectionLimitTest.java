@@ -4,9 +4,11 @@ import static io.quorate.test.Patience.PATIENCE_MILLIS;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.netty.bootstrap.ServerBootstrap;
+import io.netty.channel.ChannelFactory;
 import io.netty.channel.ChannelHandler.Sharable;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.netty.channel.ServerChannel;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -62,9 +64,11 @@ class ConnectionLimitTest {
   void clientsBeyondTheLimitWait() throws Exception {
     var sockets = Sockets.ofThisMachine();
     var loop = sockets.newLoop("limit");
-    var limit = new ConnectionLimit(sockets::newListener, 2);
+    var limit = new ConnectionLimit(2);
+    ChannelFactory<ServerChannel> listeners =
+        () -> limit.add(sockets.newListener(new InetSocketAddress(0)));
     var bootstrap =
-        new ServerBootstrap().group(loop).channelFactory(limit).childHandler(new Greeter());
+        new ServerBootstrap().group(loop).channelFactory(listeners).childHandler(new Greeter());
     var listener = bootstrap.bind("127.0.0.1", 0).sync().channel();
     int port = ((InetSocketAddress) listener.localAddress()).getPort();
     try (var clients = new Clients(port)) {

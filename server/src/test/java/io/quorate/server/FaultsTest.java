@@ -193,7 +193,7 @@ class FaultsTest {
                 new ServerConfig.Keepalive(Duration.ZERO, Duration.ZERO, Duration.ofSeconds(20))),
             new ClientPort.Parts(
                 loops,
-                Sockets.ofThisMachine()::newListener,
+                () -> Sockets.ofThisMachine().newListener(new InetSocketAddress(0)),
                 new RpcServices(
                     new RpcMethods(Map.of("etcdserverpb.KV/Put", faulty), Map.of()),
                     new RpcCounters(),

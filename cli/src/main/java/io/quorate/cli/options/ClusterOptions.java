@@ -125,6 +125,7 @@ public final class ClusterOptions {
   /// plaintext, where its password could be read.
   static Optional<String> address(List<String> urls, boolean isSecure) {
     return urls.stream()
+        .filter(url -> !url.startsWith("unix"))
         .min(Comparator.comparing(url -> url.startsWith(HTTPS) != isSecure))
         .map(url -> isSecure ? url.replaceFirst("^http://", HTTPS) : url);
   }

@@ -402,9 +402,11 @@ public final class QuorateClient implements KeyValues, AutoCloseable {
   }
 
   /// Returns the first client URL of each member that has ever started, as one node knows them.
+  /// Unix sockets are left out.
   public List<String> memberAddresses() {
     return maintenance().members().stream()
-        .flatMap(member -> member.clientUrls().stream().limit(1))
+        .flatMap(
+            member -> member.clientUrls().stream().filter(url -> !url.startsWith("unix")).limit(1))
         .toList();
   }
 

@@ -28,9 +28,10 @@ final class JvmMember implements Member {
     var config = LocalNodes.configure(flags, SHARES);
     config.warnings().forEach(LOG::warn);
     var advertised = config.urls().advertiseClient().get(0);
-    if (advertised.port() == 0) {
+    if (advertised.port() <= 0) {
       throw new IllegalArgumentException(
-          "an embedded node needs a fixed port in --advertise-client-urls, not 0");
+          "an embedded node needs a fixed port in --advertise-client-urls, not "
+              + (advertised.port() == 0 ? "0" : "a Unix socket as the first URL"));
     }
     address = advertised.url().replaceFirst("^http://", "");
     try {

@@ -1,7 +1,12 @@
 package io.quorate.server.config;
 
+import io.netty.channel.epoll.Epoll;
+import io.netty.channel.unix.DomainSocketAddress;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.SocketAddress;
+import java.net.UnixDomainSocketAddress;
+import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
@@ -12,12 +17,13 @@ import org.jspecify.annotations.Nullable;
 /// A listen or advertise URL of a node.
 ///
 /// @param url the URL as configured, which is also sent to others
-/// @param port 0 for any free port, where listening
+/// @param host `localhost` for a Unix socket
+/// @param port 0 for any free port, where listening; -1 for a Unix socket
 public record Endpoint(String url, String host, int port) {
   private static final int MOST_PORT = 65_535;
   private static final String HTTPS = "https://";
 
-  private static final Pattern OTHER_SCHEME = Pattern.compile("unixs?://.*");
+  private static final Pattern UNIX_SOCKET = Pattern.compile("unixs?://(.*)");
   private static final Pattern HOST_AND_PORT =
       Pattern.compile("https?://([A-Za-z0-9._-]+|\\[[0-9A-Fa-f:.]+(?:%[^]]+)?]):([0-9]{1,9})");
 
@@ -50,9 +56,8 @@ public record Endpoint(String url, String host, int port) {
   ///
   /// @param flag for the message
   public static Endpoint parse(String flag, String text) {
-    if (OTHER_SCHEME.matcher(text).matches()) {
-      throw new UsageException(
-          "--%s: \"%s\" is not supported yet: use http:// or https://".formatted(flag, text));
+    if (text.matches("unixs?:.*")) {
+      return ofSocket(flag, text);
     }
     if (!text.startsWith("http://") && !text.startsWith(HTTPS)) {
       throw new UsageException(
@@ -72,6 +77,25 @@ public record Endpoint(String url, String host, int port) {
           "--%s: \"%s\" must have a port from %s to %s".formatted(flag, text, least, MOST_PORT));
     }
     return new Endpoint(text, hostOf(parts), port);
+  }
+
+  private static Endpoint ofSocket(String flag, String text) {
+    if (!flag.contains("client") && !flag.contains("metrics")) {
+      throw new UsageException(
+          "--%s: \"%s\" is not supported between nodes: use http:// or https://"
+              .formatted(flag, text));
+    } else if (!text.matches("unixs?://[^\\x00?#]*[^\\x00?#/]")) {
+      throw new UsageException(
+          "--%s: \"%s\" must name a file, as in unix:///run/quorate.sock".formatted(flag, text));
+    }
+    return new Endpoint(text, "localhost", -1);
+  }
+
+  /// The file of a Unix socket. As in etcd, `unix://localhost:2379` names the file `localhost:2379`
+  /// in the working directory.
+  public Optional<Path> socketFile() {
+    var parts = UNIX_SOCKET.matcher(url);
+    return parts.matches() ? Optional.of(Path.of(parts.group(1))) : Optional.empty();
   }
 
   /// The endpoint of a listen URL that is not for HTTP; empty unless it has an IP address and a
@@ -97,7 +121,14 @@ public record Endpoint(String url, String host, int port) {
   /// The address to bind.
   ///
   /// @throws IllegalStateException if the host is not an IP address
-  public InetSocketAddress bindAddress() {
+  public SocketAddress bindAddress() {
+    var file = socketFile();
+    if (file.isPresent()) {
+      // Each of Netty's transports has a type of its own for this.
+      return Epoll.isAvailable()
+          ? new DomainSocketAddress(file.get().toString())
+          : UnixDomainSocketAddress.of(file.get());
+    }
     var address = address();
     if (address == null) {
       throw new IllegalStateException(url + " has no IP address to bind");
@@ -115,13 +146,15 @@ public record Endpoint(String url, String host, int port) {
 
   /// Whether connections use TLS.
   public boolean isTls() {
-    return url.startsWith(HTTPS) || url.startsWith("tls://");
+    return url.startsWith(HTTPS) || url.startsWith("tls://") || url.startsWith("unixs://");
   }
 
   /// The scheme that this kind of URL has with TLS, or without it, such as `https://`.
   public String scheme(boolean withTls) {
     if (url.startsWith("http")) {
       return withTls ? HTTPS : "http://";
+    } else if (url.startsWith("unix")) {
+      return withTls ? "unixs://" : "unix://";
     }
     return withTls ? "tls://" : "tcp://";
   }

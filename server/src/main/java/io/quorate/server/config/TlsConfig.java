@@ -22,7 +22,7 @@ public record TlsConfig(
     List<String> protocols,
     int selfSignedYears) {
 
-  private static final Pattern TLS_URL = Pattern.compile("(https|tls)://");
+  private static final Pattern TLS_URL = Pattern.compile("(https|tls|unixs)://");
   private static final List<String> VERSIONS = List.of("tls1.2", "tls1.3");
   private static final List<String> PROTOCOLS = List.of("TLSv1.2", "TLSv1.3");
 
@@ -216,7 +216,7 @@ public record TlsConfig(
                   secure.getFirst().name(),
                   secure.getFirst().equals(ServerFlags.LISTEN_ZOOKEEPER_URLS)
                       ? "a tls"
-                      : "an https",
+                      : flags.text(secure.getFirst()).contains("https://") ? "an https" : "a unixs",
                   side.prefix,
                   side.prefix,
                   side.prefix));

@@ -19,12 +19,13 @@ import org.slf4j.LoggerFactory;
 /// Writes the responses of a call (etcd-J4). The next part is printed when the socket has taken the
 /// last one. Used only on the connection's loop.
 ///
-/// As in etcd, the HTTP status waits for the first response or the error.
+/// As in etcd, the HTTP status waits for the first response or the error, and each message of a
+/// stream is one chunk, because some clients parse chunks. A chunk begins with its length. So a
+/// message with several parts is printed twice, the first time only to measure it.
 final class JsonResponses {
   private static final Logger LOG = LoggerFactory.getLogger(JsonResponses.class);
 
-  /// Bounds the time of one task on the loop. Smaller messages are never split, because some
-  /// clients take each chunk for a message.
+  /// Bounds the time of one task on the loop.
   private static final int PART_BYTES = 256 << 10;
 
   /// The call.
@@ -44,6 +45,10 @@ final class JsonResponses {
   /// Prints the first of the waiting responses.
   private @Nullable JsonPrinter printer;
 
+  /// The length of the parts that were printed only to measure the first response.
+  private long measuredBytes;
+
+  private boolean isMeasured;
   private @Nullable Status status;
   private long unwrittenBytes;
 
@@ -139,6 +144,17 @@ final class JsonResponses {
       throw e;
     }
     int length = part.readableBytes();
+    if (route.streamsResponses()
+        && !exchange.isWebSocket()
+        && !isMeasured
+        && (!isLast || measuredBytes > 0)) {
+      part.release();
+      onMeasured(length, isLast);
+      return length;
+    } else if (isLast) {
+      isMeasured = false;
+      bytesInFlight += waiting.remove().length();
+    }
     if (!hasBegun) {
       setHeadersOfSuccess();
       if (isLast && !route.streamsResponses()) {
@@ -149,6 +165,19 @@ final class JsonResponses {
     }
     exchange.write(part, isLast);
     return length;
+  }
+
+  private void onMeasured(int length, boolean isLast) {
+    measuredBytes += length;
+    if (isLast) {
+      if (!hasBegun) {
+        setHeadersOfSuccess();
+        begin(HttpResponseStatus.OK);
+      }
+      exchange.beginMessage(measuredBytes);
+      measuredBytes = 0;
+      isMeasured = true;
+    }
   }
 
   /// @return whether a response is complete
@@ -163,7 +192,6 @@ final class JsonResponses {
       return false;
     }
     printer = null;
-    bytesInFlight += waiting.remove().length();
     if (route.streamsResponses()) {
       endLine(part);
     }

@@ -58,9 +58,12 @@ public interface Exchange {
   /// Begins a response of unknown length.
   void begin(HttpResponseStatus status);
 
+  /// Announces a message that follows in several parts. Over plain HTTP, they form one chunk.
+  default void beginMessage(long bytes) {}
+
   /// Sends a part of the response at the next [#flush].
   ///
-  /// @param endsMessage whether it is the last part of a WebSocket message
+  /// @param endsMessage whether it is the last part of a message
   void write(ByteBuf part, boolean endsMessage);
 
   /// @return completes when all parts have been written to the socket

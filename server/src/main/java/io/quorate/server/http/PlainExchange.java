@@ -1,5 +1,8 @@
 package io.quorate.server.http;
 
+import static java.nio.charset.StandardCharsets.US_ASCII;
+import static java.util.Objects.requireNonNullElse;
+
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
@@ -13,6 +16,7 @@ import io.netty.handler.codec.http.HttpHeaderNames;
 import io.netty.handler.codec.http.HttpHeaders;
 import io.netty.handler.codec.http.HttpRequest;
 import io.netty.handler.codec.http.HttpResponseStatus;
+import io.netty.handler.codec.http.HttpServerCodec;
 import io.netty.handler.codec.http.HttpUtil;
 import io.netty.handler.codec.http.HttpVersion;
 import io.netty.handler.codec.http.LastHttpContent;
@@ -29,6 +33,7 @@ final class PlainExchange implements Exchange {
   private boolean isReading = true;
   private boolean hasBegun;
   private boolean isWritten;
+  private boolean isInChunk;
 
   /// @param onChange called when [#isReading] or [#isWritten] changes
   PlainExchange(
@@ -129,8 +134,26 @@ final class PlainExchange implements Exchange {
   }
 
   @Override
+  public void beginMessage(long bytes) {
+    isInChunk = !request.protocolVersion().equals(HttpVersion.HTTP_1_0);
+    if (isInChunk) {
+      writeUnframed(Unpooled.copiedBuffer(Long.toHexString(bytes) + "\r\n", US_ASCII));
+    }
+  }
+
+  @Override
   public void write(ByteBuf part, boolean endsMessage) {
-    context.write(new DefaultHttpContent(part));
+    if (isInChunk) {
+      isInChunk = !endsMessage;
+      writeUnframed(endsMessage ? part.writeByte('\r').writeByte('\n') : part);
+    } else {
+      context.write(new DefaultHttpContent(part));
+    }
+  }
+
+  /// Bypasses the codec, which would make a chunk of each part. A closed connection has no codec.
+  private void writeUnframed(ByteBuf bytes) {
+    requireNonNullElse(context.pipeline().context(HttpServerCodec.class), context).write(bytes);
   }
 
   @Override

@@ -80,8 +80,9 @@ public final class ClientPort {
             .workerEventLoopGroup(parts.loop)
             .channelFactory(parts.listeners)
             .directExecutor()
-            .withOption(ChannelOption.SO_REUSEADDR, true)
-            .withChildOption(ChannelOption.TCP_NODELAY, true)
+            // Netty logs a warning for each option that a Unix socket lacks. So the
+            // listeners set those of TCP.
+            .withChildOption(ChannelOption.SO_KEEPALIVE, null)
             // The same as for other nodes, so that one metric shows all buffers.
             .withChildOption(ChannelOption.ALLOCATOR, ByteBufAllocator.DEFAULT)
             .withChildOption(ChannelOption.RECVBUF_ALLOCATOR, oneRead())

@@ -90,8 +90,10 @@ final class SchemeCheck extends ChannelInboundHandlerAdapter {
 
   /// Leaves out the port of the other end, so that its attempts give the same line.
   private static String subject(ChannelHandlerContext context, Endpoint url) {
-    var from = (InetSocketAddress) context.channel().remoteAddress();
-    return "closed a connection from %s to %s"
-        .formatted(from == null ? "an unknown address" : from.getHostString(), url);
+    var from =
+        context.channel().remoteAddress() instanceof InetSocketAddress other
+            ? other.getHostString()
+            : "an unknown address";
+    return "closed a connection from %s to %s".formatted(from, url);
   }
 }

@@ -3,6 +3,8 @@ package io.quorate.server.config;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import java.net.InetSocketAddress;
+import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -38,8 +40,20 @@ class EndpointTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"unix:///run/etcd.sock", "unixs://h:1"})
-  void otherSchemesAreNotSupportedYet(String url) {
-    refused(url, "is not supported yet: use http:// or https://");
+  void onlyClientsMayUseUnixSockets(String url) {
+    assertThatThrownBy(() -> Endpoint.parse("listen-peer-urls", url))
+        .hasMessageContaining("is not supported between nodes");
+
+    var endpoint = Endpoint.listToBind("listen-client-urls", url).getFirst();
+    assertThat(endpoint.socketFile()).contains(Path.of(url.split("://", -1)[1]));
+    assertThat(endpoint.isTls()).isEqualTo(url.startsWith("unixs"));
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"unix://", "unix:///run/", "unix:///run/a?b"})
+  void unixSocketNeedsAFile(String url) {
+    assertThatThrownBy(() -> Endpoint.parse("listen-client-urls", url))
+        .hasMessageContaining("must name a file");
   }
 
   @ParameterizedTest
@@ -94,8 +108,9 @@ class EndpointTest {
   })
   void anAddressCanBeBound(String url, String address, boolean loopback) {
     var endpoint = Endpoint.listToBind(FLAG, url).getFirst();
-    assertThat(endpoint.bindAddress().getAddress().getHostAddress()).isEqualTo(address);
-    assertThat(endpoint.bindAddress().getPort()).isEqualTo(7);
+    var bound = (InetSocketAddress) endpoint.bindAddress();
+    assertThat(bound.getAddress().getHostAddress()).isEqualTo(address);
+    assertThat(bound.getPort()).isEqualTo(7);
     assertThat(endpoint.dialAddress()).isEqualTo(endpoint.bindAddress());
     assertThat(endpoint.isLoopback()).isEqualTo(loopback);
   }

@@ -430,8 +430,8 @@ class ServerConfigTest {
         "--catch-up-rate=3MiB | --catch-up-rate must be from 4MiB to 1TiB, not \"3MiB\"",
         "--warm-up=61s | --warm-up must be at most 1m, not" + " \"61s\"",
         "--metrics=all | --metrics must be one of basic, extensive, not \"all\"",
-        "--listen-metrics-urls=unixs://127.0.0.1:1 | --listen-metrics-urls: \"unixs://127.0.0.1:1\""
-            + " is not supported yet: use http:// or https://",
+        "--listen-peer-urls=unixs://127.0.0.1:1 | --listen-peer-urls: \"unixs://127.0.0.1:1\""
+            + " is not supported between nodes: use http:// or https://",
         "--listen-client-http-urls=http://localhost:2379 | --listen-client-urls and"
             + " --listen-client-http-urls must differ, but both contain http://localhost:2379",
         "--max-request-bytes=1000 | --max-request-bytes must be a whole number from 1024 to"
@@ -647,7 +647,8 @@ class ServerConfigTest {
         "--initial-cluster: \"\" must begin with http:// or https://, as in http://10.0.0.1:2379");
     clusterRefused(
         "n1=" + PEER + ",n2=unixs://n2:1",
-        "--initial-cluster: \"unixs://n2:1\" is not supported yet: use http:// or https://");
+        "--initial-cluster: \"unixs://n2:1\" is not supported between nodes: use http:// or"
+            + " https://");
     clusterRefused(
         "n1=" + PEER + ",n2=" + PEER,
         "--initial-cluster has the URL %s twice: use each URL only once".formatted(PEER));

@@ -37,6 +37,7 @@ class TlsSettingsTest {
           --cert-file=a | --cert-file and --key-file belong together
           --peer-client-key-file=a | --peer-client-cert-file and --peer-client-key-file belong together
           --listen-metrics-urls=https://127.0.0.1:1 | --listen-metrics-urls has an https URL, which needs --cert-file
+          --listen-metrics-urls=unixs://metrics | --listen-metrics-urls has a unixs URL, which needs --cert-file
           --client-cert-auth | --client-cert-auth needs --trusted-ca-file
           --peer-crl-file=a | --peer-crl-file needs --peer-trusted-ca-file
           --peer-cert-allowed-cn=a | --peer-cert-allowed-cn needs --peer-trusted-ca-file

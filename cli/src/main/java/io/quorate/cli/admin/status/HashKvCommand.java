@@ -77,21 +77,19 @@ public final class HashKvCommand extends ClusterCommand {
   @Override
   public Integer call() {
     var problems = new ArrayList<String>();
-    var rows = new ArrayList<Row>();
-    var missing = new MissingReplicas(cluster.groupName());
+    List<Row> rows;
     try (var client = cluster.connectToEachNode()) {
       long at = revision > 0 ? revision : newestCommonRevision(client);
-      for (int i = 0; i < client.addresses().size(); i++) {
-        var endpoint = client.addresses().get(i);
-        try {
-          rows.add(new Row(endpoint, client.only(i).maintenance().hashKeyValues(at)));
-        } catch (QuorateException e) {
-          if (!missing.excuses(client.only(i), e)) {
-            problems.add(ClusterOptions.problem(endpoint, e));
-          }
+      rows = hashes(client, at, problems);
+      if (rows.size() > 1 && Verdict.of(rows) == Verdict.INCOMPARABLE) {
+        // For the compacted revision, a node answers with its hash from before the compaction,
+        // unless it has restarted since. If nobody writes, the newest state is the same revision.
+        var newest = hashes(client, 0, new ArrayList<>());
+        if (newest.size() == rows.size()
+            && newest.stream().allMatch(row -> row.hash.revision() == at)) {
+          rows = newest;
         }
       }
-      problems.addAll(missing.problems(client, !rows.isEmpty()));
     }
     var verdict = Verdict.of(rows);
     if (output.isJson()) {
@@ -101,6 +99,24 @@ public final class HashKvCommand extends ClusterCommand {
       problems.forEach(output::note);
     }
     return verdict == Verdict.AGREE && problems.isEmpty() ? 0 : 1;
+  }
+
+  /// @param at 0 for the newest revision of each node
+  private List<Row> hashes(QuorateClient client, long at, List<String> problems) {
+    var rows = new ArrayList<Row>();
+    var missing = new MissingReplicas(cluster.groupName());
+    for (int i = 0; i < client.addresses().size(); i++) {
+      var endpoint = client.addresses().get(i);
+      try {
+        rows.add(new Row(endpoint, client.only(i).maintenance().hashKeyValues(at)));
+      } catch (QuorateException e) {
+        if (!missing.excuses(client.only(i), e)) {
+          problems.add(ClusterOptions.problem(endpoint, e));
+        }
+      }
+    }
+    problems.addAll(missing.problems(client, !rows.isEmpty()));
+    return rows;
   }
 
   /// The newest revision that all reachable nodes have; 0 if none is reachable.

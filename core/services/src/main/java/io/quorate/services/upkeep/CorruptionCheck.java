@@ -63,12 +63,15 @@ public final class CorruptionCheck {
   /// Computes the hash up to a revision. If this replica has a lower revision although it has
   /// applied the same entries, its data differ, so any hash will do.
   private void hash(long upTo, Consumer<StateHash> then) {
+    // A replica that has restarted lacks the kept hash of a compaction. In an idle group, it would
+    // never be compared again, so all replicas hash their newest state there.
+    boolean isIdle = upTo == store.compacted() && upTo == store.revision();
     store
         .reads()
         .hash(
-            Math.min(upTo, store.revision()),
+            isIdle ? 0 : Math.min(upTo, store.revision()),
             outcome -> {
-              if (outcome instanceof StoreHash hash) {
+              if (outcome instanceof StoreHash hash && hash.revision() <= upTo) {
                 then.accept(new StateHash(upTo, hash.compacted(), hash.hash()));
               }
             });

@@ -62,7 +62,11 @@ public final class Addresses {
   private static String hostAndPort(String endpoint) {
     var text = withoutScheme(endpoint).replaceFirst("/$", "");
     var named = text.contains(":") && !text.endsWith("]") ? text : text + ":2379";
-    if (!HOST_AND_PORT.matcher(named).matches()) {
+    if (endpoint.matches("unixs?://.*")) {
+      throw new IllegalArgumentException(
+          "\"%s\" is a Unix socket, which only etcd's clients can use: name HOST:PORT"
+              .formatted(endpoint));
+    } else if (!HOST_AND_PORT.matcher(named).matches()) {
       throw new IllegalArgumentException(
           "\"%s\" is not an endpoint (expected HOST:PORT, such as 127.0.0.1:2379)"
               .formatted(endpoint));
