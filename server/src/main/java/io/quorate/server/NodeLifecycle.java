@@ -177,16 +177,22 @@ final class NodeLifecycle {
           started.outOfService(),
           Server.afterDamage(config.name()));
     }
+    parts.network.nameBy(id -> parts.node.members().label(id));
     var unverified = new PeerWarning(config, started.groups());
     unverified.logOn(parts.loops.next());
-    var words = new FourLetterWords(config.zooKeeper(), config.tls().client().certAuth(), started.groups(), parts.listeners.calls());
+    var words =
+        new FourLetterWords(
+            config.zooKeeper(),
+            config.tls().client().certAuth(),
+            started.groups(),
+            parts.listeners.calls());
     Supplier<List<String>> warnings =
         () ->
             Stream.of(
                     parts.tls.warnings().stream(),
                     unverified.text().stream(),
                     words.warnings().stream(),
-                    parts.network.timeouts().stream())
+                    parts.network.troubles().stream())
                 .flatMap(lines -> lines)
                 .toList();
     started.groups().ifPresent(groups -> groups.warnOf(warnings));

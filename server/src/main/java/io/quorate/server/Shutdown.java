@@ -15,8 +15,11 @@ final class Shutdown {
   /// How long running calls may take when the node stops.
   private static final long LAST_ANSWERS_MILLIS = 1_000;
 
-  /// How long a handover of leadership may take at a stop. It needs one round trip.
+  /// How long a handover of leadership may take at a stop. It needs one round trip, but that may
+  /// wait behind other data for up to the second time.
   private static final long HAND_OVER_MILLIS = 1_000;
+
+  private static final long MAX_BACKLOG_MILLIS = 5_000;
 
   /// How long other nodes keep what they lead, instead of giving some of it to a stopping node.
   private static final long LEADERS_STAY_MILLIS = 5_000;
@@ -96,6 +99,7 @@ final class Shutdown {
       if (!parts.loop.ask(this::transferAll, 5)) {
         return;
       }
+      end += Math.min(2 * parts.loop.ask(this::backlogNanos, 5), MAX_BACKLOG_MILLIS * MILLISECOND);
       while (System.nanoTime() < end && parts.loop.ask(this::leads, 5)) {
         Thread.sleep(5);
       }
@@ -112,6 +116,10 @@ final class Shutdown {
       isUnderWay |= parts.node.leaderChoice().resign(group);
     }
     return isUnderWay;
+  }
+
+  private long backlogNanos() {
+    return parts.node.links().backlogNanos(parts.node.group().replica().era().members());
   }
 
   private boolean leads() {

@@ -22,7 +22,7 @@ public interface Links {
         }
       };
 
-  /// The round trip to a node on idle links; 0 if unknown.
+  /// The round trip to a node on idle links. An unknown one counts as the longest known one.
   long roundTripNanos(long node);
 
   /// How long a message to a node and its answer may wait behind other data. It is 0 unless the

@@ -17,5 +17,11 @@ public record Status(
   /// @param state the protocol's name of the state, such as `probing`
   /// @param matched the index up to which the member is known to hold the leader's log durably
   /// @param silenceNanos the time since its last message
-  public record Peer(ReplicaId id, String state, long matched, long silenceNanos) {}
+  public record Peer(ReplicaId id, String state, long matched, long silenceNanos) {
+    /// Whether it was heard within an election timeout, or its answers may wait behind other data.
+    public boolean answers(Self leader) {
+      return silenceNanos
+          < leader.timing().electionNanos() + leader.links().backlogNanos(id.node());
+    }
+  }
 }

@@ -314,6 +314,13 @@ public final class Journal {
     retire();
   }
 
+  /// Deletes the next segment of a frugal journal if the disk has no space at all, as a start does.
+  ///
+  /// @return whether it has deleted one
+  public boolean giveUpSpare() {
+    return isFrugal && segments.giveUpSpare();
+  }
+
   public boolean isFrugal() {
     return isFrugal;
   }

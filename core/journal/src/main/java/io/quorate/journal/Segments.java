@@ -25,7 +25,8 @@ final class Segments {
   private boolean prepared;
   private @Nullable String retired;
 
-  /// Whether the next segment is prepared only when the current one is full, for lack of space.
+  /// Whether the next segment is prepared only when the current one is full and the next one fits,
+  /// for lack of space.
   private boolean isDeferring;
 
   Segments(Disk disk, Bytes diskId, long capacityBytes) {
@@ -125,13 +126,22 @@ final class Segments {
   /// Prepares the next segment at a start, if it fits. On a disk without any space, it deletes that
   /// segment instead, because the node could not even open its other files.
   void prepareNextIfRoom() {
-    long freeBytes = disk.space().free();
-    isDeferring = freeBytes < capacityBytes + SPARE_BYTES;
-    if (prepared && freeBytes < SPARE_BYTES) {
-      prepared = false;
-      disk.delete(Segment.name(current().number + 1));
-    }
+    isDeferring = disk.space().free() < capacityBytes + SPARE_BYTES;
+    giveUpSpare();
     prepareNext();
+  }
+
+  /// Deletes the next segment if the disk has no space.
+  ///
+  /// @return whether it has done so
+  boolean giveUpSpare() {
+    if (!prepared || disk.space().free() >= SPARE_BYTES) {
+      return false;
+    }
+    prepared = false;
+    isDeferring = true;
+    disk.delete(Segment.name(current().number + 1));
+    return true;
   }
 
   /// Creates the next segment in the background, unless it exists.
@@ -155,7 +165,10 @@ final class Segments {
   ///
   /// @return false if it does not exist yet, so that the current segment must grow
   boolean roll(long nextFrame) {
-    isDeferring = false;
+    isDeferring =
+        isDeferring
+            && retired == null
+            && disk.space().free() < sizeOf(current().number + 1, capacityBytes);
     if (!prepared) {
       return false;
     }

@@ -7,6 +7,7 @@ import java.util.TreeMap;
 
 /// Files on the heap that a test can inspect and damage. Background work runs only on request.
 public final class HeapDisk implements Disk {
+  private Space space = Space.UNLIMITED;
   final TreeMap<String, HeapFile> files = new TreeMap<>();
   private final ArrayDeque<Runnable> background = new ArrayDeque<>();
 
@@ -58,9 +59,13 @@ public final class HeapDisk implements Disk {
     background.addLast(done);
   }
 
+  public void setSpace(Space now) {
+    space = now;
+  }
+
   @Override
   public Space space() {
-    return Space.UNLIMITED;
+    return space;
   }
 
   @Override

@@ -175,4 +175,22 @@ class SegmentsTest {
     segments.retireBefore(nextFrame);
     assertThat(disk.list("journal")).containsExactly("0000000000000002");
   }
+
+  @Test
+  void spareSegmentGoesOnlyWithoutAnySpaceAndReturnsWhenItFits() {
+    segments.prepareNext();
+    disk.workInBackground();
+    assertThat(segments.giveUpSpare()).isFalse();
+
+    disk.setSpace(new Disk.Space(1 << 30, 0));
+    assertThat(segments.giveUpSpare()).isTrue();
+    assertThat(segments.roll(1)).isFalse();
+    segments.prepareNext();
+    disk.workInBackground();
+    assertThat(disk.list("journal")).containsExactly("0000000000000001");
+
+    disk.setSpace(new Disk.Space(1 << 30, CAPACITY));
+    assertThat(segments.roll(1)).isFalse();
+    roll();
+  }
 }

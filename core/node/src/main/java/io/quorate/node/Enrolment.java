@@ -10,6 +10,7 @@ import io.quorate.node.peers.Join;
 import io.quorate.node.peers.Peers;
 import io.quorate.node.settings.NodePorts;
 import io.quorate.node.settings.NodeSettings;
+import io.quorate.replica.ports.Setbacks;
 import java.util.ArrayList;
 import java.util.Set;
 import java.util.TreeSet;
@@ -19,7 +20,10 @@ import org.jspecify.annotations.Nullable;
 /// How a node gets its ids. A founder has them from its flags. Any other node asks a running
 /// cluster to let it join, and starts again with the ids in the answer.
 final class Enrolment {
-  private static final long RETRY_NANOS = 250_000_000;
+  private static final long FIRST_PAUSE_NANOS = 250_000_000;
+
+  /// An operator who has added the node waits for it, so the pauses stay short.
+  private static final long LAST_PAUSE_NANOS = 1_000_000_000;
 
   /// The nodes of the flags may have left. After this silence of theirs, the nodes that connect to
   /// this one are asked, too. Those may belong to another cluster, so the flags go first.
@@ -42,7 +46,8 @@ final class Enrolment {
   /// When the node began to ask, or a member at a known address last answered.
   private long silentSince;
 
-  private String lastAnswer = "no node has answered yet: check --initial-cluster";
+  private String lastAnswer =
+      "no node has answered yet: check --initial-cluster, and that its other nodes are up";
 
   /// @param onJoined runs when the new ids are durable
   Enrolment(
@@ -129,14 +134,17 @@ final class Enrolment {
     if (!isAsking) {
       isAsking = true;
       silentSince = scheduler.now();
-      repeat(new Join(peers.ownName(), peers.ownUrls(), disk, FeatureLevel.UNDERSTOOD), isEmpty);
+      repeat(new Join(peers.ownName(), peers.ownUrls(), disk, FeatureLevel.UNDERSTOOD), isEmpty, 0);
     }
   }
 
-  private void repeat(Join join, BooleanSupplier isEmpty) {
+  private void repeat(Join join, BooleanSupplier isEmpty, int failures) {
     if (isOver || !isEmpty.getAsBoolean()) {
       isAsking = isOver;
       return;
+    }
+    if (failures >= Setbacks.NOTABLE_FAILURES) {
+      note(lastAnswer);
     }
     var urls = new ArrayList<>(peers.urls());
     if (urls.isEmpty() || scheduler.now() - silentSince >= SILENCE_NANOS) {
@@ -154,7 +162,8 @@ final class Enrolment {
                 }
               });
     }
-    scheduler.after(RETRY_NANOS, () -> repeat(join, isEmpty));
+    long pause = Setbacks.pauseAfter(failures, FIRST_PAUSE_NANOS, LAST_PAUSE_NANOS);
+    scheduler.after(pause, () -> repeat(join, isEmpty, failures + 1));
   }
 
   private void onAnswer(String url, Join join, Bytes bytes) {

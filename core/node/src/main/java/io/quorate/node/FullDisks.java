@@ -6,6 +6,7 @@ import io.quorate.consensus.Era;
 import io.quorate.consensus.Quorum;
 import io.quorate.consensus.ReplicaId;
 import io.quorate.node.messages.GroupMessage;
+import io.quorate.replica.ports.DiskRoom;
 import java.util.Collections;
 import java.util.Map;
 import java.util.Set;
@@ -29,10 +30,6 @@ import java.util.function.Predicate;
 public final class FullDisks {
   /// Election timeouts for which a verdict holds. That is enough for an election among the others.
   private static final int VALID_TIMEOUTS = 3;
-
-  /// A node with other groups follows `default` until that has grown by this fraction of the
-  /// reserve.
-  private static final int DIRECTORY_PART = 8;
 
   /// @param leader the node that has given it
   /// @param spared the full nodes that it has counted; empty if the group refuses growth
@@ -196,7 +193,8 @@ public final class FullDisks {
     if (!isFull || defaultBytes < 0) {
       defaultBytes = isFull ? node.group().replica().sizeBytes() : -1;
     }
-    handOvers.values().removeIf(since -> now - since > timeoutNanos);
+    long handOverNanos = node.leaderChoice().handOverNanos(node.group().replica().era().members());
+    handOvers.values().removeIf(since -> now - since > handOverNanos);
     for (var group : node.groups()) {
       var verdict = verdicts.get(group.number());
       if (isFull && verdict != null && verdict.spared.contains(node.id())) {
@@ -253,7 +251,7 @@ public final class FullDisks {
     long growth = node.group().replica().sizeBytes() - defaultBytes;
     return node.groups().size() > 1
         && space.hasReserveLeft()
-        && (growth < space.reserveBytes() / DIRECTORY_PART
+        && (growth < space.grantOf(DiskRoom.Purpose.DIRECTORY)
             || node.groups().stream().anyMatch(Group::wantsToRejoin));
   }
 }

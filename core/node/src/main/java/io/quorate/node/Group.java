@@ -12,6 +12,7 @@ import io.quorate.consensus.Payload;
 import io.quorate.consensus.ReadId;
 import io.quorate.consensus.Refusal;
 import io.quorate.consensus.ReplicaId;
+import io.quorate.consensus.Standing;
 import io.quorate.journal.DamageException;
 import io.quorate.node.messages.GroupMessage;
 import io.quorate.node.messages.LeaseState;
@@ -202,6 +203,20 @@ public final class Group<R> {
   public void barrier(Callback<Long> callback) {
     if (isOpen(callback)) {
       barriers.await(clock.getAsLong(), callback);
+    }
+  }
+
+  /// Runs an action at once, unless this node leads and has not applied an entry that another node
+  /// may have acknowledged. The action then waits for a barrier. It also runs if the barrier fails,
+  /// because it needs only this node's state.
+  public void whenLeaderIsCurrent(Runnable action) {
+    var standing = isLeader() ? replica.standing() : null;
+    if (standing == null
+        || (standing.readIndex() != Standing.NO_INDEX
+            && standing.readIndex() <= replica.applied())) {
+      action.run();
+    } else {
+      barrier(Callback.of(_ -> action.run(), _ -> action.run()));
     }
   }
 

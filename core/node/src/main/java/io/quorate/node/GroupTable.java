@@ -212,6 +212,7 @@ public final class GroupTable<R> {
           .replica()
           .delete(() -> {
             retired.remove(number);
+            space.forget(number);
             deleted.set(number);
             then.run();
           });
@@ -313,7 +314,7 @@ public final class GroupTable<R> {
   private Replica<R> openReplica(
       int number, Self self, JournalHistory history, Era era, ReplicaListener<R> listener)
       throws DamageException {
-    var stateMachine = stateMachines.open(number, history.directory(), space);
+    var stateMachine = stateMachines.open(number, history.directory(), space.forGroup(number));
     return new Replica<>(
         new ReplicaSettings(
             number,

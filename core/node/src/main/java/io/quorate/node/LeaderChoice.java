@@ -2,16 +2,15 @@ package io.quorate.node;
 
 import io.quorate.consensus.ReplicaId;
 import io.quorate.consensus.Status;
+import java.util.Collection;
 import java.util.Comparator;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
 
 /// Says where a group should be led: in its leader zone, and otherwise near a quorum. Each planned
 /// change of leader asks here. Elections do not, so a zone that is down delays none.
 public final class LeaderChoice {
-  /// Decided entries that a voter may lack. It gets them while the old leader refuses proposals.
-  static final long MAX_LAG = 100;
-
   /// The wishes of the operator.
   public interface Preference {
     boolean isInLeaderZone(int group, long node);
@@ -28,12 +27,21 @@ public final class LeaderChoice {
     preference = wishes;
   }
 
+  List<ReplicaId> inLeaderZone(Group<?> group) {
+    return group.replica().voters().stream()
+        .filter(voter -> preference.isInLeaderZone(group.number(), voter.node()))
+        .toList();
+  }
+
   /// Whether a voter in the group's leader zone is up.
   boolean hasLeaderZone(Group<?> group) {
-    return group.replica().voters().stream()
-        .anyMatch(voter ->
-            preference.isInLeaderZone(group.number(), voter.node())
-                && node.isReachable(voter.node()));
+    return inLeaderZone(group).stream().anyMatch(voter -> node.isReachable(voter.node()));
+  }
+
+  /// How long a hand-over to one of these members may take at present. With its election, it needs
+  /// up to five round trips behind the data on the links.
+  public long handOverNanos(Collection<ReplicaId> targets) {
+    return node.timing().electionNanos() + 5 * node.links().backlogNanos(targets);
   }
 
   /// Whether the voter on a node is a good place for the leader.
@@ -44,19 +52,16 @@ public final class LeaderChoice {
   }
 
   /// The voter that should take over from this node, among those that pass a test: if possible one
-  /// that suits and lacks few entries, and then the most up-to-date one.
+  /// that lacks few entries, reaches the most voters and suits, and then the most up-to-date one.
   public Optional<ReplicaId> successor(Group<?> group, Predicate<ReplicaId> isCandidate) {
     var replica = group.replica();
     var status = replica.status();
     var distances = node.distances();
-    Predicate<Status.Peer> isCurrent =
-        peer ->
-            peer.matched() >= status.decided() - MAX_LAG
-                && peer.silenceNanos() < node.timing().electionNanos();
     return status.peers().stream()
         .filter(peer -> replica.voters().contains(peer.id()) && isCandidate.test(peer.id()))
         .max(
-            Comparator.<Status.Peer, Boolean>comparing(isCurrent::test)
+            Comparator.<Status.Peer, Boolean>comparing(replica::hasCaughtUp)
+                .thenComparingLong(peer -> distances.reachOf(peer.id().node(), replica.era()))
                 .thenComparing(peer -> suits(group, peer.id().node()))
                 .thenComparing(peer -> !distances.isRemote(peer.id().node(), replica.era()))
                 .thenComparingLong(Status.Peer::matched)

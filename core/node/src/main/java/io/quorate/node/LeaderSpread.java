@@ -4,8 +4,12 @@ import static java.util.Objects.requireNonNull;
 
 import io.quorate.consensus.ElectionEvent;
 import io.quorate.consensus.Input.Suspicion;
+import io.quorate.consensus.ReplicaId;
 import io.quorate.node.messages.GroupMessage;
+import io.quorate.replica.ports.Setbacks;
+import io.quorate.replica.ports.Setbacks.Work;
 import java.util.Comparator;
+import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
@@ -40,8 +44,8 @@ final class LeaderSpread<R> {
   /// may fail again, or be stopped for the next step of a rolling restart.
   private static final int QUIET_TIMEOUTS = 5;
 
-  /// How long leaders stay after a disk has hung, or a hand-over has failed. A disk that hangs
-  /// again and again would otherwise stop the writes of the same groups each time.
+  /// How long leaders stay after a disk has hung, and at most after hand-overs that have failed. A
+  /// disk that hangs again and again would otherwise stop the writes of the same groups each time.
   private static final long TROUBLE_NANOS = 60_000_000_000L;
 
   /// The groups that may leave an unsuited node in one turn.
@@ -69,9 +73,11 @@ final class LeaderSpread<R> {
   /// When a link last broke or was opened.
   private long changedAt;
 
-  /// The group that was handed over last.
-  private @Nullable Group<R> handedOver;
+  /// The groups that were handed over last, with their new leaders.
+  private final Map<Group<R>, ReplicaId> handedOver = new LinkedHashMap<>();
 
+  private long handedOverAt;
+  private int failedHandOvers;
   private long staysUntil = Long.MIN_VALUE;
 
   LeaderSpread(Node<R> node) {
@@ -87,8 +93,8 @@ final class LeaderSpread<R> {
     }
   }
 
-  /// A hand-over lasts an election timeout at most. The random part lets nodes take turns, so that
-  /// they rarely choose the same target at the same time.
+  /// A hand-over usually lasts an election timeout at most. The random part lets nodes take turns,
+  /// so that they rarely choose the same target at the same time.
   private void waitForNext() {
     long timeout = node.timing().electionNanos();
     node.after(timeout + node.random().nextLong(timeout), this::turn);
@@ -117,18 +123,78 @@ final class LeaderSpread<R> {
     if (node.groups().stream().anyMatch(each -> each.replica().isImpaired())) {
       node.keepLeaders(TROUBLE_NANOS);
     }
-    if (handedOver != null && handedOver.isLeader()) {
-      staysUntil = now + TROUBLE_NANOS;
+    if (!haveHandOversEnded()) {
+      return;
     }
-    handedOver = null;
+    node.groups().forEach(this::explainLeaderZone);
     if (now < staysUntil || !isQuietSince(changedAt)) {
       return;
     }
     boolean mayMove = now >= node.group().leadersStayUntil();
     leaveUnsuitedNode(mayMove);
-    if (handedOver == null && mayMove && (busyTurns < BUSY_TURNS || !relieve())) {
+    if (handedOver.isEmpty() && mayMove && (busyTurns < BUSY_TURNS || !relieve())) {
       handOverOne();
     }
+    if (handedOver.isEmpty()) {
+      failedHandOvers = 0;
+      node.groups().forEach(each -> each.replica().setbacks().onEnd(Work.HAND_OVER));
+    }
+  }
+
+  private void handOver(Group<R> group, ReplicaId to, ElectionEvent why) {
+    handedOver.put(group, to);
+    handedOverAt = node.now();
+    group.handOver(to, why);
+  }
+
+  /// Each attempt stops the writes of its group for a moment, so a pause follows one that has
+  /// failed.
+  private boolean haveHandOversEnded() {
+    handedOver.keySet().removeIf(group -> !group.isLeader());
+    if (handedOver.isEmpty()) {
+      return true;
+    } else if (node.now() - handedOverAt < node.leaderChoice().handOverNanos(handedOver.values())) {
+      return false;
+    }
+    handedOver.forEach((group, to) ->
+        group
+            .replica()
+            .setbacks()
+            .onFailure(Work.HAND_OVER, "PEER has not taken over in time", to.node()));
+    handedOver.clear();
+    staysUntil =
+        node.now() + Setbacks.pauseAfter(++failedHandOvers, TROUBLE_NANOS / 4, TROUBLE_NANOS);
+    return true;
+  }
+
+  /// Reports why this node still leads a group outside of its leader zone, unless it is only
+  /// waiting for a quiet moment.
+  private void explainLeaderZone(Group<R> group) {
+    var replica = group.replica();
+    replica.setbacks().onEnd(Work.LEADER_ZONE);
+    if (!group.isLeader()) {
+      replica.setbacks().onEnd(Work.HAND_OVER);
+      return;
+    }
+    var wanted = node.leaderChoice().inLeaderZone(group);
+    if (!wanted.isEmpty()
+        && !wanted.contains(replica.id())
+        && isQuietSince(group.ledSince())
+        && wanted.stream().allMatch(voter -> obstacleToReturn(group, voter.node()) != null)) {
+      long first = wanted.getFirst().node();
+      replica
+          .setbacks()
+          .onObstacle(Work.LEADER_ZONE, requireNonNull(obstacleToReturn(group, first)), first);
+    }
+  }
+
+  private @Nullable String obstacleToReturn(Group<R> group, long other) {
+    if (node.diskStates().delayNanosOf(other) > 0) {
+      return "the disk of PEER is slow";
+    }
+    return group.hasLeaseRunningOut()
+        ? "a lease is running out, and a new leader would renew it"
+        : obstacleToLead(group, other);
   }
 
   private boolean isQuietSince(long time) {
@@ -150,17 +216,14 @@ final class LeaderSpread<R> {
           choice.successor(
               group,
               voter ->
-                  canLead(group, voter.node())
-                      && node.diskStates().delayNanosOf(voter.node()) == 0);
-      if (to.isPresent()
-          && (isForZone || mayMove)
-          && isQuietSince(group.ledSince())
-          && !group.hasLeaseRunningOut()) {
+                  choice.suits(group, voter.node())
+                      && obstacleToReturn(group, voter.node()) == null);
+      if (to.isPresent() && (isForZone || mayMove) && isQuietSince(group.ledSince())) {
         var era = group.replica().era();
         var distances = node.distances();
         left--;
-        handedOver = group;
-        group.handOver(
+        handOver(
+            group,
             to.get(),
             isForZone
                 ? new ElectionEvent.ToLeaderZone(to.get())
@@ -217,8 +280,7 @@ final class LeaderSpread<R> {
               .max(Comparator.comparingLong(loads::of));
       if (chosen.isPresent()) {
         var to = requireNonNull(chosen.get().replica().era().memberOn(other));
-        handedOver = chosen.get();
-        handedOver.handOver(to, new ElectionEvent.Relieved(to, there, here));
+        handOver(chosen.get(), to, new ElectionEvent.Relieved(to, there, here));
         loadHandOvers++;
         busyTurns = 0;
         return true;
@@ -246,8 +308,7 @@ final class LeaderSpread<R> {
       var chosen = here - there < 2 ? null : choose(other.node());
       if (chosen != null) {
         var to = requireNonNull(chosen.replica().era().memberOn(other.node()));
-        handedOver = chosen;
-        chosen.handOver(to, new ElectionEvent.HandedOver(to, there, here));
+        handOver(chosen, to, new ElectionEvent.HandedOver(to, there, here));
         return;
       }
     }
@@ -289,17 +350,26 @@ final class LeaderSpread<R> {
   }
 
   private boolean canLead(Group<R> group, long other) {
-    var to = group.replica().era().memberOn(other);
-    var status = group.replica().status();
-    return to != null
-        && group.replica().voters().contains(to)
-        && node.leaderChoice().suits(group, other)
-        && !group.replica().isDown(to)
-        && !node.diskStates().isFull(other)
-        && status.peers().stream()
-            .anyMatch(peer ->
-                peer.id().equals(to)
-                    && peer.silenceNanos() < node.timing().electionNanos()
-                    && peer.matched() >= status.decided() - LeaderChoice.MAX_LAG);
+    return node.leaderChoice().suits(group, other) && obstacleToLead(group, other) == null;
+  }
+
+  /// Why another node should not take a group over, as a cause for [Setbacks]; null if it may.
+  private @Nullable String obstacleToLead(Group<R> group, long other) {
+    var replica = group.replica();
+    var era = replica.era();
+    var to = era.memberOn(other);
+    if (to == null || !replica.voters().contains(to)) {
+      return "PEER does not vote";
+    } else if (replica.isDown(to) || !node.isReachable(other)) {
+      return "PEER is down";
+    } else if (node.diskStates().isFull(other)) {
+      return "the disk of PEER is full";
+    } else if (node.distances().reachOf(other, era) < node.distances().reachOf(node.id(), era)) {
+      return "PEER has links to fewer voters than this node";
+    }
+    return replica.status().peers().stream()
+            .anyMatch(peer -> peer.id().equals(to) && replica.hasCaughtUp(peer))
+        ? null
+        : "PEER has not caught up";
   }
 }

@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNull;
 
 import io.quorate.base.Bytes;
 import io.quorate.base.MalformedException;
+import io.quorate.consensus.Links;
 import io.quorate.consensus.ReplicaId;
 import io.quorate.consensus.Self;
 import io.quorate.journal.DamageException;
@@ -220,6 +221,13 @@ public final class Node<R> implements Scheduler {
     return journal;
   }
 
+  /// See [Journal#giveUpSpare].
+  public void giveUpSpareSegment() {
+    if (journal().giveUpSpare()) {
+      log("the disk has no free space, so the journal has deleted its spare file to make some");
+    }
+  }
+
   public boolean hasStarted() {
     return groups.hasStarted();
   }
@@ -247,6 +255,10 @@ public final class Node<R> implements Scheduler {
   /// How the groups go on while disks are full.
   public FullDisks fullDisks() {
     return fullDisks;
+  }
+
+  public Links links() {
+    return connections.links;
   }
 
   public Distances distances() {

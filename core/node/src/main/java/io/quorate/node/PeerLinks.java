@@ -42,7 +42,7 @@ final class PeerLinks implements Links {
     var measured = new TreeMap<Long, Long>();
     for (long other : node.members().nodes().keySet()) {
       if (other != node.id()) {
-        measured.put(other, network.roundTripNanos(other));
+        measured.put(other, node.isReachable(other) ? network.roundTripNanos(other) : 0);
         backlogs.tick(other);
       }
     }

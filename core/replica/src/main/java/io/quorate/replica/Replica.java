@@ -20,6 +20,7 @@ import io.quorate.replica.era.ReplicaState;
 import io.quorate.replica.log.JournalHistory;
 import io.quorate.replica.messages.ReplicaMessage;
 import io.quorate.replica.ports.ReplicaListener;
+import io.quorate.replica.ports.Setbacks;
 import io.quorate.replica.ports.StateMachine;
 import java.util.List;
 import java.util.Set;
@@ -37,7 +38,7 @@ import org.jspecify.annotations.Nullable;
 /// @param <R> the result of a command
 public final class Replica<R> {
 
-  /// Decided entries that a member may lack and still be in step.
+  /// Decided entries that a member may lack and still be in step, beyond those of a round trip.
   private static final long MAX_LAG = 256;
 
   private final ReplicaParts<R> parts;
@@ -353,6 +354,7 @@ public final class Replica<R> {
     consensus().step(now, parts.effects);
     parts.counting.afterStep(leadership);
     lastStep = now;
+    parts.rate.onStep(now, decided());
     parts.ports.memory().undecided().set(consensus().undecidedBytes());
     parts.log.writeDecidedBesideRecords(parts.applier.decided().index());
     parts.eraChange.afterStep();
@@ -454,13 +456,14 @@ public final class Replica<R> {
     var status = status();
     if (status.leadership().isLedBy(id()) && !parts.sleeper.isAsleep()) {
       inStep.add(id());
-      long lately =
-          Math.min(
-              parts.settings.self().timing().electionNanos() / 2,
-              lastStep - parts.sleeper.awakeSince());
+      var self = parts.settings.self();
       for (var peer : status.peers()) {
+        long lately =
+            Math.min(
+                self.timing().electionNanos() / 2 + self.links().backlogNanos(peer.id().node()),
+                lastStep - parts.sleeper.awakeSince());
         if (peer.silenceNanos() < lately
-            && peer.matched() > Math.max(era().base(), status.decided() - MAX_LAG)) {
+            && peer.matched() > Math.max(era().base(), status.decided() - allowedLag(peer.id()))) {
           inStep.add(peer.id());
         }
       }
@@ -468,16 +471,33 @@ public final class Replica<R> {
     return inStep;
   }
 
+  /// Whether a peer of this leader answers, and lacks few entries. It gets them while the leader
+  /// hands over. Unlike [#membersInStep], this also holds while the group sleeps.
+  public boolean hasCaughtUp(Status.Peer peer) {
+    return peer.answers(parts.settings.self())
+        && peer.matched() >= decided() - allowedLag(peer.id());
+  }
+
+  private long allowedLag(ReplicaId other) {
+    return MAX_LAG
+        + parts.rate.entriesWithin(parts.settings.self().links().roundTripNanos(other.node()));
+  }
+
   /// Whether the replica follows a leader of an era that names it, and has applied nearly
   /// everything.
   public boolean isCurrent() {
+    var leader = parts.participation.leadership().leader();
     return hasBegun()
         && parts.isFollowing
         && consensus().isMember()
-        && parts.participation.leadership().leader() != null
+        && leader != null
         && !parts.catchUp.isInstalling()
-        && parts.catchUp.target() - applied() <= MAX_LAG
+        && parts.catchUp.target() - applied() <= allowedLag(leader)
         && decided() - applied() <= MAX_LAG;
+  }
+
+  public Setbacks setbacks() {
+    return parts.setbacks;
   }
 
   /// Whether the state of another replica is replacing the one here.

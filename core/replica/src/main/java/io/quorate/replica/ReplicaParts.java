@@ -29,6 +29,7 @@ import io.quorate.replica.messages.DurabilityGate;
 import io.quorate.replica.messages.ReplicaMessage;
 import io.quorate.replica.ports.ImageEvent;
 import io.quorate.replica.ports.ReplicaListener;
+import io.quorate.replica.ports.Setbacks;
 import io.quorate.replica.ports.StateMachine;
 import java.util.List;
 
@@ -59,6 +60,8 @@ final class ReplicaParts<R> implements CatchUpTarget, Sleeper.Subject, EraAnnoun
   final OriginCounting counting;
   final Effects effects;
   final ApplyDriver applying;
+  final Setbacks setbacks = new Setbacks();
+  final DecisionRate rate = new DecisionRate();
 
   /// See [Replica#follow].
   boolean isFollowing = true;
@@ -136,6 +139,7 @@ final class ReplicaParts<R> implements CatchUpTarget, Sleeper.Subject, EraAnnoun
             ports.clock(),
             readers,
             ports.images(),
+            setbacks,
             self.incarnation());
     this.eraChange =
         new EraChange(
@@ -306,6 +310,11 @@ final class ReplicaParts<R> implements CatchUpTarget, Sleeper.Subject, EraAnnoun
   }
 
   @Override
+  public Setbacks setbacks() {
+    return setbacks;
+  }
+
+  @Override
   public boolean isUrgent() {
     return settings.isDefault();
   }
@@ -345,5 +354,6 @@ final class ReplicaParts<R> implements CatchUpTarget, Sleeper.Subject, EraAnnoun
   public void onInstalled(StateMachine.Installation installation, StateMachine.Durable state) {
     writeCheckpointIfDue();
     imageSwitch.onInstalled(installation, state);
+    catchUpSource.onStateReplaced();
   }
 }

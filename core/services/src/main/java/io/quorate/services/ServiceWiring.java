@@ -57,6 +57,7 @@ import io.quorate.services.upkeep.DirectoryPublisher;
 import io.quorate.services.upkeep.FeatureLevelRaiser;
 import io.quorate.services.upkeep.MachineCompactor;
 import io.quorate.services.upkeep.Reclaimer;
+import io.quorate.services.upkeep.SetbackReport;
 import io.quorate.services.upkeep.SpaceReport;
 import io.quorate.services.watch.ReplayTurns;
 import io.quorate.services.watch.WatchHub;
@@ -121,6 +122,7 @@ public final class ServiceWiring {
   private final Participants participants;
   private final MinPolicyVersions minVersions;
   private final SpaceReport space;
+  private final SetbackReport setbacks;
   private final RpcMethods rpcs;
 
   private Supplier<List<String>> warnings = List::of;
@@ -162,6 +164,8 @@ public final class ServiceWiring {
             reports.info());
     this.space = new SpaceReport(node, registry, reports.info());
     space.addTo(ofDefault.services().tasks());
+    this.setbacks = new SetbackReport(node, registry, reports.info());
+    setbacks.addTo(ofDefault.services().tasks());
     complete(ofDefault.services());
     registry.open();
     new Reclaimer(node, registry::all).addTo(ofDefault.services().tasks());
@@ -290,6 +294,7 @@ public final class ServiceWiring {
             node, group, store, group.number() == Node.DEFAULT_GROUP ? reports.info() : line -> {})
         .addTo(tasks);
     followLimits(services);
+    group.onProgress(services.quota()::chargeDeletes);
     if (group.number() != Node.DEFAULT_GROUP) {
       new MachineCompactor(group, store).addTo(tasks);
     }
@@ -321,6 +326,7 @@ public final class ServiceWiring {
 
   private List<String> allWarnings(Rights rights) {
     var all = new ArrayList<>(space.warnings());
+    all.addAll(setbacks.warnings());
     all.addAll(warnings.get());
     if (rights.isRoot()) {
       registry.all().forEach(each -> all.addAll(each.warningsForRoot()));

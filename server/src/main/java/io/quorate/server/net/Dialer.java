@@ -12,6 +12,7 @@ import io.netty.util.NetUtil;
 import io.netty.util.concurrent.FutureListener;
 import io.netty.util.concurrent.ScheduledFuture;
 import io.quorate.base.Bytes;
+import io.quorate.replica.ports.Setbacks;
 import io.quorate.server.config.Endpoint;
 import java.net.ConnectException;
 import java.net.InetSocketAddress;
@@ -56,6 +57,11 @@ final class Dialer {
   private long delay = FIRST_DELAY_MILLIS;
   private int at;
   private int refusals;
+
+  /// The attempts in a row that have failed, and why the last one did.
+  private int failures;
+
+  private String lastFailure = "";
 
   /// Which address of the present URL is tried, and how many it has.
   private int addressAt;
@@ -106,9 +112,10 @@ final class Dialer {
     if (unknown.add(address)) {
       LOG.warn(
           "cannot resolve a host name of node {}; retrying: {}",
-          Long.toHexString(node),
+          network.nameOf(node),
           why.getMessage());
     }
+    onFailure("its host name %s is unknown".formatted(address.host()));
     refusals = 0;
     isRefused = false;
     addressCount = 1;
@@ -144,6 +151,14 @@ final class Dialer {
       }
       return;
     }
+    if (!(dialing.cause() instanceof ConnectTimeoutException)) {
+      // The message of the cause repeats the address.
+      var why =
+          String.valueOf(dialing.cause().getMessage())
+              .replaceFirst(".*failed[^:]*: ", "")
+              .replaceFirst(": \\S+$", "");
+      onFailure("%s at %s".formatted(why, addresses.get(at)));
+    }
     isRefused |= dialing.cause() instanceof ConnectException;
     if (addressAt + 1 >= addressCount) {
       refusals = isRefused ? refusals + 1 : 0;
@@ -153,6 +168,18 @@ final class Dialer {
       network.owner().onLinkRefused(node);
     }
     dialNext();
+  }
+
+  /// The line is no warning, because each restart of the other node causes it.
+  private void onFailure(String why) {
+    lastFailure = why;
+    if (++failures == Setbacks.NOTABLE_FAILURES) {
+      LOG.info(describeFailures());
+    }
+  }
+
+  private String describeFailures() {
+    return "connections to node %s keep failing: %s".formatted(network.nameOf(node), lastFailure);
   }
 
   private void noteTimeout(InetSocketAddress address, boolean hasTimedOut) {
@@ -166,15 +193,17 @@ final class Dialer {
   }
 
   private String describeTimeouts(String where) {
-    return "connections to node %x at %s time out: check that its host is up, and that no firewall drops them"
-        .formatted(node, where);
+    return "connections to node %s at %s time out: check that its host is up, and that no firewall drops them"
+        .formatted(network.nameOf(node), where);
   }
 
-  /// Empty if there is a link, or no connection has timed out.
-  Optional<String> timeouts() {
-    return ready != null || silent.isEmpty()
-        ? Optional.empty()
-        : Optional.of(describeTimeouts(String.join(" and ", silent)));
+  /// Why there is no link; empty if there is one, or if few attempts have failed.
+  Optional<String> trouble() {
+    if (ready != null || (silent.isEmpty() && failures < Setbacks.NOTABLE_FAILURES)) {
+      return Optional.empty();
+    }
+    return Optional.of(
+        silent.isEmpty() ? describeFailures() : describeTimeouts(String.join(" and ", silent)));
   }
 
   private void dialNext() {
@@ -239,7 +268,7 @@ final class Dialer {
         LOG.info(
             "{}, the address of node {}, accepts connections but does not answer",
             context.channel().remoteAddress(),
-            Long.toHexString(node));
+            network.nameOf(node));
         context.close();
       }
     }
@@ -253,10 +282,15 @@ final class Dialer {
       answered = true;
       if (network.owner().onAnswer(node, (Bytes) message)) {
         ready = context.channel();
+        if (failures >= Setbacks.NOTABLE_FAILURES || !silent.isEmpty()) {
+          LOG.info("the link to node {} is open", network.nameOf(node));
+        }
+        failures = 0;
         silent.clear();
         delay = FIRST_DELAY_MILLIS;
         ping(context);
       } else {
+        failures = 0; // the node reports a refusal itself
         delay = LAST_DELAY_MILLIS;
         context.close();
       }
@@ -291,17 +325,22 @@ final class Dialer {
       if (context.channel().equals(ready)) {
         ready = null;
         counts.countBroken();
-        LOG.info("the link to node {} broke", Long.toHexString(node));
+        LOG.info("the link to node {} broke", network.nameOf(node));
         network.owner().onLinkBroken(node);
         dialAgain();
       } else {
+        if (!answered) {
+          onFailure(
+              "%s accepts them, but they end without an answer: see the logs of both nodes"
+                  .formatted(addresses.get(at)));
+        }
         dialNext();
       }
     }
 
     @Override
     public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
-      LOG.debug("the link to node {} failed", Long.toHexString(node), cause);
+      LOG.debug("the link to node {} failed", network.nameOf(node), cause);
       context.close();
     }
   }
@@ -317,7 +356,7 @@ final class Dialer {
   }
 
   long roundTrip() {
-    return roundTrip.nanos();
+    return isReady() ? roundTrip.nanos() : 0;
   }
 
   boolean isReady() {

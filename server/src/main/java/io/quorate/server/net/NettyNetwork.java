@@ -25,6 +25,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import java.util.function.LongFunction;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -65,6 +66,7 @@ public final class NettyNetwork implements Network {
   private final List<Channel> listening = new ArrayList<>();
 
   private Owner owner = IgnoredEvents.OWNER;
+  private LongFunction<String> names = Long::toHexString;
   private boolean isOpen;
 
   public NettyNetwork(Sockets sockets, Patience patience) {
@@ -203,6 +205,15 @@ public final class NettyNetwork implements Network {
     }
   }
 
+  /// Sets how the log and the status name other nodes. Asked on the loop.
+  public void nameBy(LongFunction<String> labels) {
+    names = labels;
+  }
+
+  String nameOf(long node) {
+    return names.apply(node);
+  }
+
   LinkGuard guard() {
     return sockets.guard();
   }
@@ -234,7 +245,7 @@ public final class NettyNetwork implements Network {
   void onClosed(long from, Accepted link, boolean wasUsed) {
     if (accepted.remove(from, link)) {
       if (wasUsed) {
-        LOG.info("the link from node {} broke", Long.toHexString(from));
+        LOG.info("the link from node {} broke", nameOf(from));
       }
       owner.onLinkBroken(from);
     }
@@ -275,10 +286,10 @@ public final class NettyNetwork implements Network {
     return dialer != null && dialer.isReady();
   }
 
-  /// For each node to which all connections time out, a sentence with its addresses.
-  public List<String> timeouts() {
+  /// For each node to which all connections fail, a sentence with the cause.
+  public List<String> troubles() {
     return new TreeMap<>(dialers)
-        .values().stream().flatMap(dialer -> dialer.timeouts().stream()).toList();
+        .values().stream().flatMap(dialer -> dialer.trouble().stream()).toList();
   }
 
   /// Closes all links and listeners. Called on the loop.

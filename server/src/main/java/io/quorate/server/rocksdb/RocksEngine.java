@@ -72,6 +72,9 @@ final class RocksEngine implements Engine {
   /// The number in the name of the last file or directory with one of these ends.
   private long lastTemporary;
 
+  /// The entries may still be intact after that, as with a damaged manifest.
+  private volatile boolean hasExportFailed;
+
   private final RocksDB database;
   private final StorageTimes times;
   private final FileFolder folder;
@@ -241,8 +244,12 @@ final class RocksEngine implements Engine {
 
   @Override
   public @Nullable Export export() {
+    if (hasExportFailed) {
+      return null;
+    }
     sync();
-    return RocksExport.of(database, path.resolve(++lastTemporary + EXPORT));
+    return RocksExport.of(
+        database, path.resolve(++lastTemporary + EXPORT), () -> hasExportFailed = true);
   }
 
   @Override

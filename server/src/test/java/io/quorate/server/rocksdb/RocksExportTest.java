@@ -2,6 +2,7 @@ package io.quorate.server.rocksdb;
 
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.base.Bytes;
 import io.quorate.store.storage.engine.Batch;
@@ -9,6 +10,7 @@ import io.quorate.store.storage.engine.Engine;
 import io.quorate.store.storage.engine.Engine.Family;
 import io.quorate.store.storage.engine.EngineException;
 import java.io.IOException;
+import java.io.RandomAccessFile;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
@@ -19,6 +21,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.rocksdb.RocksDB;
 
 /// Copies a database as its files.
@@ -95,7 +99,7 @@ class RocksExportTest {
 
   /// Only damage in a filter gets through, and changes no answer.
   @Test
-  void damagedTableStopsTheSender() throws Exception {
+  void damagedTableEndsTheExport() throws Exception {
     int stops = 0;
     int harmless = 0;
     source.sync();
@@ -112,11 +116,47 @@ class RocksExportTest {
           assertThat(e).hasMessageContaining(table.toString());
           assertThat(e.isDamage()).isTrue();
           stops++;
+          Files.write(table, intact);
+          reopen();
         }
       }
       Files.write(table, intact);
     }
     assertThat(stops).isGreaterThan(20 * harmless);
+  }
+
+  private void reopen() {
+    assertThat(source.export()).as("a further export").isNull();
+    source.close();
+    source = engines.open("1");
+  }
+
+  /// The manifest spans several blocks. Its first bytes are a checksum, a length and a type.
+  @ParameterizedTest
+  @ValueSource(ints = {0, 4, 5, 6, 40, 32_768, 32_772, 33_000})
+  void damagedManifestEndsTheExportBeforeItsFirstPart(int offset) throws Exception {
+    Path manifest;
+    try (var files = Files.list(root.resolve("1"))) {
+      manifest = files.filter(file -> file.toString().contains("MANIFEST")).findAny().orElseThrow();
+    }
+    for (int i = 0; Files.size(manifest) < 34_000; i++) {
+      var batch = new Batch();
+      batch.put(Family.META, Bytes.utf8(i + "x".repeat(5_000)), Bytes.EMPTY);
+      source.write(batch);
+      source.sync();
+    }
+    assertIsOld(copy(requireNonNull(source.export())));
+    try (var file = new RandomAccessFile(manifest.toFile(), "rw")) {
+      file.seek(offset);
+      int intact = file.read();
+      file.seek(offset);
+      file.write(~intact);
+    }
+
+    try (var export = requireNonNull(source.export())) {
+      assertThatThrownBy(() -> export.next(1)).hasMessageContaining(manifest + " is damaged");
+    }
+    assertThat(source.export()).isNull();
   }
 
   @Test

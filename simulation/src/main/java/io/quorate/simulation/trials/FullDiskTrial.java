@@ -169,6 +169,6 @@ public final class FullDiskTrial {
 
   private static boolean hasRoom(Site site) {
     var node = site.host.node();
-    return node != null && node.diskStates().space().roomBytes() > 0;
+    return node != null && node.diskStates().space().hasRoom();
   }
 }

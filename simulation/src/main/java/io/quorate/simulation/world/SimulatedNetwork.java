@@ -495,7 +495,9 @@ public final class SimulatedNetwork {
     @Override
     public long roundTripNanos(long node) {
       var link = linkTo(host, node);
-      return link == null ? 0 : Math.min(measuredAtMost, roundTrip(host.id(), link.to.id()));
+      return link == null || !link.up || isCut(host.id(), link.to.id())
+          ? 0
+          : Math.min(measuredAtMost, roundTrip(host.id(), link.to.id()));
     }
 
     @Override

@@ -98,10 +98,10 @@ class ProtocolScenesTest {
   void zabSynchronizesBeforeItLeads() {
     var run = Replay.of(Scene.ZAB, "zab");
     assertThat(run.at("Election.").flying()).contains("Notification");
-    assertThat(run.at("x=1 has the zxid (2, 8)").entries(N2, Node.DEFAULT_GROUP))
+    assertThat(run.at("x=1 has the zxid (2, 7)").entries(N2, Node.DEFAULT_GROUP))
         .map(Recording.LogEntry::term)
-        .containsExactly("(2, 8)");
-    assertThat(run.at("Election.").fields(N2, "Notification")).contains("Last zxid: (2, 8)");
+        .containsExactly("(2, 7)");
+    assertThat(run.at("Election.").fields(N2, "Notification")).contains("Last zxid: (2, 7)");
     assertThat(run.at("Only now").state(N3).vote()).isEqualTo("3");
     assertThat(run.at("Discovery.").flying()).contains("NEWEPOCH");
     var synchronization = run.at("Synchronization.");

@@ -175,6 +175,30 @@ class FullDiskIT {
     }
   }
 
+  /// The journal's files have room for the delete and the compaction, but the purge has none.
+  @Test
+  void runningNodeFreesADiskWithoutAFreeByte() throws Exception {
+    try (var cluster = Cluster.of(1, "no-byte")) {
+      useSmallDisk(cluster, 1);
+      try (var node = Node.at(cluster.startAll().endpoint(1))) {
+        for (int i = 0; i < 70; i++) {
+          putLargeValue(node);
+        }
+      }
+      cluster.command("defrag").success();
+      var disk = disks.getFirst().directory();
+      // The node frees old files of its journal when it sees the full disk.
+      for (int round = 0; round < 4; round++) {
+        Cluster.run(List.of("sh", "-c", "cat /dev/zero >>\"$0\"; sleep 1", disk + "/other"));
+      }
+
+      deleteAndCompact(cluster, 1);
+
+      cluster.awaitLog(1, "the journal has deleted its spare file");
+      awaitPut(cluster, 1);
+    }
+  }
+
   @Test
   void threeDisksFullOfLongKeysAreFreed() throws Exception {
     try (var cluster = Cluster.of(3, "three-full", SMALL_JOURNAL)) {

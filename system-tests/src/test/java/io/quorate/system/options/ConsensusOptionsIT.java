@@ -88,6 +88,8 @@ class ConsensusOptionsIT {
             Cluster.of(3, "leaderless", STEADY, "--protocol=paxos", "--leaderless-reads")
                 .startAll();
         var client = cluster.connect()) {
+      // A read waits for the entries that the paused leader has left undecided, as at a start.
+      cluster.awaitLog(cluster.awaitLeader(), "the cluster has feature level");
       followerReadsWhileTheLeaderIsPaused(cluster);
 
       client.groups().switchProtocol("default", ProtocolSwitch.to("paxos").leaderlessReads(false));

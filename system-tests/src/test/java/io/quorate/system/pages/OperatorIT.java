@@ -114,7 +114,7 @@ class OperatorIT {
     assertThat(browser.text("#rates .legend")).contains("all ");
 
     var ran = run("root", "status");
-    assertThat(ran.err()).containsOnlyOnce("all these nodes: auth is enabled");
+    assertThat(ran.err()).containsOnlyOnce("each node reports: auth is enabled");
     assertThat(run("ann", "status").err()).isEmpty();
     var status = ran.success();
     assertThat(status)

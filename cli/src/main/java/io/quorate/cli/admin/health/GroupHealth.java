@@ -87,9 +87,10 @@ public final class GroupHealth {
                   + " with quorate group set. The alarm ends by itself below three quarters of the"
                   + " quota";
           case "NOSPACE" ->
-              ("storage has reached its quota, and writes are refused. Raise the quota with quorate"
-                      + " group set, or delete keys and run quorate compact REVISION%s. Then run"
-                      + " quorate alarm disarm%s. The log of a machine needs a higher quota")
+              ("storage has reached its quota, and writes are refused until you run quorate alarm"
+                      + " disarm%s. If the group is still at its quota, first raise that with"
+                      + " quorate group set, or delete keys and run quorate compact REVISION%s. For"
+                      + " the log of a machine, only a higher quota helps")
                   .formatted(option, option);
           case "CORRUPT" ->
               ("%s, and writes are refused. Stop %s, and start it with an empty data directory."

@@ -372,7 +372,7 @@ public final class StatusCommand extends ClusterCommand {
       boolean isOfAll = endpoints.size() > 1 && endpoints.size() == view.rows.size();
       lines.add(
           "warning: %s: %s"
-              .formatted(isOfAll ? "all these nodes" : GroupHealth.names(endpoints), warning));
+              .formatted(isOfAll ? "each node reports" : GroupHealth.names(endpoints), warning));
     });
     view.warnings.forEach(warning -> lines.add("warning: " + warning));
     return lines;

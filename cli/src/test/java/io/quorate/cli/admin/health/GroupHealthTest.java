@@ -34,12 +34,14 @@ class GroupHealthTest {
     assertThat(alarms())
         .containsExactly(
             "alarm NOSPACE of n1 in group big: storage has reached its quota, and writes are"
-                + " refused. Raise the quota with quorate group set, or delete keys and run quorate"
-                + " compact REVISION --group big. Then run quorate alarm disarm --group big."
-                + " The log of a machine needs a higher quota",
-            "alarm NOSPACE of n1: storage has reached its quota, and writes are refused. Raise the"
-                + " quota with quorate group set, or delete keys and run quorate compact REVISION."
-                + " Then run quorate alarm disarm. The log of a machine needs a higher quota");
+                + " refused until you run quorate alarm disarm --group big. If the group is still"
+                + " at its quota, first raise that with quorate group set, or delete keys and run"
+                + " quorate compact REVISION --group big. For the log of a machine, only a higher"
+                + " quota helps",
+            "alarm NOSPACE of n1: storage has reached its quota, and writes are refused until you"
+                + " run quorate alarm disarm. If the group is still at its quota, first raise that"
+                + " with quorate group set, or delete keys and run quorate compact REVISION. For"
+                + " the log of a machine, only a higher quota helps");
   }
 
   @Test

@@ -64,7 +64,7 @@ final class PaxosLeader implements PaxosRole {
 
   PaxosLeader(MultiPaxos paxos, long now) {
     this.paxos = paxos;
-    this.transfer = new LeaderTransfer(paxos.self.timing());
+    this.transfer = new LeaderTransfer(paxos.self);
     this.ballot = paxos.promised();
     this.now = now;
     this.next = paxos.log.decided() + 1;
@@ -344,7 +344,7 @@ final class PaxosLeader implements PaxosRole {
   /// heard.
   void onImpaired(Effects out) {
     if (!transfer.isUnderWay()) {
-      var successor = TransferTarget.among(paxos.era, peers(), paxos.self.timing().electionNanos());
+      var successor = TransferTarget.among(paxos.era, peers(), paxos.self);
       if (successor == null) {
         paxos.stepDown(now, Reason.IMPAIRED.cause(), out);
       } else {

@@ -172,7 +172,12 @@ final class RaftElection {
 
   /// A member does not give way repeatedly: the other candidate may not reach a quorum.
   private boolean mayGiveWay(long now) {
-    return gaveWay == NEVER || now - gaveWay >= 2 * raft.self.timing().electionNanos();
+    return gaveWay == NEVER
+        || now - gaveWay >= 2 * raft.self.timing().electionNanos() + backlogNanos();
+  }
+
+  private long backlogNanos() {
+    return raft.self.links().backlogNanos(raft.era.voters());
   }
 
   void onPreVoteAnswer(long now, ReplicaId from, RaftMessage.PreVoteAnswer answer, Effects out) {
@@ -189,7 +194,7 @@ final class RaftElection {
   /// pre-vote to a candidate with precedence gives it a head start.
   private void standIfPreVoted(long now, RaftRole.PreCandidate asking, Effects out) {
     if (raft.quorum.elects(asking.granted()::contains)) {
-      long standsAt = gaveWay == NEVER ? now : gaveWay + headStart();
+      long standsAt = gaveWay == NEVER ? now : gaveWay + headStart() + backlogNanos();
       if (now >= standsAt) {
         stand(now, asking.suspected(), false, out);
       } else {

@@ -52,7 +52,7 @@ final class RaftLeader implements RaftRole {
 
   RaftLeader(Raft raft, long now) {
     this.raft = raft;
-    this.transfer = new LeaderTransfer(raft.self.timing());
+    this.transfer = new LeaderTransfer(raft.self);
     this.now = now;
     this.journaled = raft.log.lastIndex();
     this.firstIndex = journaled + 1;
@@ -363,7 +363,7 @@ final class RaftLeader implements RaftRole {
   /// heard.
   void onImpaired(Effects out) {
     if (!transfer.isUnderWay()) {
-      var successor = TransferTarget.among(raft.era, peers(), raft.self.timing().electionNanos());
+      var successor = TransferTarget.among(raft.era, peers(), raft.self);
       if (successor == null) {
         raft.stepDown(now, raft.term(), Reason.IMPAIRED.cause(), out);
       } else {

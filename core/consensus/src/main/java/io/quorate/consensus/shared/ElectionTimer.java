@@ -183,12 +183,13 @@ public final class ElectionTimer {
     return suspects.contains(peer);
   }
 
-  /// Whether the leader was heard within an election timeout and is not suspected.
+  /// Whether the leader was heard within an election timeout and its backlog, and is not suspected.
   public boolean hearsLeader(long now, @Nullable ReplicaId leader) {
     return leader != null
         && !suspects.contains(leader)
         && leaderHeard != NEVER
-        && now - leaderHeard < self.timing().electionNanos();
+        && now - leaderHeard
+            < self.timing().electionNanos() + self.links().backlogNanos(leader.node());
   }
 
   /// Why the timer expired for a member that had a leader.

@@ -1,24 +1,26 @@
 package io.quorate.consensus.shared;
 
 import io.quorate.consensus.ReplicaId;
-import io.quorate.consensus.Self.Timing;
+import io.quorate.consensus.Self;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// A leader's attempt to hand over to another voter. It lasts one election timeout at most.
+/// A leader's attempt to hand over to another voter. It lasts one election timeout at most, and
+/// longer while the entries, their acknowledgement and the order wait behind other data.
 public final class LeaderTransfer {
-  private final Timing timing;
+  private final Self self;
   private @Nullable ReplicaId target;
-  private long endsAt;
+  private @Nullable BacklogDeadline end;
   private boolean isTold;
   private long toldAt;
 
-  public LeaderTransfer(Timing timing) {
-    this.timing = timing;
+  public LeaderTransfer(Self self) {
+    this.self = self;
   }
 
   public void begin(ReplicaId to, long now) {
     target = to;
-    endsAt = now + timing.electionNanos();
+    end = new BacklogDeadline(self, now + self.timing().electionNanos(), 2, List.of(to));
     isTold = false;
   }
 
@@ -41,10 +43,11 @@ public final class LeaderTransfer {
     toldAt = now;
   }
 
-  /// A member has answered as a follower. If the target still does so a heartbeat after the order,
-  /// it has missed the order.
+  /// A member has answered as a follower. If the target still does so a heartbeat after the order
+  /// can have arrived, it has missed the order.
   public void onFollowing(ReplicaId member, long now) {
-    if (member.equals(target) && now - toldAt >= timing.heartbeatNanos()) {
+    if (member.equals(target)
+        && now - toldAt >= self.timing().heartbeatNanos() + self.links().underWayNanos(member)) {
       isTold = false;
     }
   }
@@ -53,14 +56,15 @@ public final class LeaderTransfer {
   ///
   /// @return whether this call has ended it
   public boolean expire(long now) {
-    boolean isOver = target != null && now >= endsAt;
+    boolean isOver = end != null && end.hasPassed(now);
     if (isOver) {
       target = null;
+      end = null;
     }
     return isOver;
   }
 
   public long nextDeadline() {
-    return target == null ? Long.MAX_VALUE : endsAt;
+    return end == null ? Long.MAX_VALUE : end.nextCheck();
   }
 }

@@ -2,6 +2,7 @@ package io.quorate.consensus.shared;
 
 import io.quorate.consensus.Era;
 import io.quorate.consensus.ReplicaId;
+import io.quorate.consensus.Self;
 import io.quorate.consensus.Status;
 import java.util.Comparator;
 import java.util.List;
@@ -15,10 +16,10 @@ public final class TransferTarget {
   /// Among equals, the one heard last wins. Null if there is none.
   ///
   /// @param peers the other members, as the leader sees them
-  /// @param election the election timeout in nanoseconds
-  public static @Nullable ReplicaId among(Era era, List<Status.Peer> peers, long election) {
+
+  public static @Nullable ReplicaId among(Era era, List<Status.Peer> peers, Self self) {
     return peers.stream()
-        .filter(peer -> era.voters().contains(peer.id()) && peer.silenceNanos() < election)
+        .filter(peer -> era.voters().contains(peer.id()) && peer.answers(self))
         .max(
             Comparator.comparingLong(Status.Peer::matched)
                 .thenComparing(Status.Peer::silenceNanos, Comparator.reverseOrder()))

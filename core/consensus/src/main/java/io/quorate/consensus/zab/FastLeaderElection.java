@@ -2,12 +2,15 @@ package io.quorate.consensus.zab;
 
 import io.quorate.consensus.Effects;
 import io.quorate.consensus.ReplicaId;
+import io.quorate.consensus.shared.BacklogDeadline;
 import io.quorate.consensus.zab.ZabMessage.Notification;
 import io.quorate.consensus.zab.ZabMessage.State;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Phase 0: fast leader election (Medeiros, section 4.2).
@@ -59,7 +62,7 @@ final class FastLeaderElection implements ZabRole {
   private @Nullable Notification lastSent;
 
   private long roundBegan;
-  private long roundEnds;
+  private BacklogDeadline roundEnds;
   private long tellAt;
   private long tellDelay;
   private long decideAt = NEVER;
@@ -67,6 +70,7 @@ final class FastLeaderElection implements ZabRole {
   FastLeaderElection(Zab zab, @Nullable ReplicaId preferred) {
     this.zab = zab;
     this.preferred = preferred;
+    this.roundEnds = zab.deadlineIn(0);
   }
 
   void begin() {
@@ -86,7 +90,7 @@ final class FastLeaderElection implements ZabRole {
     tellAt = zab.now();
     decideAt = NEVER;
     roundBegan = zab.now();
-    roundEnds = roundBegan + election + zab.self.random().nextLong(election / 2);
+    roundEnds = zab.deadlineIn(election + zab.self.random().nextLong(election / 2));
     reconsider();
   }
 
@@ -160,8 +164,20 @@ final class FastLeaderElection implements ZabRole {
     } else if (nobodyElseMayCome()) {
       decideAt = zab.now();
     } else if (decideAt == NEVER) {
-      decideAt = zab.now() + zab.self.timing().heartbeatNanos() / 5;
+      decideAt = zab.now() + zab.self.timing().heartbeatNanos() / 5 + waitForPreferred();
     }
+  }
+
+  /// The target of a transfer may be farther away than a quorum is. Its notification must still be
+  /// able to arrive, or the nearer members would elect one of themselves.
+  private long waitForPreferred() {
+    return Stream.concat(Stream.of(notification()), notifications.values().stream())
+        .map(Notification::preferred)
+        .filter(Objects::nonNull)
+        .filter(target -> !target.equals(zab.self.id()) && !notifications.containsKey(target))
+        .mapToLong(zab.self.links()::underWayNanos)
+        .max()
+        .orElse(0);
   }
 
   /// Returns the best candidate whose history is at least as recent as this member's.
@@ -218,7 +234,7 @@ final class FastLeaderElection implements ZabRole {
     if (zab.now() >= decideAt) {
       followers.keySet().removeIf(voter -> !votesForMe(voter));
       zab.lead(followers, out);
-    } else if (zab.isVoter() && zab.now() >= roundEnds) {
+    } else if (zab.isVoter() && roundEnds.hasPassed(zab.now())) {
       // The round elected no leader: members may have stopped, or connections may be broken.
       beginRound(zab.round() + 1);
     }
@@ -261,7 +277,7 @@ final class FastLeaderElection implements ZabRole {
   @Override
   public long nextDeadline() {
     long deadline = Math.min(decideAt, tellAt);
-    return zab.isVoter() ? Math.min(deadline, roundEnds) : deadline;
+    return zab.isVoter() ? Math.min(deadline, roundEnds.nextCheck()) : deadline;
   }
 
   @Override

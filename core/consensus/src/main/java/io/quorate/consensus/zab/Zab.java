@@ -20,6 +20,7 @@ import io.quorate.consensus.ReplicaId;
 import io.quorate.consensus.Self;
 import io.quorate.consensus.Standing;
 import io.quorate.consensus.Status;
+import io.quorate.consensus.shared.BacklogDeadline;
 import io.quorate.consensus.shared.ElectionReporter;
 import io.quorate.consensus.shared.JournaledTail;
 import io.quorate.consensus.shared.TermLog;
@@ -330,6 +331,11 @@ public final class Zab implements Consensus {
 
   long now() {
     return now;
+  }
+
+  /// The end of a round of the election, or of discovery. Each takes up to two round trips.
+  BacklogDeadline deadlineIn(long nanos) {
+    return new BacklogDeadline(self, now + nanos, 2, era.voters());
   }
 
   long round() {

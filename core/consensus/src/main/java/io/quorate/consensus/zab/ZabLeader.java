@@ -9,6 +9,7 @@ import io.quorate.consensus.Refusal;
 import io.quorate.consensus.ReplicaId;
 import io.quorate.consensus.Standing;
 import io.quorate.consensus.Status;
+import io.quorate.consensus.shared.BacklogDeadline;
 import io.quorate.consensus.shared.LeaderTransfer;
 import io.quorate.consensus.shared.QuorumContact;
 import io.quorate.consensus.shared.ReadIndexRounds;
@@ -49,7 +50,7 @@ final class ZabLeader implements ZabRole {
   /// The deadline of discovery. A quorum has one election timeout to follow, and then two to accept
   /// the epoch, because both sides write to disk. After an ACK-E that does not count, the whole
   /// phase has only one.
-  private long discoveryEnds;
+  private BacklogDeadline discoveryEnds;
 
   private final long began;
   private final QuorumContact contact;
@@ -57,10 +58,10 @@ final class ZabLeader implements ZabRole {
 
   ZabLeader(Zab zab) {
     this.zab = zab;
-    this.transfer = new LeaderTransfer(zab.self.timing());
+    this.transfer = new LeaderTransfer(zab.self);
     this.discovery = new Discovery(zab);
     this.began = zab.now();
-    this.discoveryEnds = began + zab.self.timing().electionNanos();
+    this.discoveryEnds = zab.deadlineIn(zab.self.timing().electionNanos());
     this.contact = new QuorumContact(zab.self, zab.quorum, began);
     for (var other : zab.others) {
       learners.put(other, new LearnerHandler(other, zab.now()));
@@ -125,7 +126,7 @@ final class ZabLeader implements ZabRole {
   private void discover(ReplicaId member, long acceptedEpoch, Effects out) {
     if (discovery.onCEpoch(member, acceptedEpoch, out)) {
       epoch = discovery.epoch();
-      discoveryEnds = zab.now() + 2 * zab.self.timing().electionNanos();
+      discoveryEnds = zab.deadlineIn(2 * zab.self.timing().electionNanos());
       for (var learner : learners.values()) {
         if (learner.state == LearnerHandler.State.DISCOVERING) {
           learner.say(new Said.NewEpoch(), epoch, zab.now(), out);
@@ -153,7 +154,7 @@ final class ZabLeader implements ZabRole {
     if (synchronization == null && discovery.onAckEpoch(from, answer)) {
       synchronization = new Synchronization(zab, epoch);
     } else if (!discovery.counts(answer)) {
-      discoveryEnds = Math.min(discoveryEnds, began + zab.self.timing().electionNanos());
+      discoveryEnds = discoveryEnds.atMost(began + zab.self.timing().electionNanos());
     }
   }
 
@@ -355,7 +356,7 @@ final class ZabLeader implements ZabRole {
 
   @Override
   public void tick(Effects out) {
-    boolean late = synchronization == null && zab.now() >= discoveryEnds;
+    boolean late = synchronization == null && discoveryEnds.hasPassed(zab.now());
     if (late || contact.isLost(zab.now(), patience(), id -> learner(id).lastHeard)) {
       zab.look(null, Reason.NO_QUORUM.cause(), out);
       return;
@@ -391,7 +392,7 @@ final class ZabLeader implements ZabRole {
   /// voter is heard or the epoch is not established.
   void onImpaired(Effects out) {
     if (!transfer.isUnderWay()) {
-      var successor = TransferTarget.among(zab.era, peers(), zab.self.timing().electionNanos());
+      var successor = TransferTarget.among(zab.era, peers(), zab.self);
       if (broadcast == null || successor == null) {
         zab.look(null, Reason.IMPAIRED.cause(), out);
       } else {
@@ -432,7 +433,9 @@ final class ZabLeader implements ZabRole {
   @Override
   public long nextDeadline() {
     long deadline =
-        Math.min(contact.nextDeadline(), synchronization == null ? discoveryEnds : Long.MAX_VALUE);
+        Math.min(
+            contact.nextDeadline(),
+            synchronization == null ? discoveryEnds.nextCheck() : Long.MAX_VALUE);
     for (var learner : learners.values()) {
       if (learner.isSpokenTo()) {
         deadline = Math.min(deadline, learner.pingAt(heartbeat()));

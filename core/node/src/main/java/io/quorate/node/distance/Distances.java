@@ -6,17 +6,21 @@ import io.quorate.consensus.ReplicaId;
 import io.quorate.node.messages.GroupMessage;
 import io.quorate.replica.ports.Proximity;
 import java.util.Map;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.LongPredicate;
 import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
 
 /// The round trips between all nodes. Everything that depends on distance asks this table.
 ///
-/// Each node measures its own row. It tells the others only while some node is far, so a cluster in
-/// one room sends no message for this. An unknown round trip counts as 0.
+/// Each node measures its own row. It tells the others only while some node is far or some link is
+/// missing, so a healthy cluster in one room sends no message for this. A link that is down or has
+/// not been measured counts as the longest one.
 public final class Distances implements Proximity {
   /// A longer round trip is far: saving it is worth additional messages.
   private static final long FAR_NANOS = 2_000_000;
@@ -33,6 +37,8 @@ public final class Distances implements Proximity {
   /// A row is sent this often, and is forgotten after four times as long.
   private static final long REPORT_NANOS = 2_000_000_000;
 
+  private static final long VALID_NANOS = 4 * REPORT_NANOS;
+
   private record Row(SortedMap<Long, Long> nanos, long heardAt) {}
 
   private final LongSupplier self;
@@ -41,6 +47,12 @@ public final class Distances implements Proximity {
   private final Consumer<GroupMessage> toOthers;
   private final Map<Long, Row> rows = new TreeMap<>();
   private SortedMap<Long, Long> own = new TreeMap<>();
+
+  /// The nodes in the row that was sent last.
+  private Set<Long> reported = new TreeSet<>();
+
+  /// When the own row last had all nodes, or was first measured.
+  private long completeAt = Long.MIN_VALUE;
 
   /// The longest round trip in the table.
   private long longest;
@@ -76,16 +88,29 @@ public final class Distances implements Proximity {
         : lastSentAt + Math.max(PIPELINED_NANOS / 2, roundTrip / MAX_PER_ROUND_TRIP);
   }
 
-  /// Takes this node's present round trips, by node.
+  /// Takes this node's present round trips, by node. A link that is down or unmeasured has 0.
   public void onMeasured(long now, SortedMap<Long, Long> measured) {
-    own = measured;
-    rows.values().removeIf(row -> now - row.heardAt > 4 * REPORT_NANOS);
+    own = withoutMissing(measured);
+    if (own.size() == measured.size() || completeAt == Long.MIN_VALUE) {
+      completeAt = now;
+    }
+    rows.values().removeIf(row -> now - row.heardAt > VALID_NANOS);
     longest = longestOf(own);
-    if (isFar(longest) && now >= reportAt) {
+    // Each link is missing for a moment at a start.
+    boolean isNotable = isFar(longest) || now - completeAt > REPORT_NANOS;
+    boolean isOutdated = now < reportAt + VALID_NANOS && !own.keySet().equals(reported);
+    if ((isNotable && now >= reportAt) || isOutdated) {
       reportAt = now + REPORT_NANOS;
+      reported = own.keySet();
       toOthers.accept(new GroupMessage.RoundTrips(own));
     }
     rows.values().forEach(row -> longest = Math.max(longest, longestOf(row.nanos)));
+  }
+
+  private static SortedMap<Long, Long> withoutMissing(SortedMap<Long, Long> row) {
+    var known = new TreeMap<>(row);
+    known.values().removeIf(nanos -> nanos == 0);
+    return known;
   }
 
   private static long longestOf(SortedMap<Long, Long> row) {
@@ -93,7 +118,7 @@ public final class Distances implements Proximity {
   }
 
   public void onRow(long now, long node, SortedMap<Long, Long> nanos) {
-    rows.put(node, new Row(nanos, now));
+    rows.put(node, new Row(withoutMissing(nanos), now));
   }
 
   /// Whether all nodes understand the messages that came with this table.
@@ -109,18 +134,43 @@ public final class Distances implements Proximity {
 
   /// The round trip from this node to another one.
   public long to(long node) {
-    return own.getOrDefault(node, 0L);
+    return node == self.getAsLong() ? 0 : own.getOrDefault(node, longest);
   }
 
   public long between(long one, long other) {
-    if (one == self.getAsLong() || other == self.getAsLong()) {
-      return to(one == self.getAsLong() ? other : one);
+    if (one == other) {
+      return 0;
+    } else if (!areLinked(one, other)) {
+      return longest;
+    } else if (other == self.getAsLong()) {
+      return to(one);
     }
-    var row = rows.get(one);
-    var reverse = rows.get(other);
-    return row != null && row.nanos.containsKey(other)
-        ? row.nanos.getOrDefault(other, 0L)
-        : reverse == null ? 0 : reverse.nanos.getOrDefault(one, 0L);
+    var row = rowOf(one);
+    var reverse = rowOf(other);
+    return row != null
+        ? row.getOrDefault(other, longest)
+        : reverse == null ? longest : reverse.getOrDefault(one, longest);
+  }
+
+  /// Null if the node has not sent its row lately.
+  private @Nullable Map<Long, Long> rowOf(long node) {
+    var row = rows.get(node);
+    return node == self.getAsLong() ? own : row == null ? null : row.nanos;
+  }
+
+  /// False if one of the two nodes has reported that it lacks its link to the other.
+  private boolean areLinked(long one, long other) {
+    var row = rowOf(one);
+    var reverse = rowOf(other);
+    return (row == null || row.containsKey(other)) && (reverse == null || reverse.containsKey(one));
+  }
+
+  /// How many of the voters that are up a node can reach, with itself.
+  public long reachOf(long node, Era era) {
+    return era.voters().stream()
+        .map(ReplicaId::node)
+        .filter(voter -> voter == node || (isReachable.test(voter) && areLinked(node, voter)))
+        .count();
   }
 
   /// The round trip from a node to the nearest deciding quorum. A voter that is down counts as the
@@ -157,7 +207,9 @@ public final class Distances implements Proximity {
     return hasFar()
         && era.voters().stream()
             .filter(voter -> isReachable.test(voter.node()))
-            .anyMatch(voter -> isMuchFarther(toQuorum(node, era), toQuorum(voter.node(), era)));
+            .anyMatch(voter ->
+                isMuchFarther(toQuorum(node, era), toQuorum(voter.node(), era))
+                    && reachOf(voter.node(), era) >= reachOf(node, era));
   }
 
   /// The time of a write that arrives at a member, without disks and processing.

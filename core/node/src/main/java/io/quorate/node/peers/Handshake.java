@@ -261,7 +261,7 @@ public final class Handshake {
           Cause.REMOVED, "node %x was removed from the cluster".formatted(hello.from()));
     } else if (hello.to() != self) {
       return new Refusal(
-          "expected node %x at this address, but it is node %x: check --initial-cluster"
+          "expected node %x at this address, but it is node %x: unless that member is being replaced, check --initial-cluster"
               .formatted(hello.to(), self));
     }
     // All nodes that this one knows may have left while it was down. So an unknown one is welcome,
@@ -269,7 +269,7 @@ public final class Handshake {
     boolean isUnknown = !peers.members().contains(hello.from()) && hello.situation() == null;
     return isUnknown || hello.from() == self
         ? new Refusal(
-            "node %x is not another member of cluster %x: check --initial-cluster on both"
+            "node %x is not another member of cluster %x: unless a member is being replaced, check --initial-cluster on both"
                 .formatted(hello.from(), peers.cluster()))
         : null;
   }

@@ -35,7 +35,8 @@ public interface Network {
   /// Sends a frame to a node. The frame is lost if there is no link, or if too much waits on it.
   void send(long node, Bytes frame);
 
-  /// The recent round trip to a node while the links are idle; 0 if unknown.
+  /// The recent round trip to a node while the links are idle; 0 if the link is down, or has not
+  /// been measured yet.
   long roundTripNanos(long node);
 
   /// Whether a frame of a node has begun to arrive, and is not complete yet.

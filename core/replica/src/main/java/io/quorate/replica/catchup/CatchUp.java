@@ -7,6 +7,8 @@ import io.quorate.replica.catchup.CatchUpState.Step;
 import io.quorate.replica.catchup.CatchUpState.Waiting;
 import io.quorate.replica.messages.ReplicaMessage;
 import io.quorate.replica.ports.ImageEvent;
+import io.quorate.replica.ports.Setbacks;
+import io.quorate.replica.ports.Setbacks.Work;
 import io.quorate.replica.ports.Worker;
 import java.util.ArrayList;
 import java.util.List;
@@ -34,11 +36,16 @@ public final class CatchUp implements ImageLimits.Receiver {
   /// shrunk. The replica looks for new room after each timeout.
   private static final int TIMEOUTS_FOR_ROOM = 5;
 
+  /// The longest pause after an image that has failed, in timeouts.
+  private static final int MAX_PAUSE_TIMEOUTS = 64;
+
   /// A group has shrunk if it is smaller than the replica's state by this fraction and this size.
   /// Equal states differ a little in their estimated size.
   private static final int SHRUNK_PART = 8;
 
   private static final long MIN_SHRUNK_BYTES = 64 << 10;
+
+  private static final String STOPPED = "the replica is deleted";
 
   private final CatchUpTarget replica;
   private final AnswerSize answerSize;
@@ -94,6 +101,9 @@ public final class CatchUp implements ImageLimits.Receiver {
 
   /// Whether the last request has asked for an image, although the replica has a state.
   private boolean avoidsEntries;
+
+  /// The images in a row that were damaged, or that their senders have given up.
+  private int failedImages;
 
   /// Whether the last event about an image was that it does not fit.
   private boolean lacksRoom;
@@ -252,6 +262,8 @@ public final class CatchUp implements ImageLimits.Receiver {
       awaitPiece(download);
     } else if (state == Waiting.FOR_ROOM) {
       lookForRoom(now);
+    } else if (state == Waiting.FOR_PAUSE) {
+      askElsewhere();
     } else if (replica.isReceivingFrom(source())
         || now - askedAt < replica.backlogNanos(source()) + timeoutNanos / FIRST_ATTEMPTS) {
       deadline = now + timeoutNanos / 4; // the request or its answer may wait behind other data
@@ -259,8 +271,37 @@ public final class CatchUp implements ImageLimits.Receiver {
       retries++;
       repeat();
     } else {
+      if (failedImages == 0) { // otherwise the earlier cause says more
+        onFailure(
+            "PEER sends neither the missing entries nor an image: see the status of that node");
+      }
       askElsewhere();
     }
+  }
+
+  private void onFailure(String cause) {
+    replica.setbacks().onFailure(Work.CATCH_UP, cause, source().node());
+  }
+
+  /// An image may have gigabytes, and the next one may fail in the same way. So the replica pauses
+  /// longer after each failure but the first, and then asks another member.
+  private void onImageFailed(String why) {
+    onFailure("the image from PEER was dropped: " + why);
+    dropInstallation(why);
+    limits.endReceiving(this);
+    hasAnswered = false;
+    if (failedImages++ == 0) {
+      askElsewhere();
+    } else {
+      long pause =
+          Setbacks.pauseAfter(failedImages - 1, timeoutNanos, MAX_PAUSE_TIMEOUTS * timeoutNanos);
+      await(Waiting.FOR_PAUSE, clock.getAsLong() + pause);
+    }
+  }
+
+  private void onProgress() {
+    failedImages = 0;
+    replica.setbacks().onEnd(Work.CATCH_UP);
   }
 
   private void lookForRoom(long now) {
@@ -274,7 +315,8 @@ public final class CatchUp implements ImageLimits.Receiver {
   }
 
   public void onUnreachable(ReplicaId member) {
-    if (!isIdle() && !isStoring() && source().equals(member)) {
+    if (!isIdle() && !isStoring() && state != Waiting.FOR_PAUSE && source().equals(member)) {
+      onFailure("PEER refuses connections");
       askElsewhere();
     }
   }
@@ -288,7 +330,7 @@ public final class CatchUp implements ImageLimits.Receiver {
   private void pullFrom(int member) {
     source = member;
     hasAnswered = false;
-    dropInstallation();
+    dropInstallation("its sender does not answer");
     limits.endReceiving(this);
     pull();
   }
@@ -309,6 +351,7 @@ public final class CatchUp implements ImageLimits.Receiver {
     boolean isHeld = !replica.isFollowing() && !replica.isEmpty() && !hasShrunk();
     if (isStopped || isHeld || replica.decided() >= Math.max(target, guessedTarget)) {
       endShortage();
+      onProgress();
       await(Waiting.IDLE, Long.MAX_VALUE);
       limits.endReceiving(this);
     } else if (!replica.isEmpty()) {
@@ -389,6 +432,7 @@ public final class CatchUp implements ImageLimits.Receiver {
     answerSize.onAnswer(clock.getAsLong(), answer.entries().stream().mapToLong(Entry::size).sum());
     limits.endReceiving(this);
     endShortage();
+    onProgress();
     replica.onFetched(entries);
     pull();
   }
@@ -405,6 +449,9 @@ public final class CatchUp implements ImageLimits.Receiver {
     if (hasRoom(offer, 0)) {
       var download = new Download(replica.begin(offer), offer, clock.getAsLong());
       report(new ImageEvent.Begun(from, offer.bytes(), need()));
+      if (failedImages == 0) {
+        onProgress();
+      }
       state = download;
       answerSize.onRequest(clock.getAsLong());
       hasAnswered = true;
@@ -437,7 +484,7 @@ public final class CatchUp implements ImageLimits.Receiver {
     boolean fits = limits.fits(this, replica.group(), present(), offer.bytes(), storedBytes, now);
     if (!fits) {
       boolean isAlone = !limits.isReceivingOthers();
-      pauseImages(ImageLimits.neededBytes(offer.bytes(), storedBytes));
+      pauseImages(ImageLimits.neededBytes(offer.bytes(), storedBytes), "it does not fit");
       if (isAlone) {
         report(limits.shortageOf(neededBytes, present()));
       }
@@ -445,9 +492,10 @@ public final class CatchUp implements ImageLimits.Receiver {
     return fits;
   }
 
-  private void pauseImages(long neededBytes) {
+  private void pauseImages(long neededBytes, String why) {
     this.neededBytes = neededBytes;
-    dropInstallation();
+    onProgress(); // the events of images report this wait
+    dropInstallation(why);
     limits.endReceiving(this);
     request++; // a repeated offer is ignored
     hasAnswered = false;
@@ -466,8 +514,7 @@ public final class CatchUp implements ImageLimits.Receiver {
         && state instanceof Download download
         && gone.image() == download.offer.image()
         && !isStoring()) {
-      dropInstallation();
-      pull();
+      onImageFailed("its sender has given it up");
     }
   }
 
@@ -525,18 +572,20 @@ public final class CatchUp implements ImageLimits.Receiver {
   /// @param nextAt the earliest time to ask for the next piece
   private void onStored(Download download, StoredPiece result, long nextAt) {
     if (isStopped) {
-      dropInstallation();
+      dropInstallation(STOPPED);
     } else if (result.state != null && replica.isOfSuccessor(result.state)) {
-      pauseImages(Long.MAX_VALUE); // the node replaces this replica when it learns about that era
+      // The node replaces this replica when it learns about that era.
+      pauseImages(Long.MAX_VALUE, "it is for a later replica on this node");
     } else if (result.state != null && result.state.applied().index() > replica.decided()) {
       state = Waiting.FOR_SWITCH;
+      onProgress();
       long nanos = clock.getAsLong() - download.begunAt;
       report(new ImageEvent.Installed(download.storedBytes, nanos));
       replica.onInstalled(download.installation, result.state);
-    } else if (result.isDamaged) {
-      askElsewhere();
+    } else if (result.damage != null) {
+      onImageFailed(result.damage);
     } else if (result.state != null) {
-      dropInstallation();
+      dropInstallation("this replica has got further in the meantime");
       pull();
     } else if (clock.getAsLong() < nextAt) {
       download.step = Step.PACE;
@@ -557,15 +606,15 @@ public final class CatchUp implements ImageLimits.Receiver {
     isStopped = true;
     limits.endReceiving(this);
     if (!isStoring()) {
-      dropInstallation();
+      dropInstallation(STOPPED);
       await(Waiting.IDLE, Long.MAX_VALUE);
     }
   }
 
-  private void dropInstallation() {
+  private void dropInstallation(String why) {
     if (state instanceof Download download) {
       download.installation.abandon();
-      report(new ImageEvent.Dropped());
+      report(new ImageEvent.Dropped(why));
       await(Waiting.IDLE, Long.MAX_VALUE);
     }
   }

@@ -1,6 +1,7 @@
 package io.quorate.replica.catchup;
 
 import static java.util.Objects.requireNonNull;
+import static java.util.Objects.requireNonNullElse;
 
 import io.quorate.base.Bytes;
 import io.quorate.consensus.Entry;
@@ -10,6 +11,8 @@ import io.quorate.replica.log.CatchUpReaders;
 import io.quorate.replica.log.EntryIndex;
 import io.quorate.replica.log.EntryReader;
 import io.quorate.replica.messages.ReplicaMessage;
+import io.quorate.replica.ports.CopyStep;
+import io.quorate.replica.ports.Setbacks;
 import io.quorate.replica.ports.StateMachine;
 import io.quorate.replica.ports.Worker;
 import java.util.List;
@@ -27,6 +30,10 @@ public final class CatchUpSource implements ImageLimits.Sender {
 
   /// The same, while another replica waits for an image. Twice this time after the last piece.
   private static final long CROWDED_TIMEOUT_NANOS = 1_000_000_000L;
+
+  /// After this many images with damage, no further one is offered. The second image avoids the
+  /// engine's own files, so it is intact if the damage is not in the data themselves.
+  private static final int MAX_DAMAGED_IMAGES = 2;
 
   private static final class OpenImage {
     final ReplicaId reader;
@@ -85,12 +92,14 @@ public final class CatchUpSource implements ImageLimits.Sender {
   private final LongSupplier clock;
   private final CatchUpReaders readers;
   private final ImageLimits limits;
+  private final Setbacks setbacks;
   private final Map<Long, OpenImage> images = new TreeMap<>();
 
   /// Replicas for which an image is being taken, with the number of their latest request.
   private final Map<ReplicaId, Long> pendingOffers = new TreeMap<>();
 
   private long nextImage;
+  private int damagedImages;
   private boolean isStopped;
 
   /// @param incarnation of the node, so that image numbers of an earlier life are not used again
@@ -102,7 +111,9 @@ public final class CatchUpSource implements ImageLimits.Sender {
       LongSupplier clock,
       CatchUpReaders readers,
       ImageLimits limits,
+      Setbacks setbacks,
       long incarnation) {
+    this.setbacks = setbacks;
     this.index = index;
     this.entries = entries;
     this.stateMachine = stateMachine;
@@ -139,7 +150,7 @@ public final class CatchUpSource implements ImageLimits.Sender {
             readers.onAnswer(from, AnswerSize.extraNanos(bytes, pull.maxBytes()));
             answers.send(from, new ReplicaMessage.Pulled(pull.request(), decided, read));
           });
-    } else {
+    } else if (damagedImages < MAX_DAMAGED_IMAGES) {
       offer(era, from, pull.request(), answers);
     }
   }
@@ -232,20 +243,25 @@ public final class CatchUpSource implements ImageLimits.Sender {
       OpenImage open,
       ReplicaMessage.Sender answers) {
     open.beginReading();
-    var next =
-        new Object() {
-          @Nullable Bytes piece;
-        };
+    var next = new CopyStep<@Nullable Bytes>(() -> open.image.next(pull.maxBytes()));
     worker.run(
-        () -> next.piece = open.image.next(pull.maxBytes()),
+        next,
         () -> {
           open.endReading();
+          var damage = next.damage();
+          if (damage != null) {
+            damagedImages++;
+            setbacks.onDamage(damage);
+            closeIf(open::equals);
+            answers.send(from, new ReplicaMessage.ImageGone(pull.image()));
+            return;
+          }
           open.number++;
-          open.isLast = next.piece == null;
+          open.isLast = next.part() == null;
           if (open.isLast) {
             open.close(); // only the last answer may be needed again
           }
-          open.piece = next.piece == null ? Bytes.EMPTY : next.piece;
+          open.piece = requireNonNullElse(next.part(), Bytes.EMPTY);
           open.extraNanos = AnswerSize.extraNanos(open.piece.length(), pull.maxBytes());
           readers.onPiece(from, open.piece.length());
           readers.onAnswer(from, open.extraNanos);
@@ -255,6 +271,12 @@ public final class CatchUpSource implements ImageLimits.Sender {
 
   private void answer(ReplicaId from, long id, OpenImage open, ReplicaMessage.Sender answers) {
     answers.send(from, new ReplicaMessage.Piece(id, open.number, open.isLast, open.piece));
+  }
+
+  /// An image of another replica has replaced the state, and any damage in it.
+  public void onStateReplaced() {
+    damagedImages = 0;
+    setbacks.onEnd(Setbacks.Work.COPY);
   }
 
   /// Closes images that were not asked for within their timeout.

@@ -15,6 +15,9 @@ sealed interface CatchUpState {
     FOR_TURN,
     /// For the time to try again after an image that did not fit, or that is of a successor.
     FOR_ROOM,
+    /// For the end of the pause after an image that has failed.
+    FOR_PAUSE,
+
     /// For the installed state to replace the one before.
     FOR_SWITCH
   }

@@ -4,6 +4,7 @@ import io.quorate.consensus.Entry;
 import io.quorate.consensus.ReplicaId;
 import io.quorate.replica.messages.ReplicaMessage;
 import io.quorate.replica.ports.ImageEvent;
+import io.quorate.replica.ports.Setbacks;
 import io.quorate.replica.ports.StateMachine;
 import java.util.List;
 
@@ -31,6 +32,8 @@ public interface CatchUpTarget extends ReplicaMessage.Sender {
   boolean isFollowing();
 
   void onImage(ImageEvent event);
+
+  Setbacks setbacks();
 
   /// Whether its image goes before the images of other groups.
   boolean isUrgent();

@@ -1,6 +1,7 @@
 package io.quorate.replica.catchup;
 
 import io.quorate.replica.ports.DiskRoom;
+import io.quorate.replica.ports.DiskSpace;
 import io.quorate.replica.ports.ImageEvent;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -18,9 +19,6 @@ public final class ImageLimits {
   /// Images that a node sends at a time, and images that it receives. An open image keeps old data
   /// in the storage.
   private static final int MAX_IMAGES = 2;
-
-  /// A copy in the reserve is counted with a quarter more, because the engine rewrites its files.
-  private static final int MARGIN_PART = 4;
 
   /// A replica that sends images.
   interface Sender {
@@ -46,7 +44,7 @@ public final class ImageLimits {
   private record Shortage(long neededBytes, long at) {}
 
   private final long bytesPerSecond;
-  private final DiskRoom space;
+  private final DiskSpace space;
 
   /// The bytes that the receivers still expect.
   private final Map<Receiver, Long> expected = new LinkedHashMap<>();
@@ -62,7 +60,7 @@ public final class ImageLimits {
   private long nextPieceAt = Long.MIN_VALUE;
 
   /// @param bytesPerSecond the limit for all images that the node receives
-  public ImageLimits(long bytesPerSecond, DiskRoom space) {
+  public ImageLimits(long bytesPerSecond, DiskSpace space) {
     this.space = space;
     this.bytesPerSecond = bytesPerSecond;
   }
@@ -144,7 +142,7 @@ public final class ImageLimits {
     }
     boolean mayUseReserve = bytes <= present.bytes || (space.isFull() && present.isFollowing);
     long left = mayUseReserve ? space.rewritableBytes() : space.freeBytes() - space.reserveBytes();
-    return Math.max(space.roomBytes(), left - left / (MARGIN_PART + 1));
+    return Math.max(space.roomBytes(), DiskRoom.withoutMargin(left));
   }
 
   /// Whether one more image would fit beside those that arrive.
@@ -163,7 +161,7 @@ public final class ImageLimits {
     long missing = present.bytes < 0 ? missingAlone : bytes - roomFor(bytes, present);
     return new ImageEvent.NoRoom(
         bytes,
-        Math.clamp(missing + missing / MARGIN_PART, 1, Math.max(1, missingAlone)),
+        Math.clamp(DiskRoom.withMargin(missing), 1, Math.max(1, missingAlone)),
         present.bytes >= 0 && missingAlone < present.bytes);
   }
 

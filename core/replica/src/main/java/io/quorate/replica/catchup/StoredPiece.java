@@ -9,7 +9,10 @@ import org.jspecify.annotations.Nullable;
 final class StoredPiece implements Runnable {
   private final StateMachine.Installation installation;
   private final ReplicaMessage.Piece piece;
-  boolean isDamaged;
+
+  /// What is wrong with the image; null if nothing is.
+  @Nullable String damage;
+
   StateMachine.@Nullable Durable state;
 
   StoredPiece(StateMachine.Installation installation, ReplicaMessage.Piece piece) {
@@ -27,7 +30,7 @@ final class StoredPiece implements Runnable {
         state = installation.finish();
       }
     } catch (MalformedException e) {
-      isDamaged = true;
+      damage = String.valueOf(e.getMessage());
     }
   }
 }

@@ -1,7 +1,33 @@
 package io.quorate.replica.ports;
 
-/// The free space on a node's disk, as it was last measured. Any thread may ask for the sizes.
+/// The free space on a node's disk, as it was last measured, and what one group may take of it. Any
+/// thread may ask for the sizes.
 public interface DiskRoom {
+  /// What the reserve is for. Each purpose has a *grant*, for all groups of the node together.
+  enum Purpose {
+    /// The history of small deletes between two compactions, while puts are refused.
+    DELETES(8),
+
+    /// The growth of `default` on a node that has stopped following its other groups.
+    DIRECTORY(8),
+
+    /// The copy of one file of values. No file is larger than this grant.
+    VALUE_COPY(4),
+
+    /// The engine's markers for removed entries, until it has rewritten their files. This grant
+    /// shrinks with the free space, because removals have to go on until the last byte.
+    MARKERS(4),
+
+    /// What copies leave for the journal and for the flushes of the engine.
+    FLUSHES(8);
+
+    private final int part;
+
+    Purpose(int part) {
+      this.part = part;
+    }
+  }
+
   /// For work that is not part of a running node.
   DiskRoom UNLIMITED =
       new DiskRoom() {
@@ -22,9 +48,36 @@ public interface DiskRoom {
   /// its copy before it deletes the original.
   long reserveBytes();
 
-  /// Whether only the reserve is left.
-  default boolean isFull() {
-    return freeBytes() < reserveBytes();
+  default long grantOf(Purpose purpose) {
+    return (purpose == Purpose.MARKERS ? freeBytes() : reserveBytes()) / purpose.part;
+  }
+
+  /// The part of a grant that is this group's, whatever the other groups take. Half of each grant
+  /// is divided in this way, so that no group can stop the others.
+  default long shareOf(Purpose purpose) {
+    return grantOf(purpose) / 2;
+  }
+
+  /// Records how much this group has taken for a purpose. Only the node's loop may call it.
+  ///
+  /// @return whether the group may take more
+  default boolean charge(Purpose purpose, long bytes) {
+    return bytes < grantOf(purpose);
+  }
+
+  /// The space that a copy needs: a quarter more than its size, because the engine rewrites its
+  /// files.
+  static long withMargin(long bytes) {
+    return bytes + bytes / 4;
+  }
+
+  /// The largest copy that fits into some space [with its margin][#withMargin].
+  static long withoutMargin(long bytes) {
+    return bytes - bytes / 5;
+  }
+
+  default boolean hasRoom() {
+    return roomBytes() > 0;
   }
 
   /// The space for work that can wait: further replicas, and the history of large deletes. It ends
@@ -38,9 +91,9 @@ public interface DiskRoom {
     return reserveBytes() + reserveBytes() / 2 - freeBytes();
   }
 
-  /// The space for a copy that frees more when it is complete. It leaves an eighth of the reserve.
+  /// The space for a copy that frees more when it is complete.
   default long rewritableBytes() {
-    return freeBytes() - reserveBytes() / 8;
+    return freeBytes() - grantOf(Purpose.FLUSHES);
   }
 
   /// Whether a quarter of the reserve is left. Below that, only work that frees space may begin.

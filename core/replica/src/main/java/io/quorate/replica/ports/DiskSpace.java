@@ -1,8 +1,12 @@
 package io.quorate.replica.ports;
 
 import io.quorate.journal.Disk;
+import java.util.EnumMap;
+import java.util.Map;
+import java.util.TreeMap;
 
-/// Measures the free space on a node's disk, and sets its reserve.
+/// Measures the free space on a node's disk, sets its reserve, and keeps the account of what the
+/// groups have taken from its grants.
 public final class DiskSpace implements DiskRoom {
   /// The reserve for rewrites is this fraction of the disk, up to a maximum.
   private static final int REWRITE_PART = 10;
@@ -26,6 +30,7 @@ public final class DiskSpace implements DiskRoom {
   private final Disk disk;
   private final Worker reader;
   private final long segmentBytes;
+  private final Map<Integer, Account> accounts = new TreeMap<>();
 
   private volatile Disk.Space space;
   private long fullUntil = Long.MIN_VALUE;
@@ -53,13 +58,54 @@ public final class DiskSpace implements DiskRoom {
             space = measured[0];
             long toReserve = space.free() - reserveBytes();
             fullUntil = toReserve < 0 ? now + FULL_NANOS : fullUntil;
-            isFull = now < fullUntil && roomBytes() == 0;
+            isFull = now < fullUntil && !hasRoom();
             measuresAt = now + Math.clamp(toReserve, MIN_INTERVAL_NANOS, MAX_INTERVAL_NANOS);
           });
     }
   }
 
-  @Override
+  /// The disk as one group sees it, until [#forget].
+  public DiskRoom forGroup(int number) {
+    return accounts.computeIfAbsent(number, _ -> new Account());
+  }
+
+  /// A group has left this node.
+  public void forget(int number) {
+    accounts.remove(number);
+  }
+
+  private final class Account implements DiskRoom {
+    private final Map<Purpose, Long> taken = new EnumMap<>(Purpose.class);
+
+    @Override
+    public long freeBytes() {
+      return DiskSpace.this.freeBytes();
+    }
+
+    @Override
+    public long reserveBytes() {
+      return DiskSpace.this.reserveBytes();
+    }
+
+    @Override
+    public long shareOf(Purpose purpose) {
+      return grantOf(purpose) / 2 / Math.max(1, accounts.size());
+    }
+
+    /// Beyond their shares, the groups take from the other half of the grant.
+    @Override
+    public boolean charge(Purpose purpose, long bytes) {
+      taken.put(purpose, bytes);
+      long share = shareOf(purpose);
+      return bytes < share
+          || accounts.values().stream()
+                  .mapToLong(each -> Math.max(0, each.taken.getOrDefault(purpose, 0L) - share))
+                  .sum()
+              < grantOf(purpose) / 2;
+    }
+  }
+
+  /// Whether only the reserve is left, or was a moment ago.
   public boolean isFull() {
     return isFull;
   }

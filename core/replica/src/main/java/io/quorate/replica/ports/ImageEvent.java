@@ -21,7 +21,7 @@ public sealed interface ImageEvent {
   record Installed(long bytes, long nanos) implements ImageEvent {}
 
   /// The image was dropped before its end. The replica asks again if it still lacks entries.
-  record Dropped() implements ImageEvent {}
+  record Dropped(String why) implements ImageEvent {}
 
   /// The replica no longer asks for the image that did not fit.
   record NotNeeded() implements ImageEvent {}

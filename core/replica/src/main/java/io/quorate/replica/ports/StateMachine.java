@@ -117,6 +117,8 @@ public interface StateMachine<R> extends AutoCloseable {
 
     /// The next piece of about `bytes`, or null after the last one. May take long, so never call it
     /// in the loop.
+    ///
+    /// @throws StateException if the state cannot be read
     @Nullable Bytes next(int bytes);
 
     @Override

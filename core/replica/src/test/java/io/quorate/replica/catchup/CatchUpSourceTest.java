@@ -15,6 +15,8 @@ import io.quorate.replica.log.CatchUpReaders;
 import io.quorate.replica.log.EntryIndex;
 import io.quorate.replica.log.EntryReader;
 import io.quorate.replica.messages.ReplicaMessage;
+import io.quorate.replica.ports.Setbacks;
+import io.quorate.replica.ports.StateException;
 import io.quorate.replica.ports.StateMachine;
 import io.quorate.replica.ports.Worker;
 import java.lang.reflect.Proxy;
@@ -32,7 +34,9 @@ class CatchUpSourceTest implements Journal.Owner {
 
   private final List<ReplicaId> offeredTo = new ArrayList<>();
   private final CatchUpSource source;
+  private final Setbacks setbacks = new Setbacks();
   private int openImages;
+  private boolean isDamaged;
 
   CatchUpSourceTest() throws DamageException {
     var disk = new HeapDisk();
@@ -40,7 +44,11 @@ class CatchUpSourceTest implements Journal.Owner {
     var id = Identity.create(disk, 1, 1, new Random(1), options).disk();
     var journal = Journal.open(disk, id, options, (_, _, _, _) -> {}, this);
     var index = new EntryIndex();
-    Worker worker = (_, _) -> {};
+    Worker worker =
+        (task, then) -> {
+          task.run();
+          then.run();
+        };
     source =
         new CatchUpSource(
             index,
@@ -50,6 +58,7 @@ class CatchUpSourceTest implements Journal.Owner {
             () -> 0,
             new CatchUpReaders(index, journal, () -> 0),
             Limits.ofRate(Long.MAX_VALUE),
+            setbacks,
             1);
   }
 
@@ -84,6 +93,9 @@ class CatchUpSourceTest implements Journal.Owner {
 
     @Override
     public @Nullable Bytes next(int bytes) {
+      if (isDamaged) {
+        throw new StateException("7.sst is damaged", null, true) {};
+      }
       return null;
     }
 
@@ -111,5 +123,39 @@ class CatchUpSourceTest implements Journal.Owner {
     assertThat(openImages).isOne();
     pull(SECOND, 1);
     assertThat(offeredTo).containsExactly(FIRST, FIRST, FIRST, SECOND);
+  }
+
+  @Test
+  void damagedStateIsReportedAndOfferedOnlyTwice() {
+    isDamaged = true;
+    var answers = new ArrayList<ReplicaMessage>();
+    for (int request = 1; request <= 3; request++) {
+      source.onPull(
+          ERA,
+          FIRST,
+          new ReplicaMessage.Pull(request, 1, 1 << 20),
+          10,
+          (_, answer) -> answers.add(answer));
+      if (answers.getLast() instanceof ReplicaMessage.Offer offer) {
+        source.onPullPiece(
+            FIRST,
+            new ReplicaMessage.PullPiece(offer.image(), 0, 100),
+            (_, answer) -> answers.add(answer));
+      }
+    }
+
+    assertThat(answers)
+        .extracting(answer -> answer.getClass().getSimpleName())
+        .containsExactly("Offer", "ImageGone", "Offer", "ImageGone");
+    assertThat(openImages).isZero();
+    assertThat(setbacks.describe(Long::toString))
+        .singleElement()
+        .asString()
+        .contains("7.sst is damaged");
+
+    source.onStateReplaced();
+    pull(SECOND, 1);
+    assertThat(offeredTo).containsExactly(SECOND);
+    assertThat(setbacks.describe(Long::toString)).isEmpty();
   }
 }

@@ -3,12 +3,14 @@ package io.quorate.replica.catchup;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.base.Bytes;
+import io.quorate.base.MalformedException;
 import io.quorate.consensus.Entry;
 import io.quorate.consensus.Payload;
 import io.quorate.consensus.Point;
 import io.quorate.consensus.ReplicaId;
 import io.quorate.replica.messages.ReplicaMessage;
 import io.quorate.replica.ports.ImageEvent;
+import io.quorate.replica.ports.Setbacks;
 import io.quorate.replica.ports.StateMachine;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -35,6 +37,8 @@ class CatchUpTest {
           () -> this.now,
           TIMEOUT);
 
+  private final Setbacks setbacks = new Setbacks();
+  private boolean isDamaged;
   private long now;
   private long decided;
   private boolean isEmpty;
@@ -88,6 +92,11 @@ class CatchUpTest {
     public void onImage(ImageEvent event) {}
 
     @Override
+    public Setbacks setbacks() {
+      return setbacks;
+    }
+
+    @Override
     public boolean isUrgent() {
       return false;
     }
@@ -123,7 +132,10 @@ class CatchUpTest {
 
   private final class Installation implements StateMachine.Installation {
     @Override
-    public void add(Bytes piece) {
+    public void add(Bytes piece) throws MalformedException {
+      if (isDamaged) {
+        throw new MalformedException("wrong checksum");
+      }
       done.add("adds");
     }
 
@@ -218,6 +230,48 @@ class CatchUpTest {
       waitInVain();
     }
     assertThat(now).as("the time of the next request").isEqualTo(5 * TIMEOUT);
+  }
+
+  @Test
+  void pauseGrowsWithEachDamagedImage() {
+    isDamaged = true;
+    catchUp.onBehind(FIRST, 9);
+    var pauses = new ArrayList<Long>();
+    for (int request = 1; request <= 9; request++) {
+      var source = request % 2 == 1 ? FIRST : SECOND;
+      catchUp.onOffer(source, new ReplicaMessage.Offer(request, 7, 1, new Point(9, 1), 0));
+      asked();
+      catchUp.onPiece(source, new ReplicaMessage.Piece(7, 0, true, Bytes.utf8("x")));
+      long failedAt = now;
+      while (asked.isEmpty()) {
+        waitInVain();
+      }
+      pauses.add((now - failedAt) / TIMEOUT);
+      assertThat(setbacks.describe(node -> "n" + node)).hasSize(request < 3 ? 0 : 1);
+    }
+
+    assertThat(pauses).containsExactly(0L, 1L, 2L, 4L, 8L, 16L, 32L, 64L, 64L);
+    assertThat(setbacks.describe(node -> "n" + node))
+        .containsExactly(
+            "catching up keeps failing: the image from n1 was dropped: wrong checksum");
+
+    isDamaged = false;
+    catchUp.onOffer(SECOND, new ReplicaMessage.Offer(10, 7, 1, new Point(9, 1), 0));
+    catchUp.onPiece(SECOND, new ReplicaMessage.Piece(7, 0, true, Bytes.utf8("x")));
+    assertThat(setbacks.describe(node -> "n" + node)).isEmpty();
+  }
+
+  @Test
+  void silentMembersAreReported() {
+    catchUp.onBehind(FIRST, 9);
+    for (int i = 0; i < 3; i++) {
+      waitInVain();
+    }
+
+    assertThat(setbacks.describe(node -> "n" + node))
+        .singleElement()
+        .asString()
+        .contains("n1 sends neither");
   }
 
   @Test

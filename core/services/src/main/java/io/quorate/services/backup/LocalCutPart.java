@@ -90,7 +90,7 @@ final class LocalCutPart implements CutPart {
     snapshot = null;
     sender =
         new SnapshotSender(
-            group.node(),
+            group,
             sent,
             to,
             (piece, isLast) -> {

@@ -221,6 +221,10 @@ final class LeaseService {
   // All leases
 
   private void leases(Rpc.Metadata metadata, Bytes bytes, Rpc.Reply reply) {
+    served.group().whenLeaderIsCurrent(() -> listIfReadable(metadata, reply));
+  }
+
+  private void listIfReadable(Rpc.Metadata metadata, Rpc.Reply reply) {
     if (metadata.caller().permit().rights().isRoot()) {
       list(reply);
       return;

@@ -2,8 +2,11 @@ package io.quorate.services.etcd;
 
 import com.google.protobuf.UnsafeByteOperations;
 import io.quorate.api.SnapshotResponse;
+import io.quorate.api.errors.Code;
 import io.quorate.api.errors.Failure;
 import io.quorate.node.Scheduler;
+import io.quorate.services.groups.ServedGroup;
+import io.quorate.services.rpc.RpcError;
 import io.quorate.services.rpc.StreamRpc;
 import io.quorate.store.state.snapshot.StoreSnapshot;
 
@@ -20,7 +23,7 @@ public final class SnapshotSender {
   private final StreamRpc.Responses responses;
   private final Sink sink;
   private final Scheduler node;
-  private final Runnable onStalled;
+  private final Runnable onFailed;
 
   private boolean waitsForClient;
   private long waitsSince;
@@ -29,19 +32,33 @@ public final class SnapshotSender {
 
   /// Begins to send. The snapshot is closed after its last piece.
   ///
-  /// @param onStalled runs before the stream fails
+  /// @param onFailed runs before the stream fails
   public SnapshotSender(
-      Scheduler node,
+      ServedGroup served,
       StoreSnapshot snapshot,
       StreamRpc.Responses responses,
       Sink sink,
-      Runnable onStalled) {
-    this.node = node;
-    this.onStalled = onStalled;
+      Runnable onFailed) {
+    this.node = served.node();
+    this.onFailed = onFailed;
     this.snapshot = snapshot;
     this.responses = responses;
     this.sink = sink;
+    snapshot.onDamage(damage -> {
+      served.group().replica().setbacks().onDamage(damage);
+      fail(
+          new RpcError(
+              Code.DATA_LOSS,
+              "quorate: the data of this node are damaged: see its status, and save from another"
+                  + " node"));
+    });
     snapshot.measure(this::readNext);
+  }
+
+  private void fail(RpcError why) {
+    close();
+    onFailed.run();
+    responses.fail(why);
   }
 
   private void readNext() {
@@ -60,9 +77,7 @@ public final class SnapshotSender {
     }
     long left = waitsSince + MAX_STALL_NANOS - node.now();
     if (left <= 0) {
-      close();
-      onStalled.run();
-      responses.fail(Failure.SNAPSHOT_STALLED);
+      fail(RpcError.of(Failure.SNAPSHOT_STALLED));
       return;
     }
     isTimerSet = true;

@@ -73,6 +73,17 @@ final class SnapshotService {
     public void onRequest(Bytes bytes) {
       if (!asked) {
         asked = true;
+        served.group().whenLeaderIsCurrent(this::take);
+      }
+    }
+
+    private void take() {
+      if (over) {
+        return;
+      } else if (served.group().isStopped()) {
+        close();
+        responses.fail(Failure.STOPPED);
+      } else {
         served.store().snapshot(served.node().members().cluster(), this::onTaken);
       }
     }
@@ -82,7 +93,7 @@ final class SnapshotService {
         of.close();
       } else {
         taken = served.node().now();
-        sender = new SnapshotSender(served.node(), of, responses, this::send, this::close);
+        sender = new SnapshotSender(served, of, responses, this::send, this::close);
       }
     }
 

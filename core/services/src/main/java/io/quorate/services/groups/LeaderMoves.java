@@ -38,14 +38,23 @@ public final class LeaderMoves {
     }
     var move = new Move(target, then);
     moves.add(move);
+    awaitEnd(move, node.now(), 2 * node.timing().electionNanos());
+    group.askForTransfer(target);
+  }
+
+  private void awaitEnd(Move move, long since, long pauseNanos) {
     node.after(
-        2 * node.timing().electionNanos(),
+        pauseNanos,
         () -> {
-          if (moves.remove(move)) {
-            then.accept(false);
+          long longest =
+              node.leaderChoice().handOverNanos(group.replica().voters())
+                  + node.timing().electionNanos();
+          if (node.now() - since < longest && moves.contains(move)) {
+            awaitEnd(move, since, node.timing().heartbeatNanos());
+          } else if (moves.remove(move)) {
+            move.then.accept(false);
           }
         });
-    group.askForTransfer(target);
   }
 
   /// A transfer ends when any node becomes the leader.

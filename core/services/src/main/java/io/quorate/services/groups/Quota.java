@@ -3,6 +3,7 @@ package io.quorate.services.groups;
 import io.quorate.api.errors.Failure;
 import io.quorate.node.requests.CallFailure;
 import io.quorate.node.requests.Callback;
+import io.quorate.replica.ports.DiskRoom;
 import io.quorate.services.rpc.Rpc;
 import io.quorate.store.cluster.directory.GroupEntry;
 import io.quorate.store.etcd.alarm.Alarm;
@@ -35,9 +36,6 @@ public final class Quota {
   private static final int SLACK_PART = 8;
   private static final long MIN_SLACK_BYTES = 4 << 20;
 
-  /// Between two compactions, the history of deletes may take this fraction of the reserve.
-  private static final int DELETES_PART = 8;
-
   /// Writes that may wait for those under way.
   private static final int MAX_WAITING = 10_000;
 
@@ -49,8 +47,8 @@ public final class Quota {
   /// A write that would reach the quota, unless a compaction has made room.
   private record Doubtful(long cost, long mostBytes, Runnable admit, Runnable refuse) {}
 
-  /// The store at the first delete since the group has lacked disk space, or since a compaction.
-  private record FirstDelete(long compacted, long countedBytes) {}
+  /// The store when the group began to lack disk space, or at its last compaction since then.
+  private record Baseline(long compacted, long countedBytes) {}
 
   private final ServedGroup served;
   private final int maxValueBytes;
@@ -59,7 +57,7 @@ public final class Quota {
   private boolean compactsEarly;
   private final List<Runnable> refused = new ArrayList<>();
   private boolean isRaisingAlarm;
-  private @Nullable FirstDelete deletesSince;
+  private @Nullable Baseline deletesSince;
   private boolean hasRefusedDelete;
 
   /// The most that the writes on credit may have stored, since the last verdict without a purge.
@@ -124,12 +122,6 @@ public final class Quota {
 
   /// Small deletes write their history at once. Enough of them would fill the reserve.
   private boolean takesDelete() {
-    var store = served.store();
-    if (!lacksDiskSpace()) {
-      deletesSince = null;
-    } else if (deletesSince == null || deletesSince.compacted != store.compacted()) {
-      deletesSince = new FirstDelete(store.compacted(), store.disk().space().countedBytes());
-    }
     boolean wasRefusing = hasRefusedDelete;
     hasRefusedDelete = refusesDeletes();
     if (hasRefusedDelete && !wasRefusing) {
@@ -138,15 +130,31 @@ public final class Quota {
     return !hasRefusedDelete;
   }
 
-  /// Whether the history of deletes has taken its share of the reserve, so that a compaction has to
+  /// Whether the history of deletes has taken its part of the reserve, so that a compaction has to
   /// come first.
   public boolean refusesDeletes() {
+    return !chargeDeletes();
+  }
+
+  /// Tells the disk's account how much the group has grown while it lacks disk space. That must
+  /// also happen for the deletes that other nodes have admitted.
+  ///
+  /// @return whether the group may take more
+  public boolean chargeDeletes() {
+    boolean isLacking = lacksDiskSpace();
+    if ((!isLacking && deletesSince == null) || served.group().isStopped()) {
+      return true;
+    }
     var store = served.store();
-    long allowedBytes = served.node().diskStates().space().reserveBytes() / DELETES_PART;
-    return deletesSince != null
-        && deletesSince.compacted == store.compacted()
-        && store.disk().space().countedBytes() - deletesSince.countedBytes > allowedBytes
-        && lacksDiskSpace();
+    long bytes = store.disk().space().countedBytes();
+    if (!isLacking) {
+      deletesSince = null;
+    } else if (deletesSince == null || deletesSince.compacted != store.compacted()) {
+      deletesSince = new Baseline(store.compacted(), bytes);
+    }
+    long grown = deletesSince == null ? 0 : bytes - deletesSince.countedBytes;
+    var disk = served.node().diskStates().space().forGroup(served.number());
+    return disk.charge(DiskRoom.Purpose.DELETES, grown) || grown <= 0;
   }
 
   public String describeRefusedDeletes() {

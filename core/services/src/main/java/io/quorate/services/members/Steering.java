@@ -7,6 +7,7 @@ import io.quorate.node.Group;
 import io.quorate.node.GroupTasks;
 import io.quorate.node.Node;
 import io.quorate.node.requests.Callback;
+import io.quorate.replica.ports.Setbacks.Work;
 import io.quorate.services.groups.ServedGroup;
 import io.quorate.store.ClusterView;
 import io.quorate.store.cluster.directory.GroupPlan;
@@ -109,6 +110,8 @@ final class Steering {
       var its = plan.groups().get(group.number());
       if (its != null && group.isLeader()) {
         isUnderWay |= steer(group, its, placements.apply(group.number()), unconfirmed);
+      } else {
+        group.replica().setbacks().onEnd(Work.CHANGE);
       }
     }
     confirm(unconfirmed);
@@ -122,7 +125,19 @@ final class Steering {
     var group = node.table().get(number);
     return group == null
         || group.leadership().term() != proposal.term
-        || node.now() - proposal.at > node.timing().electionNanos();
+        || hasTimedOut(group, proposal);
+  }
+
+  private boolean hasTimedOut(Group<Outcome> group, Proposal proposal) {
+    long backlog = node.links().backlogNanos(group.replica().voters());
+    if (node.now() - proposal.at <= node.timing().electionNanos() + backlog) {
+      return false;
+    }
+    group
+        .replica()
+        .setbacks()
+        .onFailure(Work.CHANGE, "the voters do not decide the change in time", 0);
+    return true;
   }
 
   private boolean isGone(long other) {
@@ -145,6 +160,7 @@ final class Steering {
     if (era.number() == plan.confirmed().number() && rejoining == null) {
       if (plan.target().isMetBy(era) && Placement.of(era).equals(wanted)) {
         moving.remove(group.number());
+        replica.setbacks().onEnd(Work.CHANGE);
         return false;
       } else if (!mayMove(group, plan, wanted)) {
         return true;
@@ -203,9 +219,18 @@ final class Steering {
       return false;
     } else if (isBlocked(group, plan, wanted)) {
       moving.remove(group.number());
+      // A node that was added has to be started first, which the list of changes shows.
+      var setbacks = group.replica().setbacks();
+      setbacks.onEnd(Work.CHANGE);
+      group.replica().voters().stream()
+          .filter(
+              voter -> !node.isReachable(voter.node()) && wanted.voters().contains(voter.node()))
+          .findFirst()
+          .ifPresent(down -> setbacks.onObstacle(Work.CHANGE, "PEER is down", down.node()));
       return false;
+    } else if (moving.putIfAbsent(group.number(), now) == null) {
+      group.replica().setbacks().onEnd(Work.CHANGE);
     }
-    moving.putIfAbsent(group.number(), now);
     return true;
   }
 

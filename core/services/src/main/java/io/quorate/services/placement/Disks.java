@@ -1,6 +1,7 @@
 package io.quorate.services.placement;
 
 import io.quorate.node.messages.NodeReport;
+import io.quorate.replica.ports.DiskRoom;
 import io.quorate.store.cluster.directory.ClusterPlan;
 import java.util.Collection;
 import java.util.Map;
@@ -11,9 +12,6 @@ import java.util.TreeMap;
 /// the disk lower that space. A node that reports no disk has room for everything, and a share of
 /// 0.
 final class Disks {
-  /// A copy needs this much more room than its size, because RocksDB rewrites its files.
-  private static final double COPY_FACTOR = 1.25;
-
   private final ClusterPlan plan;
   private final Map<Long, NodeReport.Space> spaces = new TreeMap<>();
   private final Map<Integer, Long> sizes = new TreeMap<>();
@@ -69,7 +67,7 @@ final class Disks {
     var space = spaces.get(node);
     return space == null
         || (!hasRefused(group, node)
-            && (space.room() > COPY_FACTOR * (sizeOf(group) + coming.getOrDefault(node, 0L))
+            && (space.room() > DiskRoom.withMargin(sizeOf(group) + coming.getOrDefault(node, 0L))
                 || (group == ClusterPlan.DEFAULT_GROUP && sizeOf(group) == 0)));
   }
 

@@ -44,7 +44,13 @@ public final class Reclaimer {
     var open = groups.get().stream().filter(each -> !each.group().isStopped()).toList();
     for (var each : open) {
       each.store().disk().retryWaitingWork();
+      each.quota().chargeDeletes();
       deletes.check(each);
+    }
+    // Not earlier, because the program that has filled the disk would take that space too.
+    if (node.diskStates().hangs()
+        || open.stream().anyMatch(each -> each.store().disk().isPurging())) {
+      node.giveUpSpareSegment();
     }
     if (measuring == 0) {
       measureSome(open);
@@ -72,7 +78,7 @@ public final class Reclaimer {
     if (group.group().replica().isInstalling()
         || (store.disk().isPurging() && store.disk().waitingDelete().isPresent())) {
       return 0;
-    } else if (node.diskStates().space().roomBytes() > 0) {
+    } else if (node.diskStates().space().hasRoom()) {
       return store.disk().space().deadBytes(store.disk().slackBytes());
     }
     long slack = store.disk().slackBytes() / CROWDED_PART;

@@ -145,7 +145,7 @@ public final class SpaceReport {
                     + " reported its version");
   }
 
-  private static String list(List<String> names) {
+  static String list(List<String> names) {
     var first = String.join(", ", names.subList(0, Math.min(names.size(), MAX_NAMES)));
     int more = names.size() - MAX_NAMES;
     return (names.size() == 1 ? "the group " : "the groups ")
@@ -203,8 +203,12 @@ public final class SpaceReport {
     }
   }
 
-  private String describe(int number, ImageEvent event) {
+  static String nameOf(int number, GroupRegistry groups) {
     var name = number == Node.DEFAULT_GROUP ? GroupEntry.DEFAULT : groups.nameOf(number);
+    return name.isEmpty() ? "number " + number : name;
+  }
+
+  private String describe(int number, ImageEvent event) {
     var text =
         switch (event) {
           case ImageEvent.Begun(var from, long bytes, var need) ->
@@ -216,14 +220,15 @@ public final class SpaceReport {
           case ImageEvent.Installed(long bytes, long nanos) ->
               "this node has installed an image of %s in %s ms"
                   .formatted(imageSize(bytes), nanos / 1_000_000);
-          case ImageEvent.Dropped _ ->
-              "this node has dropped an unfinished image, and asks again if it still needs one";
+          case ImageEvent.Dropped(var why) ->
+              "this node has dropped an unfinished image, and asks again if it still needs one: "
+                  + why;
           case ImageEvent.NotNeeded _ -> "this node no longer waits for room for an image";
           case ImageEvent.NoRoom(long bytes, long missingBytes, boolean fitsAlone) ->
               "the disk has no room for a copy of %s, so a replica cannot catch up or move here. %s"
                   .formatted(imageSize(bytes), remedy(number, missingBytes, fitsAlone));
         };
-    return GroupEntry.logLine(name.isEmpty() ? "number " + number : name, text);
+    return GroupEntry.logLine(nameOf(number, groups), text);
   }
 
   /// The size is rounded up.

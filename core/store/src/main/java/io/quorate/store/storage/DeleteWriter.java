@@ -119,7 +119,7 @@ public final class DeleteWriter extends BackgroundJob {
   public boolean admits(LongSupplier grantedLease, Runnable ready) {
     // An earlier version could not complete a delete whose keys were put again.
     // A lease with a reused id makes the delete search all keys, so it waits if the delete can end.
-    boolean hasRoom = space.disk.roomBytes() > 0;
+    boolean hasRoom = space.disk.hasRoom();
     isHoldingCommand =
         isBusy()
             && (!FeatureLevel.BACKGROUND_DELETES.isReachedAt(featureLevel.getAsLong())
@@ -210,7 +210,7 @@ public final class DeleteWriter extends BackgroundJob {
   /// Beside nodes of earlier versions, a command may have to wait for the slices. It holds back all
   /// later commands, so the slices may then use the reserve.
   private boolean hasRoom() {
-    return space.disk.roomBytes() > 0 || (isHoldingCommand && space.disk.hasReserveLeft());
+    return space.disk.hasRoom() || (isHoldingCommand && space.disk.hasReserveLeft());
   }
 
   private void writeSlice(boolean isCompacted) {

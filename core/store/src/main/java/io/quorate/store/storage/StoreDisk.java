@@ -60,6 +60,15 @@ public final class StoreDisk {
     return ofDeletes.disk().roomBytes();
   }
 
+  public boolean hasRoom() {
+    return ofDeletes.disk().hasRoom();
+  }
+
+  /// Whether the removal of compacted versions pauses, because its last round has freed nothing.
+  public boolean isPurgeWaiting() {
+    return !isDeleted && ofDeletes.pacer().isStarved();
+  }
+
   /// Disk space that the store takes, in bytes: an estimate.
   public long bytesOnDisk() {
     return isDeleted ? 0 : space.bytesOnDisk();

@@ -10,12 +10,15 @@ import io.quorate.api.errors.Failure;
 import io.quorate.consensus.raft.Raft;
 import io.quorate.node.Fitness;
 import io.quorate.node.Node;
+import io.quorate.replica.ports.DiskRoom;
 import io.quorate.simulation.scenarios.fixtures.ChangeScenario;
 import io.quorate.simulation.scenarios.fixtures.Scenario;
 import io.quorate.simulation.trials.FullDiskTrial;
 import io.quorate.simulation.world.SimulatedDisk;
 import io.quorate.simulation.world.Site;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -277,6 +280,43 @@ class QuorumWithRoomTest {
         scenario.calls.await(scenario.calls.get(second, "a", "k")).getHeader().getRevision();
     scenario.calls.await(scenario.calls.compact(second, "a", revision));
     scenario.calls.await(scenario.calls.deletePrefix(second, "a", deleted + "/"));
+  }
+
+  /// No node admits the deletes of all groups. If each group had a grant of its own, their history
+  /// would fill the disks (F2).
+  @Test
+  @Tag("slow")
+  void smallDeletesOfFiftyGroupsShareOneGrant() {
+    var sites = List.of(full, second, third);
+    var groups = IntStream.range(0, 50).mapToObj(i -> "g" + i).toList();
+    var padding = "x".repeat(900);
+    int keys = 30;
+    for (var group : groups) {
+      scenario.calls.await(scenario.calls.create(second, group, "raft"));
+      for (int i = 0; i < keys; i++) {
+        scenario.calls.await(scenario.calls.put(second, group, i + "/" + padding, ""));
+      }
+    }
+    scenario.world.run(5 * SECOND);
+    sites.forEach(site -> site.host.disk().crowd(IN_RESERVE));
+    scenario.world.run(3 * SECOND);
+
+    var deleted = new ArrayList<Integer>();
+    for (var group : groups) {
+      var at = sites.get(deleted.size() % sites.size());
+      int count = 0;
+      while (count < keys
+          && scenario.errorOf(scenario.calls.deletePrefix(at, group, count + "/")).isEmpty()) {
+        count++;
+      }
+      deleted.add(count);
+    }
+
+    assertThat(deleted).doesNotContain(0);
+    long grant = Scenario.nodeOf(full.host).diskStates().space().grantOf(DiskRoom.Purpose.DELETES);
+    // The last delete of each group may exceed the grant.
+    assertThat(deleted.stream().mapToLong(count -> (count - 1L) * padding.length()).sum())
+        .isBetween(grant / 2, grant);
   }
 
   @ParameterizedTest

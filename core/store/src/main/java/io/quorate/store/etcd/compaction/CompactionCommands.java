@@ -72,7 +72,7 @@ public final class CompactionCommands {
     }
     context.observers().tell(WriteObserver.class, by -> by.beforeCompaction(compact.revision()));
     // A hash keeps the discarded versions on the disk until it is done.
-    if (context.kind().hashesCompactions() && storage.disk().roomBytes() > 0) {
+    if (context.kind().hashesCompactions() && storage.disk().hasRoom()) {
       hashJobs.onCompaction(revisions, compact.revision());
     }
     storage.setRevisions(new Meta.Revisions(revisions.newest(), compact.revision()));

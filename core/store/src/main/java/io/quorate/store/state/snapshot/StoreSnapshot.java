@@ -1,13 +1,17 @@
 package io.quorate.store.state.snapshot;
 
 import static io.quorate.base.InvariantException.require;
+import static java.util.Objects.requireNonNull;
 
 import io.quorate.base.Bytes;
 import io.quorate.base.WireWriter;
+import io.quorate.replica.ports.CopyStep;
 import io.quorate.replica.ports.Worker;
 import io.quorate.store.cluster.directory.GroupDirectory;
+import io.quorate.store.storage.engine.EngineException;
 import java.security.MessageDigest;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// A snapshot of a store in the file format ([SnapshotFormat]), read in chunks. The state is read
@@ -36,9 +40,13 @@ public final class StoreSnapshot {
   private long sent;
   private @Nullable Bytes at;
   private boolean begun;
-  private boolean ended;
+
   private boolean reading;
   private boolean closed;
+  private Consumer<String> damaged =
+      damage -> {
+        throw EngineException.damage(damage);
+      };
 
   public StoreSnapshot(StoreImage image, SnapshotFormat.Head head, Worker reader) {
     this.image = image;
@@ -60,15 +68,10 @@ public final class StoreSnapshot {
   /// Measures the size of the file. Has to be called first. The callback is omitted if the snapshot
   /// is closed meanwhile.
   public void measure(Runnable then) {
-    reading = true;
-    reader.run(
+    onReader(
         this::measureSome,
-        () -> {
-          reading = false;
-          if (closed) {
-            image.close();
-          } else if (ended) {
-            ended = false;
+        isComplete -> {
+          if (isComplete) {
             then.run();
           } else {
             measure(then);
@@ -76,18 +79,43 @@ public final class StoreSnapshot {
         });
   }
 
-  private void measureSome() {
+  /// Sets who takes the damage that a read finds, in place of its callback. By default, damage
+  /// stops the node.
+  public void onDamage(Consumer<String> listener) {
+    damaged = listener;
+  }
+
+  private <T> void onReader(Supplier<T> read, Consumer<T> then) {
+    var step = new CopyStep<T>(read);
+    reading = true;
+    reader.run(
+        step,
+        () -> {
+          reading = false;
+          var damage = step.damage();
+          if (closed) {
+            image.close();
+          } else if (damage != null) {
+            damaged.accept(damage);
+          } else {
+            then.accept(requireNonNull(step.part()));
+          }
+        });
+  }
+
+  /// @return whether the size is complete
+  private boolean measureSome() {
     long end = size + MEASURED_TOGETHER;
-    while (!ended && size < end) {
+    while (size < end) {
       var piece = image.next(PIECE);
       if (piece == null) {
-        ended = true;
         size += SnapshotFormat.end(size).length();
         image.rewind();
-      } else {
-        size += 4 + piece.length();
+        return true;
       }
+      size += 4 + piece.length();
     }
+    return false;
   }
 
   /// Size of the file in bytes, without the trailer.
@@ -97,33 +125,7 @@ public final class StoreSnapshot {
 
   /// Reads the next chunk and passes it back on the loop. Must not be called after the trailer.
   public void next(Consumer<Chunk> then) {
-    var read =
-        new Runnable() {
-          private @Nullable Chunk part;
-
-          @Override
-          public void run() {
-            part = read();
-          }
-
-          Chunk part() {
-            if (part == null) {
-              throw new IllegalStateException("no chunk was read");
-            }
-            return part;
-          }
-        };
-    reading = true;
-    reader.run(
-        read,
-        () -> {
-          reading = false;
-          if (closed) {
-            image.close();
-          } else {
-            then.accept(read.part());
-          }
-        });
+    onReader(this::read, then);
   }
 
   private Chunk read() {

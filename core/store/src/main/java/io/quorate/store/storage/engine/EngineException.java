@@ -1,13 +1,13 @@
 package io.quorate.store.storage.engine;
 
+import io.quorate.replica.ports.StateException;
 import org.jspecify.annotations.Nullable;
 
 /// The storage failed, or contains data that the store cannot have written. The node has to stop,
-/// because it could otherwise answer from a wrong state.
-public final class EngineException extends RuntimeException {
+/// because it could otherwise answer from a wrong state. Only damage that a copy finds does not
+/// stop it, because nothing depends on those data yet.
+public final class EngineException extends StateException {
   private static final long serialVersionUID = 1;
-
-  private final boolean isDamage;
 
   public EngineException(String message) {
     this(message, null, false);
@@ -18,16 +18,10 @@ public final class EngineException extends RuntimeException {
   }
 
   public EngineException(String message, @Nullable Throwable cause, boolean isDamage) {
-    super(message, cause);
-    this.isDamage = isDamage;
+    super(message, cause, isDamage);
   }
 
   public static EngineException damage(String message) {
     return new EngineException(message, null, true);
-  }
-
-  /// Whether stored data are damaged. Otherwise the disk may only have refused an access.
-  public boolean isDamage() {
-    return isDamage;
   }
 }

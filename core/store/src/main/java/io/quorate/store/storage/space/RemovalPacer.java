@@ -2,6 +2,7 @@ package io.quorate.store.storage.space;
 
 import io.quorate.base.Bytes;
 import io.quorate.replica.ports.DiskRoom;
+import io.quorate.replica.ports.DiskRoom.Purpose;
 import io.quorate.replica.ports.Worker;
 import io.quorate.store.storage.engine.Batch;
 import io.quorate.store.storage.engine.Engine.Family;
@@ -15,13 +16,11 @@ import java.util.Map;
 ///
 /// An engine first writes a marker with the key of each removed entry, so the removal of long keys
 /// takes as much space as they do. On such a disk, the removal therefore goes in *rounds*. When its
-/// markers would take a quarter of the free space, it pauses, and the engine rewrites the keys that
-/// the round has touched. That frees both the markers and the entries.
+/// markers have used up their grant, it pauses, and the engine rewrites the keys that the round has
+/// touched. That frees both the markers and the entries.
 public final class RemovalPacer {
-  private static final int ROUND_PART = 4;
-
-  /// The keys of one step take at most this fraction of the free space.
-  private static final int STEP_PART = 32;
+  /// The keys of one step take at most this fraction of the group's share of the grant.
+  private static final int STEP_PART = 4;
 
   /// A round frees nothing while a long read keeps the old files. The removal then waits for the
   /// space, at first for the smaller number of ticks, and four times as long after each such round.
@@ -61,7 +60,7 @@ public final class RemovalPacer {
 
   /// The limit for the total length of the keys in the next step.
   public long stepBytes(long usual) {
-    return disk.roomBytes() > 0 ? usual : Math.clamp(disk.freeBytes() / STEP_PART, 1, usual);
+    return disk.hasRoom() ? usual : Math.clamp(disk.shareOf(Purpose.MARKERS) / STEP_PART, 1, usual);
   }
 
   /// Runs a step at once, unless the removal pauses.
@@ -75,7 +74,8 @@ public final class RemovalPacer {
 
   /// A step has written its batch.
   public void onWritten(Batch batch) {
-    if (disk.roomBytes() > 0) {
+    if (disk.hasRoom()) {
+      disk.charge(Purpose.MARKERS, 0);
       beginRound();
       return;
     }
@@ -83,7 +83,7 @@ public final class RemovalPacer {
       freeBeforeRound = disk.freeBytes();
     }
     batch.changes().stream().filter(change -> change.value() == null).forEach(this::add);
-    if (markerBytes >= disk.freeBytes() / ROUND_PART) {
+    if (!disk.charge(Purpose.MARKERS, markerBytes)) {
       ticksLeft = pauseTicks;
       List.copyOf(spans.values()).forEach(this::rewrite);
       beginRound();
@@ -121,8 +121,15 @@ public final class RemovalPacer {
     boolean hasFreed = disk.freeBytes() >= freeBeforeRound;
     if (ticksLeft > 0 && rewrites == 0 && (hasFreed || --ticksLeft == 0)) {
       pauseTicks = hasFreed ? MIN_PAUSE_TICKS : Math.min(4 * pauseTicks, MAX_PAUSE_TICKS);
+      disk.charge(Purpose.MARKERS, 0);
       endPause();
     }
+  }
+
+  /// Whether steps wait, and the disk has too little space for the rounds to free any.
+  public boolean isStarved() {
+    return !waiters.isEmpty()
+        && (pauseTicks > MIN_PAUSE_TICKS || disk.shareOf(Purpose.MARKERS) < STEP_PART);
   }
 
   /// Runs the steps that wait.

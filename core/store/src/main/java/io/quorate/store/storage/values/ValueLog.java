@@ -25,9 +25,6 @@ public final class ValueLog extends ValueView implements Engine {
   /// @param fileBytes a file ends after this length
   /// @param disk limits the copies that evacuations make
   public record Sizes(int valueBytes, int appendBytes, long fileBytes, DiskRoom disk) {
-    /// A file takes at most this fraction of a disk's reserve, so that its evacuation fits there.
-    private static final int RESERVE_PART = 4;
-
     public static final Sizes DEFAULT = new Sizes(1 << 10, 512 << 10, 64 << 20);
 
     public Sizes(int valueBytes, int appendBytes, long fileBytes) {
@@ -36,7 +33,7 @@ public final class ValueLog extends ValueView implements Engine {
 
     /// These sizes for the files on a disk.
     public Sizes on(DiskRoom other) {
-      long part = other.reserveBytes() / RESERVE_PART;
+      long part = other.grantOf(DiskRoom.Purpose.VALUE_COPY);
       return new Sizes(
           valueBytes, appendBytes, part == 0 ? fileBytes : Math.min(fileBytes, part), other);
     }

@@ -1,0 +1,24 @@
+package io.quorate.replica;
+
+/// How fast a group has decided entries lately. A far member always lacks the entries of one round
+/// trip, so this rate says how much it may lack and still have caught up.
+final class DecisionRate {
+  private static final long WINDOW_NANOS = 500_000_000;
+
+  private long beganAt = Long.MIN_VALUE;
+  private long beganWith;
+  private double perNano;
+
+  void onStep(long now, long decided) {
+    if (now >= beganAt + WINDOW_NANOS) {
+      perNano = beganAt == Long.MIN_VALUE ? 0 : (double) (decided - beganWith) / (now - beganAt);
+      beganAt = now;
+      beganWith = decided;
+    }
+  }
+
+  /// Half as much again as the group decides in this time, because the rate varies.
+  long entriesWithin(long nanos) {
+    return (long) (1.5 * perNano * nanos);
+  }
+}

@@ -1,0 +1,40 @@
+package io.quorate.replica.ports;
+
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/// Reads a part of an image or a snapshot on a worker. Damage ends only that copy. The node goes
+/// on, because its groups may need its vote. It still stops if a command or a read needs the
+/// damaged data.
+///
+/// @param <T> the part
+public final class CopyStep<T extends @Nullable Object> implements Runnable {
+  private final Supplier<T> read;
+  private @Nullable T part;
+  private @Nullable String damage;
+
+  public CopyStep(Supplier<T> read) {
+    this.read = read;
+  }
+
+  @Override
+  public void run() {
+    try {
+      part = read.get();
+    } catch (StateException e) {
+      if (!e.isDamage()) {
+        throw e;
+      }
+      damage = String.valueOf(e.getMessage());
+    }
+  }
+
+  public @Nullable T part() {
+    return part;
+  }
+
+  /// Null if the part could be read.
+  public @Nullable String damage() {
+    return damage;
+  }
+}

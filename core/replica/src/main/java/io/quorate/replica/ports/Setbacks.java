@@ -1,0 +1,88 @@
+package io.quorate.replica.ports;
+
+import java.util.ArrayList;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.LongFunction;
+
+/// The work of one replica that keeps failing or has to wait, with the last cause of each. The log
+/// and the node's status show it.
+public final class Setbacks {
+  /// One or two failures are usual, as when another node restarts.
+  public static final int NOTABLE_FAILURES = 3;
+
+  /// Stands for the name of a node in a cause.
+  public static final String PEER = "PEER";
+
+  /// What is repeated or wished for.
+  public enum Work {
+    CATCH_UP("catching up"),
+    COPY("copying the files of this node"),
+    HAND_OVER("handing leadership over"),
+    LEADER_ZONE("moving the leader to its zone"),
+    CHANGE("changing the members or the protocol");
+
+    private final String text;
+
+    Work(String text) {
+      this.text = text;
+    }
+  }
+
+  private record Setback(int failures, boolean waits, String cause, long peer) {}
+
+  private final Map<Work, Setback> present = new EnumMap<>(Work.class);
+
+  /// The pause after some failures in a row. It doubles with each, up to a limit.
+  public static long pauseAfter(int failures, long first, long longest) {
+    return Math.min(first << Math.clamp(failures - 1, 0, 16), longest);
+  }
+
+  /// An attempt has failed, and another one will follow.
+  ///
+  /// @param peer the node for which the cause says [#PEER]
+  /// @return the number of failures in a row
+  public int onFailure(Work work, String cause, long peer) {
+    var last = present.get(work);
+    int failures = last == null ? 1 : last.failures + 1;
+    present.put(work, new Setback(failures, false, cause, peer));
+    return failures;
+  }
+
+  /// No attempt can succeed for now. This shows at once.
+  public void onObstacle(Work work, String cause, long peer) {
+    present.put(work, new Setback(0, true, cause, peer));
+  }
+
+  /// A copy has found damage in the data of this replica.
+  public void onDamage(String damage) {
+    onObstacle(
+        Work.COPY,
+        damage
+            + ". The node keeps voting until it needs the damaged data. Do not restart it. Once"
+            + " the other members are up and vote, empty its data directory, start it again, and"
+            + " run quorate member replace",
+        0);
+  }
+
+  /// The work has succeeded, or is no longer needed.
+  public void onEnd(Work work) {
+    present.remove(work);
+  }
+
+  /// A sentence for each notable setback. It has no figures, so that equal setbacks of several
+  /// groups or nodes can share a line.
+  public List<String> describe(LongFunction<String> names) {
+    var lines = new ArrayList<String>();
+    present.forEach((work, last) -> {
+      if (last.waits || last.failures >= NOTABLE_FAILURES) {
+        var cause = last.peer == 0 ? last.cause : last.cause.replace(PEER, names.apply(last.peer));
+        lines.add(
+            "%s %s: %s"
+                .formatted(work.text, last.waits ? "is not possible" : "keeps failing", cause));
+      }
+    });
+    return lines;
+  }
+}
