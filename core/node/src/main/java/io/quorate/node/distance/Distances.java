@@ -189,10 +189,14 @@ public final class Distances implements Proximity {
 
   @Override
   public boolean shouldCountItself(long node, Era era) {
-    return hasFar()
-        && isFar(to(node))
-        && era.hasVoterOn(node)
-        && isFar(toQuorum(self.getAsLong(), era));
+    if (!hasFar() || !era.hasVoterOn(node)) {
+      return false;
+    }
+    long leader = self.getAsLong();
+    long toQuorum = toQuorum(leader, era);
+    // A node beside the leader gains too, if its routes to the other voters are much shorter.
+    return isFar(toQuorum)
+        && (isFar(to(node)) || isFar(to(node) + toQuorum - ofWrite(node, leader, era)));
   }
 
   @Override

@@ -36,6 +36,12 @@ class DistanceTest {
     DistanceTrial.checkPrompt(1, 5, protocol, Regions.ofMillis(100, 100, 100));
   }
 
+  /// The fourth node is 1 ms from the leader, and 9 ms nearer to a quorum than the leader is.
+  @Test
+  void nodeBesideTheLeaderUsesItsShorterRoutes() {
+    DistanceTrial.checkPrompt(1, 5, protocol, Regions.ofMillis(12, 11, 6, 1, 2, 2, 15, 6, 14, 12));
+  }
+
   @Test
   void narrowLinksCarryTheWritesOfAFollowerOnce() {
     checkUseful(
