@@ -156,7 +156,7 @@ class ConfigFileTest {
         "config-file: a | FILE, line 2: a configuration file cannot include another one",
         "? [a] : b | FILE, line 2: a key must be the name of a flag",
         "listen-peer-urls: unix://h:1 | --listen-peer-urls: \"unix://h:1\" is not"
-            + " supported yet: use http:// or https:// (FILE, line 2)",
+            + " supported between nodes: use http:// or https:// (FILE, line 2)",
         "peer-transport-security: {auto-tls: maybe} | --peer-auto-tls must be true or false, not"
             + " \"maybe\" (FILE, line 2)",
         "discovery-config: {token: a} | FILE, line 2: \"discovery-config.token\" requests a feature"
