@@ -2,18 +2,25 @@ package io.quorate.replica.catchup;
 
 import io.quorate.replica.messages.ReplicaMessage;
 
-/// Chooses how much a replica that catches up asks for at a time. Heartbeats wait behind an answer,
-/// so it must cross the link well within an election timeout.
-
+/// Chooses how much a replica that catches up asks for at a time. Heartbeats wait behind what is
+/// under way, so that must cross the link well within an election timeout.
+///
+/// From a far source, this window comes as several pieces. Each stored piece asks for another one,
+/// so the link is not idle while a request travels.
 final class AnswerSize {
   private static final int MIN_BYTES = 8 << 10;
   private static final int FIRST_BYTES = 64 << 10;
   private static final int GROWTH = 4;
 
-  private final long goalNanos;
+  /// One more piece may be under way for each such part of a round trip.
+  private static final long NANOS_PER_PIECE = 10_000_000;
 
-  private int bytes = FIRST_BYTES;
-  private long askedAt;
+  /// When an answer was asked for, and how many bytes had arrived by then.
+  record Request(long at, long receivedBytes) {}
+
+  private final long goalNanos;
+  private int window = FIRST_BYTES;
+  private long receivedBytes;
 
   /// The shortest time that any answer has taken. It stands for the distance, which smaller answers
   /// do not shorten.
@@ -24,31 +31,42 @@ final class AnswerSize {
   }
 
   /// A new request leaves now.
-  ///
-  /// @return the size to ask for
-  int onRequest(long now) {
-    askedAt = now;
-    return bytes;
+  Request onRequest(long now) {
+    return new Request(now, receivedBytes);
   }
 
-  int bytes() {
-    return bytes;
+  /// How many pieces to ask for. A narrow link gets one, although its answers are slow too.
+  ///
+  /// @param most the limit of the source
+  int pieces(int most) {
+    return Math.clamp(Math.min(1 + fastestNanos / NANOS_PER_PIECE, window / FIRST_BYTES), 1, most);
+  }
+
+  /// The size of each of that many pieces.
+  int pieceBytes(int pieces) {
+    return Math.min(window / pieces, ReplicaMessage.MAX_PIECE_BYTES);
   }
 
   /// The size for entries, which the replica holds in memory until it has applied them.
   int entryBytes() {
-    return Math.min(bytes, ReplicaMessage.MAX_ANSWER_BYTES);
+    return Math.min(window, ReplicaMessage.MAX_ANSWER_BYTES);
   }
 
-  void onAnswer(long now, long answerBytes) {
-    long tookNanos = Math.max(1, now - askedAt);
+  /// The rate of the link follows from all answers that have arrived since this one was asked for.
+  void onAnswer(Request asked, long now, long answerBytes) {
+    receivedBytes += answerBytes;
+    long tookNanos = Math.max(1, now - asked.at);
     fastestNanos = Math.min(fastestNanos, tookNanos);
     long allowedNanos = goalNanos + Math.min(fastestNanos, goalNanos);
-    long fitting = answerBytes * allowedNanos / tookNanos;
-    if (tookNanos > allowedNanos || fitting > bytes) {
-      bytes =
+    long arrived = receivedBytes - asked.receivedBytes;
+    long fitting = arrived * allowedNanos / tookNanos;
+    if (tookNanos > allowedNanos || fitting > window) {
+      long grown = Math.max(window, GROWTH * Math.min(window, arrived));
+      window =
           Math.clamp(
-              Math.min(fitting, (long) GROWTH * bytes), MIN_BYTES, ReplicaMessage.MAX_PIECE_BYTES);
+              Math.min(fitting, grown),
+              MIN_BYTES,
+              pieces(ReplicaMessage.MAX_PIECES) * ReplicaMessage.MAX_PIECE_BYTES);
     }
   }
 

@@ -16,7 +16,7 @@ import java.util.function.LongSupplier;
 
 /// Fetches decided entries that this replica lacks, from any replica that still has them. If none
 /// has, it fetches an image of the state. One request is under way at a time; an unanswered one is
-/// sent to another member. The next piece of an image is asked for while one is being stored.
+/// sent to another member. The next pieces of an image are asked for while one is being stored.
 ///
 /// A replica that has stopped following fetches nothing, unless its group has become smaller than
 /// its own state. It then prefers an image, because the entries that it lacks would first add to
@@ -84,6 +84,10 @@ public final class CatchUp implements ImageLimits.Receiver {
 
   private long request;
   private long askedAt;
+
+  /// The first attempt of the present request for entries.
+  private AnswerSize.Request pulled = new AnswerSize.Request(0, 0);
+
   private long deadline = Long.MAX_VALUE;
 
   private CatchUpState state = Waiting.IDLE;
@@ -342,7 +346,7 @@ public final class CatchUp implements ImageLimits.Receiver {
   private void pull() {
     request++;
     retries = 0;
-    answerSize.onRequest(clock.getAsLong());
+    pulled = answerSize.onRequest(clock.getAsLong());
     askEntries();
   }
 
@@ -429,7 +433,8 @@ public final class CatchUp implements ImageLimits.Receiver {
     }
     emptyAnswers = 0;
     hasAnswered = true;
-    answerSize.onAnswer(clock.getAsLong(), answer.entries().stream().mapToLong(Entry::size).sum());
+    answerSize.onAnswer(
+        pulled, clock.getAsLong(), answer.entries().stream().mapToLong(Entry::size).sum());
     limits.endReceiving(this);
     endShortage();
     onProgress();
@@ -453,7 +458,6 @@ public final class CatchUp implements ImageLimits.Receiver {
         onProgress();
       }
       state = download;
-      answerSize.onRequest(clock.getAsLong());
       hasAnswered = true;
       retries = 0;
       askPiece(download);
@@ -504,9 +508,18 @@ public final class CatchUp implements ImageLimits.Receiver {
   }
 
   private void askPiece(Download download) {
-    ask(
-        new ReplicaMessage.PullPiece(
-            download.offer.image(), download.nextPiece, answerSize.bytes()));
+    ask(nextPieces(download));
+  }
+
+  private ReplicaMessage.PullPiece nextPieces(Download download) {
+    int count = answerSize.pieces(download.offer.maxPieces());
+    for (long number = download.nextPiece; number < download.nextPiece + count; number++) {
+      if (!download.early.containsKey(number)) {
+        download.awaited.putIfAbsent(number, answerSize.onRequest(clock.getAsLong()));
+      }
+    }
+    return new ReplicaMessage.PullPiece(
+        download.offer.image(), download.nextPiece, answerSize.pieceBytes(count), count);
   }
 
   public void onImageGone(ReplicaId from, ReplicaMessage.ImageGone gone) {
@@ -521,23 +534,25 @@ public final class CatchUp implements ImageLimits.Receiver {
   public void onPiece(ReplicaId from, ReplicaMessage.Piece piece) {
     if (!(state instanceof Download download)
         || !isAsked(from)
-        || piece.image() != download.offer.image()
-        || piece.number() != download.nextPiece) {
+        || piece.image() != download.offer.image()) {
       return;
     }
-    answerSize.onAnswer(clock.getAsLong(), piece.content().length());
-    if (download.step == Step.PIECE) {
-      store(download, piece);
-    } else {
-      download.early = piece;
+    var asked = download.awaited.remove(piece.number());
+    if (asked != null) {
+      answerSize.onAnswer(asked, clock.getAsLong(), piece.content().length());
+      download.early.put(piece.number(), piece);
+      if (download.step == Step.PIECE && piece.number() == download.nextPiece) {
+        awaitPiece(download);
+      }
     }
   }
 
-  /// Stores the next piece if it has arrived early, and otherwise waits for it.
+  /// Stores the next piece if it has arrived, and otherwise waits for it.
   private void awaitPiece(Download download) {
     download.step = Step.PIECE;
-    if (download.early != null) {
-      store(download, download.early);
+    var piece = download.early.remove(download.nextPiece);
+    if (piece != null) {
+      store(download, piece);
     } else {
       deadline = clock.getAsLong() + timeoutNanos;
     }
@@ -548,7 +563,7 @@ public final class CatchUp implements ImageLimits.Receiver {
       return;
     }
     download.step = Step.STORAGE;
-    download.early = null;
+
     download.storedBytes += piece.content().length();
     download.nextPiece++;
     deadline = Long.MAX_VALUE;
@@ -556,9 +571,7 @@ public final class CatchUp implements ImageLimits.Receiver {
     long nextAt = limits.onPiece(clock.getAsLong(), piece.content().length());
     if (!piece.last()) {
       askedAt = clock.getAsLong();
-      int bytes = answerSize.onRequest(askedAt);
-      replica.send(
-          source(), new ReplicaMessage.PullPiece(piece.image(), download.nextPiece, bytes));
+      replica.send(source(), nextPieces(download));
     }
     var stored = new StoredPiece(download.installation, piece);
     storage.run(stored, () -> onStored(download, stored, nextAt));

@@ -15,6 +15,7 @@ import io.quorate.replica.ports.CopyStep;
 import io.quorate.replica.ports.Setbacks;
 import io.quorate.replica.ports.StateMachine;
 import io.quorate.replica.ports.Worker;
+import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -44,9 +45,23 @@ public final class CatchUpSource implements ImageLimits.Sender {
     /// See [AnswerSize#extraNanos].
     long extraNanos;
 
+    /// The piece that was read last.
     long number = -1;
+
+    /// Whether no piece follows that one.
     boolean isLast;
-    Bytes piece = Bytes.EMPTY;
+
+    /// The first piece of the latest request. The reader has all earlier ones.
+    long asked = -1;
+
+    /// The last piece that may be sent, and the size for new pieces.
+    long allowed = -1;
+
+    int maxBytes;
+
+    /// The pieces from [#asked] on that were sent, and may have to be sent again.
+    final ArrayDeque<ReplicaMessage.Piece> sent = new ArrayDeque<>();
+
     private boolean isReading;
     private boolean isClosed;
 
@@ -58,7 +73,10 @@ public final class CatchUpSource implements ImageLimits.Sender {
     }
 
     long expiresAt() {
-      return lastRequest + extraNanos + (isLast ? 2 * CROWDED_TIMEOUT_NANOS : IMAGE_TIMEOUT_NANOS);
+      boolean hasAllData = isLast && asked == number;
+      return lastRequest
+          + extraNanos
+          + (hasAllData ? 2 * CROWDED_TIMEOUT_NANOS : IMAGE_TIMEOUT_NANOS);
     }
 
     boolean isReading() {
@@ -210,7 +228,12 @@ public final class CatchUpSource implements ImageLimits.Sender {
       long id = nextImage++;
       var offer =
           new ReplicaMessage.Offer(
-              request, id, era, image.at().applied(), stateMachine.sizeBytes());
+              request,
+              id,
+              era,
+              image.at().applied(),
+              stateMachine.sizeBytes(),
+              ReplicaMessage.MAX_PIECES);
       images.put(id, new OpenImage(to, offer, image, clock.getAsLong()));
       readers.onImage(to, offer.at().index());
       answers.send(to, offer);
@@ -225,52 +248,62 @@ public final class CatchUpSource implements ImageLimits.Sender {
       return;
     }
     open.lastRequest = clock.getAsLong();
-    if (open.isReading()) {
-      return;
-    }
-    if (pull.number() == open.number) {
-      answer(from, pull.image(), open, answers);
-    } else if (pull.number() == open.number + 1 && !open.isLast) {
-      readPiece(from, pull, open, answers);
-    } else {
+    if (pull.number() > open.number + (open.isLast ? 0 : 1)) {
       answers.send(from, new ReplicaMessage.ImageGone(pull.image()));
+    } else if (pull.number() >= open.asked) { // otherwise a later request has overtaken this one
+      open.sent.removeIf(piece -> piece.number() < pull.number());
+      if (pull.number() == open.asked) {
+        open.sent.forEach(piece -> answers.send(from, piece));
+      }
+      open.asked = pull.number();
+      open.allowed = pull.number() + pull.count() - 1;
+      open.maxBytes = pull.maxBytes();
+      readIfAllowed(open, answers);
     }
   }
 
-  private void readPiece(
-      ReplicaId from,
-      ReplicaMessage.PullPiece pull,
-      OpenImage open,
-      ReplicaMessage.Sender answers) {
+  private void readIfAllowed(OpenImage open, ReplicaMessage.Sender answers) {
+    if (open.isReading() || open.isClosed || open.number >= open.allowed) {
+      return;
+    }
     open.beginReading();
-    var next = new CopyStep<@Nullable Bytes>(() -> open.image.next(pull.maxBytes()));
+    int maxBytes = open.maxBytes;
+    var next = new CopyStep<@Nullable Bytes>(() -> open.image.next(maxBytes));
     worker.run(
         next,
         () -> {
           open.endReading();
           var damage = next.damage();
-          if (damage != null) {
+          if (damage == null) {
+            send(open, next.part(), maxBytes, answers);
+            readIfAllowed(open, answers);
+          } else {
             damagedImages++;
             setbacks.onDamage(damage);
             closeIf(open::equals);
-            answers.send(from, new ReplicaMessage.ImageGone(pull.image()));
-            return;
+            answers.send(open.reader, new ReplicaMessage.ImageGone(open.offer.image()));
           }
-          open.number++;
-          open.isLast = next.part() == null;
-          if (open.isLast) {
-            open.close(); // only the last answer may be needed again
-          }
-          open.piece = requireNonNullElse(next.part(), Bytes.EMPTY);
-          open.extraNanos = AnswerSize.extraNanos(open.piece.length(), pull.maxBytes());
-          readers.onPiece(from, open.piece.length());
-          readers.onAnswer(from, open.extraNanos);
-          answer(from, pull.image(), open, answers);
         });
   }
 
-  private void answer(ReplicaId from, long id, OpenImage open, ReplicaMessage.Sender answers) {
-    answers.send(from, new ReplicaMessage.Piece(id, open.number, open.isLast, open.piece));
+  /// @param part null at the end of the image
+  private void send(
+      OpenImage open, @Nullable Bytes part, int maxBytes, ReplicaMessage.Sender answers) {
+    open.number++;
+    open.isLast = part == null;
+    if (open.isLast) {
+      open.close(); // only the pieces that were sent may be needed again
+    }
+    var content = requireNonNullElse(part, Bytes.EMPTY);
+    var piece = new ReplicaMessage.Piece(open.offer.image(), open.number, open.isLast, content);
+    open.sent.addLast(piece);
+    open.extraNanos =
+        open.sent.stream()
+            .mapToLong(each -> AnswerSize.extraNanos(each.content().length(), maxBytes))
+            .sum();
+    readers.onPiece(open.reader, content.length());
+    readers.onAnswer(open.reader, open.extraNanos);
+    answers.send(open.reader, piece);
   }
 
   /// An image of another replica has replaced the state, and any damage in it.

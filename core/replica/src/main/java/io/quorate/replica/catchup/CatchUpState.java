@@ -2,7 +2,8 @@ package io.quorate.replica.catchup;
 
 import io.quorate.replica.messages.ReplicaMessage;
 import io.quorate.replica.ports.StateMachine;
-import org.jspecify.annotations.Nullable;
+import java.util.Map;
+import java.util.TreeMap;
 
 /// What a replica that catches up waits for.
 sealed interface CatchUpState {
@@ -40,8 +41,11 @@ sealed interface CatchUpState {
     long nextPiece;
     long storedBytes;
 
-    /// The next piece, if it has arrived before its turn.
-    ReplicaMessage.@Nullable Piece early;
+    /// The pieces that have arrived before their turn, by number.
+    final Map<Long, ReplicaMessage.Piece> early = new TreeMap<>();
+
+    /// The pieces that were asked for and have not arrived, by number.
+    final Map<Long, AnswerSize.Request> awaited = new TreeMap<>();
 
     Download(StateMachine.Installation installation, ReplicaMessage.Offer offer, long begunAt) {
       this.begunAt = begunAt;

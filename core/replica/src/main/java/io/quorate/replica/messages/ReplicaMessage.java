@@ -32,15 +32,17 @@ public sealed interface ReplicaMessage {
   /// @param image the image's number, valid until the sender closes it
   /// @param era the number of the sender's era
   /// @param bytes about how much of a disk the state takes; 0 if the sender does not tell
-  record Offer(long request, long image, long era, Point at, long bytes)
+  /// @param maxPieces how many pieces a [PullPiece] may ask for; 1 from a version before 0.7.0
+  record Offer(long request, long image, long era, Point at, long bytes, int maxPieces)
       implements ReplicaMessage {}
 
-  /// Asks for a piece of an image.
+  /// Asks for pieces of an image. The sender sends those that it has not sent yet, or all of them
+  /// if the request repeats the last number.
   ///
-  /// @param number counts from 0; only the piece that was sent last and the one after it can be
-  ///   asked for
+  /// @param number of the first piece, counting from 0. The receiver has all earlier ones
   /// @param maxBytes the size that a new piece should have at most
-  record PullPiece(long image, long number, int maxBytes) implements ReplicaMessage {}
+  /// @param count how many pieces from the first on may be under way
+  record PullPiece(long image, long number, int maxBytes, int count) implements ReplicaMessage {}
 
   /// A piece of an image.
   ///
@@ -85,9 +87,18 @@ public sealed interface ReplicaMessage {
   /// The size of an answer to a [Pull] or [PullPiece] of a version that names none.
   int MAX_ANSWER_BYTES = 1 << 20;
 
-  /// The largest piece that a replica asks for. One is under way at a time, and between busy nodes
-  /// each round trip waits for several threads.
+  /// The largest piece that a replica asks for. In one room, one is under way at a time, and
+  /// between busy nodes each round trip waits for several threads.
   int MAX_PIECE_BYTES = 4 << 20;
+
+  /// The most pieces of an image that are under way at a time. The pieces of a node's two images
+  /// must stay below the backlog at which a link takes no forwarded calls.
+  int MAX_PIECES = 3;
+
+  /// Reads a field that versions before 0.7.0 neither send nor look for.
+  private static int pieces(WireReader in) throws MalformedException {
+    return in.remaining() == 0 ? 1 : Math.clamp(in.count(), 1, MAX_PIECES);
+  }
 
   /// Reads a field that versions before 0.5.0 neither send nor look for.
   private static int maxBytes(WireReader in, int most) throws MalformedException {
@@ -124,19 +135,21 @@ public sealed interface ReplicaMessage {
               out.varint(decided);
               Entry.LIST_CODEC.write(entries, out);
             }
-            case Offer(long request, long image, long era, Point at, long bytes) -> {
+            case Offer(long request, long image, long era, Point at, long bytes, int maxPieces) -> {
               out.u8(4);
               out.varint(request);
               out.varint(image);
               out.varint(era);
               Point.CODEC.write(at, out);
               out.varint(bytes);
+              out.varint(maxPieces);
             }
-            case PullPiece(long image, long number, int maxBytes) -> {
+            case PullPiece(long image, long number, int maxBytes, int count) -> {
               out.u8(5);
               out.varint(image);
               out.varint(number);
               out.varint(maxBytes);
+              out.varint(count);
             }
             case Piece(long image, long number, boolean last, Bytes content) -> {
               out.u8(6);
@@ -189,8 +202,10 @@ public sealed interface ReplicaMessage {
                     in.count(),
                     in.count(),
                     Point.CODEC.read(in),
-                    in.remaining() == 0 ? 0 : in.count());
-            case 5 -> new PullPiece(in.count(), in.count(), maxBytes(in, MAX_PIECE_BYTES));
+                    in.remaining() == 0 ? 0 : in.count(),
+                    pieces(in));
+            case 5 ->
+                new PullPiece(in.count(), in.count(), maxBytes(in, MAX_PIECE_BYTES), pieces(in));
             case 6 -> new Piece(in.count(), in.count(), in.bool(), in.bytes());
             case 7 -> new ImageGone(in.count());
             case 8 -> new Sleep(in.count(), in.count(), in.count());

@@ -139,7 +139,7 @@ class CatchUpSourceTest implements Journal.Owner {
       if (answers.getLast() instanceof ReplicaMessage.Offer offer) {
         source.onPullPiece(
             FIRST,
-            new ReplicaMessage.PullPiece(offer.image(), 0, 100),
+            new ReplicaMessage.PullPiece(offer.image(), 0, 100, 1),
             (_, answer) -> answers.add(answer));
       }
     }

@@ -67,7 +67,7 @@ class CatchUpTest {
           switch (message) {
             case ReplicaMessage.Pull(long request, long from, _) ->
                 "%d: entries from %d, request %d".formatted(to.node(), from, request);
-            case ReplicaMessage.PullPiece(long image, long number, _) ->
+            case ReplicaMessage.PullPiece(long image, long number, _, _) ->
                 "%d: piece %d of image %d".formatted(to.node(), number, image);
             default -> throw new AssertionError(message);
           });
@@ -168,7 +168,7 @@ class CatchUpTest {
 
   private void offered() {
     catchUp.onBehind(FIRST, 9);
-    catchUp.onOffer(FIRST, new ReplicaMessage.Offer(1, 7, 1, new Point(9, 1), 0));
+    catchUp.onOffer(FIRST, new ReplicaMessage.Offer(1, 7, 1, new Point(9, 1), 0, 1));
     asked();
   }
 
@@ -239,7 +239,7 @@ class CatchUpTest {
     var pauses = new ArrayList<Long>();
     for (int request = 1; request <= 9; request++) {
       var source = request % 2 == 1 ? FIRST : SECOND;
-      catchUp.onOffer(source, new ReplicaMessage.Offer(request, 7, 1, new Point(9, 1), 0));
+      catchUp.onOffer(source, new ReplicaMessage.Offer(request, 7, 1, new Point(9, 1), 0, 1));
       asked();
       catchUp.onPiece(source, new ReplicaMessage.Piece(7, 0, true, Bytes.utf8("x")));
       long failedAt = now;
@@ -256,7 +256,7 @@ class CatchUpTest {
             "catching up keeps failing: the image from n1 was dropped: wrong checksum");
 
     isDamaged = false;
-    catchUp.onOffer(SECOND, new ReplicaMessage.Offer(10, 7, 1, new Point(9, 1), 0));
+    catchUp.onOffer(SECOND, new ReplicaMessage.Offer(10, 7, 1, new Point(9, 1), 0, 1));
     catchUp.onPiece(SECOND, new ReplicaMessage.Piece(7, 0, true, Bytes.utf8("x")));
     assertThat(setbacks.describe(node -> "n" + node)).isEmpty();
   }
@@ -312,8 +312,8 @@ class CatchUpTest {
   void answersOfAFormerSourceAreIgnored() {
     offered();
     catchUp.onUnreachable(FIRST);
-    catchUp.onOffer(FIRST, new ReplicaMessage.Offer(2, 7, 1, new Point(5, 1), 0));
-    catchUp.onOffer(SECOND, new ReplicaMessage.Offer(2, 7, 1, new Point(9, 1), 0));
+    catchUp.onOffer(FIRST, new ReplicaMessage.Offer(2, 7, 1, new Point(5, 1), 0, 1));
+    catchUp.onOffer(SECOND, new ReplicaMessage.Offer(2, 7, 1, new Point(9, 1), 0, 1));
     assertThat(done).containsExactly("begins", "abandons", "begins");
 
     // Both members have numbered their images alike.

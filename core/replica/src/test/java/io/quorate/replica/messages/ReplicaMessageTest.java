@@ -25,11 +25,11 @@ class ReplicaMessageTest {
               9,
               List.of(new Entry(8, 2, new Payload.NoOp()), new Entry(9, 3, new Payload.NoOp()))),
           new ReplicaMessage.Pulled(1, 9, List.of()),
-          new ReplicaMessage.Offer(1, 300, 1, new Point(9, 3), 5_000),
+          new ReplicaMessage.Offer(1, 300, 1, new Point(9, 3), 5_000, 1),
           new ReplicaMessage.InEra(3, 900),
           new ReplicaMessage.Mark(3, 7, new ReplicaId(2, 1), 900),
           new ReplicaMessage.Held(3, 7, 901),
-          new ReplicaMessage.PullPiece(300, 0, 1 << 20),
+          new ReplicaMessage.PullPiece(300, 0, 1 << 20, 3),
           new ReplicaMessage.Piece(300, 1, true, Bytes.utf8("a piece")),
           new ReplicaMessage.ImageGone(300),
           new ReplicaMessage.Sleep(1, 7, 300));

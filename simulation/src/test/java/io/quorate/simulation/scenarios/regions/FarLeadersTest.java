@@ -50,13 +50,27 @@ class FarLeadersTest {
   }
 
   private void begin(long... roundTrips) {
+    found();
+    Regions.ofMillis(roundTrips).spread(world);
+    world.run(6 * SECOND);
+  }
+
+  /// The first two sites are a quorum in one room, so the third does not slow them.
+  private void beginWithThirdSiteAway(long roundTripMillis) {
+    found();
+    long far = scenario.site(3).host.id();
+    world
+        .network()
+        .apart((one, other) -> one == far || other == far ? roundTripMillis * MILLISECOND / 2 : 0);
+    world.run(6 * SECOND);
+  }
+
+  private void found() {
     scenario.cluster.useZones(3_600 * SECOND);
     scenario.cluster.found(
         new TreeMap<>(Map.of("default", protocol.name(), "other", protocol.name())));
     scenario.lead(scenario.site(1), Node.DEFAULT_GROUP);
     scenario.lead(scenario.site(2), OTHER);
-    Regions.ofMillis(roundTrips).spread(world);
-    world.run(6 * SECOND);
   }
 
   private void keepWriting(Site at, int bytes) {
@@ -118,9 +132,10 @@ class FarLeadersTest {
     scenario.until("the third node leads", () -> leads(3, Node.DEFAULT_GROUP));
   }
 
+  /// The far voter always lacks the 400 entries of one round trip.
   @Test
   void busyGroupMovesToItsFarLeaderZone() {
-    begin(1, 400, 400);
+    beginWithThirdSiteAway(400);
     world
         .timeline()
         .repeat(
@@ -128,8 +143,7 @@ class FarLeadersTest {
             Long.MAX_VALUE,
             () -> MILLISECOND,
             () -> scenario.calls.put(scenario.site(2), "other", "k", "v"));
-    world.run(SECOND);
-
+    world.run(2 * SECOND);
     wishLeaderZone(3);
 
     assertThat(world.runUntil(() -> leads(3, OTHER), 100 * MILLISECOND, 5 * SECOND)).isTrue();
@@ -239,5 +253,27 @@ class FarLeadersTest {
         _ -> {});
     world.run(SECOND);
     assertThat(saved).contains("acknowledged");
+  }
+
+  /// One piece for each round trip would take 3.2 s for the pieces alone.
+  @Test
+  void imageFillsALongLink() {
+    beginWithThirdSiteAway(200);
+    var far = scenario.site(3);
+    far.host.switchOff();
+    for (int i = 0; i < 128; i++) {
+      scenario.calls.await(
+          scenario.calls.put(scenario.site(2), "other", "k" + i, "x".repeat(1 << 19)));
+    }
+    world.run(20 * SECOND);
+    far.host.switchOn();
+    scenario.until(
+        "the copy begins",
+        () ->
+            scenario.find(far, OTHER) != null
+                && scenario.group(far, OTHER).replica().isInstalling());
+    long start = world.timeline().now();
+    scenario.until("the copy ends", () -> !scenario.group(far, OTHER).replica().isInstalling());
+    assertThat(world.timeline().now() - start).isLessThan(3 * SECOND);
   }
 }
