@@ -2,12 +2,18 @@ package io.quorate.client;
 
 import com.google.protobuf.ByteString;
 import io.grpc.MethodDescriptor;
+import io.quorate.api.errors.Failure;
 import io.quorate.api.quorate.ContinueRestoreRequest;
 import io.quorate.api.quorate.EndRestoreRequest;
 import io.quorate.api.quorate.GroupsGrpc;
 import io.quorate.api.quorate.RestoreResponse;
 import io.quorate.client.core.Call;
+import io.quorate.client.core.Promise;
+import io.quorate.client.core.Task;
 import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.function.Function;
 
 /// A restore of a group that has begun. `quorate group restore` uses it, and writes the parts of
 /// the snapshot. No other call reaches the group before [#finish].
@@ -15,8 +21,18 @@ import java.nio.ByteBuffer;
 /// Each call may go to another node, so a restore survives the loss of one. The cluster cancels a
 /// restore that has got no part for 30 seconds.
 public final class GroupRestore {
+  /// 4 MiB of the usual parts, which fill a fast link between continents.
+  private static final int MAX_UNDER_WAY = 16;
+
+  /// Fewer parts are sent at a time if one takes longer, so that none times out on a narrow link.
+  private static final Duration SLOW = Duration.ofSeconds(1);
+
+  private record Sent(ContinueRestoreRequest request, Shell.Job<RestoreResponse> job, long at) {}
+
   private final Calls calls;
   private final int id;
+  private final ArrayDeque<Sent> underWay = new ArrayDeque<>();
+  private int window = 1;
 
   GroupRestore(Calls calls, int id) {
     this.calls = calls;
@@ -25,13 +41,48 @@ public final class GroupRestore {
 
   /// Sends the next part, and waits until a quorum has it on disk.
   public void send(ByteBuffer part) {
-    call(
-        GroupsGrpc.getContinueRestoreMethod(),
-        ContinueRestoreRequest.newBuilder().setId(id).setPart(ByteString.copyFrom(part)).build());
+    sendAhead(part);
+    awaitAll();
+  }
+
+  /// Sends the next part, and waits only if too many earlier ones are under way. This call or a
+  /// later one reports a failure. The buffer may be used again at once.
+  public void sendAhead(ByteBuffer part) {
+    while (underWay.size() >= window) {
+      awaitOldest();
+    }
+    var request =
+        ContinueRestoreRequest.newBuilder().setId(id).setPart(ByteString.copyFrom(part)).build();
+    var job = calls.start(work(GroupsGrpc.getContinueRestoreMethod(), request));
+    underWay.addLast(new Sent(request, job, System.nanoTime()));
+  }
+
+  private void awaitAll() {
+    while (!underWay.isEmpty()) {
+      awaitOldest();
+    }
+  }
+
+  /// A part that has overtaken its predecessor is refused. All predecessors have arrived by now, so
+  /// it is sent again.
+  private void awaitOldest() {
+    var oldest = underWay.removeFirst();
+    try {
+      oldest.job.await();
+      boolean isSlow = System.nanoTime() - oldest.at > SLOW.toNanos();
+      window = isSlow ? Math.max(1, window / 2) : Math.min(window + 1, MAX_UNDER_WAY);
+    } catch (QuorateException e) {
+      if (!e.code().equals(Failure.PART_OUT_OF_ORDER.code().name())) {
+        throw e;
+      }
+      window = 1;
+      call(GroupsGrpc.getContinueRestoreMethod(), oldest.request);
+    }
   }
 
   /// Gives the group its name, its owner and its limits. The last part must have been sent.
   public void finish() {
+    awaitAll();
     call(GroupsGrpc.getFinishRestoreMethod(), EndRestoreRequest.newBuilder().setId(id).build());
   }
 
@@ -41,6 +92,11 @@ public final class GroupRestore {
   }
 
   private <Q> void call(MethodDescriptor<Q, RestoreResponse> method, Q request) {
-    calls.run(task -> task.call(Call.Kind.IDEMPOTENT_WRITE, method, request).start());
+    calls.run(work(method, request));
+  }
+
+  private static <Q> Function<Task, Promise<RestoreResponse>> work(
+      MethodDescriptor<Q, RestoreResponse> method, Q request) {
+    return task -> task.call(Call.Kind.IDEMPOTENT_WRITE, method, request).start();
   }
 }

@@ -157,7 +157,7 @@ final class GroupRestoreCommand extends ClusterCommand {
   private long upload(Content content, GroupRestore restore) {
     try {
       var parts =
-          new PartWriter(PartWriter.Size.DEFAULT, part -> restore.send(part.asByteBuffer()));
+          new PartWriter(PartWriter.Size.DEFAULT, part -> restore.sendAhead(part.asByteBuffer()));
       content.reader.accept(parts);
       long revision = parts.finish(content.head, revisions.bump, revisions.markCompacted);
       restore.finish();

@@ -28,6 +28,7 @@ import io.quorate.store.cluster.directory.GroupChanges;
 import io.quorate.store.cluster.directory.GroupDirectory;
 import io.quorate.store.cluster.directory.RestoreStep;
 import io.quorate.store.cluster.restore.GroupLoader;
+import io.quorate.store.cluster.restore.LoadPart;
 import io.quorate.store.etcd.command.Command;
 import io.quorate.store.etcd.request.Outcome;
 import java.util.List;
@@ -35,7 +36,7 @@ import java.util.OptionalInt;
 import java.util.function.Consumer;
 
 /// Restores a group from a snapshot while the cluster runs. The snapshot passes through the log of
-/// a group without a name, so this service keeps no state. See
+/// a group without a name, so a restore depends on no single node. See
 /// `docs/decisions/0011-a-restore-goes-through-the-log.md`.
 public final class RestoreService {
   public static final MethodTable<RestoreService> METHODS =
@@ -113,7 +114,8 @@ public final class RestoreService {
   }
 
   private void load(Rpc.Metadata metadata, ContinueRestoreRequest request, Rpc.Reply reply) {
-    var command = Command.of(GroupLoader.LOAD_PART, Bytes.of(request.getPart().toByteArray()));
+    var part = Bytes.of(request.getPart().toByteArray());
+    var command = Command.of(GroupLoader.LOAD_PART, part).encode();
     findReplica(
         request.getId(),
         reply,
@@ -121,7 +123,10 @@ public final class RestoreService {
           if (!served.node().fullDisks().allowGrowth(replica.group())) {
             reply.fail(Failure.NO_SPACE);
           } else {
-            replica.group().propose(command.encode(), whenDone(reply, _ -> answer(reply)));
+            var call = whenDone(reply, _ -> answer(reply));
+            replica
+                .parts()
+                .add(LoadPart.indexOf(part), () -> replica.group().propose(command, call));
           }
         });
   }

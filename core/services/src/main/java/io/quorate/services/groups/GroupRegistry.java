@@ -267,7 +267,7 @@ public final class GroupRegistry {
       return;
     }
     if (directory.restores().contains(number) && !loading.containsKey(number)) {
-      follow(new LoadingReplica(entry, group, stores.unserved(number)));
+      follow(LoadingReplica.of(node, entry, group, stores.unserved(number)));
     }
     if (!loading.containsKey(number) || isLoaded(number)) {
       loading.remove(number);

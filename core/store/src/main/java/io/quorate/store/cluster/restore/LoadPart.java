@@ -98,6 +98,15 @@ public record LoadPart(long index, List<Lease> leases, List<KeyChange> changes, 
                   in.list(1, KeyChange::read),
                   in.bool() ? End.read(in) : null));
 
+  /// The index of an encoded part; 0 if it has none.
+  public static long indexOf(Bytes part) {
+    try {
+      return new WireReader(part).count();
+    } catch (MalformedException e) {
+      return 0;
+    }
+  }
+
   @Override
   public void declareReads(Reads reads) {
     changes.forEach(change -> reads.versionOf(change.key()));

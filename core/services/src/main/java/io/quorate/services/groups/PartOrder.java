@@ -1,0 +1,55 @@
+package io.quorate.services.groups;
+
+import io.quorate.node.Scheduler;
+import java.util.TreeMap;
+import java.util.function.LongSupplier;
+
+/// Puts the parts of a restore that arrive at this node back into their order. A client sends
+/// several at a time, and one may overtake another on its connection.
+///
+/// This only saves work: the store refuses a part that is out of order, and the client repeats it.
+public final class PartOrder {
+  /// After this time, a part is proposed although its predecessor has not come.
+  private static final long PATIENCE_NANOS = 1_000_000_000;
+
+  private final Scheduler node;
+  private final LongSupplier appliedParts;
+
+  /// Proposes each waiting part, by its index.
+  private final TreeMap<Long, Runnable> waiting = new TreeMap<>();
+
+  private long proposedParts;
+
+  public PartOrder(Scheduler node, LongSupplier appliedParts) {
+    this.node = node;
+    this.appliedParts = appliedParts;
+  }
+
+  /// Runs an action when it is the turn of a part.
+  public void add(long index, Runnable propose) {
+    if (waiting.putIfAbsent(index, propose) != null) {
+      propose.run(); // a repetition
+      return;
+    }
+    release();
+    if (waiting.containsKey(index)) {
+      node.after(
+          PATIENCE_NANOS,
+          () -> {
+            if (waiting.remove(index, propose)) {
+              propose.run();
+            }
+          });
+    }
+  }
+
+  /// Proposes the parts whose predecessors were proposed here, or are applied.
+  void release() {
+    while (!waiting.isEmpty()
+        && waiting.firstKey() <= Math.max(proposedParts, appliedParts.getAsLong())) {
+      var first = waiting.pollFirstEntry();
+      proposedParts = Math.max(proposedParts, first.getKey() + 1);
+      first.getValue().run();
+    }
+  }
+}
