@@ -7,8 +7,8 @@ import java.lang.management.ManagementFactory;
 /// takes memory only as it fills.
 ///
 /// @param storage RocksDB's blocks, indexes, filters and write buffers, outside the heap
-/// @param versions the live versions of the keys in the group `default`
-/// @param values the frequently read values of the group `default`
+/// @param versions the live versions of the keys in the large groups; at first in `default`
+/// @param values the frequently read values of those groups
 /// @param otherGroups the versions and values of all other groups together
 /// @param pointers the places of large values in their files, for all groups
 public record CacheSizes(

@@ -36,7 +36,7 @@ public final class KvStores implements Node.StateMachines<Outcome> {
   /// @param ofOthers the storage of all other groups
   /// @param limits the limits of the group `default`. All other groups together get as much memory
   ///   for memtables
-  /// @param otherCacheBytes the limit for the caches of all other groups together
+  /// @param otherCacheBytes the limit for the caches of all small groups together
   /// @param onOpened takes each store with the number of its group, before it applies a command
   public KvStores(
       StorePorts ports,
@@ -55,7 +55,16 @@ public final class KvStores implements Node.StateMachines<Outcome> {
   public KvStore open(int group, String directory, DiskRoom disk) {
     var store =
         group == Node.DEFAULT_GROUP
-            ? KvStore.open(ports, limits, disk, directory)
+            ? KvStore.open(
+                new StorePorts(
+                    ports.engines(),
+                    ports.storage(),
+                    ports.readers(),
+                    shared.ofDefault(),
+                    ports.pointers()),
+                limits,
+                disk,
+                directory)
             : KvStore.open(
                 new StorePorts(
                     ofOthers.of(group),

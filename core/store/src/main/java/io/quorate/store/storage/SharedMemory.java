@@ -2,13 +2,26 @@ package io.quorate.store.storage;
 
 import io.quorate.replica.ports.SharedBudget;
 import io.quorate.store.storage.cache.CacheBudget;
+import io.quorate.store.storage.cache.CacheShares;
+import org.jspecify.annotations.Nullable;
 
 /// The memory that the stores of many groups share, in addition to the limits of each.
-public record SharedMemory(CacheBudget caches, SharedBudget memtables) {
-  /// As much memory for memtables as one store with these limits may take.
+///
+/// @param memtables null for the group `default`, whose memtables have only their own limit
+public record SharedMemory(
+    CacheBudget caches, CacheShares largeCaches, @Nullable SharedBudget memtables) {
+  /// As much memory for memtables and for large caches as one store with these limits may take.
   ///
-  /// @param cacheBytes the limit of all caches together
+  /// @param cacheBytes the limit of all small caches together
   public static SharedMemory of(StoreLimits limits, long cacheBytes) {
-    return new SharedMemory(new CacheBudget(cacheBytes), new SharedBudget(limits.memtableBytes()));
+    return new SharedMemory(
+        new CacheBudget(cacheBytes),
+        new CacheShares(limits.caches(), limits.ofOneGroup().caches()),
+        new SharedBudget(limits.memtableBytes()));
+  }
+
+  /// The part of this memory that the group `default` shares.
+  public SharedMemory ofDefault() {
+    return new SharedMemory(caches, largeCaches, null);
   }
 }

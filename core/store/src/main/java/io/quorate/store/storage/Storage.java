@@ -99,12 +99,16 @@ public final class Storage {
 
   private Layers layersOf(SpaceAccount account, Spans spans) {
     var shared = ports.shared();
-    var memtables = shared == null ? new Memtables() : new Memtables(shared.memtables());
+    var memtableBudget = shared == null ? null : shared.memtables();
+    var memtables = memtableBudget == null ? new Memtables() : new Memtables(memtableBudget);
     var cache =
         new LiveKeyCache(
             limits.versionCacheBytes(),
             limits.valueCacheBytes(),
             shared == null ? null : shared.caches());
+    if (shared != null) {
+      cache.takePartIn(shared.largeCaches(), memtableBudget == null);
+    }
     var keys = new LayeredKeys(memtables, cache, new EngineKeys(engine.engine()));
     var flusher =
         new MemtableFlusher(
@@ -250,6 +254,7 @@ public final class Storage {
   public void retire(boolean delete) {
     jobs.reversed().forEach(BackgroundJob::stop);
     pacer.endPause();
+    layers.cache().close();
     disk.retire(delete);
     if (delete) {
       layers.flusher().whenFlushed(engine::releaseAndDelete);

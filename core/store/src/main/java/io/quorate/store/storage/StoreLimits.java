@@ -1,5 +1,6 @@
 package io.quorate.store.storage;
 
+import io.quorate.store.storage.cache.CacheShares;
 import io.quorate.store.storage.values.ValueLog;
 
 /// Every limit of the store.
@@ -69,11 +70,15 @@ public record StoreLimits(
     return 64L + loopKeys;
   }
 
-  /// These limits for one of many groups.
+  CacheShares.Size caches() {
+    return new CacheShares.Size(versionCacheBytes, valueCacheBytes);
+  }
+
+  /// These limits for one of many groups. Its caches may grow: see [CacheShares].
   public StoreLimits ofOneGroup() {
     return new StoreLimits(
         memtableBytes / 4,
-        Math.min(versionCacheBytes, VERSION_CACHE_BYTES),
+        Math.min(versionCacheBytes / 4, VERSION_CACHE_BYTES),
         valueCacheBytes / 16,
         flushCommands,
         flushBytes,

@@ -17,8 +17,9 @@ public final class CacheBudget {
   }
 
   /// A cache was used and may have grown. Only other caches are emptied.
-  void onUse(LiveKeyCache cache) {
-    long size = cache.bytes();
+  ///
+  /// @param size how much of it counts
+  void onUse(LiveKeyCache cache, long size) {
     var before = size == 0 ? sizes.remove(cache) : sizes.put(cache, size);
     bytes += size - (before == null ? 0 : before);
     while (bytes > capacityBytes && sizes.size() > 1) {

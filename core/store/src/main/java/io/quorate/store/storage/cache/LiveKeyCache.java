@@ -33,9 +33,12 @@ public final class LiveKeyCache {
     SOME
   }
 
-  private final VersionCache versions;
-  private final ValueCache values;
   private final @Nullable CacheBudget budget;
+  private @Nullable CacheShares shares;
+  private CacheShares.Size size;
+  private VersionCache versions;
+  private ValueCache values;
+  private boolean hasOverflowed;
   private Extent extent = Extent.UNKNOWN;
 
   /// Keys that are being read from the engine and were not flushed since.
@@ -51,6 +54,7 @@ public final class LiveKeyCache {
   /// @param budget the limit that it shares with the caches of other groups, if any
   public LiveKeyCache(long versionBytes, long valueBytes, @Nullable CacheBudget budget) {
     this.budget = budget;
+    this.size = new CacheShares.Size(versionBytes, valueBytes);
     this.versions = new VersionCache(versionBytes);
     this.values = new ValueCache(valueBytes);
   }
@@ -123,17 +127,58 @@ public final class LiveKeyCache {
   }
 
   private void put(Bytes key, Version version) {
-    if (!versions.put(key, version) && extent != Extent.UNKNOWN) {
-      extent = Extent.SOME;
+    if (!versions.put(key, version)) {
+      hasOverflowed = true;
+      extent = extent == Extent.UNKNOWN ? extent : Extent.SOME;
     }
   }
 
-  // The limit of all groups
+  // The limits of all groups
 
-  /// Reports the size to the shared limit.
+  /// Lets the size of this cache follow its need, until [#close].
+  ///
+  /// @param beginsLarge whether it gets a share at once
+  public void takePartIn(CacheShares all, boolean beginsLarge) {
+    shares = all;
+    if (beginsLarge) {
+      all.add(this);
+    }
+  }
+
+  /// Gives its share to the other groups. The cache can still be used.
+  public void close() {
+    if (shares != null) {
+      shares.remove(this);
+      shares = null;
+    }
+  }
+
+  /// Reports the size to the shared limits.
   void onUse() {
+    if (hasOverflowed && shares != null) {
+      hasOverflowed = false;
+      shares.onOverflow(this);
+    }
     if (budget != null) {
-      budget.onUse(this);
+      budget.onUse(this, shares != null && shares.has(this) ? 0 : bytes());
+    }
+  }
+
+  /// Whether the cache has all versions, and could grow for a while at this size.
+  boolean fitsEasilyInto(CacheShares.Size other) {
+    return extent == Extent.ALL
+        && versions.recordBytes() <= other.versionBytes() / 2
+        && values.bytes() <= other.valueBytes();
+  }
+
+  /// Another size empties the cache, so the versions are loaded again.
+  void resize(CacheShares.Size to) {
+    if (!to.equals(size)) {
+      size = to;
+      versions = new VersionCache(to.versionBytes());
+      values = new ValueCache(to.valueBytes());
+      hasOverflowed = false;
+      extent = Extent.UNKNOWN;
     }
   }
 

@@ -195,6 +195,11 @@ final class VersionCache {
     return taken == 0 ? 0 : taken + (long) Integer.BYTES * pages.length;
   }
 
+  /// The size of the pages, without their table.
+  long recordBytes() {
+    return taken;
+  }
+
   /// Removes all keys.
   void clear() {
     pages = new byte[][] {EMPTY};

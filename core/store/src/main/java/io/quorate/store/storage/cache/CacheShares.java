@@ -1,0 +1,58 @@
+package io.quorate.store.storage.cache;
+
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+
+/// Divides the large caches of a node among the groups that need them, whatever their names are.
+///
+/// A group begins with small caches, which count for the [CacheBudget]. Once its versions no longer
+/// fit, it gets an equal share of the large ones. A group that would do with small caches then
+/// gives its share back. The group `default` begins with the whole.
+public final class CacheShares {
+  /// The capacities of a group's caches.
+  public record Size(long versionBytes, long valueBytes) {}
+
+  private final Size whole;
+  private final Size small;
+  private final Set<LiveKeyCache> large = new LinkedHashSet<>();
+
+  public CacheShares(Size whole, Size small) {
+    this.whole = whole;
+    this.small = small;
+  }
+
+  boolean has(LiveKeyCache cache) {
+    return large.contains(cache);
+  }
+
+  /// A cache has dropped versions for lack of space. It gets no share that is not worth a reload.
+  void onOverflow(LiveKeyCache cache) {
+    for (var other : List.copyOf(large)) {
+      if (!other.equals(cache) && other.fitsEasilyInto(small)) {
+        large.remove(other);
+        other.resize(small);
+      }
+    }
+    if (whole.versionBytes / (large.size() + 1) >= 2 * small.versionBytes) {
+      large.add(cache);
+    }
+    divide();
+  }
+
+  public void add(LiveKeyCache cache) {
+    large.add(cache);
+    divide();
+  }
+
+  void remove(LiveKeyCache cache) {
+    large.remove(cache);
+    divide();
+  }
+
+  private void divide() {
+    for (var cache : large) {
+      cache.resize(new Size(whole.versionBytes / large.size(), whole.valueBytes / large.size()));
+    }
+  }
+}
