@@ -57,6 +57,7 @@ import io.quorate.services.upkeep.DirectoryPublisher;
 import io.quorate.services.upkeep.FeatureLevelRaiser;
 import io.quorate.services.upkeep.MachineCompactor;
 import io.quorate.services.upkeep.Reclaimer;
+import io.quorate.services.upkeep.ReplicaHashes;
 import io.quorate.services.upkeep.SetbackReport;
 import io.quorate.services.upkeep.SpaceReport;
 import io.quorate.services.watch.ReplayTurns;
@@ -82,7 +83,7 @@ public final class ServiceWiring {
   /// @param nodeName the name that the node publishes
   /// @param clientUrls the addresses that the node publishes
   /// @param retention what automatic compactions keep, unless a group has limits of its own
-  /// @param corruptionCheckNanos the interval of the corruption check; 0 if there is none
+  /// @param corruptionCheckNanos the pause between two corruption checks; 0 if there are none
   public record Settings(
       String nodeName,
       List<String> clientUrls,
@@ -119,6 +120,7 @@ public final class ServiceWiring {
   private final MemberServices members;
   private final KnownReplicas replicas;
   private final Forwarder forwarder;
+  private final ReplicaHashes hashes;
   private final Participants participants;
   private final MinPolicyVersions minVersions;
   private final SpaceReport space;
@@ -153,6 +155,7 @@ public final class ServiceWiring {
         new GroupRegistry(node, ofDefault.services(), stores, this::start, this::startLoading);
     this.replicas = new KnownReplicas(node, registry);
     this.forwarder = new Forwarder(node, unread, replicas, new ReplicaHints(ofDefault.store()));
+    this.hashes = new ReplicaHashes(node);
     this.participants = new Participants(registry, forwarder);
     this.minVersions = new MinPolicyVersions(ofDefault.services(), registry, participants);
     this.members =
@@ -203,6 +206,9 @@ public final class ServiceWiring {
     participants.addTo(forNodes);
     lists.addTo(forNodes);
     recoveries.addTo(forNodes);
+    if (settings.corruptionCheckNanos() > 0) {
+      hashes.addTo(forNodes, registry);
+    }
     ForwardedServer.listen(node, unread, replicas, forNodes);
     return authorizer.protect(
         ReplicaRouting.of(node, own, registry, forwarder, ClientApi::named), ClientApi::named);
@@ -299,7 +305,7 @@ public final class ServiceWiring {
       new MachineCompactor(group, store).addTo(tasks);
     }
     if (settings.corruptionCheckNanos() > 0) {
-      new CorruptionCheck(node, services.name(), group, store)
+      new CorruptionCheck(services, forwarder, hashes)
           .addTo(tasks, settings.corruptionCheckNanos());
     }
     new TransactionResolver(node, registry, participants, services).addTo(tasks);

@@ -12,11 +12,11 @@
 /// | 3 | `commit` | transactions across groups | `TransactionCommit` |
 /// | 3 | `queue` | locks and elections | `OwnerQueue` |
 /// | 3 | `members` | changes of members and protocols | `Planner`, `Steering` |
+/// | 3 | `upkeep` | periodic tasks of a group | `AutoCompactor` |
 /// | 2 | `etcd` | etcd's services for one group | `KeyValueService` |
 /// | 2 | `zookeeper` | ZooKeeper's protocol for one group | `Connection` |
 /// | 2 | `routing` | finds the replica that serves a call | `ReplicaRouting` |
 /// | 2 | `placement` | chooses the nodes of placed groups | `Placer` |
-/// | 2 | `upkeep` | periodic tasks of a group | `AutoCompactor` |
 /// | 2 | `peers` | the questions to other nodes | `NodeApi` |
 /// | 1 | `groups` | the groups of this node, and their lookup | `ServedGroup`, `GroupRegistry` |
 /// | 1 | `forwarding` | passes calls on to a node with the replica | `Forwarder` |

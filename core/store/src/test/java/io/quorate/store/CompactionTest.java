@@ -88,8 +88,8 @@ class CompactionTest {
     counted.compact(counted.store.revision());
     counted.settle();
 
-    // The hash of the compaction and the purge each walk over the changes once.
-    assertThat(reads.steps - before).isBetween(10_000L, 10_100L);
+    // The purge walks over the changes once.
+    assertThat(reads.steps - before).isBetween(5_000L, 5_100L);
   }
 
   @Test

@@ -203,6 +203,18 @@ public final class Groups {
                 each -> each.getName(), each -> GroupZones.of(each.getSettings())));
   }
 
+  /// Returns the time since the last corruption check of each group ended, by the name of the
+  /// group. A node knows only the checks since its start. Like [#listSerializable], this needs no
+  /// quorum.
+  public Map<String, Duration> timesSinceCheck() {
+    var request = ListGroupsRequest.newBuilder().setSerializable(true).build();
+    return calls.read(GroupsGrpc.getListMethod(), request).getGroupsList().stream()
+        .filter(each -> each.hasMillisSinceCheck())
+        .collect(
+            Collectors.toUnmodifiableMap(
+                each -> each.getName(), each -> Duration.ofMillis(each.getMillisSinceCheck())));
+  }
+
   /// Returns the groups that are trees of znodes. Like [#listSerializable], it needs no quorum.
   public List<TreeStatus> trees() {
     var request = ListGroupsRequest.newBuilder().setSerializable(true).build();

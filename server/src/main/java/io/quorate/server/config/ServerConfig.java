@@ -88,7 +88,7 @@ public record ServerConfig(
   /// @param snapshotBytes journal size after which the store is flushed
   /// @param quotaBackendBytes storage size of a group from which puts are refused; negative for no
   ///   limit
-  /// @param corruptCheckTime interval of the comparison of all nodes' data; zero for never
+  /// @param corruptCheckTime the pause between two comparisons of all nodes' data; zero for never
   /// @param catchUpRate bytes per second that the node receives as images
   public record Storage(
       long snapshotBytes,

@@ -229,7 +229,7 @@ final class ServerFlags {
   static final Flag<Duration> CORRUPT_CHECK_TIME =
       flag("corrupt-check-time", DURATION.parsedBy(ServerFlags::neverOrSeconds))
           .byDefault("1h")
-          .help("interval of the comparison of all nodes' data; 0: never");
+          .help("pause between two comparisons of all nodes' data; 0: never");
   static final Flag<Long> SNAPSHOT_BYTES =
       flag("snapshot-bytes", bytes(1 << 20, 1L << 40))
           .byDefault("67108864")

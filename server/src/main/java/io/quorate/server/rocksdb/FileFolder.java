@@ -141,6 +141,12 @@ final class FileFolder implements Folder, AutoCloseable {
     return Bytes.of(bytes, 0, at);
   }
 
+  @Override
+  public List<Bytes> readAll(List<Extent> extents) {
+    return ParallelReads.SHARED.readAll(
+        extents, each -> read(each.name(), each.position(), each.count()));
+  }
+
   /// @return the number of bytes, which may be 0; negative at the end of the file
   private int read(String name, long position, ByteBuffer into) {
     try {

@@ -82,8 +82,8 @@ public final class HashKvCommand extends ClusterCommand {
       long at = revision > 0 ? revision : newestCommonRevision(client);
       rows = hashes(client, at, problems);
       if (rows.size() > 1 && Verdict.of(rows) == Verdict.INCOMPARABLE) {
-        // For the compacted revision, a node answers with its hash from before the compaction,
-        // unless it has restarted since. If nobody writes, the newest state is the same revision.
+        // For the compacted revision, a node repeats an answer from before the compaction, if it
+        // has one. If nobody writes, the newest state has the same revision, and is hashed anew.
         var newest = hashes(client, 0, new ArrayList<>());
         if (newest.size() == rows.size()
             && newest.stream().allMatch(row -> row.hash.revision() == at)) {

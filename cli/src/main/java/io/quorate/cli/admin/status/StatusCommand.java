@@ -23,6 +23,7 @@ import io.quorate.client.QuorateException;
 import io.quorate.client.TreeStatus;
 import io.quorate.client.ZoneDistance;
 import io.quorate.node.settings.Protocols;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
@@ -51,6 +52,7 @@ import picocli.CommandLine.Option;
           + " appears while a node is down or drained, or a change is under way.",
       "If nodes are far apart, a table shows the round trips between the zones, and what a write to"
           + " the group takes from each.",
+      "A line says when the last corruption check of the group ended, if a node knows that.",
       "Each tree of ZooKeeper's clients gets a line with its sessions and znodes.",
       "Warnings, such as for certificates that expire soon, do not change the exit code.",
       "With --group, it shows only the replicas and problems of that group."
@@ -125,6 +127,7 @@ public final class StatusCommand extends ClusterCommand {
       Optional<SummaryReport> summary,
       List<TreeStatus> trees,
       DistanceTable distances,
+      Optional<Duration> sinceCheck,
       RunningNodes runningNodes) {}
 
   @Override
@@ -226,6 +229,7 @@ public final class StatusCommand extends ClusterCommand {
             summary(client, rows, placement),
             trees,
             distances(client, rows),
+            sinceCheck(client, rows),
             rows.isEmpty() ? runningNodes(client, answers) : RunningNodes.NONE);
     var asked = rows.stream().map(row -> row.node.nodeId()).toList();
     for (var answer : answers) {
@@ -251,6 +255,15 @@ public final class StatusCommand extends ClusterCommand {
     try (var anonymous = cluster.connectWithoutPassword(client.addresses())) {
       return RunningNodes.ask(anonymous);
     }
+  }
+
+  /// Each node is asked, because one that has restarted knows no earlier check.
+  private Optional<Duration> sinceCheck(QuorateClient client, List<Row> rows) {
+    Function<QuorateClient, Optional<Duration>> question =
+        node -> Optional.ofNullable(node.groups().timesSinceCheck().get(cluster.groupName()));
+    return rows.stream()
+        .flatMap(row -> askFurthest(client, List.of(row), question, Optional.empty()).stream())
+        .min(Comparator.naturalOrder());
   }
 
   private DistanceTable distances(QuorateClient client, List<Row> rows) {
@@ -346,6 +359,8 @@ public final class StatusCommand extends ClusterCommand {
   private List<String> planLines(View view) {
     var lines = new ArrayList<>(view.runningNodes.lines());
     view.summary.ifPresent(summary -> lines.addAll(summary.lines()));
+    view.sinceCheck.ifPresent(
+        time -> lines.add("the last corruption check ended %s ago".formatted(Text.duration(time))));
     view.trees.forEach(tree ->
         lines.add(
             "tree %s: %s, %s"
@@ -495,6 +510,7 @@ public final class StatusCommand extends ClusterCommand {
     if (!view.distances.zones().isEmpty()) {
       object.add("distances", view.distances.json());
     }
+    view.sinceCheck.ifPresent(time -> object.addProperty("millisSinceCheck", time.toMillis()));
     if (!view.trees.isEmpty()) {
       object.add(
           "trees",

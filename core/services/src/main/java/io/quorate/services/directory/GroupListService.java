@@ -136,6 +136,9 @@ public final class GroupListService {
             .setSizeInUse(store.disk().bytesInUse())
             .setApplied(replica.applied())
             .setCallsPerSecond((int) Math.ceil(here.load().callsPerSecond(served.node().now())));
+    here.checkProgress()
+        .endedAt()
+        .ifPresent(at -> status.setMillisSinceCheck((served.node().now() - at) / 1_000_000));
     if (store.kind() == GroupKind.TREE) {
       var counts = here.treeCounts();
       status.setTree(

@@ -62,6 +62,7 @@ public final class ServedGroup {
   private final LeaderlessStreams leaderless;
   private final GroupLoad load = new GroupLoad();
   private final TreeCounts treeCounts = new TreeCounts();
+  private final CheckProgress checkProgress = new CheckProgress();
   private Supplier<List<String>> warningsForRoot = List::of;
   private long termsBefore;
 
@@ -97,6 +98,10 @@ public final class ServedGroup {
 
   public Group<Outcome> group() {
     return group;
+  }
+
+  public CheckProgress checkProgress() {
+    return checkProgress;
   }
 
   /// Logs something about the group.

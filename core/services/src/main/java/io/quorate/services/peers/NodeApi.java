@@ -6,6 +6,7 @@ import io.quorate.base.Bytes;
 import io.quorate.base.Codec;
 import io.quorate.base.MalformedException;
 import io.quorate.base.WireReader;
+import io.quorate.store.etcd.hash.Piece;
 import io.quorate.store.etcd.request.Outcome;
 import io.quorate.store.etcd.request.TransactionId;
 import io.quorate.store.etcd.request.TransactionPart;
@@ -16,6 +17,11 @@ public final class NodeApi {
   public record StepRequest(int group, Step step) {}
 
   public record Inspection(int group, TransactionId id, TransactionPart part) {}
+
+  public record PieceRequest(int group, Piece piece) {}
+
+  /// @param restNanos for how long the node wants to get no further piece
+  public record PieceAnswer(Piece.Hash hash, long restNanos) {}
 
   /// The rest of a message, without a length.
   private static final Codec<Bytes> REST =
@@ -56,6 +62,23 @@ public final class NodeApi {
           "node/GroupStatus",
           Codec.of((name, out) -> out.raw(Bytes.utf8(name)), in -> REST.read(in).toUtf8()),
           Codec.of((status, out) -> out.raw(Bytes.of(status.toByteArray())), NodeApi::readStatus));
+
+  /// The hash of a piece of a replica, for the corruption check.
+  public static final NodeMethod<PieceRequest, PieceAnswer> HASH_PIECE =
+      new NodeMethod<>(
+          "node/HashPiece",
+          Codec.of(
+              (request, out) -> {
+                out.u32(request.group);
+                Piece.CODEC.write(request.piece, out);
+              },
+              in -> new PieceRequest(in.u32(), Piece.CODEC.read(in))),
+          Codec.of(
+              (answer, out) -> {
+                Piece.Hash.CODEC.write(answer.hash, out);
+                out.varint(answer.restNanos);
+              },
+              in -> new PieceAnswer(Piece.Hash.CODEC.read(in), in.count())));
 
   /// The nodes that answer the called one. The request is empty.
   public static final NodeMethod<Bytes, List<Long>> WHO_IS_UP =

@@ -1,107 +1,168 @@
 package io.quorate.services.upkeep;
 
+import static java.util.Objects.requireNonNullElse;
+
+import io.quorate.consensus.ReplicaId;
 import io.quorate.node.Group;
 import io.quorate.node.GroupTasks;
-import io.quorate.node.Scheduler;
-import io.quorate.node.messages.StateHash;
+import io.quorate.node.Node;
 import io.quorate.node.requests.Callback;
+import io.quorate.node.requests.Countdown;
+import io.quorate.services.forwarding.Forwarder;
+import io.quorate.services.groups.ServedGroup;
+import io.quorate.services.peers.NodeApi;
+import io.quorate.services.peers.NodeApi.PieceAnswer;
 import io.quorate.store.KvStore;
-import io.quorate.store.cluster.directory.GroupEntry;
 import io.quorate.store.etcd.alarm.Alarm;
 import io.quorate.store.etcd.alarm.Alarms;
 import io.quorate.store.etcd.command.Command;
-import io.quorate.store.etcd.hash.StoreHash;
+import io.quorate.store.etcd.hash.Piece;
 import io.quorate.store.etcd.request.Outcome;
 import io.quorate.store.etcd.request.Request;
 import java.util.ArrayList;
+import java.util.Collection;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
-/// Finds replicas whose data differ: the leader periodically compares the hashes of all replicas up
-/// to one revision, and raises the alarm `CORRUPT` for those that differ (etcd-M9).
+/// Finds replicas whose data differ, and raises the alarm `CORRUPT` for them (etcd-M9).
 ///
-/// If the store was compacted since the last check, the compacted revision is compared, because its
-/// hash is already known. Otherwise all replicas compute a hash.
+/// The leader goes through the store in [Piece]s, and compares the hashes of the voters for each. A
+/// replica reads each piece from its present state, so the check keeps no dead file and no
+/// compacted history. [ReplicaHashes] sets the pace. A voter that gives no hash, because it is down
+/// or runs an earlier version, is left out for that piece.
 public final class CorruptionCheck {
   /// The member id of an alarm if it is unknown which node is corrupt (etcd-M9).
   static final long UNKNOWN_MEMBER = 0;
 
-  private final Scheduler node;
-  private final String groupName;
+  /// How long the leader waits for the hashes of a piece.
+  private static final long PATIENCE_NANOS = 10_000_000_000L;
+
+  /// A piece is read up to this many times if a compaction comes between the reads of the replicas.
+  private static final int ATTEMPTS = 3;
+
+  /// One attempt to compare a piece.
+  private final class Round {
+    private final Piece piece;
+    private final int attempt;
+    private final Runnable onEnd;
+    private final Map<Long, PieceAnswer> answers = new TreeMap<>();
+    private boolean isOver;
+
+    /// @param onEnd runs when the whole check has ended, or when this node cannot continue it
+    Round(Piece piece, int attempt, Runnable onEnd) {
+      this.piece = piece;
+      this.attempt = attempt;
+      this.onEnd = onEnd;
+    }
+
+    void begin() {
+      if (!group.isLeader()) {
+        onEnd.run();
+        return;
+      }
+      node.after(group, PATIENCE_NANOS, this::end);
+      Countdown.forAll(List.copyOf(group.replica().voters()), this::ask, this::end);
+    }
+
+    private void ask(ReplicaId voter, Runnable done) {
+      Consumer<PieceAnswer> then =
+          answer -> {
+            answers.put(voter.node(), answer);
+            done.run();
+          };
+      if (voter.node() == node.id()) {
+        own.hash(served, piece, done, then);
+      } else if (node.isReachable(voter.node())) {
+        var request = new NodeApi.PieceRequest(group.number(), piece);
+        NodeApi.HASH_PIECE.call(
+            forwarder.only(voter.node()), group.number(), request, _ -> done.run(), then);
+      } else {
+        done.run();
+      }
+    }
+
+    private void end() {
+      if (isOver || group.isStopped()) {
+        return;
+      }
+      isOver = true;
+      var here = answers.get(node.id());
+      var next = here == null ? null : compare(here.hash());
+      if (next == null) {
+        onEnd.run();
+      } else {
+        long rest = answers.values().stream().mapToLong(PieceAnswer::restNanos).max().orElse(0);
+        node.after(group, rest, next::begin);
+      }
+    }
+
+    /// @return the next round; null at the end of the check
+    private @Nullable Round compare(Piece.Hash here) {
+      var byHash = new LinkedHashMap<Piece.Hash, List<Long>>();
+      answers.forEach((id, answer) -> {
+        if (answer.hash().compacted() == here.compacted()) {
+          byHash.computeIfAbsent(answer.hash(), _ -> new ArrayList<>()).add(id);
+        }
+      });
+      if (byHash.values().stream().mapToInt(List::size).sum() < answers.size()
+          && attempt < ATTEMPTS) {
+        return new Round(piece, attempt + 1, onEnd);
+      } else if (byHash.size() > 1) {
+        onDifference(byHash.values(), piece.mod());
+        return null;
+      }
+      var next = here.next();
+      return next == null ? null : new Round(next, 1, onEnd);
+    }
+  }
+
+  private final Node<Outcome> node;
+  private final ServedGroup served;
   private final Group<Outcome> group;
   private final KvStore store;
+  private final Forwarder forwarder;
+  private final ReplicaHashes own;
 
-  private long lastCompaction = -1;
-
-  public CorruptionCheck(Scheduler node, String groupName, Group<Outcome> group, KvStore store) {
-    this.node = node;
-    this.groupName = groupName;
-    this.group = group;
-    this.store = store;
+  public CorruptionCheck(ServedGroup served, Forwarder forwarder, ReplicaHashes own) {
+    this.node = served.node();
+    this.served = served;
+    this.group = served.group();
+    this.store = served.store();
+    this.forwarder = forwarder;
+    this.own = own;
   }
 
-  /// @param intervalNanos time between two checks
+  /// @param intervalNanos the time between the end of a check and the start of the next one
   public void addTo(GroupTasks tasks, long intervalNanos) {
-    group.questions().hashes().answerWith(this::answer);
-    tasks.every(intervalNanos, () -> true, () -> check(intervalNanos));
+    ReplicaHashes.answerEarlierVersions(served);
+    tasks.whenever(
+        () -> true,
+        done ->
+            node.after(
+                group,
+                intervalNanos,
+                () -> new Round(firstPiece(), 1, () -> done.after(0)).begin()));
   }
 
-  private void check(long timeoutNanos) {
-    if (group.isLeader()) {
-      long compaction = store.reads().lastHashedCompaction();
-      long revision = compaction > lastCompaction ? compaction : store.revision();
-      lastCompaction = Math.max(compaction, lastCompaction);
-      group
-          .questions()
-          .hashes()
-          .ask(node, revision, group.replica().voters(), timeoutNanos, 1, this::compare);
-    }
+  private Piece firstPiece() {
+    return requireNonNullElse(
+        served.checkProgress().next(),
+        Piece.first(store.compacted(), store.revision(), store.limits().flushBytes()));
   }
 
-  /// Computes the hash up to a revision. If this replica has a lower revision although it has
-  /// applied the same entries, its data differ, so any hash will do.
-  private void hash(long upTo, Consumer<StateHash> then) {
-    // A replica that has restarted lacks the kept hash of a compaction. In an idle group, it would
-    // never be compared again, so all replicas hash their newest state there.
-    boolean isIdle = upTo == store.compacted() && upTo == store.revision();
-    store
-        .reads()
-        .hash(
-            isIdle ? 0 : Math.min(upTo, store.revision()),
-            outcome -> {
-              if (outcome instanceof StoreHash hash && hash.revision() <= upTo) {
-                then.accept(new StateHash(upTo, hash.compacted(), hash.hash()));
-              }
-            });
-  }
-
-  /// Waits for a barrier, because the leader may have applied more entries than this replica.
-  private void answer(long upTo, Consumer<StateHash> then) {
-    group.barrier(Callback.of(_ -> hash(upTo, then), _ -> {}));
-  }
-
-  /// Compares the hashes. A replica is corrupt if it differs from a majority of the voters.
-  private void compare(Map<Long, StateHash> answers) {
-    var own = answers.get(group.replica().id().node());
-    if (own == null || group.isStopped()) {
-      return;
-    }
-    var byHash = new TreeMap<Integer, List<Long>>();
-    answers.forEach((id, hash) -> {
-      if (hash.compacted() == own.compacted()) {
-        byHash.computeIfAbsent(hash.hash(), each -> new ArrayList<>()).add(id);
-      }
-    });
-    if (byHash.size() > 1) {
-      boolean isMajority =
-          byHash.values().removeIf(same -> same.size() > group.replica().voters().size() / 2);
-      if (isMajority) {
-        byHash.values().forEach(same -> same.forEach(id -> raiseAlarm(id, own.revision())));
-      } else {
-        raiseAlarm(UNKNOWN_MEMBER, own.revision());
-      }
+  /// A replica is corrupt if it differs from a majority of the voters.
+  ///
+  /// @param equal the nodes with each hash
+  private void onDifference(Collection<List<Long>> equal, long revision) {
+    served.checkProgress().onDifference();
+    if (equal.removeIf(same -> same.size() > group.replica().voters().size() / 2)) {
+      equal.forEach(same -> same.forEach(id -> raiseAlarm(id, revision)));
+    } else {
+      raiseAlarm(UNKNOWN_MEMBER, revision);
     }
   }
 
@@ -113,11 +174,9 @@ public final class CorruptionCheck {
         corrupt == UNKNOWN_MEMBER
             ? "the nodes hold different data"
             : "the data of node %x differ from those of most nodes".formatted(corrupt);
-    node.log(
-        GroupEntry.logLine(
-            groupName,
-            "%s up to revision %s: the alarm CORRUPT is raised, and writes are refused; what to do: docs/reliability.md"
-                .formatted(who, revision)));
+    served.log(
+        "%s from revision %s on: the alarm CORRUPT is raised, and writes are refused; what to do: docs/reliability.md"
+            .formatted(who, revision));
     var raise =
         new Request.ChangeAlarm(Request.ChangeAlarm.Action.ACTIVATE, corrupt, Alarm.CORRUPT);
     group.propose(Command.ofNode(Alarms.CHANGE, raise.encode()).encode(), Callback.ignored());

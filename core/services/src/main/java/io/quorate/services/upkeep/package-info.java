@@ -5,7 +5,7 @@
 /// | [DirectoryPublisher] | keeps the directory of nodes up to date |
 /// | [FeatureLevelRaiser] | raises the feature level when all nodes support it |
 /// | [AutoCompactor] | compacts old revisions |
-/// | [CorruptionCheck] | compares the data of the replicas |
+/// | [CorruptionCheck] | compares the data of the replicas, which [ReplicaHashes] reads |
 ///
 /// `GroupTasks` runs them, and also the tasks that end transactions and deletions.
 ///

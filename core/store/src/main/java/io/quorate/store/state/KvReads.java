@@ -6,6 +6,7 @@ import io.quorate.store.etcd.command.ApplyContext;
 import io.quorate.store.etcd.commit.ReadCheck;
 import io.quorate.store.etcd.hash.HashJobs;
 import io.quorate.store.etcd.hash.HashOutcome;
+import io.quorate.store.etcd.hash.Piece;
 import io.quorate.store.etcd.keys.Transaction;
 import io.quorate.store.etcd.query.PartOutcome;
 import io.quorate.store.etcd.query.Query;
@@ -73,7 +74,7 @@ public final class KvReads {
 
   /// Ends the work that no caller waits for.
   void stop() {
-    hashJobs.stop();
+
     heldHistories.stop();
   }
 
@@ -306,7 +307,7 @@ public final class KvReads {
   }
 
   /// Computes the hash of all changes up to a revision. For the revision of a recent compaction,
-  /// returns the hash from before that compaction.
+  /// repeats an answer from before that compaction.
   ///
   /// @param revision 0 or less: the newest
   public void hash(long revision, BooleanSupplier isAbandoned, Consumer<HashOutcome> then) {
@@ -350,9 +351,15 @@ public final class KvReads {
     hash(revision, () -> false, then);
   }
 
-  /// The revision of the latest compaction with a stored hash, see [#hash]; -1 if there is none.
-  public long lastHashedCompaction() {
-    return hashJobs.lastCompaction();
+  /// Computes the hash of a piece.
+  ///
+  /// @param then gets null if the store is deleted, or has too many reads
+  public void hash(Piece piece, Consumer<Piece.@Nullable Hash> then) {
+    Consumer<Optional<Piece.Hash>> last = hash -> then.accept(hash.orElse(null));
+    begin(
+        last,
+        _ -> Optional.empty(),
+        answer -> hashJobs.hash(piece, hash -> answer.accept(Optional.of(hash))));
   }
 
   /// Holds the history as it is now. The caller has to release it.

@@ -9,7 +9,7 @@ import io.quorate.store.storage.engine.Engine.Family;
 import io.quorate.store.storage.engine.EngineView;
 import io.quorate.store.storage.engine.SharedEngine;
 import io.quorate.store.storage.memtable.MemtableFlusher;
-import io.quorate.store.storage.mvcc.KeyValues;
+import io.quorate.store.storage.mvcc.ChangeHead;
 import io.quorate.store.storage.mvcc.Layout;
 import io.quorate.store.storage.mvcc.Meta;
 import io.quorate.store.storage.mvcc.Meta.PurgeProgress;
@@ -27,7 +27,8 @@ import org.jspecify.annotations.Nullable;
 ///
 /// It walks over the changes between the previous compaction and this one. Each change leads to the
 /// version that it superseded, so the cost depends on the number of changes, not on the number of
-/// keys. Each step stores its progress in the engine, so that the walk continues after a crash.
+/// keys. Of a value in a file, it reads at most the [ChangeHead]. Each step stores its progress in
+/// the engine, so that the walk continues after a crash.
 ///
 /// The walk stops before a pending delete, and lets [DeleteWriter] complete that delete first.
 final class CompactionPurger extends BackgroundJob {
@@ -36,6 +37,10 @@ final class CompactionPurger extends BackgroundJob {
 
   /// A step also ends after this many bytes of keys, because a key may be as long as a request.
   private static final long STEP_BYTES = 1 << 20;
+
+  /// A step also ends when its changes and the versions that they superseded have this size. Values
+  /// that are not in files have to be read whole, while flushes wait for the same thread.
+  private static final long STEP_VALUE_BYTES = 4 << 20;
 
   /// The result of a step.
   ///
@@ -198,9 +203,18 @@ final class CompactionPurger extends BackgroundJob {
         var index = in.cursor(Family.IDX, Bytes.EMPTY, null)) {
       int looked = 0;
       long bytes = 0;
-      for (; changes.isValid() && looked < STEP && bytes < maxBytes; changes.next(), looked++) {
-        bytes += findDiscarded(changes, index, from.target(), discarded);
-        kept += Layout.mod(changes.key()) == from.target() ? deletionBytes(changes) : 0;
+      long valueBytes = 0;
+      while (changes.isValid()
+          && looked < STEP
+          && bytes < maxBytes
+          && valueBytes < STEP_VALUE_BYTES) {
+        var change = ChangeHead.at(changes, index);
+        var version = change.version();
+        looked++;
+        bytes += change.escaped().length();
+        valueBytes += version.size() + findDiscarded(change, index, from.target(), discarded);
+        kept += version.mod() == from.target() && version.isDelete() ? version.countedBytes() : 0;
+        changes.next();
       }
       if (changes.isValid()) {
         var next = changes.key();
@@ -217,13 +231,6 @@ final class CompactionPurger extends BackgroundJob {
     return new Step(now, batch, discarded.size(), kept);
   }
 
-  /// The counted size of a change if it is a deletion; otherwise 0.
-  private static long deletionBytes(EngineView.Cursor change) {
-    var keyValue = change.value();
-    var version = KeyValues.ofStored(keyValue);
-    return version.isDelete() ? version.ofSize(keyValue.length()).countedBytes() : 0;
-  }
-
   /// The start of the walk for a compaction. It includes the revision of the previous compaction,
   /// because the deletions of that revision were kept.
   private static PurgeProgress next(PurgeProgress before, long target) {
@@ -233,29 +240,25 @@ final class CompactionPurger extends BackgroundJob {
   /// Finds what a change superseded, and the change itself if it is an old deletion.
   ///
   /// @param discarded takes these versions, by their entries in `IDX`
-  /// @return the length of the key
+  /// @return the size of the superseded version; 0 if there is none
   private static int findDiscarded(
-      EngineView.Cursor changes,
-      EngineView.Cursor index,
-      long target,
-      Map<Bytes, Version> discarded) {
-    long mod = Layout.mod(changes.key());
-    int sub = Layout.sub(changes.key());
-    var keyValue = changes.value();
-    var version = KeyValues.ofStored(keyValue);
+      ChangeHead change, EngineView.Cursor index, long target, Map<Bytes, Version> discarded) {
+    var escaped = change.escaped();
+    var version = change.version();
+    long mod = version.mod();
     // A creation supersedes at most a deletion, and the walk has passed that one already.
     if (mod < target && version.isCreation()) {
-      return KeyValues.key(keyValue).length();
-    }
-    var escaped = Layout.escaped(KeyValues.key(keyValue));
-    index.seek(Layout.historyBefore(escaped, mod, sub));
-    if (index.isValid() && Layout.escapedKeyOf(index.key()).equals(escaped)) {
-      discarded.put(index.key(), Version.ofStored(index.value()));
+      return 0;
     }
     if (mod < target && version.isDelete()) {
-      discarded.put(
-          Layout.history(escaped, mod, sub), Version.deleted(mod, sub).ofSize(keyValue.length()));
+      discarded.put(Layout.history(escaped, mod, version.sub()), version);
     }
-    return escaped.length();
+    index.seek(Layout.historyBefore(escaped, mod, version.sub()));
+    if (!index.isValid() || !Layout.escapedKeyOf(index.key()).equals(escaped)) {
+      return 0;
+    }
+    var superseded = Version.ofStored(index.value());
+    discarded.put(index.key(), superseded);
+    return superseded.size();
   }
 }

@@ -409,13 +409,4 @@ class TreeStoreTest {
 
     assertThat(access.allows(acl, Acl.READ)).isEqualTo(matches);
   }
-
-  @Test
-  void compactionOfATreeComputesNoHash() throws Exception {
-    open(harness);
-    write(create("/a", 0));
-    harness.compact(2);
-    assertThat(harness.store.compacted()).isEqualTo(2);
-    assertThat(harness.store.reads().lastHashedCompaction()).isEqualTo(-1);
-  }
 }

@@ -4,10 +4,15 @@ import static io.quorate.simulation.scenarios.fixtures.Scenario.SECOND;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
+import com.google.protobuf.InvalidProtocolBufferException;
 import io.quorate.api.CompactionRequest;
 import io.quorate.api.PutRequest;
+import io.quorate.api.quorate.ListGroupsRequest;
+import io.quorate.api.quorate.ListGroupsResponse;
 import io.quorate.base.Bytes;
 import io.quorate.consensus.raft.Raft;
+import io.quorate.node.Node;
+import io.quorate.node.messages.StateHash;
 import io.quorate.services.rpc.Rpc;
 import io.quorate.services.rpc.RpcError;
 import io.quorate.simulation.checks.Checker;
@@ -18,7 +23,9 @@ import io.quorate.simulation.world.World;
 import io.quorate.store.etcd.alarm.Alarm;
 import io.quorate.store.etcd.command.Command;
 import io.quorate.store.etcd.keys.KeyCommands;
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.OptionalLong;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -97,32 +104,107 @@ class CorruptionCheckTest {
     areCorrupt();
   }
 
-  /// The restarted replica no longer has the hash from before the compaction.
   @Test
-  void restartAfterACompactionRaisesNoAlarm() {
-    compact();
-    var restarted = scenario.follower();
-    // A crash keeps a random part of what the engine has not synced. Without the compaction, the
-    // replica applies it again, and so computes the hash again.
-    do {
-      restarted.crash(SimulatedDisk.Loss.NOTHING);
-      restarted.start();
-      world.run(SECOND / 10);
-    } while (scenario.store(restarted).reads().lastHashedCompaction() > 0);
-    scenario.serve();
-    world.run(20 * SECOND);
-
+  void compactionsBetweenTheReadsOfAPieceRaiseNoAlarm() {
+    scenario.follower().begin(new SimulatedHost.Speed(SECOND / 10, SECOND / 1_000, 0));
+    for (int i = 0; i < 2_400; i++) {
+      scenario.call(scenario.leader(), "etcdserverpb.KV/Put", put("a", "b" + i), NOBODY_WAITS);
+      var request =
+          CompactionRequest.newBuilder().setRevision(scenario.store(scenario.leader()).revision());
+      scenario.call(scenario.leader(), "etcdserverpb.KV/Compact", request.build(), NOBODY_WAITS);
+      world.run(SECOND / 200);
+    }
     areCorrupt();
+  }
+
+  /// Adds keys for many pieces, and compacts them.
+  private void fill() {
+    var value = "x".repeat((int) scenario.store(scenario.leader()).limits().flushBytes());
+    for (int i = 0; i < 30; i++) {
+      scenario.call(scenario.leader(), "etcdserverpb.KV/Put", put("k" + i, value), NOBODY_WAITS);
+      world.run(SECOND / 20);
+    }
+  }
+
+  @Test
+  void differenceInAnOldValueIsFound() {
+    fill();
+    var follower = scenario.follower();
+    for (var host : world.hosts()) {
+      var put = put("unread", host.equals(follower) ? "b" : "a");
+      var command = Command.of(KeyCommands.PUT, Bytes.of(put.toByteArray())).encode();
+      host.onLoop(() -> scenario.store(host).apply(command, false));
+    }
+    fill();
+    compact();
+    world.run(30 * SECOND);
+    areCorrupt(follower.id());
+  }
+
+  /// The time since the last check, as `status` gets it from a node.
+  private OptionalLong millisSinceCheck(SimulatedHost host) throws InvalidProtocolBufferException {
+    var answers = new ArrayList<Bytes>();
+    var request = ListGroupsRequest.newBuilder().setSerializable(true).build();
+    scenario.call(host, "quorate.v1.Groups/List", request, Rpc.Reply.of(answers::add, _ -> {}));
+    scenario.until(() -> !answers.isEmpty(), SECOND);
+    var status = ListGroupsResponse.parseFrom(answers.getFirst().asByteBuffer()).getGroups(0);
+    return status.hasMillisSinceCheck()
+        ? OptionalLong.of(status.getMillisSinceCheck())
+        : OptionalLong.empty();
+  }
+
+  /// Each of the 30 pieces takes the follower about 50 ms, and earns it 24 times as much rest.
+  @Test
+  void slowReplicaSetsThePace() throws Exception {
+    fill();
+    scenario.follower().begin(new SimulatedHost.Speed(SECOND / 5_000, SECOND / 20, 0));
+    world.run(25 * SECOND);
+    assertThat(millisSinceCheck(scenario.leader())).isEmpty();
+    world.run(200 * SECOND);
+    assertThat(millisSinceCheck(scenario.leader())).isPresent();
+  }
+
+  /// No leadership lasts for a whole check.
+  @Test
+  void newLeaderContinuesWhereTheLastOneStopped() throws Exception {
+    fill();
+    scenario.follower().begin(new SimulatedHost.Speed(SECOND / 5_000, SECOND / 20, 0));
+    for (int i = 0; i < 15 && millisSinceCheck(scenario.leader()).isEmpty(); i++) {
+      world.run(20 * SECOND);
+      scenario.lead(scenario.followers().getLast(), Node.DEFAULT_GROUP);
+    }
+    assertThat(millisSinceCheck(scenario.leader())).isPresent();
+  }
+
+  /// A leader before version 0.7.0 asks for the hash of the whole store.
+  @Test
+  void replicasAnswerAnEarlierVersion() {
+    var node = Scenario.nodeOf(scenario.leader());
+    var group = node.group();
+    long revision = scenario.store(scenario.leader()).revision();
+    var hashes = new ArrayList<StateHash>();
+    scenario
+        .leader()
+        .onLoop(() ->
+            group
+                .questions()
+                .hashes()
+                .ask(
+                    node,
+                    revision,
+                    group.replica().voters(),
+                    SECOND,
+                    1,
+                    answers -> hashes.addAll(answers.values())));
+    world.run(SECOND);
+    assertThat(hashes).hasSize(3).containsOnly(hashes.getFirst());
   }
 
   @Test
   void laggingFollowerRaisesNoAlarm() {
-    scenario.follower().begin(new SimulatedHost.Speed(SECOND / 10, SECOND / 1_000, 0));
-    for (int i = 0; i < 12_000; i++) {
-      scenario.call(scenario.leader(), "etcdserverpb.KV/Put", put("a", "b" + i), NOBODY_WAITS);
-      world.run(SECOND / 1_000);
-    }
-
+    world.run(8 * SECOND);
+    scenario.follower().begin(new SimulatedHost.Speed(SECOND / 2, SECOND / 1_000, 0));
+    write(50); // the check begins meanwhile
     areCorrupt();
   }
 
@@ -143,7 +225,7 @@ class CorruptionCheckTest {
   }
 
   @Test
-  void compactedRevisionIsComparedByItsStoredHash() {
+  void differenceOutlastsACompaction() {
     corrupt(scenario.follower());
     compact();
     world.run(11 * SECOND);

@@ -36,10 +36,4 @@ public enum GroupKind {
         ? MACHINE_LOG
         : PLAIN;
   }
-
-  /// Whether replicas keep a hash from before each compaction. A tree is compacted every few
-  /// seconds, and each hash would read all of it.
-  public boolean hashesCompactions() {
-    return this != TREE;
-  }
 }

@@ -71,10 +71,7 @@ public final class CompactionCommands {
       return Failure.LOG_OF_MACHINE;
     }
     context.observers().tell(WriteObserver.class, by -> by.beforeCompaction(compact.revision()));
-    // A hash keeps the discarded versions on the disk until it is done.
-    if (context.kind().hashesCompactions() && storage.disk().hasRoom()) {
-      hashJobs.onCompaction(revisions, compact.revision());
-    }
+    hashJobs.onCompaction(compact.revision());
     storage.setRevisions(new Meta.Revisions(revisions.newest(), compact.revision()));
     return null;
   }

@@ -1,6 +1,5 @@
 package io.quorate.store.etcd.hash;
 
-import static io.quorate.base.InvariantException.require;
 import static java.util.Objects.requireNonNull;
 
 import io.quorate.api.errors.Failure;
@@ -11,75 +10,68 @@ import io.quorate.store.storage.engine.SharedEngine;
 import io.quorate.store.storage.memtable.MemtableFlusher;
 import io.quorate.store.storage.mvcc.Meta;
 import io.quorate.store.storage.mvcc.Meta.Revisions;
+import io.quorate.store.storage.mvcc.StoreView;
 import java.util.ArrayDeque;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// Computes hashes of the store on the reader: one at a time and in parts, so that other reads run
-/// in between.
+/// Computes hashes of the store on the reader, when somebody asks. It works in steps, so that other
+/// reads run in between.
 ///
-/// A compaction changes the hash at its own revision. Therefore the hash before each compaction is
-/// computed and kept. The answer for that revision stays the same (etcd-97), and replicas can still
-/// compare it much later.
+/// A compaction changes the hash at its own revision, but a caller who has asked before must get
+/// the same answer afterwards (etcd-97). So a compaction keeps the answer for its revision, if one
+/// was given. It computes no hash, because that would read the whole store.
 public final class HashJobs {
-  /// How many hashes of compactions are kept. They are in memory only.
+  /// How many recent answers are kept, and how many for compactions. They are in memory only.
   private static final int MAX_KEPT = 10;
 
-  private record Caller(BooleanSupplier isAbandoned, Consumer<HashOutcome> then) {}
-
-  /// The computation of one hash. The reader uses it while it computes a part, the loop in between.
-  private static final class Job {
-    private final long revision;
-    private final @Nullable Revisions beforeCompaction;
-    private final List<Caller> waiting = new ArrayList<>();
-    private Engine.@Nullable Snapshot state;
+  /// The computation of one hash, over the state at its creation. The reader uses it while it takes
+  /// a step, the loop in between.
+  private final class Job {
+    private final Engine.Snapshot state = engine.engine().snapshot();
+    private final Piece piece;
+    private final BooleanSupplier isAbandoned;
+    private final Consumer<@Nullable HashWalk> then;
     private @Nullable HashWalk walk;
-    private @Nullable HashOutcome outcome;
 
-    /// @param revision 0 or less: the newest
-    /// @param beforeCompaction the revisions before the compaction that needs the hash; null if a
-    ///   caller needs it
-    Job(long revision, @Nullable Revisions beforeCompaction) {
-      this.revision = revision;
-      this.beforeCompaction = beforeCompaction;
+    /// @param then takes the complete walk; null if the caller has gone
+    Job(Piece piece, BooleanSupplier isAbandoned, Consumer<@Nullable HashWalk> then) {
+      this.piece = piece;
+      this.isAbandoned = isAbandoned;
+      this.then = then;
+      engine.retain();
     }
 
-    /// Computes the next part.
-    Job proceed() {
+    void proceed() {
+      engine.run(
+          reader,
+          _ -> !isAbandoned.getAsBoolean() && step(),
+          hasMore -> {
+            if (hasMore) {
+              proceed();
+            } else {
+              end(isAbandoned.getAsBoolean() ? null : walk);
+            }
+          });
+    }
+
+    private boolean step() {
       if (walk == null) {
-        var snapshot = requireNonNull(state);
-        var revisions = beforeCompaction == null ? Meta.revisions(snapshot) : beforeCompaction;
-        require(
-            Meta.purgeProgress(snapshot).target() <= revisions.compacted(),
-            "too late to hash revision %s: its changes are being purged",
-            revision);
-        long end = revision > 0 ? revision : revisions.newest();
-        var failure = RangeQuery.check(end, revisions);
-        if (failure != null) {
-          end(new HashOutcome.Failed(failure));
-          return this;
-        }
-        walk = new HashWalk(snapshot, revisions, end);
+        walk = new HashWalk(StoreView.of(state), piece);
       }
-      if (!walk.proceed()) {
-        end(walk.hash());
-      }
-      return this;
+      return walk.proceed();
     }
 
-    void end(HashOutcome with) {
-      outcome = with;
+    private void end(@Nullable HashWalk complete) {
       if (walk != null) {
         walk.close();
       }
-      if (state != null) {
-        state.close();
-      }
+      state.close();
+      then.accept(complete);
+      engine.release();
     }
   }
 
@@ -88,11 +80,14 @@ public final class HashJobs {
   private final MemtableFlusher flusher;
   private final Supplier<Revisions> revisions;
 
-  /// Keyed by the compacted revision.
-  private final TreeMap<Long, Job> compactions = new TreeMap<>();
+  /// The answers for the highest revisions, by revision.
+  private final TreeMap<Long, StoreHash> recent = new TreeMap<>();
 
+  /// The answers from before compactions, by the compacted revision.
+  private final TreeMap<Long, StoreHash> compactions = new TreeMap<>();
+
+  /// The hashes of the whole store, which are computed one at a time.
   private final ArrayDeque<Job> jobs = new ArrayDeque<>();
-  private boolean stopped;
 
   public HashJobs(
       SharedEngine engine, Worker reader, MemtableFlusher flusher, Supplier<Revisions> revisions) {
@@ -106,86 +101,62 @@ public final class HashJobs {
   ///
   /// @param revision 0 or less: the newest
   public void hash(long revision, BooleanSupplier isAbandoned, Consumer<HashOutcome> then) {
-    var caller = new Caller(isAbandoned, then);
     var kept = compactions.get(revision);
-    if (kept == null) {
-      var job = new Job(revision, null);
-      job.waiting.add(caller);
-      submitWhenFlushed(job);
+    if (kept != null) {
+      then.accept(kept.seenAt(revisions.get().newest()));
     } else {
-      kept.waiting.add(caller);
-      if (kept.outcome != null) {
-        answer(kept);
-      }
+      flusher.whenFlushed(() -> submit(revision, isAbandoned, then));
     }
   }
 
-  /// The last compaction whose hash is kept or being computed; -1 if there is none.
-  public long lastCompaction() {
-    return compactions.isEmpty() ? -1 : compactions.lastKey();
-  }
-
-  /// A compaction is being applied. Its versions must not be purged before the engine contains
-  /// everything applied so far, because the hash covers that state.
-  public void onCompaction(Revisions before, long revision) {
-    var job = new Job(revision, before);
-    compactions.put(revision, job);
-    if (compactions.size() > MAX_KEPT) {
-      compactions.pollFirstEntry();
+  private void submit(long revision, BooleanSupplier isAbandoned, Consumer<HashOutcome> then) {
+    var stored = Meta.revisions(engine.engine());
+    long last = revision > 0 ? revision : stored.newest();
+    var failure = RangeQuery.check(last, stored);
+    if (failure != null) {
+      then.accept(new HashOutcome.Failed(failure));
+      return;
     }
-    submitWhenFlushed(job);
-  }
-
-  /// The snapshot is taken on the loop: by the time the reader runs, versions may be purged.
-  private void submitWhenFlushed(Job job) {
-    flusher.whenFlushed(() -> {
-      job.state = engine.engine().snapshot();
-      submit(job);
-    });
-  }
-
-  /// Stops the jobs that nobody waits for, because this state is about to be replaced or closed.
-  public void stop() {
-    stopped = true;
-  }
-
-  private void submit(Job job) {
-    engine.retain();
-    jobs.addLast(job);
+    jobs.addLast(new Job(Piece.whole(last), isAbandoned, walk -> onComputed(walk, then)));
     if (jobs.size() == 1) {
-      proceed();
+      jobs.getFirst().proceed();
     }
   }
 
-  private void proceed() {
-    while (!jobs.isEmpty()) {
-      var job = jobs.getFirst();
-      if (job.outcome == null && isNeeded(job)) {
-        engine.run(reader, _ -> job.proceed(), worked -> proceed());
-        return;
-      } else if (job.outcome == null) {
-        job.end(new HashOutcome.Failed(Failure.COMPACTED));
-      }
-      answer(job);
-      jobs.removeFirst();
-      engine.release();
+  private void onComputed(@Nullable HashWalk walk, Consumer<HashOutcome> then) {
+    jobs.removeFirst();
+    if (!jobs.isEmpty()) {
+      jobs.getFirst().proceed();
+    }
+    var hash = walk == null ? null : walk.hash();
+    if (hash == null || hash.compacted() > hash.revision()) {
+      then.accept(new HashOutcome.Failed(Failure.COMPACTED));
+    } else {
+      keep(hash, recent);
+      then.accept(hash);
     }
   }
 
-  private boolean isNeeded(Job job) {
-    return job.waiting.stream().anyMatch(caller -> !caller.isAbandoned.getAsBoolean())
-        || (!stopped && compactions.get(job.revision) == job);
+  /// Computes the hash of a piece, for a state that includes everything applied so far. It does not
+  /// wait for hashes of the whole store.
+  public void hash(Piece piece, Consumer<Piece.Hash> then) {
+    flusher.whenFlushed(() ->
+        new Job(piece, () -> false, walk -> then.accept(requireNonNull(walk).hashOfPiece()))
+            .proceed());
   }
 
-  /// Passes the outcome to all callers.
-  private void answer(Job job) {
-    var outcome = job.outcome;
-    if (outcome instanceof StoreHash hash && job.beforeCompaction != null) {
-      outcome = hash.seenAt(revisions.get().newest());
+  /// A compaction is being applied.
+  public void onCompaction(long revision) {
+    var answered = recent.get(revision);
+    if (answered != null) {
+      keep(answered, compactions);
     }
-    var answered = requireNonNull(outcome);
-    var waiting = List.copyOf(job.waiting);
-    job.waiting.clear();
-    waiting.forEach(caller -> caller.then.accept(answered));
+  }
+
+  private static void keep(StoreHash hash, TreeMap<Long, StoreHash> in) {
+    in.put(hash.revision(), hash);
+    if (in.size() > MAX_KEPT) {
+      in.pollFirstEntry();
+    }
   }
 }

@@ -2,40 +2,44 @@ package io.quorate.store.etcd.hash;
 
 import io.quorate.base.Bytes;
 import io.quorate.base.WireWriter;
-import io.quorate.store.storage.engine.EngineView;
 import io.quorate.store.storage.mvcc.Meta;
 import io.quorate.store.storage.mvcc.Meta.Revisions;
 import io.quorate.store.storage.mvcc.RetainedChanges;
 import io.quorate.store.storage.mvcc.StoreView;
+import io.quorate.store.storage.mvcc.Version;
 import java.util.zip.CRC32C;
+import org.jspecify.annotations.Nullable;
 
-/// Computes a [StoreHash] over a fixed state, in parts.
+/// Computes the hash of a [Piece] over a fixed state, in steps.
 final class HashWalk implements AutoCloseable {
   private static final Bytes NAME = Bytes.utf8("key");
 
-  /// A part ends after this many changes or bytes.
-  private static final int PART = 5_000;
+  /// A step ends after this many changes or bytes, whether they are retained or not.
+  private static final int STEP = 5_000;
 
-  private static final long PART_BYTES = 1 << 20;
+  private static final long STEP_BYTES = 1 << 20;
 
   private final Revisions revisions;
-  private final long revision;
+  private final Piece piece;
   private final RetainedChanges content;
   private final CRC32C checksum = new CRC32C();
   private final WireWriter out = new WireWriter();
+  private long countedBytes;
+  private @Nullable Piece next;
 
-  /// @param revisions determine which changes count. The state may have been compacted further
-  ///   since, but nothing may have been purged for that
-  /// @param revision the last revision to include
-  HashWalk(EngineView state, Revisions revisions, long revision) {
-    this.revisions = revisions;
-    this.revision = revision;
+  HashWalk(StoreView state, Piece piece) {
+    this.revisions = state.revisions();
+    this.piece = piece;
     this.content =
         new RetainedChanges(
-            StoreView.of(state).keys(), revisions, Meta.purgeProgress(state), 0, revision);
+            state.keys(),
+            state.keys().changes(piece.mod(), piece.sub()),
+            revisions,
+            Meta.purgeProgress(state.engine()),
+            piece.last());
     out.raw(NAME);
     out.u64(revisions.compacted());
-    out.u64(revision);
+    out.u64(piece.last());
     addWritten();
   }
 
@@ -44,26 +48,40 @@ final class HashWalk implements AutoCloseable {
     out.clear();
   }
 
-  /// Adds the next part.
+  /// Takes the next step.
   ///
   /// @return whether there is more
   boolean proceed() {
     long bytes = 0;
-    for (int i = 0; i < PART && bytes < PART_BYTES; i++) {
-      if (!content.next()) {
+    for (int i = 0; i < STEP && bytes < STEP_BYTES; i++) {
+      if (!content.nextStored()) {
+        next = piece.afterLast();
         return false;
       }
-      content.write(out);
-      bytes += out.length();
-      addWritten();
+      int length = content.length();
+      bytes += length;
+      if (!piece.beginsAfter(content.mod(), content.sub()) && content.isRetained()) {
+        content.write(out);
+        addWritten();
+        countedBytes += length + Version.OVERHEAD;
+      }
+      if (countedBytes >= piece.bytes()) {
+        next = piece.after(content.mod(), content.sub());
+        return false;
+      }
     }
     return true;
   }
 
-  /// The hash, after the last part.
+  /// The result after the last step, if the piece is the whole store.
   StoreHash hash() {
     return new StoreHash(
-        (int) checksum.getValue(), revisions.compacted(), revision, revisions.newest());
+        (int) checksum.getValue(), revisions.compacted(), piece.last(), revisions.newest());
+  }
+
+  /// The result after the last step.
+  Piece.Hash hashOfPiece() {
+    return new Piece.Hash(revisions.compacted(), (int) checksum.getValue(), next);
   }
 
   @Override

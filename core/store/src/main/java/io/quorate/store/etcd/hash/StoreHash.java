@@ -15,7 +15,7 @@ import io.quorate.store.storage.mvcc.StoreView;
 public record StoreHash(int hash, long compacted, long revision, long newest)
     implements HashOutcome {
   public static StoreHash of(StoreView state) {
-    try (var walk = new HashWalk(state.engine(), state.revisions(), state.revisions().newest())) {
+    try (var walk = new HashWalk(state, Piece.whole(state.revisions().newest()))) {
       while (walk.proceed()) {}
       return walk.hash();
     }

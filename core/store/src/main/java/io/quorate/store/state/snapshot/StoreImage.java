@@ -36,6 +36,10 @@ public final class StoreImage extends EngineImage {
   private boolean begun;
   private boolean ended;
   private long count;
+
+  /// The length of the values that the present piece leaves out.
+  private int skippedBytes;
+
   private PieceChain chain = new PieceChain();
 
   public StoreImage(Engine.Snapshot snapshot) {
@@ -91,21 +95,31 @@ public final class StoreImage extends EngineImage {
 
   @Override
   public synchronized @Nullable Bytes next(int bytes) {
-    if (ended || isClosed()) {
-      return null;
-    }
-    var out = chain.begin(bytes);
+    return ended || isClosed() ? null : chain.end(nextItems(bytes, false), ended);
+  }
+
+  /// Passes the piece that [#next] would return, without reading its values from their files.
+  /// [#rewind] has to follow before a piece is read.
+  ///
+  /// @return its length; 0 at the end
+  synchronized int skip(int bytes) {
+    return ended || isClosed() ? 0 : nextItems(bytes, true).length() + skippedBytes;
+  }
+
+  private WireWriter nextItems(int bytes, boolean skipsValues) {
+    var out = chain.begin(skipsValues ? 0 : bytes);
+    skippedBytes = 0;
     if (!begun) {
       begun = true;
       ImageFormat.Head.CODEC.write(head, out);
     }
     do {
-      addItem(out);
-    } while (!ended && out.length() < bytes);
-    return chain.end(out, ended);
+      addItem(out, skipsValues);
+    } while (!ended && out.length() + skippedBytes < bytes);
+    return out;
   }
 
-  private void addItem(WireWriter out) {
+  private void addItem(WireWriter out, boolean skipsValue) {
     if (records.writeNext(out)) {
       return;
     }
@@ -114,7 +128,12 @@ public final class StoreImage extends EngineImage {
       out.u8(ImageFormat.CHANGE);
       out.varint(content.mod());
       out.varint(content.sub());
-      out.bytes(content.keyValue());
+      if (skipsValue) {
+        out.varint(content.length());
+        skippedBytes += content.length();
+      } else {
+        out.bytes(content.keyValue());
+      }
     } else {
       ended = true;
       out.u8(ImageFormat.END);

@@ -10,12 +10,16 @@ import io.quorate.replica.ports.Worker;
 import io.quorate.store.cluster.directory.GroupDirectory;
 import io.quorate.store.storage.engine.EngineException;
 import java.security.MessageDigest;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// A snapshot of a store in the file format ([SnapshotFormat]), read in chunks. The state is read
-/// twice, first to measure the size of the file. Belongs to the loop; the reader does the work.
+/// A snapshot of a store in the file format ([SnapshotFormat]), read in chunks. The size of the
+/// file is measured first, from the lengths of the values. Belongs to the loop; the reader does the
+/// work, and reads ahead while the caller sends.
 public final class StoreSnapshot {
   /// Size of a chunk in bytes (etcd-M13).
   static final int PART = 32 << 10;
@@ -24,6 +28,9 @@ public final class StoreSnapshot {
 
   /// How much to measure in one task, so that other reads need not wait long.
   private static final long MEASURED_TOGETHER = 4 << 20;
+
+  /// The chunks that one task reads. A snapshot holds at most twice as many.
+  private static final int READ_TOGETHER = 8;
 
   /// A chunk of the file.
   ///
@@ -35,6 +42,9 @@ public final class StoreSnapshot {
   private final Bytes beginning;
   private final Worker reader;
   private final MessageDigest digest = SnapshotFormat.digest();
+  private final ArrayDeque<Chunk> ready = new ArrayDeque<>();
+  private @Nullable Consumer<Chunk> waiting;
+  private boolean hasReadAll;
 
   private long size;
   private long sent;
@@ -107,13 +117,13 @@ public final class StoreSnapshot {
   private boolean measureSome() {
     long end = size + MEASURED_TOGETHER;
     while (size < end) {
-      var piece = image.next(PIECE);
-      if (piece == null) {
+      int length = image.skip(PIECE);
+      if (length == 0) {
         size += SnapshotFormat.end(size).length();
         image.rewind();
         return true;
       }
-      size += 4 + piece.length();
+      size += 4 + length;
     }
     return false;
   }
@@ -123,9 +133,36 @@ public final class StoreSnapshot {
     return size;
   }
 
-  /// Reads the next chunk and passes it back on the loop. Must not be called after the trailer.
+  /// Passes the next chunk back on the loop, within this call if it was read ahead. Must not be
+  /// called after the trailer.
   public void next(Consumer<Chunk> then) {
-    onReader(this::read, then);
+    waiting = then;
+    deliver();
+  }
+
+  private void deliver() {
+    if (!reading && !hasReadAll && !closed && ready.size() <= READ_TOGETHER) {
+      onReader(this::readSome, this::onRead);
+    }
+    var receiver = waiting;
+    if (receiver != null && !ready.isEmpty()) {
+      waiting = null;
+      receiver.accept(ready.removeFirst());
+    }
+  }
+
+  private void onRead(List<Chunk> chunks) {
+    ready.addAll(chunks);
+    hasReadAll = chunks.getLast().last();
+    deliver();
+  }
+
+  private List<Chunk> readSome() {
+    var chunks = new ArrayList<Chunk>();
+    do {
+      chunks.add(read());
+    } while (chunks.size() < READ_TOGETHER && !chunks.getLast().last());
+    return chunks;
   }
 
   private Chunk read() {
@@ -139,7 +176,7 @@ public final class StoreSnapshot {
       out.raw(source.slice(0, taken));
       at = source.from(taken);
     }
-    var bytes = out.toBytes();
+    var bytes = Bytes.of(out.array(), 0, out.length());
     digest.update(bytes.array(), bytes.offset(), bytes.length());
     sent += bytes.length();
     return new Chunk(bytes, size - sent, false);
@@ -165,12 +202,13 @@ public final class StoreSnapshot {
     var out = new WireWriter(4 + piece.length());
     out.u32(piece.length());
     out.raw(piece);
-    return out.toBytes();
+    return Bytes.of(out.array(), 0, out.length());
   }
 
   /// Releases the state. The callback of a pending read is omitted.
   public void close() {
     closed = true;
+    ready.clear();
     if (!reading) {
       image.close();
     }

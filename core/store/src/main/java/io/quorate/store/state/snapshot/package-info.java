@@ -4,9 +4,9 @@
 /// [ImageFormat], which lists changes.
 ///
 /// A snapshot file is an image of that second kind with a header, padding and a SHA-256. The state
-/// is fixed when the client's call arrives. It is read twice: once to measure the file, and once to
-/// send it in parts, as fast as the client reads. `quorate snapshot restore` turns the file into
-/// the data directory of a member of a new cluster: see
+/// is fixed when the client's call arrives. The lengths of its values give the size of the file. It
+/// is then read once to send it in parts, as fast as the client reads. `quorate snapshot restore`
+/// turns the file into the data directory of a member of a new cluster: see
 /// `docs/decisions/0004-a-restored-cluster-is-a-new-one.md`. `quorate group restore` cuts it into
 /// commands instead, with [PartWriter].
 @NullMarked

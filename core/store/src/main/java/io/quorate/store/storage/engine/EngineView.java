@@ -25,6 +25,17 @@ public interface EngineView {
 
     Bytes value();
 
+    /// The length of the value, for which no file of values is read.
+    default int valueLength() {
+      return value().length();
+    }
+
+    /// At least the first bytes of the value. Unless they are the whole value, no checksum has
+    /// covered them.
+    default Bytes valueHead(int bytes) {
+      return value();
+    }
+
     /// Moves to the next key.
     void next();
 

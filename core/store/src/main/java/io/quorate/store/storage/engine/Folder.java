@@ -26,6 +26,14 @@ public interface Folder {
   /// Reads `count` bytes, and fewer only at the end of the file.
   Bytes read(String name, long position, int count);
 
+  /// Some bytes of a file.
+  record Extent(String name, long position, int count) {}
+
+  /// Like [#read] for each extent. A disk may read them in parallel.
+  default List<Bytes> readAll(List<Extent> extents) {
+    return extents.stream().map(each -> read(each.name, each.position, each.count)).toList();
+  }
+
   /// Deletes a file durably.
   void delete(String name);
 }

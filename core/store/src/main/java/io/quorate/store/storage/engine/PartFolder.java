@@ -61,6 +61,14 @@ final class PartFolder implements Folder {
   }
 
   @Override
+  public List<Bytes> readAll(List<Extent> extents) {
+    return shared.readAll(
+        extents.stream()
+            .map(each -> new Extent(start + each.name(), each.position(), each.count()))
+            .toList());
+  }
+
+  @Override
   public void delete(String name) {
     shared.delete(start + name);
   }

@@ -92,6 +92,11 @@ final class CompletedChanges implements Keys.Changes {
   }
 
   @Override
+  public int length() {
+    return deleted == null ? stored.length() : keyValue().length();
+  }
+
+  @Override
   public void close() {
     if (deleted != null) {
       deleted.close();

@@ -183,7 +183,15 @@ public class EngineKeys implements Keys {
 
   @Override
   public Changes changes(long from) {
-    var stored = new StoredChanges(view.cursor(Family.REV, Layout.revision(from, 0), null));
+    return changes(from, 0);
+  }
+
+  /// The same from a position within a revision. If that revision has a pending delete, its earlier
+  /// changes are included, because a position counts the keys of that delete.
+  public Changes changes(long from, int sub) {
+    boolean isPending = pending.all().stream().anyMatch(delete -> delete.revision() == from);
+    var first = Layout.revision(from, isPending ? 0 : sub);
+    var stored = new StoredChanges(view.cursor(Family.REV, first, null));
     var deletes = pending.all().stream().filter(delete -> delete.revision() >= from).toList();
     return deletes.isEmpty() ? stored : new CompletedChanges(stored, deletes, this);
   }
@@ -351,6 +359,11 @@ public class EngineKeys implements Keys {
     @Override
     public Bytes keyValue() {
       return cursor.value();
+    }
+
+    @Override
+    public int length() {
+      return cursor.valueLength();
     }
   }
 }

@@ -43,6 +43,16 @@ public final class KeyValues {
     return bytes(keyValue, KEY);
   }
 
+  /// The key in the first bytes of a message; empty if they do not contain it.
+  static Bytes keyInHead(Bytes head) {
+    var in = new ProtoReader(head);
+    try {
+      return in.next() && in.bytesField() == KEY ? in.bytes() : Bytes.EMPTY;
+    } catch (MalformedException e) {
+      return Bytes.EMPTY;
+    }
+  }
+
   public static Bytes value(Bytes keyValue) {
     return bytes(keyValue, VALUE);
   }

@@ -77,6 +77,11 @@ public interface Keys {
     int sub();
 
     Bytes keyValue();
+
+    /// The length of [#keyValue], which may be known without reading it.
+    default int length() {
+      return keyValue().length();
+    }
   }
 
   /// A walk that stores the current key and version.

@@ -18,8 +18,18 @@ public final class RetainedChanges implements AutoCloseable {
   /// @param end the last revision
   public RetainedChanges(
       Keys keys, Meta.Revisions revisions, Meta.PurgeProgress removed, long from, long end) {
+    this(keys, keys.changes(from), revisions, removed, end);
+  }
+
+  /// @param changes of these keys
+  public RetainedChanges(
+      Keys keys,
+      Keys.Changes changes,
+      Meta.Revisions revisions,
+      Meta.PurgeProgress removed,
+      long end) {
     this.keys = keys;
-    this.changes = keys.changes(from);
+    this.changes = changes;
     this.compacted = revisions.compacted();
     this.isRemoved = removed.done() >= revisions.compacted();
     this.end = end;
@@ -27,12 +37,24 @@ public final class RetainedChanges implements AutoCloseable {
 
   /// @return false at the end
   public boolean next() {
-    while (changes.next() && changes.mod() <= end) {
-      if (isRemoved || changes.mod() > compacted || isKept()) {
+    while (nextStored()) {
+      if (isRetained()) {
         return true;
       }
     }
     return false;
+  }
+
+  /// Moves to the next change, even if a compaction has discarded it. A caller that bounds its
+  /// steps needs this, because millions of those may follow each other.
+  ///
+  /// @return false at the end
+  public boolean nextStored() {
+    return changes.next() && changes.mod() <= end;
+  }
+
+  public boolean isRetained() {
+    return isRemoved || changes.mod() > compacted || isKept();
   }
 
   private boolean isKept() {
@@ -53,6 +75,11 @@ public final class RetainedChanges implements AutoCloseable {
 
   public Bytes keyValue() {
     return changes.keyValue();
+  }
+
+  /// See [Keys.Changes#length].
+  public int length() {
+    return changes.length();
   }
 
   /// Writes the change in the form that hashes cover.

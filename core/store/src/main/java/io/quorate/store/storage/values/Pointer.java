@@ -36,15 +36,22 @@ record Pointer(long file, long position, int length) {
     return out.toBytes();
   }
 
-  /// The value of a key; null if this place does not have it intact.
-  @Nullable Bytes tryRead(Bytes key, Folder folder) {
-    var record = folder.read(ValueFiles.nameOf(file), position, length);
-    return Records.isIntact(record, key) ? Records.value(record) : null;
+  int valueLength() {
+    return length - Records.HEAD;
+  }
+
+  /// The first bytes of the value, unchecked.
+  Bytes readHead(int bytes, Folder folder) {
+    return folder.read(ValueFiles.nameOf(file), position + Records.HEAD, bytes);
+  }
+
+  Folder.Extent extent() {
+    return new Folder.Extent(ValueFiles.nameOf(file), position, length);
   }
 
   /// @throws EngineException if this place does not have the key's value intact
   Bytes read(Bytes key, Folder folder) {
-    var value = tryRead(key, folder);
+    var value = Records.intactValue(folder.read(ValueFiles.nameOf(file), position, length), key);
     if (value == null) {
       throw damage(folder);
     }

@@ -7,6 +7,7 @@ import io.quorate.store.storage.mvcc.Layout;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.zip.CRC32C;
+import org.jspecify.annotations.Nullable;
 
 /// The records of a value file.
 ///
@@ -75,6 +76,11 @@ final class Records {
 
   static Bytes value(Bytes record) {
     return record.from(HEAD);
+  }
+
+  /// The value of a record; null unless it [is intact][#isIntact].
+  static @Nullable Bytes intactValue(Bytes record, Bytes key) {
+    return isIntact(record, key) ? value(record) : null;
   }
 
   /// Whether these bytes are exactly one undamaged record, which has this key.

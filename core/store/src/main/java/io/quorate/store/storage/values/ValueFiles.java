@@ -17,7 +17,6 @@ import java.util.Arrays;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
-import java.util.NavigableSet;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -29,7 +28,9 @@ final class ValueFiles {
   private static final String SUFFIX = ".values";
   private static final Pattern NAME = Pattern.compile("(\\d{1,18})" + Pattern.quote(SUFFIX));
 
-  /// A file is evacuated when this fraction of it is dead.
+  /// Files are evacuated while this fraction of all of them is dead, the emptiest one first. If
+  /// each file went as soon as this fraction of it was dead, three bytes would be copied for each
+  /// byte freed.
   private static final int DEAD_PART = 4;
 
   /// A file that is still growing must also have this fraction of its full length.
@@ -212,9 +213,14 @@ final class ValueFiles {
     return files.getOrDefault(number, ValueFile.EMPTY).live();
   }
 
-  /// The files that should be evacuated.
-  NavigableSet<Long> due() {
-    return due;
+  /// The files that are worth an evacuation now.
+  Set<Long> due() {
+    return bytes - liveBytes > bytes / DEAD_PART ? due : Set.of();
+  }
+
+  /// The live fraction of a file that has live values.
+  double livePart(long number) {
+    return (double) liveBytes(number) / length(number);
   }
 
   /// The files that have any dead value.

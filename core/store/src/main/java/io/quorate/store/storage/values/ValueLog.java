@@ -11,6 +11,7 @@ import io.quorate.store.storage.values.ValueFiles.Tail;
 import io.quorate.store.storage.values.ValueFiles.Value;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeSet;
@@ -200,7 +201,7 @@ public final class ValueLog extends ValueView implements Engine {
     } else if (evacuation == null && defragmented.isEmpty()) {
       files.due().stream()
           .filter(this::fits)
-          .findFirst()
+          .min(Comparator.comparingDouble(files::livePart))
           .ifPresent(file -> evacuation = new Evacuation(engine, files, file));
     }
     if (evacuation == null) {

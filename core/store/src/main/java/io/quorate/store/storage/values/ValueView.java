@@ -37,19 +37,19 @@ class ValueView implements EngineView {
     }
     var pinned = sources.pins.pin();
     try {
-      var values = new ArrayList<@Nullable Bytes>(keys.size());
+      var hints = new ArrayList<@Nullable Pointer>(keys.size());
+      keys.forEach(key -> hints.add(hintFor(key)));
+      var values = readAll(keys, hints);
       var missed = new ArrayList<Bytes>();
-      for (var key : keys) {
-        var value = byCache(key);
-        values.add(value);
-        if (value == null) {
-          missed.add(key);
-        }
-      }
-      var stored = view.getAll(family, missed).iterator();
       for (int i = 0; i < keys.size(); i++) {
         if (values.get(i) == null) {
-          values.set(i, byEngine(keys.get(i), stored.next()));
+          missed.add(keys.get(i));
+        }
+      }
+      var found = byEngine(missed).iterator();
+      for (int i = 0; i < keys.size(); i++) {
+        if (values.get(i) == null) {
+          values.set(i, found.next());
         }
       }
       return values;
@@ -59,20 +59,45 @@ class ValueView implements EngineView {
   }
 
   /// A file that is live during a pin stays until the pin ends.
-  private @Nullable Bytes byCache(Bytes key) {
+  private @Nullable Pointer hintFor(Bytes key) {
     var hint = sources.cache.get(key);
-    return hint != null && sources.files.isLive(hint.file())
-        ? hint.tryRead(key, sources.folder)
-        : null;
+    return hint != null && sources.files.isLive(hint.file()) ? hint : null;
   }
 
-  private @Nullable Bytes byEngine(Bytes key, @Nullable Bytes stored) {
-    var pointer = Pointer.in(stored);
-    if (pointer == null) {
-      return stored;
+  private List<@Nullable Bytes> byEngine(List<Bytes> keys) {
+    var stored = view.getAll(Family.REV, keys);
+    var pointers = new ArrayList<@Nullable Pointer>(keys.size());
+    for (var entry : stored) {
+      pointers.add(Pointer.in(entry));
     }
-    sources.cache.put(key, pointer);
-    return pointer.read(key, sources.folder);
+    var values = readAll(keys, pointers);
+    for (int i = 0; i < keys.size(); i++) {
+      var pointer = pointers.get(i);
+      if (pointer == null) {
+        values.set(i, stored.get(i));
+      } else if (values.get(i) == null) {
+        throw pointer.damage(sources.folder);
+      } else {
+        sources.cache.put(keys.get(i), pointer);
+      }
+    }
+    return values;
+  }
+
+  /// The value of each key; null if it has no pointer, or if that place does not have it intact.
+  private List<@Nullable Bytes> readAll(List<Bytes> keys, List<@Nullable Pointer> pointers) {
+    var extents = new ArrayList<Folder.Extent>();
+    for (var pointer : pointers) {
+      if (pointer != null) {
+        extents.add(pointer.extent());
+      }
+    }
+    var records = sources.folder.readAll(extents).iterator();
+    var values = new ArrayList<@Nullable Bytes>(keys.size());
+    for (int i = 0; i < keys.size(); i++) {
+      values.add(pointers.get(i) == null ? null : Records.intactValue(records.next(), keys.get(i)));
+    }
+    return values;
   }
 
   @Override
@@ -97,6 +122,9 @@ class ValueView implements EngineView {
     /// The value at the position, once it was read.
     private @Nullable Bytes value;
 
+    /// The same for the entry of the inner engine.
+    private @Nullable Bytes stored;
+
     ValueCursor(Bytes from, @Nullable Bytes to) {
       cursor = view.cursor(Family.REV, from, to);
       pinned.limitTo(lastFile());
@@ -115,22 +143,44 @@ class ValueView implements EngineView {
     @Override
     public Bytes value() {
       if (value == null) {
-        var stored = cursor.value();
-        var pointer = Pointer.in(stored);
-        value = pointer == null ? stored : pointer.read(cursor.key(), sources.folder);
+        var pointer = Pointer.in(stored());
+        value = pointer == null ? stored() : pointer.read(cursor.key(), sources.folder);
       }
       return value;
     }
 
     @Override
+    public int valueLength() {
+      var pointer = Pointer.in(stored());
+      return pointer == null ? stored().length() : pointer.valueLength();
+    }
+
+    @Override
+    public Bytes valueHead(int bytes) {
+      var pointer = Pointer.in(stored());
+      return pointer == null || pointer.valueLength() <= bytes
+          ? value()
+          : pointer.readHead(bytes, sources.folder);
+    }
+
+    private Bytes stored() {
+      if (stored == null) {
+        stored = cursor.value();
+      }
+      return stored;
+    }
+
+    @Override
     public void next() {
       value = null;
+      stored = null;
       cursor.next();
     }
 
     @Override
     public void seek(Bytes key) {
       value = null;
+      stored = null;
       cursor.seek(key);
     }
 

@@ -10,7 +10,7 @@
 /// | --- | --- |
 /// | a batch has many large values | They are appended to a file. |
 /// | a batch has few | They go to the inner engine, which spares the batch an fsync. [Sweep] moves them once there are enough. |
-/// | a quarter of a file is dead | [Evacuation] copies its live values to a file apart from new values. |
+/// | a quarter of all files is dead | [Evacuation] copies the live values of the emptiest file to a file apart from new values. |
 /// | a file has no live value | It is deleted. |
 ///
 /// **Safety**

@@ -1,13 +1,12 @@
 package io.quorate.store.etcd.hash;
 
+import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.api.CompactionRequest;
 import io.quorate.api.HashKVResponse;
 import io.quorate.api.errors.Failure;
-import io.quorate.base.Bytes;
+import io.quorate.base.FeatureLevel;
 import io.quorate.store.StoreHarness;
-import io.quorate.store.etcd.compaction.CompactionCommands;
 import io.quorate.store.etcd.request.Outcome;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -79,33 +78,20 @@ class HashTest {
   }
 
   @Test
-  void compactionsInQuickSuccessionKeepTheSameHashes() {
-    var slow = new StoreHarness();
-    for (int i = 0; i < 9; i++) {
-      store.put("k" + i % 3, "v" + i);
-      slow.put("k" + i % 3, "v" + i);
-    }
-    slow.compact(4);
-    slow.settle();
-    slow.compact(8);
-    slow.settle();
-    store.entry(List.of(compaction(4), compaction(8)));
-
-    assertThat(hash(4).compacted()).isEqualTo(-1);
-    assertThat(hash(8).compacted()).isEqualTo(4);
-    assertThat(hash(4)).isEqualTo(slow.hash(4));
-    assertThat(hash(8)).isEqualTo(slow.hash(8));
-  }
-
-  private static Bytes compaction(long revision) {
-    return StoreHarness.command(
-        CompactionCommands.COMPACT, CompactionRequest.newBuilder().setRevision(revision).build());
+  void compactedRevisionIsHashedWhenSomebodyAsks() {
+    fill();
+    store.compact(9);
+    var first = hash(9);
+    assertThat(first.compacted()).isEqualTo(9);
+    store.settle();
+    assertThat(hash(9)).isEqualTo(first);
   }
 
   @Test
   void onlyTheLatestCompactionsKeepTheirHashes() {
     fill();
     for (long revision = 2; revision <= 12; revision++) {
+      hash(revision);
       store.compact(revision);
     }
 
@@ -180,5 +166,69 @@ class HashTest {
     harness.settle();
 
     assertThat(outcomes).hasExactlyElementsOfTypes(HashOutcome.Failed.class, Outcome.Failed.class);
+  }
+
+  /// The hashes of all pieces of a check.
+  private static List<Piece.Hash> pieces(StoreHarness of, long bytes) {
+    var hashes = new ArrayList<Piece.Hash>();
+    var piece = Piece.first(of.store.compacted(), of.store.revision(), bytes);
+    while (piece != null) {
+      int before = hashes.size();
+      of.store.reads().hash(piece, hash -> hashes.add(requireNonNull(hash)));
+      of.store.flush();
+      while (hashes.size() == before) {
+        of.reader.work();
+        of.reader.handOver();
+        of.storage.work();
+        of.storage.handOver();
+      }
+      piece = hashes.getLast().next();
+    }
+    return hashes;
+  }
+
+  @Test
+  void piecesCoverEachRetainedChangeOnce() {
+    fill(); // 22 changes, of which the compaction discards the first two
+    store.compact(9);
+    var before = pieces(store, 1);
+    assertThat(before).as("and an empty piece after each of the two legs").hasSize(20 + 2);
+    store.settle();
+    assertThat(pieces(store, 1)).isEqualTo(before);
+  }
+
+  @Test
+  void everyChangeCountsInOnePiece() {
+    var intact = pieces(withOtherValueAt(-1), 300);
+    for (int changed = 0; changed < 20; changed++) {
+      var differing = pieces(withOtherValueAt(changed), 300);
+      differing.removeAll(intact);
+      assertThat(differing).hasSize(1);
+    }
+  }
+
+  private static StoreHarness withOtherValueAt(int changed) {
+    var harness = new StoreHarness();
+    for (int i = 0; i < 20; i++) {
+      harness.put("k" + i, i == changed ? "b" : "a");
+    }
+    harness.compact(12);
+    return harness;
+  }
+
+  @Test
+  void piecesOfALargeDeleteIgnoreHowMuchOfItIsWritten() {
+    store.entry(StoreHarness.raiseLevel(FeatureLevel.UNDERSTOOD));
+    store.fill("key", 5_000);
+    store.compact(store.store.revision());
+    store.flush();
+    store.hasRoom = false;
+    store.delete("key", "kez");
+    var pending = pieces(store, 20_000);
+    assertThat(store.store.disk().hasPendingDeletes()).isTrue();
+    store.hasRoom = true;
+    store.finish();
+    assertThat(store.store.disk().hasPendingDeletes()).isFalse();
+    assertThat(pieces(store, 20_000)).hasSizeGreaterThan(20).isEqualTo(pending);
   }
 }

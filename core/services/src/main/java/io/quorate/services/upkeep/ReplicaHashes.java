@@ -1,0 +1,100 @@
+package io.quorate.services.upkeep;
+
+import io.quorate.api.errors.Failure;
+import io.quorate.node.Scheduler;
+import io.quorate.node.messages.StateHash;
+import io.quorate.node.requests.Callback;
+import io.quorate.services.groups.GroupRegistry;
+import io.quorate.services.groups.ServedGroup;
+import io.quorate.services.peers.NodeApi;
+import io.quorate.services.peers.NodeApi.PieceAnswer;
+import io.quorate.services.rpc.RpcMethods;
+import io.quorate.store.KvStore;
+import io.quorate.store.etcd.hash.Piece;
+import io.quorate.store.etcd.hash.StoreHash;
+import java.util.function.Consumer;
+
+/// Hashes the replicas of this node for the [CorruptionCheck] of their leaders.
+///
+/// Each piece earns the node a rest, and its answer asks the leader to wait for the end of that
+/// rest. The rests of all groups add up. So the checks take a fixed share of the time of one
+/// reader, however large and however many the groups are.
+public final class ReplicaHashes {
+  /// The node rests this many times as long as a piece has taken.
+  private static final int REST = 24;
+
+  /// A piece that takes longer has met a stall, which should not delay the checks for hours.
+  private static final long MAX_PIECE_NANOS = 1_000_000_000;
+
+  private final Scheduler node;
+  private long restsUntil = Long.MIN_VALUE;
+
+  public ReplicaHashes(Scheduler node) {
+    this.node = node;
+  }
+
+  /// Adds the method for other nodes.
+  public void addTo(RpcMethods forNodes, GroupRegistry groups) {
+    NodeApi.HASH_PIECE.offer(
+        forNodes,
+        (request, reply, then) -> {
+          var here = groups.numbered(request.group());
+          if (here == null) {
+            reply.fail(Failure.NO_REPLICA);
+          } else {
+            hash(here, request.piece(), () -> reply.fail(Failure.TIMED_OUT), then);
+          }
+        });
+  }
+
+  /// Waits for a barrier first, because the leader may have applied more entries than this replica.
+  void hash(ServedGroup served, Piece piece, Runnable failed, Consumer<PieceAnswer> then) {
+    served.group().barrier(Callback.of(_ -> read(served, piece, failed, then), _ -> failed.run()));
+  }
+
+  private void read(ServedGroup served, Piece piece, Runnable failed, Consumer<PieceAnswer> then) {
+    long start = node.now();
+    served
+        .store()
+        .reads()
+        .hash(
+            piece,
+            hash -> {
+              if (hash == null) {
+                failed.run();
+                return;
+              }
+              long now = node.now();
+              restsUntil =
+                  Math.max(restsUntil, now) + REST * Math.min(now - start, MAX_PIECE_NANOS);
+              served.checkProgress().onRead(hash, now);
+              then.accept(new PieceAnswer(hash, restsUntil - now));
+            });
+  }
+
+  /// Answers a leader before version 0.7.0, which asks for the hash of the whole store.
+  static void answerEarlierVersions(ServedGroup served) {
+    var group = served.group();
+    group
+        .questions()
+        .hashes()
+        .answerWith((upTo, then) ->
+            group.barrier(Callback.of(_ -> hashWhole(served.store(), upTo, then), _ -> {})));
+  }
+
+  /// For the compacted revision of a busy group, that leader has a hash from before the compaction,
+  /// with which this replica cannot be compared.
+  private static void hashWhole(KvStore store, long upTo, Consumer<StateHash> then) {
+    if (upTo > store.compacted() || upTo == store.revision()) {
+      store
+          .reads()
+          .hash(
+              upTo < store.revision() ? upTo : 0,
+              outcome -> {
+                if (outcome instanceof StoreHash hash && hash.revision() <= upTo) {
+                  then.accept(new StateHash(upTo, hash.compacted(), hash.hash()));
+                }
+              });
+    }
+  }
+}

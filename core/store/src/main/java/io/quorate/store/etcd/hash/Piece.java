@@ -1,0 +1,72 @@
+package io.quorate.store.etcd.hash;
+
+import io.quorate.base.Codec;
+import org.jspecify.annotations.Nullable;
+
+/// The next piece of a check that reads all retained changes of a store, in the order of their
+/// revisions. So value files are read from start to end.
+///
+/// The check begins with the changes since the last compaction, because the next one discards some
+/// of them. Otherwise a key that changes often would never be checked in a large store.
+///
+/// @param mod the revision of the first change
+/// @param sub the position of that change within its revision
+/// @param last no change after this revision is included
+/// @param older the check continues with the changes up to this revision; 0 if it ends
+/// @param bytes the piece ends once its changes count this much
+public record Piece(long mod, int sub, long last, long older, long bytes) {
+  public static final Codec<Piece> CODEC =
+      Codec.of(
+          (piece, out) -> {
+            out.varint(piece.mod);
+            out.varint(piece.sub);
+            out.varint(piece.last);
+            out.varint(piece.older);
+            out.varint(piece.bytes);
+          },
+          in -> new Piece(in.count(), (int) in.count(), in.count(), in.count(), in.count()));
+
+  /// What a replica has stored in a piece.
+  ///
+  /// @param compacted the replica's compacted revision. Hashes are comparable only if it is equal
+  /// @param hash CRC-32C
+  /// @param next null after the last piece
+  public record Hash(long compacted, int hash, @Nullable Piece next) {
+    public static final Codec<Hash> CODEC =
+        Codec.of(
+            (hash, out) -> {
+              out.u64(hash.compacted);
+              out.u32(hash.hash);
+              out.bool(hash.next != null);
+              if (hash.next != null) {
+                Piece.CODEC.write(hash.next, out);
+              }
+            },
+            in -> new Hash(in.u64(), in.u32(), in.bool() ? Piece.CODEC.read(in) : null));
+  }
+
+  /// The first piece of a check.
+  public static Piece first(long compacted, long newest, long bytes) {
+    long older = Math.max(compacted, 0);
+    return new Piece(older + 1, 0, newest, older, bytes);
+  }
+
+  /// The whole store up to a revision, as one piece.
+  static Piece whole(long last) {
+    return new Piece(0, 0, last, 0, Long.MAX_VALUE);
+  }
+
+  boolean beginsAfter(long otherMod, int otherSub) {
+    return otherMod == mod && otherSub < sub;
+  }
+
+  /// The piece that continues after a change.
+  Piece after(long otherMod, int otherSub) {
+    return new Piece(otherMod, otherSub + 1, last, older, bytes);
+  }
+
+  /// The piece that follows when all changes up to [#last] are read; null if none does.
+  @Nullable Piece afterLast() {
+    return older == 0 ? null : new Piece(0, 0, older, 0, bytes);
+  }
+}

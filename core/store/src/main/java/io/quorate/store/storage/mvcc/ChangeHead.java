@@ -1,0 +1,53 @@
+package io.quorate.store.storage.mvcc;
+
+import io.quorate.base.Bytes;
+import io.quorate.store.storage.engine.EngineView;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// A stored change without its value.
+///
+/// @param escaped its key, as in `IDX`
+public record ChangeHead(Bytes escaped, Version version) {
+  /// Enough for all but very long keys.
+  private static final int HEAD_BYTES = 512;
+
+  /// The change at a cursor over `REV`. Of a value in a file, only the head is read.
+  ///
+  /// No checksum covers a head, and a damaged key could make a purge delete the history of another
+  /// key. So the key counts only if its index has this change. Otherwise the whole value is read.
+  ///
+  /// @param index a cursor over `IDX`, which is moved
+  public static ChangeHead at(EngineView.Cursor changes, EngineView.Cursor index) {
+    long mod = Layout.mod(changes.key());
+    int sub = Layout.sub(changes.key());
+    var head = changes.valueHead(HEAD_BYTES);
+    if (head.length() < changes.valueLength()) {
+      var escaped = Layout.escaped(KeyValues.keyInHead(head));
+      var version = indexed(escaped, mod, sub, index);
+      if (version != null) {
+        return new ChangeHead(escaped, version);
+      }
+    }
+    var keyValue = changes.value();
+    var stored = KeyValues.ofStored(keyValue);
+    return new ChangeHead(
+        Layout.escaped(KeyValues.key(keyValue)),
+        new Version(mod, sub, stored.create(), stored.version(), stored.lease(), stored.size()));
+  }
+
+  /// The version that a change has given a key; null if the change was not of that key.
+  private static @Nullable Version indexed(
+      Bytes escaped, long mod, int sub, EngineView.Cursor index) {
+    for (var entry : List.of(Layout.newest(escaped), Layout.history(escaped, mod, sub))) {
+      index.seek(entry);
+      if (index.isValid() && index.key().equals(entry)) {
+        var version = Version.ofStored(index.value());
+        if (version.isAt(mod, sub)) {
+          return version;
+        }
+      }
+    }
+    return null;
+  }
+}
