@@ -285,6 +285,11 @@ final class ReplicaParts<R> implements CatchUpTarget, Sleeper.Subject, EraAnnoun
   }
 
   @Override
+  public boolean isDown(ReplicaId other) {
+    return ports.liveness().isDown(other.node());
+  }
+
+  @Override
   public boolean isReceivingFrom(ReplicaId other) {
     return ports.liveness().isReceivingFrom(other.node());
   }

@@ -13,6 +13,7 @@ import io.quorate.replica.ports.Worker;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.LongSupplier;
+import java.util.stream.IntStream;
 
 /// Fetches decided entries that this replica lacks, from any replica that still has them. If none
 /// has, it fetches an image of the state. One request is under way at a time; an unanswered one is
@@ -328,7 +329,15 @@ public final class CatchUp implements ImageLimits.Receiver {
   private void askElsewhere() {
     int next = nextSource == -1 || nextSource == source % others.size() ? source + 1 : nextSource;
     nextSource = -1;
-    pullFrom(next);
+    pullFrom(firstUpFrom(next));
+  }
+
+  /// Each member that is down would cost a timeout, while the group may wait for this replica.
+  private int firstUpFrom(int member) {
+    return IntStream.range(member, member + others.size())
+        .filter(each -> !replica.isDown(others.get(each % others.size())))
+        .findFirst()
+        .orElse(member);
   }
 
   private void pullFrom(int member) {

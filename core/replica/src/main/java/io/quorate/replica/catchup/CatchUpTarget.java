@@ -16,6 +16,9 @@ public interface CatchUpTarget extends ReplicaMessage.Sender {
   /// The number of its group.
   int group();
 
+  /// See `Liveness.isDown`.
+  boolean isDown(ReplicaId other);
+
   /// See `Liveness.isReceivingFrom`.
   boolean isReceivingFrom(ReplicaId other);
 

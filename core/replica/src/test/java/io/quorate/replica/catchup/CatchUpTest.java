@@ -44,6 +44,7 @@ class CatchUpTest {
   private boolean isEmpty;
   private boolean isOfSuccessor;
   private boolean isReceiving;
+  private List<ReplicaId> down = List.of();
 
   private final class Target implements CatchUpTarget {
     @Override
@@ -54,6 +55,11 @@ class CatchUpTest {
     @Override
     public long backlogNanos(ReplicaId other) {
       return 0;
+    }
+
+    @Override
+    public boolean isDown(ReplicaId other) {
+      return down.contains(other);
     }
 
     @Override
@@ -296,6 +302,20 @@ class CatchUpTest {
     catchUp.onBehind(SECOND, 9);
     assertThat(asked()).containsExactly("2: entries from 1, request 2");
     assertThat(done).containsExactly("begins", "abandons");
+  }
+
+  @Test
+  void memberThatIsDownIsAskedOnlyIfAllAre() {
+    down = List.of(SECOND);
+    catchUp.onBehind(FIRST, 9);
+    waitInVain();
+    down = List.of(FIRST, SECOND);
+    waitInVain();
+    assertThat(asked())
+        .containsExactly(
+            "1: entries from 1, request 1",
+            "1: entries from 1, request 2",
+            "2: entries from 1, request 3");
   }
 
   @Test
