@@ -83,7 +83,7 @@ public final class HashKvCommand extends ClusterCommand {
       rows = hashes(client, at, problems);
       if (rows.size() > 1 && Verdict.of(rows) == Verdict.INCOMPARABLE) {
         // For the compacted revision, a node repeats an answer from before the compaction, if it
-        // has one. If nobody writes, the newest state has the same revision, and is hashed anew.
+        // has one. In an idle group, the newest state has the same revision, and is hashed anew.
         var newest = hashes(client, 0, new ArrayList<>());
         if (newest.size() == rows.size()
             && newest.stream().allMatch(row -> row.hash.revision() == at)) {

@@ -1,0 +1,101 @@
+package io.quorate.client;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.grpc.Status;
+import io.grpc.stub.StreamObserver;
+import io.quorate.api.quorate.BeginRestoreRequest;
+import io.quorate.api.quorate.BeginRestoreResponse;
+import io.quorate.api.quorate.ContinueRestoreRequest;
+import io.quorate.api.quorate.EndRestoreRequest;
+import io.quorate.api.quorate.GroupsGrpc;
+import io.quorate.api.quorate.RestoreResponse;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
+
+class GroupRestoreTest {
+  /// Takes parts of one byte in their order. It lets the next part overtake the fifth.
+  private static final class Service extends GroupsGrpc.GroupsImplBase {
+    private final List<Integer> stored = new ArrayList<>();
+    private final Status failureOfLast;
+    private @Nullable Runnable delayed;
+    private boolean hasDelayed;
+    private int storedAtFinish = -1;
+
+    Service(Status failureOfLast) {
+      this.failureOfLast = failureOfLast;
+    }
+
+    @Override
+    public void beginRestore(
+        BeginRestoreRequest request, StreamObserver<BeginRestoreResponse> answer) {
+      answer.onNext(BeginRestoreResponse.getDefaultInstance());
+      answer.onCompleted();
+    }
+
+    @Override
+    public synchronized void continueRestore(
+        ContinueRestoreRequest request, StreamObserver<RestoreResponse> answer) {
+      int part = request.getPart().byteAt(0);
+      if (part == 4 && !hasDelayed) {
+        hasDelayed = true;
+        delayed = () -> store(part, answer);
+        return;
+      }
+      store(part, answer);
+      if (delayed != null) {
+        delayed.run();
+        delayed = null;
+      }
+    }
+
+    private void store(int part, StreamObserver<RestoreResponse> answer) {
+      if (part != stored.size()) {
+        answer.onError(Status.INVALID_ARGUMENT.asException());
+      } else if (part == 19 && !failureOfLast.isOk()) {
+        answer.onError(failureOfLast.asException());
+      } else {
+        stored.add(part);
+        answer.onNext(RestoreResponse.getDefaultInstance());
+        answer.onCompleted();
+      }
+    }
+
+    @Override
+    public synchronized void finishRestore(
+        EndRestoreRequest request, StreamObserver<RestoreResponse> answer) {
+      storedAtFinish = stored.size();
+      answer.onNext(RestoreResponse.getDefaultInstance());
+      answer.onCompleted();
+    }
+  }
+
+  private static void restore(Service service) throws IOException {
+    try (var fake = new Fake(service)) {
+      var restore = fake.client.groups().beginRestore("copy", "", GroupOptions.NONE, false);
+      for (byte part = 0; part < 20; part++) {
+        restore.sendAhead(ByteBuffer.wrap(new byte[] {part}));
+      }
+      restore.finish();
+    }
+  }
+
+  @Test
+  void partThatHasOvertakenIsSentAgain() throws Exception {
+    var service = new Service(Status.OK);
+    restore(service);
+    assertThat(service.storedAtFinish).isEqualTo(20);
+  }
+
+  @Test
+  void failureOfTheLastPartPreventsTheFinish() {
+    var service = new Service(Status.PERMISSION_DENIED);
+    assertThatThrownBy(() -> restore(service)).isInstanceOf(QuorateException.class);
+    assertThat(service.storedAtFinish).isNegative();
+  }
+}
