@@ -510,6 +510,12 @@ public final class Replica<R> {
     return parts.applied();
   }
 
+  /// When applying began for the batch whose callers get their results now, in monotonic
+  /// nanoseconds.
+  public long ownBatchBegunAt() {
+    return parts.applier.ownBatchBegunAt();
+  }
+
   /// The highest index that is known here to be decided.
   public long decided() {
     return parts.decided();

@@ -77,6 +77,7 @@ public final class Applier<R> {
   private boolean isWaiting;
 
   private long waitingSince;
+  private long ownBatchBegunAt;
 
   /// Numbers the waits, so that the callback of an earlier wait or of a replaced state has no
   /// effect.
@@ -178,6 +179,12 @@ public final class Applier<R> {
     return isWaiting ? waitingSince : Long.MAX_VALUE;
   }
 
+  /// When applying began for the latest batch with callers at this replica, in monotonic
+  /// nanoseconds.
+  public long ownBatchBegunAt() {
+    return ownBatchBegunAt;
+  }
+
   /// Whether [#apply] would apply a command, or at least ask the state machine to.
   public boolean canApply(EntryIndex index, long durableFrame) {
     return !isWaiting && !queue.isEmpty() && isDurable(queue.getFirst(), index, durableFrame);
@@ -219,6 +226,9 @@ public final class Applier<R> {
             && !commands.isEmpty()
             && batch.id().origin().equals(self)
             && batch.id().incarnation() == incarnation;
+    if (isOwn) {
+      ownBatchBegunAt = clock.getAsLong();
+    }
     return new InProgress(batch, isOwn, commands, next);
   }
 
