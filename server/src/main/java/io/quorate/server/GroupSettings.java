@@ -7,6 +7,7 @@ import io.quorate.server.config.Version;
 import io.quorate.services.ServiceWiring;
 import io.quorate.services.etcd.EtcdServices;
 import io.quorate.services.placement.PlacerTask;
+import io.quorate.services.rpc.SlowCalls;
 import io.quorate.services.zookeeper.TreeService;
 import io.quorate.store.cluster.directory.Retention;
 import io.quorate.store.zookeeper.TreeRead;
@@ -35,7 +36,9 @@ final class GroupSettings {
             (int) config.zooKeeper().maxSessionTimeout().toMillis(),
             config.zooKeeper().superDigest(),
             config.zooKeeper().sweepInterval().toNanos(),
-            Math.max(config.zooKeeper().maxRequestBytes(), TreeRead.USUAL_CLIENT_BYTES)));
+            Math.max(config.zooKeeper().maxRequestBytes(), TreeRead.USUAL_CLIENT_BYTES)),
+        new SlowCalls.Thresholds(
+            config.monitoring().slowCall().toNanos(), config.monitoring().slowApply().toNanos()));
   }
 
   private static Retention retention(AutoCompaction compaction) {

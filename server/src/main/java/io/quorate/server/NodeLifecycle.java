@@ -136,7 +136,7 @@ final class NodeLifecycle {
             parts.stores,
             parts.unread,
             GroupSettings.of(config),
-            parts.measurements.reports(LOG::info),
+            parts.measurements.reports(LOG::info, LOG::warn),
             parts.auth.start(new ThreadWorker(parts.passwords, parts.loop::submit)));
     control.ifPresent(groups.dev()::use);
     if (!node.isWithoutIds()) {

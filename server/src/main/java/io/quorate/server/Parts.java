@@ -62,7 +62,7 @@ final class Parts {
   final NettyNetwork network;
   final RocksEngines engines;
   final FileCheck fileCheck;
-  final Measurements measurements = new Measurements();
+  final Measurements measurements;
   final KvStores stores;
   final Node<Outcome> node;
   final Unread unread;
@@ -73,6 +73,7 @@ final class Parts {
   /// @param failed called if the node must stop
   Parts(ServerConfig config, Consumer<Throwable> failed) {
     var sasl = config.zooKeeper().sasl().map(SaslAcceptor::new);
+    measurements = new Measurements(config.monitoring().slowApply());
     tls = new Tls(config);
     auth = new ServerAuth(config.auth());
     var sockets = Sockets.ofThisMachine();

@@ -50,6 +50,7 @@ import io.quorate.services.routing.ReplicaRouting;
 import io.quorate.services.rpc.RpcError;
 import io.quorate.services.rpc.RpcMethods;
 import io.quorate.services.rpc.Shares;
+import io.quorate.services.rpc.SlowCalls;
 import io.quorate.services.rpc.Unread;
 import io.quorate.services.upkeep.AutoCompactor;
 import io.quorate.services.upkeep.CorruptionCheck;
@@ -91,7 +92,8 @@ public final class ServiceWiring {
       Retention retention,
       long corruptionCheckNanos,
       PlacerTask.Settings placement,
-      TreeService.Settings trees) {
+      TreeService.Settings trees,
+      SlowCalls.Thresholds slowCalls) {
     GroupLimits limits() {
       return new GroupLimits(services.quotaBytes(), retention);
     }
@@ -100,8 +102,12 @@ public final class ServiceWiring {
   /// Where the groups report to.
   ///
   /// @param info takes log lines about normal operation
+  /// @param slowCalls takes log lines about slow calls
   public record Reports(
-      ReadLatencies reads, TransactionLatencies transactions, Consumer<String> info) {}
+      ReadLatencies reads,
+      TransactionLatencies transactions,
+      Consumer<String> info,
+      Consumer<String> slowCalls) {}
 
   /// The parts that serve one group.
   public record Parts(KvStore store, WatchHub watches, Lessor lessor, ServedGroup services) {}
@@ -113,6 +119,7 @@ public final class ServiceWiring {
   private final ReplayTurns replayTurns;
   private final Settings settings;
   private final Reports reports;
+  private final SlowCalls slowCalls;
   private final LeaderHistory history = new LeaderHistory();
   private final DevService dev = new DevService();
   private final Parts ofDefault;
@@ -150,6 +157,9 @@ public final class ServiceWiring {
     this.replayTurns = new ReplayTurns(node::after);
     this.settings = settings;
     this.reports = reports;
+    this.slowCalls =
+        new SlowCalls(
+            node, settings.slowCalls(), id -> node.members().label(id), reports.slowCalls());
     this.ofDefault = serve(GroupEntry.DEFAULT, node.group());
     this.registry =
         new GroupRegistry(node, ofDefault.services(), stores, this::start, this::startLoading);
@@ -180,7 +190,8 @@ public final class ServiceWiring {
   /// call names.
   private RpcMethods ofAll(AuthPorts auth) {
     var served = ofDefault.services();
-    var authorizer = new Authorizer(served, minVersions, auth, settings.services().maxTxnOps());
+    var authorizer =
+        new Authorizer(served, minVersions, auth, slowCalls, settings.services().maxTxnOps());
 
     served.offer(GroupService.METHODS, new GroupService(served, registry, minVersions));
     var lists = new GroupListService(served, registry, forwarder, settings.limits());
@@ -271,7 +282,7 @@ public final class ServiceWiring {
             this::allWarnings,
             settings.services());
     QueueServices.addTo(services, hub, this::proposeElsewhere);
-    TreeService.addTo(services, unread, watchMemory, settings.trees());
+    TreeService.addTo(services, unread, watchMemory, slowCalls, settings.trees());
     return new Parts(store, hub, lessor, services);
   }
 
@@ -369,6 +380,10 @@ public final class ServiceWiring {
 
   public Unread unread() {
     return unread;
+  }
+
+  public SlowCalls slowCalls() {
+    return slowCalls;
   }
 
   public MemberServices members() {

@@ -123,9 +123,7 @@ final class EtcdFlags {
           "snapshot-catchup-entries",
           "snapshot-count",
           "v2-deprecation",
-          "wal-dir",
-          "warning-apply-duration",
-          "warning-unary-request-duration");
+          "wal-dir");
 
   /// The flags for the keys below `client-transport-security` of a file.
   private static final Map<String, String> TLS_KEYS =

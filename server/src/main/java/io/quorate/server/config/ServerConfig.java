@@ -160,12 +160,21 @@ public record ServerConfig(
   /// The settings for metrics and the log.
   ///
   /// @param extensiveMetrics whether to measure durations by method
-  public record Monitoring(boolean extensiveMetrics, String logLevel, String logFormat) {
+  /// @param slowCall the duration above which a call is slow
+  /// @param slowApply the same for the time in which it reads or applies
+  public record Monitoring(
+      boolean extensiveMetrics,
+      String logLevel,
+      String logFormat,
+      Duration slowCall,
+      Duration slowApply) {
     static Monitoring of(Flags flags) {
       return new Monitoring(
           flags.get(ServerFlags.METRICS).equals("extensive"),
           flags.get(ServerFlags.LOG_LEVEL),
-          flags.get(ServerFlags.LOG_FORMAT));
+          flags.get(ServerFlags.LOG_FORMAT),
+          flags.get(ServerFlags.WARNING_UNARY_REQUEST_DURATION),
+          flags.get(ServerFlags.WARNING_APPLY_DURATION));
     }
   }
 

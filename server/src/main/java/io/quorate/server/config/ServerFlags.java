@@ -425,6 +425,14 @@ final class ServerFlags {
                   .map(format -> format.equals("console") ? "text" : format))
           .byDefault("text")
           .help("format of the log on stderr; etcd's console format is text");
+  static final Flag<Duration> WARNING_UNARY_REQUEST_DURATION =
+      flag("warning-unary-request-duration", duration(Duration.ZERO, Duration.ofMillis(300)))
+          .byDefault("300ms")
+          .help("a call that takes longer is logged as slow; 0: the default");
+  static final Flag<Duration> WARNING_APPLY_DURATION =
+      flag("warning-apply-duration", duration(Duration.ZERO, Duration.ofMillis(100)))
+          .byDefault("100ms")
+          .help("a call that reads or applies for longer is logged as slow; 0: the default");
 
   private ServerFlags() {}
 

@@ -9,6 +9,7 @@ import io.quorate.store.etcd.keys.KeyCommands;
 import io.quorate.store.etcd.lease.LeaseCommands;
 import io.quorate.store.etcd.request.Outcome;
 import io.quorate.store.state.apply.CommandTable;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -21,12 +22,10 @@ final class CommandCounts implements CommandObserver {
     void visit(CommandType type, boolean success, DurationHistogram times);
   }
 
-  /// Commands that take longer count as slow: nanoseconds (etcd-F6).
-  private static final long SLOW = 100_000_000;
-
   private final KvStore store;
   private final LockCounts locks;
   private final AllLocks allLocks;
+  private final long slowNanos;
 
   /// The durations of the kinds of commands that were applied.
   private final Map<CommandType, DurationHistogram> done = new HashMap<>();
@@ -42,10 +41,12 @@ final class CommandCounts implements CommandObserver {
   private long startNanos;
 
   /// @param allLocks counts the locks of this store until it is deleted
-  CommandCounts(KvStore store, AllLocks allLocks) {
+  /// @param slowApply a command that takes longer counts as slow (etcd-F6)
+  CommandCounts(KvStore store, AllLocks allLocks, Duration slowApply) {
     this.store = store;
     this.locks = new LockCounts(store);
     this.allLocks = allLocks;
+    this.slowNanos = slowApply.toNanos();
     allLocks.add(locks);
     store.observeCommands(this);
   }
@@ -67,7 +68,7 @@ final class CommandCounts implements CommandObserver {
     }
   }
 
-  /// Commands that took longer than 100 ms.
+  /// Commands that took longer than `--warning-apply-duration`.
   long slow() {
     return slow;
   }
@@ -100,7 +101,7 @@ final class CommandCounts implements CommandObserver {
     var answer = outcome instanceof Outcome.Settled(var settled, _) ? settled : outcome;
     var times = answer instanceof Outcome.Done ? done : failed;
     times.computeIfAbsent(type, _ -> noTimes()).record(took);
-    slow += took > SLOW ? 1 : 0;
+    slow += took > slowNanos ? 1 : 0;
     transactions += type == KeyCommands.TXN && changed > 1 ? 1 : 0;
   }
 

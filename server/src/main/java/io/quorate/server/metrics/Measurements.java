@@ -5,6 +5,7 @@ import io.quorate.services.ServiceWiring;
 import io.quorate.services.commit.TransactionLatencies;
 import io.quorate.services.etcd.ReadLatencies;
 import io.quorate.store.KvStore;
+import java.time.Duration;
 import java.util.Optional;
 import java.util.function.Consumer;
 
@@ -13,12 +14,18 @@ public final class Measurements {
   private final ReadLatencies reads = new ReadLatencies();
   private final TransactionLatencies transactions = new TransactionLatencies();
   private final AllLocks locks = new AllLocks();
+  private final Duration slowApply;
   private Optional<CommandCounts> commands = Optional.empty();
   private long lateHeartbeats;
 
+  /// @param slowApply a command that takes longer counts as slow
+  public Measurements(Duration slowApply) {
+    this.slowApply = slowApply;
+  }
+
   /// Observes the store of a group, before it applies a command.
   public void observe(int group, KvStore store) {
-    var counts = new CommandCounts(store, locks);
+    var counts = new CommandCounts(store, locks, slowApply);
     if (group == Node.DEFAULT_GROUP) {
       commands = Optional.of(counts);
     }
@@ -32,8 +39,9 @@ public final class Measurements {
   /// Where the groups report their durations.
   ///
   /// @param info takes log lines about normal operation
-  public ServiceWiring.Reports reports(Consumer<String> info) {
-    return new ServiceWiring.Reports(reads, transactions, info);
+  /// @param slowCalls takes log lines about slow calls
+  public ServiceWiring.Reports reports(Consumer<String> info, Consumer<String> slowCalls) {
+    return new ServiceWiring.Reports(reads, transactions, info, slowCalls);
   }
 
   ReadLatencies reads() {

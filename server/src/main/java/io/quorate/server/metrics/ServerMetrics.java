@@ -106,6 +106,10 @@ public final class ServerMetrics {
             "quorate_damaged_frames_total",
             "Number of unreadable frames from other nodes.",
             () -> inService(node -> node.damagedFrames()))
+        .counter(
+            "quorate_slow_calls_total",
+            "Number of slow calls, including those that were not logged.",
+            () -> sources.groups.map(groups -> groups.slowCalls().count()).orElse(0L))
         .gauge(
             "quorate_client_connections", "Number of gRPC connections.", sources.clients::getAsInt)
         .gauge(

@@ -112,7 +112,7 @@ final class StoreMetrics {
             () -> ofStore(KvStore::purgedVersions))
         .counter(
             "etcd_server_slow_apply_total",
-            "Number of commands that took more than 100 ms to apply.",
+            "Number of commands that took longer than --warning-apply-duration.",
             () -> ofCommands(CommandCounts::slow))
         .histograms(
             "etcd_server_apply_duration_seconds",

@@ -107,7 +107,7 @@ class FlagsTest {
       strings = {
         "backend-batch-interval",
         "experimental-enable-v2v3",
-        "experimental-warning-unary-request-duration",
+        "experimental-compaction-batch-limit",
         "proxy-dial-timeout",
         "wal-dir",
       })

@@ -308,7 +308,15 @@ class ServerConfigTest {
               List.of("a", "b")),
           Example.of("--metrics=extensive", config -> config.monitoring().extensiveMetrics(), true),
           Example.of("--log-level=debug", config -> config.monitoring().logLevel(), "debug"),
-          Example.of("--log-format=json", config -> config.monitoring().logFormat(), "json"));
+          Example.of("--log-format=json", config -> config.monitoring().logFormat(), "json"),
+          Example.of(
+              "--warning-unary-request-duration=2s",
+              config -> config.monitoring().slowCall(),
+              Duration.ofSeconds(2)),
+          Example.of(
+              "--warning-apply-duration=50ms",
+              config -> config.monitoring().slowApply(),
+              Duration.ofMillis(50)));
 
   private static Optional<TlsConfig.KeyFiles> keyFiles(String prefix) {
     return Optional.of(
@@ -577,6 +585,10 @@ class ServerConfigTest {
         .isEqualTo(Duration.ofHours(2));
     assertThat(parse("--watch-progress-notify-interval=0s").calls().watchProgressNotifyInterval())
         .isEqualTo(Duration.ofMinutes(10));
+    assertThat(parse("--warning-unary-request-duration=0s").monitoring().slowCall())
+        .isEqualTo(Duration.ofMillis(300));
+    assertThat(parse("--warning-apply-duration=0s").monitoring().slowApply())
+        .isEqualTo(Duration.ofMillis(100));
   }
 
   @ParameterizedTest

@@ -16,6 +16,7 @@ import io.quorate.store.etcd.lease.LeaseCommands;
 import io.quorate.store.etcd.lease.LeaseExpiry;
 import io.quorate.store.etcd.lease.Lessorship;
 import io.quorate.store.storage.StoreLimits;
+import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -23,7 +24,7 @@ import org.junit.jupiter.api.Test;
 class LockCountsTest {
   private final StoreHarness harness = new StoreHarness();
   private final AllLocks all = new AllLocks();
-  private CommandCounts commands = new CommandCounts(harness.store, all);
+  private CommandCounts commands = new CommandCounts(harness.store, all, Duration.ZERO);
 
   @BeforeEach
   void leases() {
@@ -140,7 +141,7 @@ class LockCountsTest {
     put("b/2-2", 2);
     harness.flush();
     harness.crash("1");
-    commands = new CommandCounts(harness.store, new AllLocks());
+    commands = new CommandCounts(harness.store, new AllLocks(), Duration.ZERO);
     // Applied before the keys are read.
     expire(2L);
     put("c/3-1", 3);
@@ -155,7 +156,7 @@ class LockCountsTest {
     expire(1L);
     var second = new StoreHarness();
     second.settle();
-    new CommandCounts(second.store, all);
+    new CommandCounts(second.store, all, Duration.ZERO);
     second.settle();
     second.store.apply(
         Command.of(

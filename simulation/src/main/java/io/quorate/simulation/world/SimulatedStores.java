@@ -12,6 +12,7 @@ import io.quorate.services.etcd.ReadLatencies;
 import io.quorate.services.groups.KvStores;
 import io.quorate.services.placement.PlacerTask;
 import io.quorate.services.rpc.RpcMethods;
+import io.quorate.services.rpc.SlowCalls;
 import io.quorate.services.rpc.Unread;
 import io.quorate.services.zookeeper.TreeService;
 import io.quorate.store.KvStore;
@@ -31,6 +32,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.OptionalLong;
 import java.util.TreeMap;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.Stream;
@@ -73,6 +75,8 @@ public final class SimulatedStores {
 
   private final Map<Integer, Consumer<KvStore>> storeListeners = new TreeMap<>();
   private Retention retention = Retention.EVERYTHING;
+  private SlowCalls.Thresholds slowThresholds = SlowCalls.Thresholds.NEVER;
+  private BiConsumer<SimulatedHost, String> slowLog = (_, _) -> {};
   private boolean servesOnDemand;
   private boolean autoJoin;
   private Function<SimulatedHost, PlacerTask.Settings> placement = _ -> PlacerTask.Settings.DEFAULT;
@@ -126,6 +130,12 @@ public final class SimulatedStores {
   /// Sets the interval of the corruption check for nodes that start from now on.
   public void checkCorruption(long interval) {
     corruptionChecks = interval;
+  }
+
+  /// Lets the nodes that start from now on log their slow calls.
+  public void logSlowCalls(SlowCalls.Thresholds thresholds, BiConsumer<SimulatedHost, String> log) {
+    slowThresholds = thresholds;
+    slowLog = log;
   }
 
   /// Opens the stores with their durable state, at each start of a node.
@@ -280,9 +290,14 @@ public final class SimulatedStores {
             retention,
             corruptionChecks,
             placement.apply(host),
-            TREES);
+            TREES,
+            slowThresholds);
     var reports =
-        new ServiceWiring.Reports(new ReadLatencies(), new TransactionLatencies(), node::log);
+        new ServiceWiring.Reports(
+            new ReadLatencies(),
+            new TransactionLatencies(),
+            node::log,
+            line -> slowLog.accept(host, line));
     try {
       return new ServiceWiring(
               node,

@@ -174,7 +174,9 @@ class PackageIT {
   @Test
   void unpacksNothing() throws Exception {
     var printed = serve("no-tmp", Map.of("QUORATE_JAVA_OPTS", "-Djava.io.tmpdir=/proc/none"));
-    assertThat(printed).noneMatch(line -> line.contains(" WARN ") || line.contains(" ERROR "));
+    assertThat(printed)
+        .filteredOn(line -> !line.contains("slow call")) // the host may be busy
+        .noneMatch(line -> line.contains(" WARN ") || line.contains(" ERROR "));
   }
 
   /// With many cores, the JVM has several threads for each compiler.

@@ -4,10 +4,14 @@ import io.quorate.api.errors.Code;
 import io.quorate.api.errors.Failure;
 import io.quorate.base.Bytes;
 import io.quorate.services.rpc.ApiMethod;
+import io.quorate.services.rpc.CallSummary;
+import io.quorate.services.rpc.CallTimer.Phase;
 import io.quorate.services.rpc.Demand;
 import io.quorate.services.rpc.Responder;
 import io.quorate.services.rpc.Rpc;
 import io.quorate.services.rpc.RpcError;
+import java.util.List;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// One unary call on its way through the [Authorizer], and its answer on the way back.
@@ -56,6 +60,7 @@ final class AuthorizedCall implements Rpc.Reply, Authorizer.Lasting {
   }
 
   void begin() {
+    caller.timer().start();
     intake.take(request, this::check, why -> refuse(method.errorOf(why)), this::refuse);
   }
 
@@ -71,6 +76,7 @@ final class AuthorizedCall implements Rpc.Reply, Authorizer.Lasting {
   }
 
   private void run() {
+    caller.timer().enter(Phase.OTHER);
     caller.onRouted();
     if (reply instanceof Responder.Buffering buffer) {
       buffer.chargeTo(caller.home());
@@ -83,6 +89,7 @@ final class AuthorizedCall implements Rpc.Reply, Authorizer.Lasting {
     if (++retries > MAX_RETRIES) {
       refuse(RpcError.of(Failure.POLICY_CHANGED));
     } else {
+      caller.timer().enter(Phase.RIGHTS);
       caller.checkAgain(then, this::refuse);
     }
   }
@@ -131,7 +138,7 @@ final class AuthorizedCall implements Rpc.Reply, Authorizer.Lasting {
     if (isAnswered) {
       return;
     } else if (caller.isCurrent() || demand().answer() == Demand.Answer.UNCHECKED) {
-      end(0);
+      end(head.length() + body.length(), null);
       reply.complete(head, body);
     } else {
       retry(demand().answer() == Demand.Answer.REPEATED ? this::run : () -> complete(head, body));
@@ -171,18 +178,42 @@ final class AuthorizedCall implements Rpc.Reply, Authorizer.Lasting {
     if (isAnswered) {
       return;
     }
-    end(error.code().number());
+    end(0, error);
     reply.fail(error);
     if (cancel != null) {
       cancel.run();
     }
   }
 
-  private void end(int code) {
+  /// @param error null if the call has succeeded
+  private void end(int responseBytes, @Nullable RpcError error) {
     isAnswered = true;
     authorizer.remove(this);
     intake.release();
-    int outcome = code != 0 && isCancelled() ? Code.CANCELLED.number() : code;
-    authorizer.audit(method, metadata, intake.mayParse() ? request : Bytes.EMPTY, caller, outcome);
+    var outcome = error != null && isCancelled() ? RpcError.CANCELLED : error;
+    var parsed = intake.mayParse() ? request : Bytes.EMPTY;
+    authorizer.audit(
+        method, metadata, parsed, caller, outcome == null ? 0 : outcome.code().number());
+    if (caller.timer().stop() && !method.waitsByDesign(parsed)) {
+      authorizer.slowCalls().add(caller.timer(), () -> summary(parsed, responseBytes, outcome));
+    }
+  }
+
+  /// While authentication is off, a certificate still tells who has called.
+  private CallSummary summary(Bytes parsed, int responseBytes, @Nullable RpcError error) {
+    var credentials = metadata.credentials();
+    var user = caller.name().isEmpty() ? credentials.commonName() : caller.name();
+    var uses = intake.mayParse() ? demand().uses() : List.<Demand.Use>of();
+    return new CallSummary(
+        method.name(),
+        user == null ? List.of() : List.of(user),
+        credentials.address(),
+        authorizer.groupsOf(method, metadata, parsed, caller),
+        uses.stream()
+            .flatMap(use -> Stream.concat(use.written().stream(), use.read().stream()))
+            .toList(),
+        request.length(),
+        responseBytes,
+        error);
   }
 }

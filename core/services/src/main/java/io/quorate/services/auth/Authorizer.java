@@ -4,10 +4,12 @@ import io.quorate.base.Bytes;
 import io.quorate.node.Node;
 import io.quorate.services.groups.ServedGroup;
 import io.quorate.services.rpc.ApiMethod;
+import io.quorate.services.rpc.CallTimer;
 import io.quorate.services.rpc.Demand;
 import io.quorate.services.rpc.MethodTable;
 import io.quorate.services.rpc.Rpc;
 import io.quorate.services.rpc.RpcMethods;
+import io.quorate.services.rpc.SlowCalls;
 import io.quorate.store.etcd.request.Outcome;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -28,6 +30,7 @@ public final class Authorizer {
   private final int maxTxnOps;
   private final LargeRequests large;
   private final Logins logins;
+  private final SlowCalls slowCalls;
 
   private final @Nullable Consumer<AuthPorts.AuditRecord> audit;
 
@@ -43,9 +46,14 @@ public final class Authorizer {
   ///
   /// @param served the group `default`
   public Authorizer(
-      ServedGroup served, MinPolicyVersions minVersions, AuthPorts ports, int maxTxnOps) {
+      ServedGroup served,
+      MinPolicyVersions minVersions,
+      AuthPorts ports,
+      SlowCalls slowCalls,
+      int maxTxnOps) {
     this.node = served.node();
     this.served = served;
+    this.slowCalls = slowCalls;
     this.maxTxnOps = maxTxnOps;
     this.large = new LargeRequests(maxTxnOps, served.store().limits().heldBytes());
     this.minVersions = minVersions;
@@ -82,7 +90,8 @@ public final class Authorizer {
   }
 
   CheckedCaller caller(ApiMethod<?> method, Rpc.Metadata metadata, Supplier<Demand> standing) {
-    return new CheckedCaller(minVersions, logins, method, metadata.credentials(), standing);
+    var timer = method.isTimed() ? slowCalls.newTimer() : CallTimer.NONE;
+    return new CheckedCaller(minVersions, logins, method, metadata.credentials(), timer, standing);
   }
 
   LargeRequests.Intake intake(ApiMethod<?> method, CheckedCaller caller) {
@@ -91,6 +100,19 @@ public final class Authorizer {
 
   Demand demand(ApiMethod<?> method, Rpc.Metadata metadata, Bytes request) {
     return method.demand(metadata, request, maxTxnOps);
+  }
+
+  SlowCalls slowCalls() {
+    return slowCalls;
+  }
+
+  /// The groups that a call concerns. The home of an owner has its own name.
+  List<String> groupsOf(
+      ApiMethod<?> method, Rpc.Metadata metadata, Bytes request, CheckedCaller caller) {
+    var groups = served.store().groups();
+    return method.groupsOf(metadata, request, groups).stream()
+        .map(named -> groups.resolve(named, caller.home()))
+        .toList();
   }
 
   void add(Lasting call) {
@@ -108,9 +130,7 @@ public final class Authorizer {
       ApiMethod<?> method, Rpc.Metadata metadata, Bytes request, CheckedCaller caller, int code) {
     if (audit != null) {
       var target = method.targetOf(request, minVersions.policy());
-      var groups = served.store().groups();
-      for (var named : method.groupsOf(metadata, request, groups)) {
-        var group = groups.resolve(named, caller.home());
+      for (var group : groupsOf(method, metadata, request, caller)) {
         audit.accept(
             new AuthPorts.AuditRecord(
                 node.wallMillis(),

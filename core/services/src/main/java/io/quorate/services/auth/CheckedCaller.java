@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNullElse;
 
 import io.quorate.api.errors.Failure;
 import io.quorate.services.rpc.ApiMethod;
+import io.quorate.services.rpc.CallTimer;
 import io.quorate.services.rpc.Caller;
 import io.quorate.services.rpc.Credentials;
 import io.quorate.services.rpc.Demand;
@@ -30,6 +31,7 @@ final class CheckedCaller implements Caller {
   private final Logins logins;
   private final ApiMethod<?> method;
   private final Credentials credentials;
+  private final CallTimer timer;
 
   /// Gives what the call needs as long as it lasts. It is only asked while authentication is on.
   private final Supplier<Demand> standing;
@@ -53,11 +55,13 @@ final class CheckedCaller implements Caller {
       Logins logins,
       ApiMethod<?> method,
       Credentials credentials,
+      CallTimer timer,
       Supplier<Demand> standing) {
     this.minVersions = minVersions;
     this.logins = logins;
     this.method = method;
     this.credentials = credentials;
+    this.timer = timer;
     this.standing = standing;
   }
 
@@ -74,6 +78,11 @@ final class CheckedCaller implements Caller {
   @Override
   public int home() {
     return home;
+  }
+
+  @Override
+  public CallTimer timer() {
+    return timer;
   }
 
   void onRouted() {

@@ -22,6 +22,7 @@ import io.quorate.services.groups.GroupRegistry;
 import io.quorate.services.groups.ServedGroup;
 import io.quorate.services.peers.Step;
 import io.quorate.services.rpc.ApiMethod;
+import io.quorate.services.rpc.CallTimer.Phase;
 import io.quorate.services.rpc.Caller;
 import io.quorate.services.rpc.MethodTable;
 import io.quorate.services.rpc.Rpc;
@@ -58,6 +59,7 @@ public final class TransactionService {
               .auditGroups(TransactionAccess::groupsOf)
               .needsReplica((request, numberOf) ->
                   numberOf.apply(coordinatorOf(request.getPartsList(), GroupPart::getGroup)))
+              .timed()
               .unaryWithBytes(TransactionService::commit),
           ApiMethod.of(
                   TransactionsGrpc.getReserveMethod(),
@@ -224,6 +226,7 @@ public final class TransactionService {
     if (coordinator == null) {
       return;
     }
+    metadata.caller().timer().enter(Phase.COMMIT);
     var answer = new Answer(request, coordinator, shares, reply);
     boolean isGone = request.getPartsList().stream().anyMatch(this::hasReadAnotherGroup);
     if (metadata.sequence() == null && shares.stream().allMatch(each -> each.part().isReadOnly())) {

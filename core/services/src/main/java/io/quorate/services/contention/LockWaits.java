@@ -6,6 +6,8 @@ import io.quorate.node.Group;
 import io.quorate.node.Scheduler;
 import io.quorate.node.requests.CallFailure;
 import io.quorate.node.requests.Callback;
+import io.quorate.services.rpc.CallTimer;
+import io.quorate.services.rpc.CallTimer.Phase;
 import io.quorate.store.KvStore;
 import io.quorate.store.etcd.command.Action;
 import io.quorate.store.etcd.notice.Notice;
@@ -67,10 +69,14 @@ public final class LockWaits {
   /// Reads the newest state of some keys, at a moment at which no transaction has locked them.
   ///
   /// @param read begins the read, and takes its callback
-  public void read(List<KeyRange> keys, Consumer<Consumer<Outcome>> read, Consumer<Outcome> then) {
+  public void read(
+      List<KeyRange> keys,
+      Consumer<Consumer<Outcome>> read,
+      CallTimer timer,
+      Consumer<Outcome> then) {
     ToLongFunction<Outcome> revision =
         result -> result instanceof Outcome.Done done ? done.revision() : Keys.NEWEST;
-    new Read<>(keys, read, revision, LOCKED, then).attempt();
+    new Read<>(keys, read, revision, LOCKED, timer, then).attempt();
   }
 
   /// The same for the first part of a streamed range.
@@ -78,19 +84,35 @@ public final class LockWaits {
       KeyRange keys, Consumer<Consumer<PartOutcome>> read, Consumer<PartOutcome> then) {
     ToLongFunction<PartOutcome> revision =
         result -> result instanceof RangePart part ? part.revision() : Keys.NEWEST;
-    new Read<>(List.of(keys), read, revision, new PartOutcome.Failed(Failure.LOCKED), then)
+    new Read<>(
+            List.of(keys),
+            read,
+            revision,
+            new PartOutcome.Failed(Failure.LOCKED),
+            CallTimer.NONE,
+            then)
         .attempt();
   }
 
   /// Proposes a command until it meets no lock. Its outcome is never [Outcome.Locked].
   public void propose(Bytes command, Callback<Outcome> call) {
-    propose(command, () -> true, call);
+    propose(command, CallTimer.NONE, call);
+  }
+
+  /// The same for a call that is timed.
+  public void propose(Bytes command, CallTimer timer, Callback<Outcome> call) {
+    propose(command, () -> true, timer, call);
   }
 
   /// @param isWanted is asked before each attempt. If not, the command fails like one whose keys
   ///   stay locked
   public void propose(Bytes command, BooleanSupplier isWanted, Callback<Outcome> call) {
-    var proposal = new Proposal(command, isWanted, call);
+    propose(command, isWanted, CallTimer.NONE, call);
+  }
+
+  private void propose(
+      Bytes command, BooleanSupplier isWanted, CallTimer timer, Callback<Outcome> call) {
+    var proposal = new Proposal(command, isWanted, timer, call);
     var pauses = notices.pauses();
     if (pauses.isEmpty()
         || CommandTable.typeOf(command).filter(type -> type.is(Action.Writing.class)).isEmpty()) {
@@ -99,6 +121,7 @@ public final class LockWaits {
       call.onFailure(CallFailure.TOO_MANY_REQUESTS);
     } else {
       pausedBytes += command.length();
+      timer.enter(Phase.BACKUP);
       Hold.afterAll(
           pauses,
           () -> {
@@ -110,6 +133,7 @@ public final class LockWaits {
 
   /// A request through all its attempts.
   private abstract class Waiter<T> {
+    final CallTimer timer;
     private final long since = node.now();
     private final T locked;
     private final Consumer<T> then;
@@ -121,7 +145,8 @@ public final class LockWaits {
     private long claimedAt;
 
     /// @param locked the result if the keys stay locked for too long
-    Waiter(T locked, Consumer<T> then) {
+    Waiter(T locked, CallTimer timer, Consumer<T> then) {
+      this.timer = timer;
       this.locked = locked;
       this.then = then;
     }
@@ -142,6 +167,7 @@ public final class LockWaits {
       if (store.transactions().holding(by) == null) {
         attempt();
       } else {
+        timer.enter(Phase.LOCKS);
         waiting.add(new Waiting(by, this));
         group.awaitDecisions();
         setTimer();
@@ -191,8 +217,9 @@ public final class LockWaits {
         Consumer<Consumer<T>> read,
         ToLongFunction<T> revision,
         T locked,
+        CallTimer timer,
         Consumer<T> then) {
-      super(locked, then);
+      super(locked, timer, then);
       this.keys = keys;
       this.read = read;
       this.revision = revision;
@@ -211,6 +238,7 @@ public final class LockWaits {
         await(owner);
         return;
       }
+      timer.enter(Phase.READING);
       read.accept(result -> {
         guard.close();
         var by = guard.lockedAt(revision.applyAsLong(result));
@@ -228,8 +256,8 @@ public final class LockWaits {
     private final BooleanSupplier isWanted;
     private final Callback<Outcome> call;
 
-    Proposal(Bytes command, BooleanSupplier isWanted, Callback<Outcome> call) {
-      super(LOCKED, call::onResult);
+    Proposal(Bytes command, BooleanSupplier isWanted, CallTimer timer, Callback<Outcome> call) {
+      super(LOCKED, timer, call::onResult);
       this.command = command;
       this.isWanted = isWanted;
       this.call = call;
@@ -243,6 +271,7 @@ public final class LockWaits {
     @Override
     void attempt() {
       if (isWanted.getAsBoolean()) {
+        timer.enter(Phase.CONSENSUS);
         group.propose(command, this);
       } else {
         giveUp();
@@ -251,6 +280,8 @@ public final class LockWaits {
 
     @Override
     public void onResult(Outcome outcome) {
+      timer.enterAt(Phase.APPLYING, group.replica().ownBatchBegunAt());
+      timer.enter(Phase.OTHER);
       if (outcome instanceof Outcome.Locked(var by)) {
         await(by);
       } else {

@@ -8,6 +8,8 @@ import io.quorate.node.requests.Callback;
 import io.quorate.services.groups.Quota;
 import io.quorate.services.groups.ServedGroup;
 import io.quorate.services.rpc.ApiMethod;
+import io.quorate.services.rpc.CallTimer;
+import io.quorate.services.rpc.CallTimer.Phase;
 import io.quorate.services.rpc.Consistency;
 import io.quorate.services.rpc.MethodTable;
 import io.quorate.services.rpc.Right;
@@ -23,7 +25,6 @@ import io.quorate.store.storage.mvcc.KeyRange;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
-import org.jspecify.annotations.Nullable;
 
 /// etcd's `KV`: validates requests, proposes writes, and reads with the requested consistency.
 final class KeyValueService {
@@ -44,6 +45,7 @@ final class KeyValueService {
               .unaryWithBytes(KeyValueService::txn),
           ApiMethod.of(KVGrpc.getCompactMethod(), Request.Compact::read, Scope.GROUP, Right.OWNER)
               .at("kv/compaction")
+              .untimedIf(Request.Compact::physical)
               .unaryWithBytes(KeyValueService::compact));
 
   private final ServedGroup served;
@@ -99,13 +101,14 @@ final class KeyValueService {
     if (!txn.isReadOnly()) {
       write(KeyCommands.TXN, metadata, txn, bytes, reply);
     } else if (isValid(txn, reply)) {
+      metadata.caller().timer().enter(Phase.READ_INDEX);
       reads.begin(
           metadata.consistency(),
           txn.isSerializable(),
           reply,
           () ->
               read(
-                  metadata.consistency(),
+                  metadata,
                   txn.isSerializable(),
                   keysOf(txn),
                   then -> served.store().reads().read(txn, reply::isCancelled, then),
@@ -115,13 +118,14 @@ final class KeyValueService {
 
   private void range(Rpc.Metadata metadata, Request.Range range, Rpc.Reply reply) {
     if (isValid(range, reply)) {
+      metadata.caller().timer().enter(Phase.READ_INDEX);
       reads.begin(
           metadata.consistency(),
           range.serializable(),
           reply,
           () ->
               read(
-                  metadata.consistency(),
+                  metadata,
                   range.serializable(),
                   range.revision() > 0 ? List.of() : List.of(range.keys()),
                   then -> served.store().reads().range(range, reply::isCancelled, then),
@@ -147,24 +151,28 @@ final class KeyValueService {
   ///
   /// @param keys those that are read at the newest revision
   private void read(
-      @Nullable Consistency chosen,
+      Rpc.Metadata metadata,
       boolean serializable,
       List<KeyRange> keys,
       Consumer<Consumer<Outcome>> read,
       Rpc.Reply reply) {
-    var answer = timed(reply);
-    if (keys.isEmpty() || Consistency.isEventual(chosen, serializable)) {
+    var timer = metadata.caller().timer();
+    var answer = timed(timer, reply);
+    if (keys.isEmpty() || Consistency.isEventual(metadata.consistency(), serializable)) {
       read.accept(answer);
     } else {
-      served.locks().read(keys, read, answer);
+      served.locks().read(keys, read, timer, answer);
     }
   }
 
   /// Answers the call and records the latency from now on.
-  private Consumer<Outcome> timed(Rpc.Reply reply) {
+  private Consumer<Outcome> timed(CallTimer timer, Rpc.Reply reply) {
     long start = served.node().now();
+    timer.enterAt(Phase.READING, start);
     return outcome -> {
-      times.onRead(outcome, served.node().now() - start);
+      long end = served.node().now();
+      timer.enterAt(Phase.OTHER, end);
+      times.onRead(outcome, end - start);
       served.answer(outcome, reply);
     };
   }

@@ -32,16 +32,19 @@ final class MaintenanceService {
           ApiMethod.of(MaintenanceGrpc.getHashKVMethod(), Scope.GROUP, Right.OWNER_READS)
               .at("maintenance/hashkv")
               .aboutReplica()
+              .untimed()
               .unary(MaintenanceService::hashKv),
           ApiMethod.of(
                   MaintenanceGrpc.getHashMethod(), Reader.UNREAD, Scope.GROUP, Right.OWNER_READS)
               .at("maintenance/hash")
               .aboutReplica()
+              .untimed()
               .unary(MaintenanceService::hash),
           ApiMethod.of(
                   MaintenanceGrpc.getDefragmentMethod(), Reader.UNREAD, Scope.GROUP, Right.ROOT)
               .at("maintenance/defragment")
               .aboutReplica()
+              .untimed()
               .unary(MaintenanceService::defragment),
           ApiMethod.of(MaintenanceGrpc.getDowngradeMethod(), Scope.GROUP, Right.ROOT)
               .at("maintenance/downgrade")
@@ -49,6 +52,7 @@ final class MaintenanceService {
               .unary((_, _, request, reply) -> Downgrade.refuse(request, reply)),
           ApiMethod.of(MaintenanceGrpc.getMoveLeaderMethod(), Scope.GROUP, Right.ROOT)
               .at("maintenance/transfer-leadership")
+              .untimed()
               .unary(MaintenanceService::moveLeader));
 
   private final ServedGroup served;

@@ -8,6 +8,7 @@ import io.quorate.base.WireWriter;
 import io.quorate.services.groups.LeaderlessStreams;
 import io.quorate.services.groups.ServedGroup;
 import io.quorate.services.rpc.ApiMethod;
+import io.quorate.services.rpc.CallTimer;
 import io.quorate.services.rpc.Consistency;
 import io.quorate.services.rpc.MethodTable;
 import io.quorate.services.rpc.Right;
@@ -123,7 +124,7 @@ final class RangeStreamService {
       if (ignoresLocks(asked)) {
         read.accept(this::sendWhole);
       } else {
-        served.locks().read(List.of(asked.keys()), read, this::sendWhole);
+        served.locks().read(List.of(asked.keys()), read, CallTimer.NONE, this::sendWhole);
       }
     }
 

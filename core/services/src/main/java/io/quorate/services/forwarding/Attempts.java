@@ -131,6 +131,7 @@ final class Attempts implements Call.Receiver {
     if (opened.backlogBytes() >= MAX_BACKLOG_BYTES) {
       fail(CallFailure.TOO_MANY_REQUESTS);
     } else {
+      open.metadata().caller().timer().onForwarded(tried.getLast());
       opened.send(open.encode());
     }
   }

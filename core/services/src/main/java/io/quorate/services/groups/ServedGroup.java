@@ -315,7 +315,7 @@ public final class ServedGroup {
       call.onFailure(CallFailure.TOO_MANY_REQUESTS);
       return;
     }
-    authorize(caller, command, call, encoded -> locks.propose(encoded, call));
+    authorize(caller, command, call, encoded -> locks.propose(encoded, caller.timer(), call));
   }
 
   /// Encodes a command with the authority of its caller.

@@ -35,15 +35,19 @@ final class ClusterService {
               .unary(ClusterService::list),
           ApiMethod.of(ClusterGrpc.getMemberAddMethod(), Scope.GROUP, Right.ROOT)
               .at("cluster/member/add")
+              .untimed()
               .unary(ClusterService::add),
           ApiMethod.of(ClusterGrpc.getMemberPromoteMethod(), Scope.GROUP, Right.ROOT)
               .at("cluster/member/promote")
+              .untimed()
               .unary(ClusterService::promote),
           ApiMethod.of(ClusterGrpc.getMemberRemoveMethod(), Scope.GROUP, Right.ROOT)
               .at("cluster/member/remove")
+              .untimed()
               .unary(ClusterService::remove),
           ApiMethod.of(ClusterGrpc.getMemberUpdateMethod(), Scope.GROUP, Right.ROOT)
               .at("cluster/member/update")
+              .untimed()
               .unary(ClusterService::update));
 
   private final ServedGroup served;

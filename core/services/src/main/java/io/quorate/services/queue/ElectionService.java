@@ -38,6 +38,7 @@ final class ElectionService {
                   Scope.GROUP,
                   call -> OwnerQueue.toEnter(call.keys(), call.request().getName()))
               .at("election/campaign")
+              .untimed()
               .unary(ElectionService::campaign),
           ApiMethod.of(
                   ElectionGrpc.getProclaimMethod(),

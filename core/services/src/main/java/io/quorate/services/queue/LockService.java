@@ -22,6 +22,7 @@ final class LockService {
                   Scope.GROUP,
                   call -> OwnerQueue.toEnter(call.keys(), call.request().getName()))
               .at("lock/lock")
+              .untimed()
               .unary(LockService::lock),
           ApiMethod.of(
                   LockGrpc.getUnlockMethod(),

@@ -39,11 +39,13 @@ final class QueueService {
                   QueuesGrpc.getEnterMethod(),
                   Scope.GROUP,
                   call -> toEnter(call.keys(), call.request()))
+              .untimed()
               .unary(QueueService::enter),
           ApiMethod.of(
                   QueuesGrpc.getAwaitMethod(),
                   Scope.GROUP,
                   call -> toAwait(call.keys(), call.request()))
+              .untimed()
               .unary(QueueService::await));
 
   private static final long MILLISECOND = 1_000_000;

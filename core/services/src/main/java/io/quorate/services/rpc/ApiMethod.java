@@ -60,6 +60,8 @@ public final class ApiMethod<Q> {
   private List<String> paths = List.of();
   private boolean heedsLeader = true;
   private Predicate<Rpc.Metadata> isAboutReplica = _ -> false;
+  private boolean isTimed;
+  private @Nullable Predicate<Q> waits;
   private @Nullable Needs<Q> needs;
   private @Nullable BiFunction<Q, Policy, String> target;
   private @Nullable BiFunction<Q, GroupDirectory, List<String>> groups;
@@ -70,6 +72,7 @@ public final class ApiMethod<Q> {
     this.reader = reader;
     this.scope = scope;
     this.right = right;
+    this.isTimed = scope.isRouted() && descriptor.getType() == MethodDescriptor.MethodType.UNARY;
   }
 
   /// A method whose requests are decoded by their generated class.
@@ -116,6 +119,24 @@ public final class ApiMethod<Q> {
   /// Sets the group whose replica a request needs, for a method that the metadata do not route.
   public ApiMethod<Q> needsReplica(Needs<Q> ofRequest) {
     needs = ofRequest;
+    return this;
+  }
+
+  /// The method waits by design, so its calls never count as slow.
+  public ApiMethod<Q> untimed() {
+    isTimed = false;
+    return this;
+  }
+
+  /// Like [#untimed], for some requests.
+  public ApiMethod<Q> untimedIf(Predicate<Q> waitsByDesign) {
+    waits = waitsByDesign;
+    return this;
+  }
+
+  /// Times a method of the cluster, or a stream whose service times its requests.
+  public ApiMethod<Q> timed() {
+    isTimed = true;
     return this;
   }
 
@@ -215,6 +236,21 @@ public final class ApiMethod<Q> {
     }
     var request = decoded(bytes);
     return request == null ? OptionalInt.empty() : needs.of(request, numberOf);
+  }
+
+  /// Whether calls may count as [slow][SlowCalls]. By default, the unary calls of a group do. Most
+  /// methods of the cluster wait for other nodes, or hash passwords.
+  public boolean isTimed() {
+    return isTimed;
+  }
+
+  /// See [#untimedIf].
+  public boolean waitsByDesign(Bytes bytes) {
+    if (waits == null) {
+      return false;
+    }
+    var request = decoded(bytes);
+    return request != null && waits.test(request);
   }
 
   /// Whether all requests need a user.

@@ -33,6 +33,11 @@ public interface Caller {
   /// @param refused takes the error with which the call has to fail
   void checkAgain(Runnable allowed, Consumer<RpcError> refused);
 
+  /// Measures the call, if its method is [timed][ApiMethod#isTimed].
+  default CallTimer timer() {
+    return CallTimer.NONE;
+  }
+
   /// The authority for a command in a group.
   Authority authority(int group, Command command);
 }

@@ -10,6 +10,9 @@ import org.jspecify.annotations.Nullable;
 /// @param text the status message; etcd's clients match on its exact text
 /// @param reason null if no program has to recognize the error
 public record RpcError(Code code, String text, @Nullable Failure reason) {
+  /// How the logs show a call whose client has given up.
+  public static final RpcError CANCELLED = new RpcError(Code.CANCELLED, "");
+
   public RpcError(Code code, String text) {
     this(code, text, null);
   }

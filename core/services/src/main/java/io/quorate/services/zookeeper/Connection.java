@@ -7,6 +7,7 @@ import io.quorate.base.MalformedException;
 import io.quorate.base.WireWriter;
 import io.quorate.node.requests.Callback;
 import io.quorate.services.groups.ServedGroup;
+import io.quorate.services.rpc.CallTimer.Phase;
 import io.quorate.services.rpc.Caller;
 import io.quorate.services.rpc.Rpc;
 import io.quorate.services.rpc.RpcError;
@@ -57,6 +58,7 @@ final class Connection implements StreamRpc.Requests, Watches.Client {
   private final Inbox inbox = new Inbox();
   private final Outbox outbox;
   private final Watches watches;
+  private final StepTimer timer;
 
   /// Follows the requests in the inbox. No further request is taken until it is handled.
   private @Nullable Verdict verdict;
@@ -107,6 +109,7 @@ final class Connection implements StreamRpc.Requests, Watches.Client {
         new Identities(metadata.credentials().address(), tree.settings().superDigest());
     this.outbox = new Outbox(responses, tree.unread(), caller.home(), served.node()::now);
     this.watches = new Watches(tree.watches(), this);
+    this.timer = new StepTimer(tree, metadata, identities);
     askForMore();
   }
 
@@ -333,6 +336,7 @@ final class Connection implements StreamRpc.Requests, Watches.Client {
   // Steps
 
   private void write(List<Packet> packets) {
+    timer.start(packets, Phase.OTHER);
     long cost = 0;
     for (var packet : packets) {
       if (packet.operation() instanceof Operation.Write write && write.needsSpace()) {
@@ -358,12 +362,14 @@ final class Connection implements StreamRpc.Requests, Watches.Client {
   }
 
   private void onWritten(Outcome.Done done) {
+    timer.stop(done.body().length(), null);
     lastZxid = done.revision();
     outbox.add(done.body());
     endStep();
   }
 
   private void read(List<Packet> packets) {
+    timer.start(packets, Phase.READING);
     var store = served.store();
     int room = outbox.roomBytes();
     long maxReplyBytes = store.reads().responseBytes() / REPLY_PART;
@@ -383,7 +389,10 @@ final class Connection implements StreamRpc.Requests, Watches.Client {
             result -> {
               if (result == null || isClosed) {
                 close(Closing.READ_REFUSED);
-              } else if (!outbox.admits(result.frames(), room)) {
+                return;
+              }
+              timer.stop(result.frames().length(), null);
+              if (!outbox.admits(result.frames(), room)) {
                 inbox.putBack(packets);
                 tree.waitingReads().add(this, result.frames().length());
                 watches.resume();
@@ -501,6 +510,7 @@ final class Connection implements StreamRpc.Requests, Watches.Client {
   @Override
   public void close(RpcError why) {
     if (!isClosed) {
+      timer.stop(0, why);
       onCancel();
       responses.fail(why);
     }
@@ -522,6 +532,7 @@ final class Connection implements StreamRpc.Requests, Watches.Client {
       return;
     }
     isClosed = true;
+    timer.stop(0, RpcError.CANCELLED);
     inbox.clear();
     outbox.clear();
     watches.clear();

@@ -15,6 +15,7 @@ import io.quorate.services.rpc.Reader;
 import io.quorate.services.rpc.Rpc;
 import io.quorate.services.rpc.Scope;
 import io.quorate.services.rpc.Shares;
+import io.quorate.services.rpc.SlowCalls;
 import io.quorate.services.rpc.StreamRpc;
 import io.quorate.services.rpc.Unread;
 import io.quorate.store.cluster.users.Policy;
@@ -47,8 +48,9 @@ public final class TreeService {
 
   public static final MethodTable<TreeService> METHODS =
       MethodTable.of(
-          ApiMethod.of(CONNECT, Reader.UNREAD, Scope.GROUP, call -> demand(call.metadata())).stream(
-              TreeService::demand, TreeService::open));
+          ApiMethod.of(CONNECT, Reader.UNREAD, Scope.GROUP, call -> demand(call.metadata()))
+              .timed()
+              .stream(TreeService::demand, TreeService::open));
 
   /// The settings of all trees of a node.
   ///
@@ -63,6 +65,7 @@ public final class TreeService {
 
   private final ServedGroup services;
   private final Unread unread;
+  private final SlowCalls slowCalls;
   private final Settings settings;
   private final WatchTable watches;
   private final ZnodeCounter znodes;
@@ -76,9 +79,15 @@ public final class TreeService {
   /// Those that have got events in this turn.
   private final Set<Connection> notified = new LinkedHashSet<>();
 
-  private TreeService(ServedGroup services, Unread unread, Shares watchMemory, Settings settings) {
+  private TreeService(
+      ServedGroup services,
+      Unread unread,
+      Shares watchMemory,
+      SlowCalls slowCalls,
+      Settings settings) {
     this.services = services;
     this.unread = unread;
+    this.slowCalls = slowCalls;
     this.settings = settings;
     this.watches = new WatchTable(watchMemory, services.treeCounts());
     this.znodes = new ZnodeCounter(services.store(), services.treeCounts());
@@ -90,8 +99,12 @@ public final class TreeService {
   ///
   /// @param watchMemory the memory of all watchers of the node
   public static void addTo(
-      ServedGroup services, Unread unread, Shares watchMemory, Settings settings) {
-    var service = new TreeService(services, unread, watchMemory, settings);
+      ServedGroup services,
+      Unread unread,
+      Shares watchMemory,
+      SlowCalls slowCalls,
+      Settings settings) {
+    var service = new TreeService(services, unread, watchMemory, slowCalls, settings);
     services.offer(METHODS, service);
     services.store().observe(TreeChange.Observer.class, service::onChange);
     services.group().onProgress(service::onProgress);
@@ -136,6 +149,10 @@ public final class TreeService {
 
   ServedGroup services() {
     return services;
+  }
+
+  SlowCalls slowCalls() {
+    return slowCalls;
   }
 
   Unread unread() {

@@ -9,6 +9,7 @@ import io.quorate.base.WireWriter;
 import io.quorate.consensus.raft.Raft;
 import io.quorate.node.Node;
 import io.quorate.services.rpc.Rpc;
+import io.quorate.services.rpc.SlowCalls;
 import io.quorate.services.zookeeper.TreeService;
 import io.quorate.simulation.scenarios.fixtures.ChangeScenario;
 import io.quorate.simulation.workloads.ServedCall;
@@ -93,6 +94,32 @@ class TreeTest {
       scenario.cut(follower, other);
       scenario.cut(other, follower);
     }
+  }
+
+  @Test
+  void slowStepsAreLogged() {
+    var lines = new ArrayList<String>();
+    scenario.cluster.machines.logSlowCalls(
+        new SlowCalls.Thresholds(300 * MILLISECOND, 100 * MILLISECOND),
+        (_, line) -> lines.add(line));
+    start();
+    var client = clientAt(follower);
+    lines.clear();
+    call(client, create("/a"));
+    world.run(SECOND);
+    follower.host.hangStorage(200 * MILLISECOND);
+    call(client, list("/a"));
+    world.run(SECOND);
+    cutOffFollower();
+    client.send(set("/a", 10));
+    world.run(400 * MILLISECOND);
+    client.disconnect();
+    world.run(100 * MILLISECOND);
+
+    assertThat(lines)
+        .satisfiesExactly(
+            line -> assertThat(line).contains("ZooKeeper/GetChildren", "(reading ", "key \"/a\""),
+            line -> assertThat(line).contains("ZooKeeper/SetData", "(consensus ", "CANCELLED"));
   }
 
   @Test

@@ -1,0 +1,110 @@
+package io.quorate.services.rpc;
+
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
+
+/// Measures where the time of a call goes. The call is in one phase at a time, so its phases add up
+/// to its duration. Used only on the node's loop.
+@SuppressWarnings("EnumOrdinal") // the indexes never leave this class
+public final class CallTimer {
+  /// For calls that are not timed. It never runs.
+  public static final CallTimer NONE = new CallTimer(() -> 0, SlowCalls.Thresholds.NEVER);
+
+  /// Phases count as [Phase#OTHER] if they end within this part of the lower threshold. So a fast
+  /// call needs no array.
+  private static final int UNRECORDED_PART = 20;
+
+  /// The log shows these names in lower case.
+  public enum Phase {
+    RIGHTS,
+    FORWARDED,
+    READ_INDEX,
+    BACKUP,
+    LOCKS,
+    READING,
+    CONSENSUS,
+    APPLYING,
+    COMMIT,
+    OTHER
+  }
+
+  private final LongSupplier clock;
+  private final SlowCalls.Thresholds thresholds;
+  private long startedAt;
+  private long enteredAt;
+  private long forwardedTo;
+
+  /// Null unless it runs.
+  private @Nullable Phase phase;
+
+  private long @Nullable [] nanos;
+
+  CallTimer(LongSupplier clock, SlowCalls.Thresholds thresholds) {
+    this.clock = clock;
+    this.thresholds = thresholds;
+  }
+
+  /// Begins a call, or the next request of a stream. Without a threshold, the timer does not run.
+  public void start() {
+    if (thresholds.lowerNanos() != Long.MAX_VALUE) {
+      startedAt = clock.getAsLong();
+      enteredAt = startedAt;
+      phase = Phase.OTHER;
+      nanos = null;
+    }
+  }
+
+  public void enter(Phase next) {
+    if (phase != null && phase != next) {
+      enterAt(next, clock.getAsLong());
+    }
+  }
+
+  /// @param time by the node's clock, and not in the future
+  public void enterAt(Phase next, long time) {
+    if (phase == null) {
+      return;
+    }
+    long end = Math.max(time, enteredAt);
+    if (end - startedAt > thresholds.lowerNanos() / UNRECORDED_PART) {
+      if (nanos == null) {
+        nanos = new long[Phase.OTHER.ordinal() + 1];
+        nanos[Phase.OTHER.ordinal()] = enteredAt - startedAt;
+      }
+      nanos[phase.ordinal()] += end - enteredAt;
+    }
+    phase = next;
+    enteredAt = end;
+  }
+
+  public void onForwarded(long node) {
+    if (phase != null) {
+      forwardedTo = node;
+      enter(Phase.FORWARDED);
+    }
+  }
+
+  /// @return whether it has run, and the call was slow
+  public boolean stop() {
+    if (phase == null) {
+      return false;
+    }
+    enterAt(Phase.OTHER, clock.getAsLong());
+    phase = null;
+    return totalNanos() > thresholds.callNanos()
+        || nanosIn(Phase.READING) + nanosIn(Phase.APPLYING) > thresholds.storeNanos();
+  }
+
+  long totalNanos() {
+    return enteredAt - startedAt;
+  }
+
+  long nanosIn(Phase past) {
+    return nanos == null ? 0 : nanos[past.ordinal()];
+  }
+
+  /// The last node that was asked to serve the call.
+  long forwardedTo() {
+    return forwardedTo;
+  }
+}

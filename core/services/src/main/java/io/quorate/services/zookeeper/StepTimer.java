@@ -1,0 +1,76 @@
+package io.quorate.services.zookeeper;
+
+import io.quorate.base.Bytes;
+import io.quorate.services.rpc.CallSummary;
+import io.quorate.services.rpc.CallTimer;
+import io.quorate.services.rpc.Rpc;
+import io.quorate.services.rpc.RpcError;
+import io.quorate.store.cluster.users.User;
+import io.quorate.store.storage.mvcc.KeyRange;
+import io.quorate.store.zookeeper.wire.Identity;
+import io.quorate.store.zookeeper.wire.Operation;
+import io.quorate.store.zookeeper.wire.Packet;
+import java.util.List;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/// Times the reads and writes of a [Connection]. A step counts as one call.
+final class StepTimer {
+  private final TreeService tree;
+  private final Rpc.Metadata metadata;
+  private final Identities identities;
+  private final CallTimer timer;
+  private List<Packet> packets = List.of();
+
+  StepTimer(TreeService tree, Rpc.Metadata metadata, Identities identities) {
+    this.tree = tree;
+    this.metadata = metadata;
+    this.identities = identities;
+    this.timer = metadata.caller().timer();
+  }
+
+  void start(List<Packet> step, CallTimer.Phase first) {
+    packets = step;
+    timer.start();
+    timer.enter(first);
+  }
+
+  /// Has no effect between steps.
+  void stop(int replyBytes, @Nullable RpcError error) {
+    if (timer.stop()) {
+      tree.slowCalls().add(timer, () -> summary(replyBytes, error));
+    }
+    packets = List.of();
+  }
+
+  private CallSummary summary(int replyBytes, @Nullable RpcError error) {
+    var proved =
+        identities.access().identities().stream()
+            .filter(each -> !each.scheme().equals(Identity.IP) && !each.equals(Identity.SUPER))
+            .map(each -> each.scheme().toUtf8() + ":" + each.user().toUtf8());
+    var ofPort = Stream.ofNullable(metadata.caller().permit().user()).map(User::name);
+    var name = "ZooKeeper/" + packets.getFirst().operation().getClass().getSimpleName();
+    return new CallSummary(
+        packets.size() == 1 ? name : "%s and %s more".formatted(name, packets.size() - 1),
+        Stream.concat(proved, ofPort).toList(),
+        metadata.credentials().address(),
+        List.of(tree.services().name()),
+        packets.stream()
+            .flatMap(packet -> pathsOf(packet.operation()))
+            .map(path -> KeyRange.of(path, Bytes.EMPTY))
+            .toList(),
+        packets.stream().mapToLong(packet -> packet.frame().length()).sum(),
+        replyBytes,
+        error);
+  }
+
+  private static Stream<Bytes> pathsOf(Operation operation) {
+    return switch (operation) {
+      case Operation.SingleWrite write -> Stream.of(write.path());
+      case Operation.SingleRead read -> Stream.of(read.path());
+      case Operation.Multi(var parts) -> parts.stream().map(Operation.SingleWrite::path);
+      case Operation.MultiRead(var parts) -> parts.stream().map(Operation.SingleRead::path);
+      default -> Stream.empty();
+    };
+  }
+}
