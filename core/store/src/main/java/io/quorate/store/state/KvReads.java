@@ -54,6 +54,7 @@ public final class KvReads {
   private final Supplier<Revisions> revisions;
   private final Fetcher fetcher;
   private final HeldHistories heldHistories;
+  private final PrefixScans prefixScans;
   private final Supplier<@Nullable Failure> deletion;
   private int pendingReads;
 
@@ -70,12 +71,14 @@ public final class KvReads {
     this.heldHistories =
         new HeldHistories(layers.engine(), layers.readers().background(), layers.flusher());
     this.deletion = deletion;
+    this.prefixScans = new PrefixScans(reads, deletion);
   }
 
   /// Ends the work that no caller waits for.
   void stop() {
 
     heldHistories.stop();
+    prefixScans.stop();
   }
 
   /// Starts a read that is answered after this call.
@@ -372,6 +375,10 @@ public final class KvReads {
   /// The number of held histories that are not released. For simulations and tests.
   public int heldHistories() {
     return heldHistories.size();
+  }
+
+  public PrefixScans prefixScans() {
+    return prefixScans;
   }
 
   /// The maximum size of a response.

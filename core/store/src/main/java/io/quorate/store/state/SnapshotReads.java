@@ -122,6 +122,11 @@ final class SnapshotReads {
     layers.flusher().whenFlushed(() -> background.add(read));
   }
 
+  /// Runs a further step of a long read, exactly once. It sees only what is flushed.
+  <T> void continueInBackground(Function<StoreView, T> work, Consumer<T> then) {
+    background.add(new Read<>(work, then, () -> false, () -> {}));
+  }
+
   /// Reads that wait for the same workers.
   private final class Lane {
     private final ArrayDeque<Worker> idle;

@@ -4,6 +4,7 @@ import io.quorate.base.Bytes;
 import io.quorate.base.WireWriter;
 import io.quorate.store.storage.mvcc.KeyRange;
 import java.util.HexFormat;
+import java.util.List;
 
 /// The keys of a tree.
 ///
@@ -25,7 +26,19 @@ public final class TreeKeys {
   private static final Bytes STAT = Bytes.utf8("stat");
   private static final Bytes SWEEP = Bytes.utf8("sweep");
 
+  /// What precedes the path in the keys of a znode: its data, its stat and its sweep key.
+  public static final List<Bytes> HEADS = List.of(Bytes.EMPTY, STAT, SWEEP);
+
   private TreeKeys() {}
+
+  /// The path or prefix to whose size a key adds. A stat key adds to its parent's prefix, such as
+  /// `/a/`, because it sorts apart from the other keys of its znode.
+  ///
+  /// @param rest a key without its head, see [#HEADS]
+  public static Bytes countedFor(Bytes rest) {
+    int slash = ZnodePaths.lastSlash(rest);
+    return slash > 0 && rest.at(slash - 1) == '/' ? rest.slice(0, slash) : rest;
+  }
 
   /// Different paths have different keys only if they are valid.
   public static Bytes stat(Bytes path) {

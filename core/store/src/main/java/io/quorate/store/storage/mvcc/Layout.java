@@ -108,7 +108,7 @@ public final class Layout {
     return Bytes.of(escaped);
   }
 
-  static Bytes unescaped(Bytes escaped) {
+  public static Bytes unescaped(Bytes escaped) {
     int zeros = zerosIn(escaped);
     if (zeros == 0) {
       return escaped;
@@ -193,7 +193,7 @@ public final class Layout {
     throw new EngineException("corrupt index entry: " + entry);
   }
 
-  static boolean isNewest(Bytes entry, Bytes escapedKey) {
+  public static boolean isNewest(Bytes entry, Bytes escapedKey) {
     return entry.at(escapedKey.length() + 1) == NEWEST;
   }
 

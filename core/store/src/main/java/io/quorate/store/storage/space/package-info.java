@@ -10,7 +10,8 @@
 /// Compression may make the size on disk the smaller one. A compaction lowers the counted size at
 /// once, and the size on disk only when the space is reclaimed.
 ///
-/// [SpaceAccount] keeps these sizes. [Recount] counts a store that has no stored sum.
+/// [SpaceAccount] keeps these sizes. [Recount] counts a store that has no stored sum. [PrefixTally]
+/// divides the counted size among the prefixes of the keys.
 @NullMarked
 package io.quorate.store.storage.space;
 

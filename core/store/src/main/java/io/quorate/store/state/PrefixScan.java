@@ -1,0 +1,110 @@
+package io.quorate.store.state;
+
+import io.quorate.base.Bytes;
+import io.quorate.store.etcd.command.GroupKind;
+import io.quorate.store.storage.engine.Engine.Family;
+import io.quorate.store.storage.engine.EngineView.Cursor;
+import io.quorate.store.storage.mvcc.Keys;
+import io.quorate.store.storage.mvcc.Layout;
+import io.quorate.store.storage.mvcc.StoreView;
+import io.quorate.store.storage.mvcc.Version;
+import io.quorate.store.storage.space.PrefixTally;
+import io.quorate.store.zookeeper.TreeKeys;
+import io.quorate.store.zookeeper.ZnodePaths;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// Measures the prefixes of a store, in steps. It reads only the index, which has the size of each
+/// version. Each step may see a later state, so the scan keeps no snapshot between its steps.
+///
+/// A znode has up to three keys, whose paths follow different heads. The scan merges these ranges
+/// in the order of the paths.
+public final class PrefixScan {
+  /// A step ends after this many entries of the index, or this many bytes of their keys.
+  static final int STEP_ENTRIES = 4_096;
+
+  static final int STEP_BYTES = 1 << 20;
+
+  private final boolean isTree;
+  private final List<Bytes> heads;
+  private final Bytes escapedPrefix;
+  private final PrefixTally tally;
+
+  /// The entry at which the next step begins, without its head.
+  private Bytes position;
+
+  /// @param prefix in a tree, the beginning of a path
+  /// @param separator is ignored in a tree
+  /// @param limit see [PrefixTally]
+  public PrefixScan(GroupKind kind, Bytes prefix, byte separator, int limit) {
+    this.isTree = kind == GroupKind.TREE;
+    var root = ZnodePaths.ROOT;
+    var common = isTree && !prefix.startsWith(root) ? root.concat(prefix) : prefix;
+    this.heads = isTree ? TreeKeys.HEADS : List.of(Bytes.EMPTY);
+    this.escapedPrefix = Layout.escaped(common);
+    this.tally = new PrefixTally(common, isTree ? root.at(0) : separator, limit);
+    this.position = escapedPrefix;
+  }
+
+  /// @return whether another step is needed
+  boolean step(StoreView state) {
+    var cursors = new ArrayList<Cursor>();
+    try {
+      for (var head : heads) {
+        var end = head.concat(escapedPrefix).endOfPrefix();
+        cursors.add(state.engine().cursor(Family.IDX, head.concat(position), end));
+      }
+      int entries = 0;
+      long bytes = 0;
+      for (var next = first(cursors); next != null; next = first(cursors)) {
+        if (entries >= STEP_ENTRIES || bytes >= STEP_BYTES) {
+          position = next;
+          return true;
+        }
+        // Entries with the same position belong to the same step.
+        for (int i = 0; i < heads.size(); i++) {
+          var cursor = cursors.get(i);
+          if (cursor.isValid() && cursor.key().from(heads.get(i).length()).equals(next)) {
+            add(heads.get(i), cursor, state);
+            cursor.next();
+            entries++;
+            bytes += next.length();
+          }
+        }
+      }
+      return false;
+    } finally {
+      cursors.forEach(Cursor::close);
+    }
+  }
+
+  PrefixTally.Result finish() {
+    return tally.finish();
+  }
+
+  /// The least position of the cursors; null if all are at their end.
+  private @Nullable Bytes first(List<Cursor> cursors) {
+    Bytes first = null;
+    for (int i = 0; i < heads.size(); i++) {
+      if (cursors.get(i).isValid()) {
+        var entry = cursors.get(i).key().from(heads.get(i).length());
+        first = first == null || entry.compareTo(first) < 0 ? entry : first;
+      }
+    }
+    return first;
+  }
+
+  private void add(Bytes head, Cursor entry, StoreView state) {
+    var escaped = Layout.escapedKeyOf(entry.key());
+    var key = Layout.unescaped(escaped);
+    var version = Version.ofStored(entry.value());
+    var name = isTree ? TreeKeys.countedFor(key.from(head.length())) : key;
+    if (Layout.isNewest(entry.key(), escaped)
+        && !state.keys().pending().hides(key, version, Keys.NEWEST)) {
+      tally.addLive(name, head.isEmpty() ? 1 : 0, version.countedBytes());
+    } else {
+      tally.addHistory(name, version.countedBytes());
+    }
+  }
+}

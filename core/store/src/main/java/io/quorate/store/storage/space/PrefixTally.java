@@ -1,0 +1,133 @@
+package io.quorate.store.storage.space;
+
+import io.quorate.base.Bytes;
+import java.util.ArrayDeque;
+import java.util.Comparator;
+import java.util.List;
+import java.util.NavigableSet;
+import java.util.TreeSet;
+
+/// Finds the largest prefixes of any depth. A prefix ends with the separator, or is a whole key.
+///
+/// The keys arrive in order, so a prefix is complete at the first key without it. Only the prefixes
+/// of the last key and the largest complete ones are kept, and yet all sums are exact.
+public final class PrefixTally {
+  /// Keys that agree in this many bytes after the common prefix count as one prefix.
+  public static final int MAX_NAME = 256;
+
+  /// The counted size of the versions with a prefix.
+  ///
+  /// @param oldVersions superseded versions and deletes. `historyBytes` is their size
+  public record Size(Bytes prefix, long keys, long liveBytes, long oldVersions, long historyBytes) {
+    public long bytes() {
+      return liveBytes + historyBytes;
+    }
+  }
+
+  /// Both lists begin with the largest prefix. They lack a prefix whose versions all have the same
+  /// longer one.
+  ///
+  /// @param byKeys lacks the prefixes with fewer than two keys
+  public record Result(Size total, List<Size> byBytes, List<Size> byKeys) {}
+
+  /// A prefix that further keys may have.
+  private static final class Open {
+    final Bytes name;
+    long keys;
+    long liveBytes;
+    long oldVersions;
+    long historyBytes;
+    long lastChildBytes;
+
+    Open(Bytes name) {
+      this.name = name;
+    }
+
+    Size size() {
+      return new Size(name.compact(), keys, liveBytes, oldVersions, historyBytes);
+    }
+  }
+
+  private final byte separator;
+  private final int limit;
+
+  /// The prefixes of the last key, from the common prefix on.
+  private final ArrayDeque<Open> path = new ArrayDeque<>();
+
+  private final NavigableSet<Size> byBytes =
+      new TreeSet<>(Comparator.comparingLong(Size::bytes).reversed().thenComparing(Size::prefix));
+  private final NavigableSet<Size> byKeys =
+      new TreeSet<>(Comparator.comparingLong(Size::keys).reversed().thenComparing(Size::prefix));
+
+  /// @param common the prefix of all keys
+  /// @param limit the length of each list
+  public PrefixTally(Bytes common, byte separator, int limit) {
+    this.separator = separator;
+    this.limit = limit;
+    path.add(new Open(common));
+  }
+
+  /// @param keys 0 if the bytes belong to a key that is counted elsewhere
+  public void addLive(Bytes key, int keys, long bytes) {
+    var open = moveTo(key);
+    open.keys += keys;
+    open.liveBytes += bytes;
+  }
+
+  public void addHistory(Bytes key, long bytes) {
+    var open = moveTo(key);
+    open.oldVersions++;
+    open.historyBytes += bytes;
+  }
+
+  public Result finish() {
+    while (path.size() > 1) {
+      closeLast();
+    }
+    return new Result(path.getFirst().size(), List.copyOf(byBytes), List.copyOf(byKeys));
+  }
+
+  private Open moveTo(Bytes key) {
+    int longest = path.getFirst().name.length() + MAX_NAME;
+    var name = key.length() > longest ? key.slice(0, longest).compact() : key;
+    while (path.size() > 1 && !covers(path.getLast().name, name)) {
+      closeLast();
+    }
+    for (int end = path.getLast().name.length() + 1; end <= name.length(); end++) {
+      if (end == name.length() || name.at(end - 1) == separator) {
+        path.addLast(new Open(name.slice(0, end)));
+      }
+    }
+    return path.getLast();
+  }
+
+  private boolean covers(Bytes prefix, Bytes name) {
+    boolean isFolder = prefix.at(prefix.length() - 1) == separator;
+    return isFolder ? name.startsWith(prefix) : name.equals(prefix);
+  }
+
+  private void closeLast() {
+    var closed = path.removeLast();
+    var parent = path.getLast();
+    parent.keys += closed.keys;
+    parent.liveBytes += closed.liveBytes;
+    parent.oldVersions += closed.oldVersions;
+    parent.historyBytes += closed.historyBytes;
+    var size = closed.size();
+    parent.lastChildBytes = size.bytes();
+    // Otherwise it would only repeat the row of its single child.
+    if (size.bytes() > closed.lastChildBytes) {
+      rank(size, byBytes);
+      if (size.keys > 1) {
+        rank(size, byKeys);
+      }
+    }
+  }
+
+  private void rank(Size size, NavigableSet<Size> largest) {
+    largest.add(size);
+    if (largest.size() > limit) {
+      largest.removeLast();
+    }
+  }
+}
