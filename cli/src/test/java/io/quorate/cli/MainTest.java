@@ -156,7 +156,7 @@ class MainTest {
     assertThat(ran.err.lines())
         .containsExactly(
             "quorate: Unmatched argument at index 1: 'remove'",
-            "Its commands are create, list, set, describe, restore, recover, delete.",
+            "Its commands are create, list, set, describe, measure, restore, recover, delete.",
             "See quorate group --help.");
     assertThat(run("group").err).contains("Missing COMMAND.", "Usage: quorate group");
   }

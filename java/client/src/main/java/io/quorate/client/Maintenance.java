@@ -1,5 +1,6 @@
 package io.quorate.client;
 
+import com.google.protobuf.ByteString;
 import io.quorate.api.AlarmRequest;
 import io.quorate.api.ClusterGrpc;
 import io.quorate.api.CompactionRequest;
@@ -11,13 +12,18 @@ import io.quorate.api.MemberListRequest;
 import io.quorate.api.MoveLeaderRequest;
 import io.quorate.api.SnapshotRequest;
 import io.quorate.api.quorate.BackupsGrpc;
+import io.quorate.api.quorate.InspectGrpc;
+import io.quorate.api.quorate.PrefixesRequest;
 import io.quorate.api.quorate.SaveBackupRequest;
+import io.quorate.client.core.Call;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.List;
 
 /// Operators' tasks. Calls fail like the calls of [QuorateClient]. Hashes and snapshots are taken
 /// from the node that answers; choose it with [QuorateClient#only].
 public final class Maintenance {
+  private static final long MEASURING_NANOS = Duration.ofHours(1).toNanos();
 
   private final Calls calls;
 
@@ -90,6 +96,28 @@ public final class Maintenance {
         Integer.toUnsignedLong(response.getHash()),
         hashed,
         response.getCompactRevision());
+  }
+
+  /// Measures the largest prefixes in this client's group, regardless of a namespace. It needs
+  /// `root` or the group's owner. A node reads the names of all keys for it, so the call waits up
+  /// to an hour longer than others. Fails with `UNIMPLEMENTED` before version 0.7.0.
+  ///
+  /// @param prefix only keys that begin with it count; empty for all
+  /// @param separator ends a prefix. A tree ignores it
+  /// @param limit the length of each list, from 1 to 1,000
+  public PrefixSizes measurePrefixes(ByteSequence prefix, byte separator, int limit) {
+    var request =
+        PrefixesRequest.newBuilder()
+            .setPrefix(Wire.bytes(prefix))
+            .setSeparator(ByteString.copyFrom(new byte[] {separator}))
+            .setLimit(limit)
+            .build();
+    return PrefixSizes.of(
+        calls.run(task ->
+            task.until(task.deadline() + MEASURING_NANOS)
+                .call(Call.Kind.LONG_READ, InspectGrpc.getPrefixesMethod(), request)
+                .waitingAtNode(MEASURING_NANOS)
+                .start()));
   }
 
   /// Downloads a snapshot of a node's state and verifies its checksum; refused with `DATA_LOSS` if

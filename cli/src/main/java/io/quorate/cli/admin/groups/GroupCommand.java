@@ -21,7 +21,7 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "group",
     description = {
-      "Creates, lists, changes, restores, recovers or deletes groups.",
+      "Creates, lists, changes, measures, restores, recovers or deletes groups.",
       "Each group has data of its own, replicated by a protocol of its own. Other commands use it"
           + " with --group NAME."
     },
@@ -30,6 +30,7 @@ import picocli.CommandLine.Parameters;
       GroupListCommand.class,
       GroupCommand.Configure.class,
       GroupCommand.Describe.class,
+      GroupMeasureCommand.class,
       GroupRestoreCommand.class,
       GroupRecoverCommand.class,
       GroupCommand.Delete.class

@@ -96,6 +96,7 @@ public final class EtcdServices {
           MaintenanceService.METHODS,
           AlarmService.METHODS,
           SnapshotService.METHODS,
+          PrefixService.METHODS,
           InspectService.METHODS);
 
   private EtcdServices() {}
@@ -138,6 +139,7 @@ public final class EtcdServices {
     served.offer(
         RangeStreamService.METHODS,
         new RangeStreamService(served, reads, leaderless, settings.maxRequestBytes()));
+    served.offer(PrefixService.METHODS, new PrefixService(store));
     served.offer(InspectService.METHODS, new InspectService(served, settings.version(), warnings));
     served.offer(
         WatchService.METHODS,
