@@ -55,6 +55,7 @@ final class ConsoleFiles {
           "rates.js",
           "route.js",
           "scan.js",
+          "sizes.js",
           "summary.js",
           "tree.js",
           "user-actions.js",

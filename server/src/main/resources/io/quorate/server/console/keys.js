@@ -12,6 +12,7 @@ import { MachineSection } from './machine.js';
 import { Matches } from './matches.js';
 import { previewsOf } from './previews.js';
 import { go, href } from './route.js';
+import { Sizes } from './sizes.js';
 import { badge, button, code, empty, pager, section, submitting, table, valueOf } from './widgets.js';
 
 /** @typedef {import('./route.js').Route} Route */
@@ -188,5 +189,5 @@ class Folder extends Browsing {
 /** @param {{ route: Route }} props */
 export function KeysView({ route }) {
   const { group, prefix } = route;
-  return [h(MachineSection, { group }), h(Search, { route }), h(Folder, { key: prefix, route })];
+  return [h(MachineSection, { group }), h(Search, { route }), h(Folder, { key: prefix, route }), h(Sizes, { route })];
 }

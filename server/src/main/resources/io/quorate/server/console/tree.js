@@ -9,6 +9,7 @@ import { exportKeys } from './key-actions.js';
 import { Browsing, Search, breadcrumbs } from './keys.js';
 import { Live, shown } from './live.js';
 import { href } from './route.js';
+import { Sizes } from './sizes.js';
 import { PagedTable, button, code, empty, section, table } from './widgets.js';
 import { childrenOf, sessionOf, znodeAt } from './znodes.js';
 
@@ -149,5 +150,5 @@ class Children extends Browsing {
 export function TreeView({ route }) {
   const absolute = (/** @type {string} */ path) => (path.startsWith('/') ? path : `/${path}`);
   const inTree = { ...route, prefix: absolute(route.prefix), key: route.key && absolute(route.key) };
-  return [h(Search, { route: inTree, isTree: true }), h(Children, { key: inTree.prefix, route: inTree })];
+  return [h(Search, { route: inTree, isTree: true }), h(Children, { key: inTree.prefix, route: inTree }), h(Sizes, { route })];
 }

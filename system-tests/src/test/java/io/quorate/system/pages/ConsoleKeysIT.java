@@ -107,6 +107,39 @@ class ConsoleKeysIT {
   }
 
   @Test
+  void largestPrefixesAreMeasuredOnlyOnRequest() throws Exception {
+    client.groups().create("sizes");
+    var group = client.inGroup("sizes");
+    for (int i = 0; i < 6; i++) {
+      group.put("/registry/events/shop/" + i, "x".repeat(500));
+      group.put("/registry/pods/shop/web-" + i % 2, "x".repeat(10_240));
+    }
+    group.put("/registry/<b>bold\n", "");
+    page.open("keys?group=sizes");
+    page.awaitRow("#listing", "9 keys");
+
+    browser.click("#sizes button", "Measure the group");
+    browser.awaitText("#sizes .total", "9 keys: 23.8 KiB live, 40.4 KiB of history in 4 old");
+    page.awaitRow("#sizes .by-bytes", "/registry/pods/shop/", "60.6 KiB", "20.2 KiB", "40.4 KiB");
+    page.awaitRow("#sizes .by-bytes", "/registry/<b>bold\\x0a");
+    assertThat(browser.text("#sizes .by-keys a"))
+        .isEqualTo("/registry/\n/registry/events/shop/\n/registry/pods/shop/");
+    assertThat(browser.count("main b")).isZero();
+    page.looksRight("sizes");
+
+    browser.click("#sizes [aria-label='Look below /registry/pods/shop/']");
+    browser.awaitText("#sizes .total", "2 keys with the prefix /registry/pods/shop/");
+    browser.click("#sizes a", "/registry/pods/shop/web-1");
+    browser.awaitText("#listing", "1 key in all");
+    browser.click("#sizes button", "Measure this prefix");
+    browser.awaitText("#sizes .total", "1 key with the prefix /registry/pods/shop/web-1");
+
+    group.put("/registry/pods/shop/web-10", "");
+    browser.awaitText("#listing", "2 keys in all");
+    assertThat(browser.requests()).filteredOn(url -> url.endsWith("/Prefixes")).hasSize(3);
+  }
+
+  @Test
   void changesAppearLiveAndHistoryShowsDifferences() throws Exception {
     page.open("keys?prefix=app/");
     browser.awaitText("#feed", "✓ watching");

@@ -154,7 +154,8 @@ class TreeConsoleIT {
     page.awaitRow("#acl", "ip", "127.0.0.0/8", "read, create");
     assertThat(browser.eval("document.body.innerHTML").getAsString()).doesNotContain(HASH);
     assertThat(browser.text("main button").lines())
-        .containsExactly("Find", "Open znode", "Export data…");
+        .containsExactly(
+            "Find", "Open znode", "Export data…", "Measure the group", "Measure this prefix");
     page.looksRight("tree");
 
     find("stat/app//leader", "Open znode");
@@ -214,6 +215,22 @@ class TreeConsoleIT {
   }
 
   @Test
+  void largestPrefixesArePaths() throws Exception {
+    create("/large", "", CreateMode.PERSISTENT);
+    create("/large/shards", "", CreateMode.CONTAINER);
+    create("/large/shards/one", "x".repeat(10_240), CreateMode.PERSISTENT);
+    create("/large/shards/two", "", CreateMode.EPHEMERAL);
+
+    open("keys?group=solr&prefix=/large/", "root");
+    browser.click("#sizes button", "Measure this prefix");
+    browser.awaitText("#sizes .total", "3 znodes with the prefix /large/");
+    assertThat(browser.text("#sizes .by-bytes a").lines())
+        .containsExactly(
+            "/large/shards/", "/large/shards/one", "/large/shards", "/large/shards/two");
+    page.looksRight("tree-sizes");
+  }
+
+  @Test
   void userSeesOnlyWhatItMayRead() throws Exception {
     create("/public", "for all", CreateMode.PERSISTENT);
 
@@ -223,6 +240,8 @@ class TreeConsoleIT {
     find("/public", "Open znode");
     browser.awaitText("#value", "for all");
     browser.awaitText("#znode", "may not read its Stat and ACL");
+    browser.click("#sizes button", "Measure the group");
+    browser.awaitText("#sizes", "Only root and the owner");
   }
 
   /// The console sends no writes, and this view reads no keys.

@@ -1,0 +1,109 @@
+// The largest prefixes of a group. The node reads all names for them, so they load only on request.
+
+import { Component, h } from './lib/preact.js';
+import { Code, call, hasCode } from './api.js';
+import { bytesOf, shortened } from './bytes.js';
+import { clock, counted, number, sentence, size } from './format.js';
+import { href } from './route.js';
+import { button, code, meter, section, table } from './widgets.js';
+
+/**
+ * @typedef {{ prefix?: string, keys?: string, live_bytes?: string, old_versions?: string, history_bytes?: string }} Size
+ * @typedef {{ total: Size, by_bytes?: Size[], by_keys?: Size[], is_tree?: boolean, size_in_use?: string }} Result
+ */
+
+const HOUR_MILLIS = 3_600_000;
+
+/** @param {Size} of */
+function bytesIn({ live_bytes = '0', history_bytes = '0' }) {
+  return Number(live_bytes) + Number(history_bytes);
+}
+
+/** @param {unknown} error */
+function explained(error) {
+  if (hasCode(error, Code.PERMISSION_DENIED)) return 'Only root and the owner of the group may measure it.';
+  // A node that forwards the call cannot tell an older node from one without a replica.
+  const hint = hasCode(error, Code.UNAVAILABLE) ? " Measuring needs version 0.7.0 on a node with the group's replica." : '';
+  return sentence(error) + hint;
+}
+
+/** @extends {Component<{ route: import('./route.js').Route }>} */
+export class Sizes extends Component {
+  /** @type {AbortController | undefined} */
+  running;
+  /** @type {Result | undefined} */
+  result;
+  at = 0;
+  error = '';
+
+  componentWillUnmount() {
+    this.running?.abort();
+  }
+
+  /** @param {string} prefix bytes */
+  async measure(prefix) {
+    this.running?.abort();
+    const running = (this.running = new AbortController());
+    this.error = '';
+    this.forceUpdate();
+    try {
+      const options = { group: this.props.route.group, signal: running.signal, millis: HOUR_MILLIS };
+      this.result = await call('/quorate/v1/Inspect/Prefixes', { prefix: btoa(prefix) }, options);
+      this.at = Date.now();
+    } catch (error) {
+      if (!running.signal.aborted) this.error = explained(error);
+    }
+    if (this.running === running) this.running = undefined;
+    this.forceUpdate();
+  }
+
+  /** @param {string} order @param {Size[] | undefined} largest @param {Result} result */
+  ranking(order, largest, { total, is_tree }) {
+    const { view, group } = this.props.route;
+    const rows = largest?.map((each) => {
+      const prefix = bytesOf(each.prefix);
+      const name = shortened(prefix);
+      return {
+        key: prefix,
+        cells: [
+          h('a', { href: href({ view, group, prefix }), onClick: () => scrollTo(0, 0) }, code(name)),
+          order === 'bytes' ? meter(bytesIn(each), bytesIn(total), size(bytesIn(each))) : size(bytesIn(each)),
+          size(each.live_bytes),
+          size(each.history_bytes),
+          order === 'bytes' ? number(each.keys) : meter(Number(each.keys), Number(total.keys), number(each.keys)),
+          number(each.old_versions),
+          prefix.endsWith('/') && button('Look below', () => this.measure(prefix), name),
+        ],
+      };
+    });
+    const headings = ['Prefix', 'Size', 'Live', 'History', is_tree ? 'Znodes' : 'Keys', 'Old versions', ''];
+    return rows && h('div', { class: `by-${order}` }, h('h3', null, `Largest by ${order}`), table(headings, rows));
+  }
+
+  /** @param {Result} result */
+  report(result) {
+    const { total, by_bytes, by_keys, is_tree, size_in_use } = result;
+    const noun = is_tree ? 'znode' : 'key';
+    return [
+      h('p', { class: 'total' },
+        h('strong', null, counted(total.keys, noun)), total.prefix && [' with the prefix ', code(shortened(bytesOf(total.prefix)))],
+        `: ${size(total.live_bytes)} live, ${size(total.history_bytes)} of history in ${counted(total.old_versions, 'old version')}.`),
+      h('p', { class: 'hint' }, `Measured at ${clock(this.at)}, before compression. The whole group has ${size(size_in_use)} in use.`
+        + ' A row includes the rows with longer prefixes.'),
+      this.ranking('bytes', by_bytes, result),
+      this.ranking(`${noun}s`, by_keys, result),
+    ];
+  }
+
+  render() {
+    const { prefix } = this.props.route;
+    return section('sizes', 'Largest prefixes',
+      h('div', { class: 'row' },
+        button('Measure the group', () => this.measure('')),
+        prefix && button('Measure this prefix', () => this.measure(prefix)),
+        this.running && button('Cancel', () => this.running?.abort()),
+        h('span', { class: 'hint', role: 'status' }, this.running ? 'Measuring…' : 'The node reads all names in the background.')),
+      this.error && h('p', { class: 'notice bad', role: 'alert' }, this.error),
+      this.result && this.report(this.result));
+  }
+}
