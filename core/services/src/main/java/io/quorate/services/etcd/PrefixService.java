@@ -22,6 +22,7 @@ public final class PrefixService {
   static final MethodTable<PrefixService> METHODS =
       MethodTable.of(
           ApiMethod.of(InspectGrpc.getPrefixesMethod(), Scope.GROUP, Right.OWNER_READS)
+              .untimed()
               .unary(PrefixService::measure));
 
   public static final int DEFAULT_LIMIT = 15;
