@@ -235,6 +235,8 @@ public final class Raft implements Consensus {
       stepDown(now, message.term(), Reason.HIGHER_TERM.cause(from), out);
       if (led) {
         election.expireTimer(now);
+      } else if (message instanceof RaftMessage.PreVoteAnswer) {
+        election.retryInNewTerm(now);
       }
       journalHard(out);
     }

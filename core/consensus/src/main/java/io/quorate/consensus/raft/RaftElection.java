@@ -79,6 +79,12 @@ final class RaftElection {
     timer.expire(now);
   }
 
+  /// A pre-vote was refused for its old term. This member may have the only log that can win, so it
+  /// does not wait for another timeout. The pause lets it hear a leader, if there is one.
+  void retryInNewTerm(long now) {
+    timer.resumeAt(now + 2 * raft.self.timing().heartbeatNanos());
+  }
+
   /// The leader of the current term sent a message.
   void onLeaderMessage(long now, ReplicaId leader) {
     gaveWay = NEVER;
