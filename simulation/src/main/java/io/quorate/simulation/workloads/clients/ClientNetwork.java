@@ -48,6 +48,10 @@ public final class ClientNetwork implements Transport {
       delivery.run();
     }
 
+    /// A call is about to end at the client, which handles the response of a unary call only now.
+    /// Responses of other calls may have arrived since that one.
+    default void beforeClose(Object lastResponse) {}
+
     /// Returns the status that the client gets.
     default Status onClose(Rpc.Metadata metadata, Status status) {
       return status;
@@ -285,6 +289,7 @@ public final class ClientNetwork implements Transport {
     private final long sent = now();
     private final Deque<Bytes> responses = new ArrayDeque<>();
     private @Nullable Status end;
+    private @Nullable A lastResponse;
     private int allowed;
     private boolean isOver;
 
@@ -318,6 +323,7 @@ public final class ClientNetwork implements Transport {
         allowed--;
         var response =
             method.parseResponse(new ByteArrayInputStream(responses.removeFirst().toArray()));
+        lastResponse = response;
         tap.onResponse(response, sent, () -> receiver.onResponse(response));
       }
       var status = end;
@@ -328,6 +334,9 @@ public final class ClientNetwork implements Transport {
             .trace()
             .line(() ->
                 "%s at %s ends: %s".formatted(method.getFullMethodName(), socket.host, status));
+        if (lastResponse != null) {
+          tap.beforeClose(lastResponse);
+        }
         receiver.onClose(tap.onClose(metadata, status), served::metadataOf);
       }
     }

@@ -41,7 +41,8 @@ final class ClientTraffic implements ClientNetwork.Tap {
     return (double) (timeline.now() - last.sent) / last.ttl;
   }
 
-  /// The revision of the last response which shows a place in a queue.
+  /// The revision of the response that the client has handled last, among those that show a place
+  /// in a queue.
   long lastRevision() {
     return lastRevision;
   }
@@ -65,13 +66,18 @@ final class ClientTraffic implements ClientNetwork.Tap {
   }
 
   @Override
-  public void onResponse(Object response, long sent, Runnable delivery) {
-    switch (response) {
+  public void beforeClose(Object lastResponse) {
+    switch (lastResponse) {
       case PlaceResponse place -> lastRevision = place.getHeader().getRevision();
       case TxnResponse txn -> lastRevision = txn.getHeader().getRevision();
-      case LeaseGrantResponse grant ->
-          renewals.put(grant.getID(), new Renewal(sent, grant.getTTL() * Loop.SECOND));
       default -> {}
+    }
+  }
+
+  @Override
+  public void onResponse(Object response, long sent, Runnable delivery) {
+    if (response instanceof LeaseGrantResponse grant) {
+      renewals.put(grant.getID(), new Renewal(sent, grant.getTTL() * Loop.SECOND));
     }
     delivery.run();
     // Afterwards, because the client may find that this answer is too late.
