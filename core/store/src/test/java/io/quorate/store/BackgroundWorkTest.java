@@ -183,7 +183,7 @@ class BackgroundWorkTest {
       store.compact();
       var folder = requireNonNull(store.folder);
       assertThat(folder.list().stream().mapToLong(folder::length).sum())
-          .isLessThan(keys * VALUE * 3L / 2);
+          .isLessThan(3L * keys * VALUE / 2);
     }
     assertThat(store.appendedBytes / (3.0 * keys * VALUE))
         .as("bytes for each byte put")

@@ -34,9 +34,7 @@ public interface Caller {
   void checkAgain(Runnable allowed, Consumer<RpcError> refused);
 
   /// Measures the call, if its method is [timed][ApiMethod#isTimed].
-  default CallTimer timer() {
-    return CallTimer.NONE;
-  }
+  CallTimer timer();
 
   /// The authority for a command in a group.
   Authority authority(int group, Command command);

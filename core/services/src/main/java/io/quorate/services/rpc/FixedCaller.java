@@ -39,4 +39,9 @@ record FixedCaller(Authority authority) implements Caller {
   public @Nullable String restrictedName() {
     return null;
   }
+
+  @Override
+  public CallTimer timer() {
+    return CallTimer.NONE;
+  }
 }

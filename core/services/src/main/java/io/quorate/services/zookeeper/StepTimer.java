@@ -5,7 +5,6 @@ import io.quorate.services.rpc.CallSummary;
 import io.quorate.services.rpc.CallTimer;
 import io.quorate.services.rpc.Rpc;
 import io.quorate.services.rpc.RpcError;
-import io.quorate.store.cluster.users.User;
 import io.quorate.store.storage.mvcc.KeyRange;
 import io.quorate.store.zookeeper.wire.Identity;
 import io.quorate.store.zookeeper.wire.Operation;
@@ -48,7 +47,8 @@ final class StepTimer {
         identities.access().identities().stream()
             .filter(each -> !each.scheme().equals(Identity.IP) && !each.equals(Identity.SUPER))
             .map(each -> each.scheme().toUtf8() + ":" + each.user().toUtf8());
-    var ofPort = Stream.ofNullable(metadata.caller().permit().user()).map(User::name);
+    var user = metadata.caller().permit().user();
+    var ofPort = user == null ? Stream.<String>empty() : Stream.of(user.name());
     var name = "ZooKeeper/" + packets.getFirst().operation().getClass().getSimpleName();
     return new CallSummary(
         packets.size() == 1 ? name : "%s and %s more".formatted(name, packets.size() - 1),

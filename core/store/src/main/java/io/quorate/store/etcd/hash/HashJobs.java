@@ -12,6 +12,7 @@ import io.quorate.store.storage.mvcc.Meta;
 import io.quorate.store.storage.mvcc.Meta.Revisions;
 import io.quorate.store.storage.mvcc.StoreView;
 import java.util.ArrayDeque;
+import java.util.NavigableMap;
 import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
@@ -153,7 +154,7 @@ public final class HashJobs {
     }
   }
 
-  private static void keep(StoreHash hash, TreeMap<Long, StoreHash> in) {
+  private static void keep(StoreHash hash, NavigableMap<Long, StoreHash> in) {
     in.put(hash.revision(), hash);
     if (in.size() > MAX_KEPT) {
       in.pollFirstEntry();
