@@ -286,7 +286,7 @@ public final class Replica<R> {
 
   /// See `Liveness.isDown`. Unlike [#status], this is also current while the replica sleeps.
   public boolean isDown(ReplicaId member) {
-    return parts.ports.liveness().isDown(member.node());
+    return parts.isDown(member);
   }
 
   /// A node has been silent for an election timeout.

@@ -256,6 +256,14 @@ final class ReplicaParts<R> implements CatchUpTarget, Sleeper.Subject, EraAnnoun
   }
 
   @Override
+  public boolean isLostLearner() {
+    return isFollowing
+        && participation.state() instanceof ReplicaState.Active
+        && leadership().leader() == null
+        && era().learners().contains(participation.id());
+  }
+
+  @Override
   public void onAsleep() {
     readers.clear();
     // A replica that is down will catch up from the journal.

@@ -25,7 +25,7 @@ import java.util.function.LongSupplier;
 ///   behind.
 ///
 /// A follower that wakes up or cannot sleep wakes its leader. If a message about sleep is lost, the
-/// election timeout of a follower wakes the others.
+/// election timeout of a voter wakes the others. A learner calls no election, so it wakes the voters when it has lost its leader.
 ///
 /// A group with leader leases never sleeps, because they need real time.
 final class Sleeper {
@@ -47,6 +47,9 @@ final class Sleeper {
     /// Whether nothing is under way in the replica, and no caller waits for it.
     boolean isAtRest();
 
+    /// Whether the replica is a learner that would follow a leader, and knows none.
+    boolean isLostLearner();
+
     void onAsleep();
 
     /// @param pausedNanos how long the clock of the consensus machine has stood still
@@ -65,6 +68,7 @@ final class Sleeper {
   private long asleepSince = AWAKE;
   private long awakeSince;
   private long lastInput;
+  private long nextSearch = Long.MIN_VALUE;
 
   /// @param isEnabled whether the replica may sleep at all
   Sleeper(Subject replica, boolean isEnabled, Self self, LongSupplier clock, Liveness liveness) {
@@ -150,14 +154,25 @@ final class Sleeper {
     }
   }
 
+  /// The pause is that of a voter's elections.
+  private void searchLeader(long now) {
+    if (now >= nextSearch) {
+      nextSearch = now + self.timing().electionNanos();
+      othersUp(replica.era()).stream().filter(replica.era().voters()::contains).forEach(replica::wake);
+    }
+  }
+
   // Falling asleep
 
   private boolean maySleep() {
     return isEnabled && replica.era().options().leaseMillis() == 0 && replica.isAtRest();
   }
 
-  /// Puts an idle leader to sleep, and tells the other members.
+  /// Puts an idle leader to sleep, and tells the other members. Lets a lost learner search.
   void tick(long now) {
+    if (isEnabled && replica.isLostLearner()) {
+      searchLeader(now);
+    }
     if (!isEnabled || isPatient(now) || !leads() || !maySleep()) {
       return;
     }

@@ -62,6 +62,35 @@ class FitnessTest {
     scenario.write(learner);
   }
 
+  /// A learner calls no election that would wake the others.
+  @ParameterizedTest
+  @MethodSource("io.quorate.simulation.scenarios.fixtures.Scenario#protocols")
+  void learnerThatMissesTheNoticeOfSleepFindsItsLeaderAgain(Protocol protocol) {
+    var scenario = ChangeScenario.of(3, protocol);
+    var learner = scenario.site(4);
+    scenario.calls.await(scenario.calls.add(scenario.site(1), learner, true));
+    scenario.join(learner);
+    scenario.settle();
+    scenario.world.run(30 * SECOND);
+    var leader = scenario.site(1);
+    scenario.lead(leader, GROUP_A);
+    scenario.world.run(10 * SECOND);
+    scenario.write(leader);
+
+    // The leader falls asleep after three election timeouts.
+    scenario.world.run(SECOND * 29 / 10);
+    var mend = scenario.world.network().cut(leader.host.id(), learner.host.id());
+    scenario.world.runUntil(() -> scenario.group(leader, GROUP_A).replica().isAsleep(), SECOND / 100, SECOND);
+    scenario.world.run(SECOND / 100);
+    assertThat(scenario.group(leader, GROUP_A).replica().isAsleep()).isTrue();
+    assertThat(scenario.group(learner, GROUP_A).replica().isAsleep()).isFalse();
+    mend.run();
+    scenario.world.run(20 * SECOND);
+
+    assertThat(scenario.group(learner, GROUP_A).fitness()).isEqualTo(Fitness.FIT);
+    assertThat(scenario.group(learner, GROUP_A).replica().isAsleep()).isTrue();
+  }
+
   /// Otherwise elections would take up to twelve times as long for half a minute.
   @Test
   void idleDiskThatHasRecoveredNoLongerCountsAsSlow() {
