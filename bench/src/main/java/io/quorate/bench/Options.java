@@ -7,6 +7,7 @@ import io.quorate.bench.report.Column;
 import io.quorate.bench.scenes.Application;
 import io.quorate.bench.scenes.SmallRequests;
 import io.quorate.bench.scenes.WarmUp;
+import io.quorate.bench.systems.Contender;
 import io.quorate.bench.systems.Contender.Product;
 import io.quorate.bench.systems.Ensemble;
 import io.quorate.bench.systems.TreeNodes;
@@ -43,11 +44,18 @@ final class Options {
       split = ",",
       description =
           "Comma-separated scenes, of ${COMPLETION-CANDIDATES} (default: all but light, small,"
-              + " neighbours, owners, bulk and regions).")
+              + " neighbours, owners, bulk, size, znodes and regions).")
   Set<Scene> scenes =
       EnumSet.complementOf(
           EnumSet.of(
-              Scene.LIGHT, Scene.SMALL, Scene.NEIGHBOURS, Scene.OWNERS, Scene.BULK, Scene.REGIONS));
+              Scene.LIGHT,
+              Scene.SMALL,
+              Scene.NEIGHBOURS,
+              Scene.OWNERS,
+              Scene.BULK,
+              Scene.SIZE,
+              Scene.ZNODES,
+              Scene.REGIONS));
 
   @Option(
       names = "--once",
@@ -82,7 +90,7 @@ final class Options {
       paramLabel = "REGEX",
       description =
           "Measure only the rows whose names match, such as 'random keys', in the scenes objects,"
-              + " clients, small, load, members, bulk, regions and neighbours.")
+              + " clients, small, load, members, bulk, size, regions and neighbours.")
   Pattern rows = Pattern.compile("");
 
   @Option(
@@ -101,16 +109,29 @@ final class Options {
       names = "--keys",
       paramLabel = "N",
       description =
-          "Number of keys in the scenes objects (default: 50000) and bulk (default: 10000000). The"
-              + " deletes of bulk have a tenth of them, and the small keys of members half.")
+          "Number of keys in the scenes objects (default: 50000), bulk and znodes (default:"
+              + " 10000000). The deletes of bulk have a tenth of them, and the small keys of"
+              + " members half.")
   @Nullable Integer keys;
 
   @Option(
       names = "--megabytes",
       paramLabel = "N",
       description =
-          "Data of the node that the scene members replaces (default: 1000, with --quick 100).")
+          "Data of the node that the scene members replaces (default: 1000, with --quick 100), and"
+              + " of the scene size (default: 10000, with --quick 1000).")
   int megabytes;
+
+  @Option(
+      names = "--nodes",
+      paramLabel = "N",
+      description = "Nodes in the scene size: 1 or 3 (default: 1).")
+  int nodes = 1;
+
+  @Option(
+      names = "--group",
+      description = "In the scene size, Quorate has the data in another group than default.")
+  boolean hasGroup;
 
   @Option(
       names = "--etcds",
@@ -122,8 +143,10 @@ final class Options {
   @Option(
       names = "--only",
       paramLabel = "SYSTEM",
-      description = "Measure only this system: quorate, etcd, zookeeper or baseline.")
-  String only = "";
+      split = ",",
+      description =
+          "Measure only these systems, of quorate, etcd, etcd-mlock, zookeeper and baseline.")
+  List<String> only = List.of();
 
   @Option(
       names = "--baseline",
@@ -156,13 +179,16 @@ final class Options {
 
   void check() {
     require(
-        only.isEmpty() || Product.withLabel(only).isPresent(),
-        "--only must be quorate, etcd, baseline or zookeeper");
+        only.stream().allMatch(label -> Product.withLabel(label).isPresent()),
+        "--only must be quorate, etcd, etcd-mlock, baseline or zookeeper");
     require(
         keys == null || keys >= Application.MIN_KEYS,
         "--keys must be at least " + Application.MIN_KEYS);
-    require(!systems().isEmpty(), "these options do not measure " + only + ": change --only");
+    require(
+        !systems().isEmpty(),
+        "these options do not measure " + String.join(" or ", only) + ": change --only");
     require(scenes.containsAll(once), "--once may only name scenes of --scenes");
+    require(nodes == 1 || nodes == Contender.NODES, "--nodes must be 1 or 3");
     require(etcds > 0, "--etcds must be at least 1");
     require(column != Column.NONE, "--column must be first or warm");
     require(warmUp().isPositive(), "--warm-up must be at least 1");
@@ -202,20 +228,21 @@ final class Options {
   /// The systems to measure, Quorate first.
   List<Product> systems() {
     var systems = new ArrayList<>(List.of(Product.QUORATE));
-    systems.add(baseline == null ? Product.ETCD : Product.BASELINE);
+    systems.addAll(
+        baseline == null ? List.of(Product.ETCD, Product.ETCD_MLOCK) : List.of(Product.BASELINE));
     if (baseline == null
-        && Stream.of(Scene.CLIENTS, Scene.TREES, Scene.LOCKS, Scene.REGIONS)
+        && Stream.of(Scene.CLIENTS, Scene.TREES, Scene.ZNODES, Scene.LOCKS, Scene.REGIONS)
             .anyMatch(scenes::contains)) {
       systems.add(Product.ZOOKEEPER);
     }
-    return systems.stream().filter(each -> only.isEmpty() || only.equals(each.label)).toList();
+    return systems.stream().filter(each -> only.isEmpty() || only.contains(each.label)).toList();
   }
 
   /// Starts the servers of the scene `trees`.
   Ensemble newEnsemble(Product system) throws IOException, InterruptedException {
     return system == Product.ZOOKEEPER
         ? new ZooKeeper(DATA)
-        : new TreeNodes(withoutQuota(system), DATA);
+        : new TreeNodes(withoutQuota(system), DATA, Contender.NODES);
   }
 
   boolean hasColumn(Column wanted) {
@@ -232,7 +259,7 @@ final class Options {
 
   /// etcd compiles nothing while it runs, so it needs no long curve.
   WarmUp warmUpOf(Scene scene, Product system) {
-    if (curve && scene == Scene.CLIENTS && system != Product.ETCD) {
+    if (curve && scene == Scene.CLIENTS && !system.isEtcd()) {
       return WarmUp.lasting(WarmUp.LONGEST);
     }
     return warmUpSeconds == null
@@ -257,6 +284,7 @@ final class Options {
     return switch (product) {
       case QUORATE -> List.of(Path.of("quorate").toAbsolutePath().toString(), "server");
       case ETCD -> List.of("etcd", "--logger=zap", "--log-level=error");
+      case ETCD_MLOCK -> List.of("etcd", "--logger=zap", "--log-level=error", "--memory-mlock");
       case BASELINE -> List.of(requireNonNull(baseline).toAbsolutePath().toString(), "server");
       case ZOOKEEPER -> throw new IllegalArgumentException("ZooKeeper has its own class");
     };

@@ -29,6 +29,8 @@ enum Scene {
   PLACED,
   /// The time without writes after the leader is killed.
   KILL,
+  /// Calls while each node of a warm cluster restarts in turn.
+  ROLLING,
   /// Writes during a switch of protocol, and during the replacement of a node.
   MEMBERS,
   /// Puts and gets with mutual TLS and a user, beside the same without.
@@ -39,6 +41,10 @@ enum Scene {
   OWNERS,
   /// A delete and the end of a lease with a million keys, and a restart with ten million.
   BULK,
+  /// Gigabytes of large values under the writes of a large Kubernetes cluster.
+  SIZE,
+  /// A tree with ten million znodes, and the same in ZooKeeper.
+  ZNODES,
   /// Calls in three regions, writes on narrow links, and a new member far away.
   REGIONS,
   /// Locks, also of ZooKeeper.
@@ -48,7 +54,7 @@ enum Scene {
   boolean measures(Product system) {
     return switch (this) {
       case OBJECTS -> system != Product.ZOOKEEPER;
-      case TREES -> system == Product.QUORATE || system == Product.ZOOKEEPER;
+      case TREES, ZNODES -> system == Product.QUORATE || system == Product.ZOOKEEPER;
       default -> true;
     };
   }

@@ -10,6 +10,8 @@ import io.quorate.bench.report.Column;
 import io.quorate.bench.report.Table;
 import io.quorate.bench.scenes.Bulk;
 import io.quorate.bench.scenes.GroupLoad;
+import io.quorate.bench.scenes.LargeStore;
+import io.quorate.bench.scenes.LargeTree;
 import io.quorate.bench.scenes.LightLoad;
 import io.quorate.bench.scenes.Locks;
 import io.quorate.bench.scenes.LoopCost;
@@ -18,6 +20,7 @@ import io.quorate.bench.scenes.MemberChanges;
 import io.quorate.bench.scenes.Neighbours;
 import io.quorate.bench.scenes.PlacedLoad;
 import io.quorate.bench.scenes.Regions;
+import io.quorate.bench.scenes.RollingRestart;
 import io.quorate.bench.scenes.SessionCost;
 import io.quorate.bench.scenes.SmallRequests;
 import io.quorate.bench.scenes.TransactionLoad;
@@ -26,7 +29,9 @@ import io.quorate.bench.systems.Contender;
 import io.quorate.bench.systems.Contender.Product;
 import io.quorate.bench.systems.Locker;
 import io.quorate.bench.systems.Security;
+import io.quorate.bench.systems.TreeNodes;
 import io.quorate.bench.systems.ZooKeeper;
+import io.quorate.server.disk.Directories;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -60,6 +65,9 @@ final class Turn {
         && Scene.TREES.measures(system)
         && options.selectsAny(List.of(TreeFailOver.ROW))) {
       treeFailOver();
+    }
+    if (scenes.contains(Scene.ZNODES) && Scene.ZNODES.measures(system)) {
+      znodes();
     }
     if (scenes.contains(Scene.LOCKS)) {
       locks();
@@ -122,7 +130,7 @@ final class Turn {
         }
       }
     }
-    if (scenes.contains(Scene.SESSIONS) && system != Product.ETCD) {
+    if (scenes.contains(Scene.SESSIONS) && !system.isEtcd()) {
       try (var contender = newCluster()) {
         new SessionCost(
                 contender,
@@ -133,13 +141,13 @@ final class Turn {
       }
     }
 
-    if (scenes.contains(Scene.TRANSACTIONS) && system != Product.ETCD) {
+    if (scenes.contains(Scene.TRANSACTIONS) && !system.isEtcd()) {
       try (var contender = newCluster()) {
         new TransactionLoad(contender, table, options.quick ? 10 : 20, options.secondsOr(5))
             .measure();
       }
     }
-    if (scenes.contains(Scene.GROUPS) && system != Product.ETCD) {
+    if (scenes.contains(Scene.GROUPS) && !system.isEtcd()) {
       try (var contender = newCluster()) {
         new GroupLoad(contender, table, options.quick ? 10 : 20, options.secondsOr(5)).measure();
       }
@@ -147,6 +155,11 @@ final class Turn {
     if (scenes.contains(Scene.PLACED) && system == Product.QUORATE) {
       try (var contender = newCluster()) {
         new PlacedLoad(contender, table).measure(options.warmUp(), rowTime());
+      }
+    }
+    if (scenes.contains(Scene.ROLLING)) {
+      try (var contender = new Contender(system, options.withoutQuota(system), DATA)) {
+        new RollingRestart(contender, table).measure(options.warmUp());
       }
     }
     if (scenes.contains(Scene.MEMBERS)) {
@@ -172,6 +185,32 @@ final class Turn {
 
     if (scenes.contains(Scene.BULK)) {
       bulk();
+    }
+    if (scenes.contains(Scene.SIZE)) {
+      size();
+    }
+  }
+
+  private void size() throws Exception {
+    int megabytes = options.megabytes > 0 ? options.megabytes : options.quick ? 1_000 : 10_000;
+    var contender = new Contender(system, options.withoutQuota(system), DATA, options.nodes, false);
+    try (contender;
+        var store =
+            new LargeStore(
+                contender, table, options.rows, megabytes, options.hasGroup && !system.isEtcd())) {
+      store.measure(Duration.ofSeconds(options.secondsOr(options.quick ? 30 : 150)));
+    } finally {
+      Directories.delete(contender.directory()); // leaves room for the next system
+    }
+  }
+
+  private void znodes() throws Exception {
+    int znodes = options.bulkKeys();
+    try (var server =
+        system == Product.ZOOKEEPER
+            ? ZooKeeper.forZnodes(DATA, znodes)
+            : new TreeNodes(options.withoutQuota(system), DATA, 1)) {
+      new LargeTree(server, system, table, znodes).measure();
     }
   }
 
@@ -244,7 +283,7 @@ final class Turn {
     int rowSeconds = options.secondsOr(options.quick ? 5 : 15);
     var program = new ArrayList<>(options.program(system));
     program.add(MemberChanges.QUOTA_FLAG);
-    if (system != Product.ETCD && options.selectsAny(List.of(MemberChanges.SWITCH))) {
+    if (!system.isEtcd() && options.selectsAny(List.of(MemberChanges.SWITCH))) {
       try (var contender = new Contender(system, program, DATA)) {
         new MemberChanges(contender, table, warmUp, rowSeconds).switches();
       }
@@ -298,7 +337,7 @@ final class Turn {
               rowSeconds,
               contender.awaitLeader(),
               node ->
-                  system == Product.ETCD
+                  system.isEtcd()
                       ? new Locker.OfEtcd(addresses.get(node), "bench")
                       : new Locker.OfQuorate(addresses, node, "bench"))
           .measure();

@@ -28,7 +28,8 @@ class OptionsTest {
 
   @Test
   void zooKeeperTakesPartOnlyInItsScenes() throws IOException {
-    assertThat(parse("--scenes objects").systems()).containsExactly(Product.QUORATE, Product.ETCD);
+    assertThat(parse("--scenes objects").systems())
+        .containsExactly(Product.QUORATE, Product.ETCD, Product.ETCD_MLOCK);
     assertThat(parse("--scenes clients").systems()).contains(Product.ZOOKEEPER);
   }
 

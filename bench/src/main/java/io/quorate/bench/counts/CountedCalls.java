@@ -81,7 +81,7 @@ final class CountedCalls {
   }
 
   private void countTreeCalls() throws Exception {
-    try (var nodes = new TreeNodes(program, DATA);
+    try (var nodes = new TreeNodes(program, DATA, Contender.NODES);
         var meter = new Meter(nodes.pids(), nodes.clientAddresses());
         var client =
             StoreClient.connect(Product.ZOOKEEPER, nodes.addresses().get(nodes.awaitLeader()))) {

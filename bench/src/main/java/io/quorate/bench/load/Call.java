@@ -17,7 +17,7 @@ public record Call<Q, R>(MethodDescriptor<Q, R> method, Q request, Consumer<R> c
     this(method, request, _ -> {});
   }
 
-  CompletableFuture<?> send(Channel channel) {
+  public CompletableFuture<?> send(Channel channel) {
     var options = CallOptions.DEFAULT.withExecutor(MoreExecutors.directExecutor());
     var answer = new CompletableFuture<R>();
     ClientCalls.asyncUnaryCall(

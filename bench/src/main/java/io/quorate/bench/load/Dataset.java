@@ -129,6 +129,11 @@ public final class Dataset {
     return putAll(IntStream.range(0, count).map(_ -> nextToWrite()).toArray());
   }
 
+  /// Puts random keys in one transaction.
+  public Call<TxnRequest, TxnResponse> putRandom(int count) {
+    return putAll(random.ints(0, keys).distinct().limit(count).toArray());
+  }
+
   /// Puts neighbouring keys in one transaction, which is the fastest way to load a store.
   public Call<TxnRequest, TxnResponse> putInOrder(int first, int count) {
     return putAll(IntStream.range(first, first + count).toArray());

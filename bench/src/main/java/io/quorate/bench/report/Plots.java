@@ -20,7 +20,8 @@ public final class Plots {
   private Plots() {}
 
   /// The plots that the table has rows for, by the names of their files.
-  public static Map<String, Svg> of(Table table) {
+  public static Map<String, Svg> of(Table all) {
+    var table = all.withBetterEtcd();
     var plots = new LinkedHashMap<String, Svg>();
     var objects = Report.objects(table);
     addRatios(plots, "ratios.svg", objects);
@@ -30,7 +31,8 @@ public final class Plots {
           "no row has results of Quorate and a peer: measure the scene objects or clients with"
               + " both");
     }
-    WarmUpPlot.draw(table).ifPresent(plot -> plots.put("warm-up.svg", plot));
+    WarmUpPlot.draw(all.filter(sample -> sample.system() != Product.ETCD_MLOCK))
+        .ifPresent(plot -> plots.put("warm-up.svg", plot));
     var counts = objects.filter(sample -> sample.row().startsWith(Report.COUNT_OF_RANGE));
     if (counts.peers().contains(Product.ETCD)) {
       plots.put("counts.svg", counts(counts, counts.columns().getLast()));

@@ -75,8 +75,11 @@ public final class Report {
         var ours = table.in(column).values(row, Product.QUORATE);
         line.add(cell(ours));
         for (var peer : peers) {
-          var theirs = table.in(column).values(row, peer);
-          line.addAll(List.of(cell(theirs), ratio(row, column, ours, theirs)));
+          line.add(cell(table.in(column).values(row, peer)));
+          if (hasRatio(peer, peers)) {
+            var compared = peer.isEtcd() ? table.in(column).betterEtcd(row) : peer;
+            line.add(ratio(row, column, ours, table.in(column).values(row, compared)));
+          }
         }
       }
       lines.add(line);
@@ -90,10 +93,21 @@ public final class Report {
       boolean isPlain = column == Column.NONE;
       titles.add((isPlain ? "" : column.label + ": ") + Product.QUORATE.title);
       for (var peer : table.peers()) {
-        titles.addAll(List.of(peer.title, isPlain ? "Quorate / " + peer.title : "ratio"));
+        titles.add(peer.title);
+        if (hasRatio(peer, table.peers())) {
+          boolean hasTwoModes = peer == Product.ETCD_MLOCK && table.peers().contains(Product.ETCD);
+          var compared = hasTwoModes ? "the better etcd" : peer.title;
+          titles.add(
+              isPlain ? "Quorate / " + compared : hasTwoModes ? "ratio to the better" : "ratio");
+        }
       }
     }
     return titles;
+  }
+
+  /// The two modes of etcd share one ratio, which follows the second.
+  private static boolean hasRatio(Product peer, List<Product> peers) {
+    return peer != Product.ETCD || !peers.contains(Product.ETCD_MLOCK);
   }
 
   private static String cell(List<Double> values) {

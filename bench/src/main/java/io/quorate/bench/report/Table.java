@@ -6,10 +6,15 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
 import java.util.function.Predicate;
+import java.util.regex.Pattern;
 
 /// The measurements of a run. A table reads and adds the measurements of one column, and [#in]
 /// leads to the other columns. [Report] prints them.
 public final class Table {
+  /// The units of the rows in which more is better.
+  private static final Pattern RATE =
+      Pattern.compile(": ((puts |pairs |hand-overs |MB )?per second|share of|rate relative)[^:]*$");
+
   private final List<Sample> samples;
   private final Column column;
   private final int round;
@@ -95,7 +100,30 @@ public final class Table {
 
   /// Above 1 if our value is better. Rates should be high, and times and sizes low.
   static double timesAsGood(String row, double ours, double theirs) {
-    return row.endsWith(Rows.Unit.RATE.label) ? ours / theirs : theirs / ours;
+    return RATE.matcher(row).find() ? ours / theirs : theirs / ours;
+  }
+
+  /// The mode of etcd that has the better median in a row.
+  Product betterEtcd(String row) {
+    var plain = values(row, Product.ETCD);
+    var locked = values(row, Product.ETCD_MLOCK);
+    return !locked.isEmpty()
+            && (plain.isEmpty() || timesAsGood(row, median(locked), median(plain)) > 1)
+        ? Product.ETCD_MLOCK
+        : Product.ETCD;
+  }
+
+  /// A copy in which each row has only the better mode of etcd, as [Product#ETCD].
+  Table withBetterEtcd() {
+    var kept = new ArrayList<Sample>();
+    for (var each : samples) {
+      if (!each.system().isEtcd()) {
+        kept.add(each);
+      } else if (each.system() == in(each.column()).betterEtcd(each.row())) {
+        kept.add(new Sample(each.row(), each.column(), Product.ETCD, each.round(), each.value()));
+      }
+    }
+    return of(kept);
   }
 
   static String number(double value) {

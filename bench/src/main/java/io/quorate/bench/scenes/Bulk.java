@@ -15,6 +15,7 @@ import io.quorate.bench.load.RoundRobin;
 import io.quorate.bench.load.Writers;
 import io.quorate.bench.report.Table;
 import io.quorate.bench.systems.Contender;
+import io.quorate.bench.systems.Usage;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
@@ -70,8 +71,11 @@ public final class Bulk {
   }
 
   public static List<String> restartRows(int keys) {
-    var name = String.format(Locale.ROOT, "restart with %,d keys: seconds until the first ", keys);
-    return List.of(name + "get", name + "count");
+    var name = String.format(Locale.ROOT, "restart with %,d keys: ", keys);
+    return List.of(
+        name + "own memory before, MB",
+        name + "seconds until the first get",
+        name + "seconds until the first count");
   }
 
   /// One request deletes all keys.
@@ -124,8 +128,9 @@ public final class Bulk {
   /// Needs a single node.
   public void restart() throws Exception {
     fill(contender, data.keys, data::putInOrder);
-    var restart = Restart.measure(contender, data);
-    report(restartRows(data.keys), restart.getSeconds(), restart.countSeconds());
+    long memory = Usage.ownBytes(contender.pids()[0]);
+    var restart = Restart.measure(contender, contender.channel(0), data.keys);
+    report(restartRows(data.keys), memory / 1e6, restart.getSeconds(), restart.countSeconds());
   }
 
   /// The nodes need [#TXN_FLAG].

@@ -42,7 +42,7 @@ public final class ManyOwners {
   public void measure(Path directory, int etcds, Duration warmUp, Duration length)
       throws Exception {
     try {
-      if (system == Product.ETCD) {
+      if (system.isEtcd()) {
         startEtcds(etcds, directory);
       } else {
         startOwners(directory);

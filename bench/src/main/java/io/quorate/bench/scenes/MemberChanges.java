@@ -15,7 +15,6 @@ import io.quorate.bench.load.Dataset;
 import io.quorate.bench.load.Writers;
 import io.quorate.bench.report.Table;
 import io.quorate.bench.systems.Contender;
-import io.quorate.bench.systems.Contender.Product;
 import io.quorate.client.Changes;
 import io.quorate.client.Membership;
 import io.quorate.client.QuorateClient;
@@ -163,11 +162,7 @@ public final class MemberChanges {
       var before = writers.lap();
       contender.wipe(victim);
       writers.lap();
-      if (contender.system == Product.ETCD) {
-        replaceInEtcd(client.membership(), victim, id);
-      } else {
-        replace(client.membership(), victim, id);
-      }
+      replace(client.membership(), victim, id);
       var during = writers.lap();
 
       countAllKeys(victim);
@@ -225,7 +220,31 @@ public final class MemberChanges {
     return new Call<>(KVGrpc.getTxnMethod(), request.build());
   }
 
+  /// Replaces a follower while no client writes.
+  ///
+  /// @return the seconds until the empty node votes in all groups, and has answered a count
+  double idleReplacement() throws Exception {
+    int leader = contender.awaitLeader();
+    int victim = (leader + 1) % Contender.NODES;
+    long id = contender.status(victim).getHeader().getMemberId();
+    try (var client = connect(leader)) {
+      contender.wipe(victim);
+      long start = System.nanoTime();
+      replace(client.membership(), victim, id);
+      countAllKeys(victim);
+      return (System.nanoTime() - start) / 1e9;
+    }
+  }
+
   private void replace(Membership membership, int node, long id) throws Exception {
+    if (contender.system.isEtcd()) {
+      replaceInEtcd(membership, node, id);
+    } else {
+      replaceInQuorate(membership, node, id);
+    }
+  }
+
+  private void replaceInQuorate(Membership membership, int node, long id) throws Exception {
     long added = membership.replace(Long.toHexString(id)).newNodeId();
     contender.join(node);
     await(() ->

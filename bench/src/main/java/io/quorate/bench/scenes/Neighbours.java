@@ -5,7 +5,6 @@ import io.quorate.api.quorate.OpenSessionResponse;
 import io.quorate.bench.load.Generator;
 import io.quorate.bench.report.Table;
 import io.quorate.bench.systems.Contender;
-import io.quorate.bench.systems.Contender.Product;
 import io.quorate.bench.systems.Tenant;
 import java.io.IOException;
 import java.time.Duration;
@@ -102,7 +101,7 @@ public final class Neighbours {
       observe(victim, "alone", length);
     }
     for (var flood : FLOODS) {
-      boolean isPossible = contender.system != Product.ETCD || !flood.equals(STORED_ANSWERS);
+      boolean isPossible = !contender.system.isEtcd() || !flood.equals(STORED_ANSWERS);
       if (isPossible && rows.matcher(flood.name).find()) {
         beside(flood, length);
       }

@@ -138,7 +138,7 @@ public final class Regions {
   private Locker locker(String address) {
     return switch (system) {
       case QUORATE, BASELINE -> new Locker.OfQuorate(List.of(address), 0, "bench");
-      case ETCD -> new Locker.OfEtcd(address, "bench");
+      case ETCD, ETCD_MLOCK -> new Locker.OfEtcd(address, "bench");
       case ZOOKEEPER -> new Locker.OfCurator(address, "bench");
     };
   }

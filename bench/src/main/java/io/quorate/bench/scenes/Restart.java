@@ -1,15 +1,17 @@
 package io.quorate.bench.scenes;
 
+import io.grpc.Channel;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.quorate.api.KVGrpc;
 import io.quorate.bench.load.Dataset;
+import io.quorate.bench.load.Generator;
 import io.quorate.bench.load.RangeReads;
 import io.quorate.bench.systems.Contender;
 import java.io.IOException;
 import java.time.Duration;
 
-/// A restart of a single node after SIGKILL. The times run from the start of the new process.
+/// A restart of a node after SIGKILL. The times run from the start of the new process.
 ///
 /// @param getSeconds until a get succeeds
 /// @param countSeconds until a count of all keys is answered, which is sent after that get
@@ -17,30 +19,34 @@ record Restart(double getSeconds, double countSeconds) {
   private static final Duration PATIENCE = Duration.ofMinutes(30);
   private static final Duration POLL = Duration.ofMillis(20);
 
-  /// @param data the keys that the node holds
-  static Restart measure(Contender contender, Dataset data)
+  /// @param channel leads to node 0
+  /// @param keys how many keys of a [Dataset] the node holds
+  static Restart measure(Contender contender, Channel channel, int keys)
       throws IOException, InterruptedException {
     contender.kill(0);
     long start = System.nanoTime();
     contender.start(0);
-    var channel = contender.channel(0);
-    while (!answers(contender, data)) {
-      if (!contender.isAlive(0) || System.nanoTime() - start > PATIENCE.toNanos()) {
-        throw new IllegalStateException("the node did not restart; see " + contender.directory());
-      }
-      Thread.sleep(POLL);
-      channel.resetConnectBackoff();
-    }
+    awaitGet(contender, 0, channel);
     double getSeconds = (System.nanoTime() - start) / 1e9;
-
-    new RangeReads(channel, data.keys).count(data.keys);
+    new RangeReads(channel, keys).count(keys);
     return new Restart(getSeconds, (System.nanoTime() - start) / 1e9);
   }
 
-  private static boolean answers(Contender contender, Dataset data) {
-    var get = data.get();
+  /// Waits until a node that starts has answered a linearizable get.
+  static void awaitGet(Contender contender, int node, Channel channel) throws InterruptedException {
+    var goesOn = Generator.during(PATIENCE);
+    while (!answers(channel)) {
+      if (!contender.isAlive(node) || !goesOn.test(0)) {
+        throw new IllegalStateException("the node did not restart; see " + contender.directory());
+      }
+      Thread.sleep(POLL);
+      contender.channel(node).resetConnectBackoff();
+    }
+  }
+
+  private static boolean answers(Channel channel) {
     try {
-      get.check().accept(KVGrpc.newBlockingStub(contender.channel(0)).range(get.request()));
+      KVGrpc.newBlockingStub(channel).range(Dataset.range(0, 1).build());
       return true;
     } catch (StatusRuntimeException e) {
       if (e.getStatus().getCode() != Status.Code.UNAVAILABLE) {

@@ -23,6 +23,8 @@ public final class Contender extends ConnectedCluster {
   public enum Product {
     QUORATE("quorate", "Quorate"),
     ETCD("etcd", "etcd"),
+    /// etcd with `--memory-mlock`, whose mapped file the kernel cannot evict.
+    ETCD_MLOCK("etcd-mlock", "etcd with mlock"),
     /// Another build of Quorate.
     BASELINE("baseline", "baseline"),
     /// Only for small requests and locks: [ZooKeeper] starts it.
@@ -37,6 +39,10 @@ public final class Contender extends ConnectedCluster {
     Product(String label, String title) {
       this.label = label;
       this.title = title;
+    }
+
+    public boolean isEtcd() {
+      return this == ETCD || this == ETCD_MLOCK;
     }
 
     public static Optional<Product> withLabel(String label) {

@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.US_ASCII;
 import java.io.IOException;
 import java.net.Socket;
 import java.net.URI;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
@@ -15,6 +16,9 @@ public interface Ensemble extends AutoCloseable {
   List<String> addresses();
 
   long[] pids();
+
+  /// Holds the data of all nodes.
+  Path directory();
 
   /// Kills a node with SIGKILL.
   void kill(int node);
@@ -29,7 +33,7 @@ public interface Ensemble extends AutoCloseable {
   ///
   /// @return that node
   default int awaitLeader() throws InterruptedException {
-    for (long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(30);
+    for (long end = System.nanoTime() + TimeUnit.MINUTES.toNanos(5);
         System.nanoTime() < end;
         Thread.sleep(100)) {
       var modes = addresses().stream().map(Ensemble::mode).toList();

@@ -7,11 +7,12 @@ import io.etcd.jetcd.Client;
 import io.etcd.jetcd.KV;
 import io.etcd.jetcd.options.GetOption;
 import io.etcd.jetcd.options.WatchOption;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
-/// jetcd with its default settings.
+/// jetcd with its default settings, except that it balances its calls as etcd's Go client does.
 final class EtcdStoreClient implements StoreClient {
   private static final int WATCH_SECONDS = 30;
   private static final GetOption SERIALIZABLE = GetOption.builder().withSerializable(true).build();
@@ -19,8 +20,9 @@ final class EtcdStoreClient implements StoreClient {
   private final Client client;
   private final KV keys;
 
-  EtcdStoreClient(String address) {
-    client = Client.builder().endpoints("http://" + address).build();
+  EtcdStoreClient(List<String> addresses) {
+    var urls = addresses.stream().map(address -> "http://" + address).toArray(String[]::new);
+    client = Client.builder().endpoints(urls).loadBalancerPolicy("round_robin").build();
     keys = client.getKVClient();
   }
 

@@ -1,6 +1,7 @@
 package io.quorate.bench.systems;
 
 import io.quorate.bench.systems.Contender.Product;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 
@@ -10,9 +11,14 @@ public interface StoreClient extends AutoCloseable {
   static StoreClient connect(Product system, String address) throws Exception {
     return switch (system) {
       case QUORATE, BASELINE -> new QuorateStoreClient(address);
-      case ETCD -> new EtcdStoreClient(address);
+      case ETCD, ETCD_MLOCK -> new EtcdStoreClient(List.of(address));
       case ZOOKEEPER -> new ZooKeeperStoreClient(address);
     };
+  }
+
+  /// etcd's client with a connection to each node. It sends each call to the next node that is up.
+  static StoreClient ofEtcd(List<String> addresses) {
+    return new EtcdStoreClient(addresses);
   }
 
   /// Writes a new key, whose parent exists.

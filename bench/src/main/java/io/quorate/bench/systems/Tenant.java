@@ -38,7 +38,6 @@ import io.quorate.api.quorate.GroupsGrpc;
 import io.quorate.api.quorate.OpenSessionRequest;
 import io.quorate.api.quorate.OpenSessionResponse;
 import io.quorate.api.quorate.SessionsGrpc;
-import io.quorate.bench.systems.Contender.Product;
 import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -75,7 +74,7 @@ public final class Tenant implements AutoCloseable {
       AuthGrpc.newBlockingStub(root.channel).authEnable(AuthEnableRequest.getDefaultInstance());
       root.logIn();
       for (var name : names) {
-        if (contender.system == Product.ETCD) {
+        if (contender.system.isEtcd()) {
           root.grantPrefix(name);
         } else {
           root.grantGroup(name);

@@ -10,7 +10,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.IntStream;
 
-/// Three nodes of Quorate that serve ZooKeeper's clients.
+/// Nodes of Quorate that serve ZooKeeper's clients.
 public final class TreeNodes implements Ensemble {
   private static final String GROUP = "tree";
   private static final int FIRST_PORT = 26_890;
@@ -18,8 +18,8 @@ public final class TreeNodes implements Ensemble {
   private final ConnectedCluster nodes;
 
   private static final class Nodes extends ConnectedCluster {
-    Nodes(List<String> program, Path directory) throws IOException {
-      super(GROUP, program, LocalMember.onFreePorts(Contender.NODES), directory);
+    Nodes(List<String> program, Path directory, int count) throws IOException {
+      super(GROUP, program, LocalMember.onFreePorts(count), directory);
       startAll(InsecureChannelCredentials.create());
     }
 
@@ -32,8 +32,9 @@ public final class TreeNodes implements Ensemble {
   }
 
   /// Starts them on an empty directory, and returns once the tree has a leader.
-  public TreeNodes(List<String> program, Path parent) throws IOException, InterruptedException {
-    nodes = new Nodes(program, Directories.recreate(parent.resolve(GROUP)));
+  public TreeNodes(List<String> program, Path parent, int count)
+      throws IOException, InterruptedException {
+    nodes = new Nodes(program, Directories.recreate(parent.resolve(GROUP)), count);
     nodes.awaitSync();
     try (var client = QuorateClient.builder().endpoints(nodes.addresses()).build()) {
       client.groups().create(GROUP);
@@ -47,12 +48,17 @@ public final class TreeNodes implements Ensemble {
 
   @Override
   public List<String> addresses() {
-    return IntStream.range(0, Contender.NODES).mapToObj(TreeNodes::address).toList();
+    return IntStream.range(0, nodes.hosts().size()).mapToObj(TreeNodes::address).toList();
   }
 
   /// The ports for etcd's clients.
   public List<String> clientAddresses() {
     return nodes.addresses();
+  }
+
+  @Override
+  public Path directory() {
+    return nodes.directory();
   }
 
   @Override

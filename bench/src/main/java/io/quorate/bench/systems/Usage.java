@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.util.Arrays;
 
 /// The resources that processes have used since their start, as Linux counts them.
 ///
@@ -79,6 +80,30 @@ public record Usage(long cpuMicros, long wakeUps, long residentBytes, long major
       bytes += number(Path.of("/proc", Long.toString(pid), "smaps_rollup"), "Pss:") * 1024;
     }
     return bytes;
+  }
+
+  /// The resident memory of a process without the pages of its mapped files.
+  public static long ownBytes(long pid) throws IOException {
+    return number(Path.of("/proc", Long.toString(pid), "status"), "RssAnon:") * 1024;
+  }
+
+  /// The bytes that a process has read with system calls, from files and sockets.
+  public static long readBytes(long pid) throws IOException {
+    return number(Path.of("/proc", Long.toString(pid), "io"), "rchar:");
+  }
+
+  /// The bytes that a process has written to disks.
+  public static long writtenBytes(long pid) throws IOException {
+    return number(Path.of("/proc", Long.toString(pid), "io"), "write_bytes:");
+  }
+
+  /// The size of all files below a directory, some of which may be deleted meanwhile.
+  public static long diskBytes(Path directory) {
+    var file = directory.toFile();
+    var children = file.listFiles();
+    return children == null
+        ? file.length()
+        : Arrays.stream(children).mapToLong(child -> diskBytes(child.toPath())).sum();
   }
 
   private static long number(Path file, String name) throws IOException {

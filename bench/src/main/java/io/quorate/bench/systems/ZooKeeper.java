@@ -20,11 +20,13 @@ public final class ZooKeeper implements Ensemble {
 
   private static final int WARM_UP_IN_FLIGHT = 64;
   private static final int WARM_UP_BYTES = 256;
+  private static final int ZNODES_PER_GIGABYTE = 1_500_000;
 
   private final List<NodeProcess> processes = new ArrayList<>();
   private final int nodes;
   private final IntFunction<String> hosts;
   private final Path directory;
+  private final int heapGigabytes;
 
   /// Starts three servers on an empty directory, and returns once one of them leads.
   public ZooKeeper(Path parent) throws IOException, InterruptedException {
@@ -38,6 +40,18 @@ public final class ZooKeeper implements Ensemble {
   /// @param hosts the address of each node, by its number from 1
   public ZooKeeper(Path parent, int nodes, IntFunction<String> hosts)
       throws IOException, InterruptedException {
+    this(parent, nodes, hosts, 1);
+  }
+
+  /// Starts one server whose heap holds this many small znodes.
+  public static ZooKeeper forZnodes(Path parent, int znodes)
+      throws IOException, InterruptedException {
+    return new ZooKeeper(parent, 1, _ -> "127.0.0.1", 1 + znodes / ZNODES_PER_GIGABYTE);
+  }
+
+  private ZooKeeper(Path parent, int nodes, IntFunction<String> hosts, int heapGigabytes)
+      throws IOException, InterruptedException {
+    this.heapGigabytes = heapGigabytes;
     this.hosts = hosts;
     this.nodes = nodes;
     this.directory = parent.resolve("zookeeper");
@@ -69,6 +83,11 @@ public final class ZooKeeper implements Ensemble {
   @Override
   public List<String> addresses() {
     return IntStream.range(0, nodes).mapToObj(this::address).toList();
+  }
+
+  @Override
+  public Path directory() {
+    return directory;
   }
 
   @Override
@@ -113,7 +132,7 @@ public final class ZooKeeper implements Ensemble {
                 List.of(
                     ProcessHandle.current().info().command().orElse("java"),
                     "-Xms1g",
-                    "-Xmx1g",
+                    "-Xmx%sg".formatted(heapGigabytes),
                     "-XX:+UseSerialGC", // as Quorate: the nodes leave no core for a concurrent
                     // collector
                     "-XX:+UseCompactObjectHeaders",

@@ -63,4 +63,27 @@ class TableTest {
         .isInstanceOf(IOException.class)
         .hasMessageContaining("an answer failed");
   }
+
+  @Test
+  void eachRowIsComparedWithTheBetterModeOfEtcd() {
+    var table = new Table();
+    var systems = List.of(Product.QUORATE, Product.ETCD, Product.ETCD_MLOCK);
+    for (var row : List.of("puts: per second", "50 puts per second: p99 ms")) {
+      for (int i = 0; i < systems.size(); i++) {
+        table.in(Column.WARM).add(row, systems.get(i), 100 << i);
+      }
+    }
+
+    assertThat(new Report(table).markdown())
+        .isEqualTo(
+            """
+            |  | warm: Quorate | etcd | etcd with mlock | ratio to the better |
+            | --- | ---: | ---: | ---: | ---: |
+            | puts: per second | 100 | 200 | 400 | 0.25 |
+            | 50 puts per second: p99 ms | 100 | 200 | 400 | 2.00 |
+            """);
+    var plotted = table.withBetterEtcd().in(Column.WARM);
+    assertThat(plotted.peers()).containsExactly(Product.ETCD);
+    assertThat(plotted.values("puts: per second", Product.ETCD)).containsExactly(400.0);
+  }
 }
