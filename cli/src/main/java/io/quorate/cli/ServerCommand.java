@@ -14,6 +14,7 @@ import io.quorate.server.config.ServerConfig;
 import io.quorate.server.config.UsageException;
 import io.quorate.server.disk.Directories;
 import io.quorate.server.warmup.WarmUp;
+import io.quorate.server.warmup.WarmUpTime;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -167,10 +168,11 @@ final class ServerCommand implements Callable<Integer> {
   /// Warms up while holding the data directory and addresses, so that no other node uses them.
   private static void prepare(ServerConfig config) throws IOException, InterruptedException {
     try (var _ = Claim.take(config)) {
-      if (config.warmUp().isZero()) {
+      var time = WarmUpTime.of(config);
+      if (time.isZero()) {
         deleteRemains(config);
       } else {
-        warmUp(config);
+        warmUp(config, time);
       }
     }
   }
@@ -184,9 +186,9 @@ final class ServerCommand implements Callable<Integer> {
   }
 
   /// A failure is only logged, because the node can start without it.
-  private static void warmUp(ServerConfig config) throws InterruptedException {
+  private static void warmUp(ServerConfig config, Duration time) throws InterruptedException {
     try {
-      var result = runSilently(config);
+      var result = runSilently(config, time);
       LOG.info("warmed up with {} calls in {} ms", result.calls(), result.took().toMillis());
     } catch (IOException | RuntimeException | LinkageError e) {
       LOG.warn("warm-up failed, so the first requests are slow: {}", e.toString());
@@ -194,11 +196,11 @@ final class ServerCommand implements Callable<Integer> {
   }
 
   /// Hides the log of the nodes that run for the warm-up.
-  private static WarmUp.Result runSilently(ServerConfig config)
+  private static WarmUp.Result runSilently(ServerConfig config, Duration time)
       throws IOException, InterruptedException {
     Logging.setLevel("off");
     try {
-      return WarmUp.run(config);
+      return WarmUp.run(config, time);
     } finally {
       Logging.setLevel(config.monitoring().logLevel());
     }

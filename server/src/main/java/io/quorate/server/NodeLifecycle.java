@@ -47,6 +47,7 @@ final class NodeLifecycle {
   }
 
   private static final Logger LOG = LoggerFactory.getLogger(Server.class);
+  private static final long CATCH_UP_MILLIS = 2_000;
 
   private final ServerConfig config;
   private final Parts parts;
@@ -171,6 +172,7 @@ final class NodeLifecycle {
   private void listen() throws IOException, InterruptedException {
     if (started.isInService()) {
       meetOtherNodes();
+      catchUp();
     } else {
       LOG.error(
           "{}; this node stays out of the cluster, and the others continue without it; {}",
@@ -233,6 +235,26 @@ final class NodeLifecycle {
     parts.loop.submit(parts.loop::start);
     // A loop that has failed takes no turn.
     var _ = confirmed.await(2 * config.consensus().electionMillis(), TimeUnit.MILLISECONDS);
+  }
+
+  /// Keeps the client ports closed for a moment, until the node has what it has missed. Clients
+  /// would otherwise send it calls that wait for the same. It does not wait for long, because a
+  /// node without a quorum must still answer health checks and serializable reads.
+  private void catchUp() throws InterruptedException {
+    var isOver = new CountDownLatch(1);
+    parts.loop.submit(() -> {
+      var node = parts.node;
+      if (node.isFounding()
+          || node.outOfService() != null
+          || node.members().others(node.id()).stream()
+              .noneMatch(other -> parts.network.isConnected(other.id()))) {
+        isOver.countDown();
+      } else {
+        node.group().barrier(Callback.of(_ -> isOver.countDown(), _ -> isOver.countDown()));
+        parts.loop.onInput();
+      }
+    });
+    var _ = isOver.await(CATCH_UP_MILLIS, TimeUnit.MILLISECONDS);
   }
 
   private ServerMetrics metrics() {

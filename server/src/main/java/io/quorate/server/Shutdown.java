@@ -15,6 +15,10 @@ final class Shutdown {
   /// How long running calls may take when the node stops.
   private static final long LAST_ANSWERS_MILLIS = 1_000;
 
+  /// How long the node waits for calls that connected clients have sent before they learned of the
+  /// stop.
+  private static final long LAST_CALLS_MILLIS = 500;
+
   /// How long a handover of leadership may take at a stop. It needs one round trip, but that may
   /// wait behind other data for up to the second time.
   private static final long HAND_OVER_MILLIS = 1_000;
@@ -76,8 +80,13 @@ final class Shutdown {
   }
 
   private void awaitAnswers() throws InterruptedException {
-    long end = System.nanoTime() + LAST_ANSWERS_MILLIS * MILLISECOND;
     try {
+      long end = System.nanoTime() + LAST_CALLS_MILLIS * MILLISECOND;
+      // A client closes its connection as soon as it has no open call there.
+      while (System.nanoTime() < end && parts.loop.ask(parts.listeners::clients, 5) > 0) {
+        Thread.sleep(5);
+      }
+      end = System.nanoTime() + LAST_ANSWERS_MILLIS * MILLISECOND;
       parts.loop.ask(
           () -> {
             parts.listeners.cancelWaiting();

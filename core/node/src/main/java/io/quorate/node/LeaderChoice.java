@@ -5,7 +5,10 @@ import io.quorate.consensus.Status;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 
 /// Says where a group should be led: in its leader zone, and otherwise near a quorum. Each planned
@@ -16,7 +19,12 @@ public final class LeaderChoice {
     boolean isInLeaderZone(int group, long node);
   }
 
+  /// A JVM that has run for this long has compiled most of its code. A leader's speed affects all
+  /// calls, so in a rolling restart the node that has run for the longest time should lead.
+  private static final long WARM_SECONDS = 60;
+
   private final Node<?> node;
+  private final Map<Long, Long> returnedAt = new TreeMap<>();
   private Preference preference = (_, _) -> false;
 
   LeaderChoice(Node<?> node) {
@@ -52,7 +60,8 @@ public final class LeaderChoice {
   }
 
   /// The voter that should take over from this node, among those that pass a test: if possible one
-  /// that lacks few entries, reaches the most voters and suits, and then the most up-to-date one.
+  /// that lacks few entries, reaches the most voters, suits and is warm, and then the most
+  /// up-to-date one.
   public Optional<ReplicaId> successor(Group<?> group, Predicate<ReplicaId> isCandidate) {
     var replica = group.replica();
     var status = replica.status();
@@ -64,9 +73,22 @@ public final class LeaderChoice {
                 .thenComparingLong(peer -> distances.reachOf(peer.id().node(), replica.era()))
                 .thenComparing(peer -> suits(group, peer.id().node()))
                 .thenComparing(peer -> !distances.isRemote(peer.id().node(), replica.era()))
+                .thenComparingLong(peer -> warmSeconds(peer.id().node()))
                 .thenComparingLong(Status.Peer::matched)
                 .thenComparing(Status.Peer::silenceNanos, Comparator.reverseOrder()))
         .map(Status.Peer::id);
+  }
+
+  /// The link to a node is open again, so that node may have restarted.
+  void onReturn(long other) {
+    returnedAt.put(other, node.now());
+  }
+
+  private long warmSeconds(long other) {
+    var since = returnedAt.get(other);
+    return since == null
+        ? WARM_SECONDS
+        : Math.min(WARM_SECONDS, TimeUnit.NANOSECONDS.toSeconds(node.now() - since));
   }
 
   /// Transfers the leadership of a group to its [#successor], if this node leads it.

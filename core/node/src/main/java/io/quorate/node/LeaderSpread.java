@@ -104,6 +104,9 @@ final class LeaderSpread<R> {
     // A node that is down is reported repeatedly, which is no change.
     if (suspicion == Suspicion.WITHDRAWN ? broken.remove(peer) : broken.add(peer)) {
       changedAt = node.now();
+      if (suspicion == Suspicion.WITHDRAWN) {
+        node.leaderChoice().onReturn(peer);
+      }
     }
   }
 

@@ -7,6 +7,7 @@ import io.quorate.api.quorate.CreateGroupRequest;
 import io.quorate.api.quorate.DeleteGroupRequest;
 import io.quorate.api.quorate.GroupsGrpc;
 import io.quorate.api.quorate.ListGroupsRequest;
+import io.quorate.api.quorate.ListGroupsResponse;
 import io.quorate.api.quorate.RecoverGroupRequest;
 import io.quorate.client.core.Call;
 import io.quorate.client.core.CallError;
@@ -207,8 +208,7 @@ public final class Groups {
   /// group. A node knows only the checks since its start. Like [#listSerializable], this needs no
   /// quorum.
   public Map<String, Duration> timesSinceCheck() {
-    var request = ListGroupsRequest.newBuilder().setSerializable(true).build();
-    return calls.read(GroupsGrpc.getListMethod(), request).getGroupsList().stream()
+    return knownToNode().getGroupsList().stream()
         .filter(each -> each.hasMillisSinceCheck())
         .collect(
             Collectors.toUnmodifiableMap(
@@ -217,8 +217,7 @@ public final class Groups {
 
   /// Returns the groups that are trees of znodes. Like [#listSerializable], it needs no quorum.
   public List<TreeStatus> trees() {
-    var request = ListGroupsRequest.newBuilder().setSerializable(true).build();
-    return calls.read(GroupsGrpc.getListMethod(), request).getGroupsList().stream()
+    return knownToNode().getGroupsList().stream()
         .filter(each -> each.hasTree())
         .map(each ->
             new TreeStatus(
@@ -228,6 +227,11 @@ public final class Groups {
                 each.getTree().getConnections(),
                 each.getTree().getWatches()))
         .toList();
+  }
+
+  private ListGroupsResponse knownToNode() {
+    return calls.read(
+        GroupsGrpc.getListMethod(), ListGroupsRequest.newBuilder().setSerializable(true).build());
   }
 
   private List<GroupStatus> list(ListGroupsRequest request) {

@@ -8,6 +8,8 @@ import io.quorate.journal.DamageException;
 import io.quorate.journal.Disk;
 import io.quorate.journal.Identity;
 import io.quorate.node.peers.Members;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -138,6 +140,18 @@ public record Membership(Members members, long self) {
     } catch (MalformedException e) {
       LOG.warn("cannot read the file {} in the data directory: {}", FILE, e.getMessage());
       return null;
+    }
+  }
+
+  /// The other members as this node last knew them, for a look before the start. Empty for a new
+  /// node, and if the file is unreadable, which the start reports.
+  public static List<Members.Member> storedOthers(ServerConfig config) {
+    try (var in = Files.newInputStream(config.dataDir().resolve(FILE))) {
+      return decode(Bytes.of(in.readNBytes(MOST_BYTES))).nodes().values().stream()
+          .filter(member -> !member.name().equals(config.name()))
+          .toList();
+    } catch (IOException | MalformedException e) {
+      return List.of();
     }
   }
 

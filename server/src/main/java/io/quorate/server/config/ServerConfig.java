@@ -16,7 +16,7 @@ import java.util.stream.Stream;
 ///
 /// @param name the node's name, also in `cluster`
 /// @param etcdDirs where etcd would keep data with the same flags, apart from `dataDir`
-/// @param warmUp duration of the warm-up; zero for none
+/// @param warmUp duration of the warm-up; zero for none, and empty for `auto`
 public record ServerConfig(
     String name,
     Path dataDir,
@@ -26,7 +26,7 @@ public record ServerConfig(
     ConsensusConfig consensus,
     Calls calls,
     Storage storage,
-    Duration warmUp,
+    Optional<Duration> warmUp,
     TlsConfig tls,
     Auth auth,
     Gateway gateway,

@@ -238,10 +238,17 @@ final class ServerFlags {
       flag("segment-bytes", bytes(1 << 20, 1 << 30))
           .byDefault("67108864")
           .help("size of a journal file, at least 1048576");
-  static final Flag<Duration> WARM_UP =
-      flag("warm-up", DURATION.parsedBy(ServerFlags::upToAMinute))
-          .byDefault("0s")
-          .help("warm-up of the JVM before the start, at most 1m; 0s: none");
+  static final Flag<Optional<Duration>> WARM_UP =
+      flag(
+              "warm-up",
+              DURATION
+                  .parsedBy(ServerFlags::upToAMinute)
+                  .map(Optional::of)
+                  .or(text -> text.strip().equalsIgnoreCase("auto"), Optional.empty()))
+          .byDefault("auto")
+          .help(
+              "warm-up of the JVM before the start, at most 1m; 0s: none; auto: 3s at a restart"
+                  + " while all other nodes run");
   static final Flag<Optional<Path>> CERT_FILE =
       flag("cert-file", FILE)
           .help("certificate for https client and metrics URLs, followed by its chain");

@@ -48,13 +48,14 @@ public final class WarmUp {
     this.end = end;
   }
 
-  /// Takes about as long as configured. No one else may use the data directory meanwhile.
+  /// Takes a little longer than the given time. No one else may use the data directory meanwhile.
   ///
   /// @param config of the node that will start afterwards
   /// @throws IOException if the warm-up failed; the node can start without it
-  public static Result run(ServerConfig config) throws IOException, InterruptedException {
+  public static Result run(ServerConfig config, Duration time)
+      throws IOException, InterruptedException {
     long start = System.nanoTime();
-    var warmUp = new WarmUp(config, start + config.warmUp().toNanos());
+    var warmUp = new WarmUp(config, start + time.toNanos());
     long calls;
     try {
       calls = warmUp.run();

@@ -267,7 +267,8 @@ class ConfigFileTest {
                 .calls()
                 .watchProgressNotifyInterval())
         .isEqualTo(Duration.ofSeconds(5));
-    assertThat(parse("warm-up: 0").warmUp()).isZero();
+    assertThat(parse("warm-up: 0").warmUp()).contains(Duration.ZERO);
+    assertThat(parse("warm-up: Auto").warmUp()).isEmpty();
   }
 
   @ParameterizedTest

@@ -171,7 +171,7 @@ class ServerConfigTest {
               "--snapshot-bytes=1048576", config -> config.storage().snapshotBytes(), 1L << 20),
           Example.of(
               "--segment-bytes=1073741824", config -> config.storage().segmentBytes(), 1L << 30),
-          Example.of("--warm-up=1m", ServerConfig::warmUp, Duration.ofMinutes(1)),
+          Example.of("--warm-up=1m", ServerConfig::warmUp, Optional.of(Duration.ofMinutes(1))),
           new Example(
               List.of("--cert-file=c", "--key-file=k"),
               config -> config.tls().client().serving(),

@@ -37,7 +37,7 @@ class WarmUpTest {
     long calls = 0;
     for (int seconds = 2; seconds <= MAX_SECONDS && calls == 0; seconds *= 2) {
       var config = config("--warm-up=" + seconds + "s", "--protocol=" + protocol);
-      var result = WarmUp.run(config);
+      var result = WarmUp.run(config, WarmUpTime.of(config));
       assertThat(result.took()).isGreaterThan(Duration.ofSeconds(seconds));
       calls = result.calls();
       assertThat(config.dataDir()).isEmptyDirectory();
@@ -51,7 +51,7 @@ class WarmUpTest {
     Files.createDirectories(left);
     Files.writeString(left.resolve("1.log"), "torn");
     var config = config("--warm-up=1ms");
-    assertThat(WarmUp.run(config).calls()).isZero();
+    assertThat(WarmUp.run(config, WarmUpTime.of(config)).calls()).isZero();
     assertThat(config.dataDir()).isEmptyDirectory();
   }
 
@@ -74,7 +74,7 @@ class WarmUpTest {
   @Test
   void failedWarmUpGivesTheReason() throws Exception {
     Files.writeString(directory.resolve("data"), "no directory");
-    assertThatThrownBy(() -> WarmUp.run(config("--warm-up=1s")))
+    assertThatThrownBy(() -> WarmUp.run(config(), Duration.ofSeconds(1)))
         .isInstanceOf(IOException.class)
         .hasMessageContaining("data");
   }

@@ -7,6 +7,7 @@ import io.quorate.embedded.EmbeddedCluster;
 import io.quorate.server.net.FreePorts;
 import io.quorate.system.Cluster;
 import io.quorate.system.Follow;
+import io.quorate.system.Relay;
 import java.io.IOException;
 import java.util.List;
 import org.junit.jupiter.api.AfterAll;

@@ -11,6 +11,7 @@ import io.quorate.client.QuorateClient;
 import io.quorate.embedded.EmbeddedCluster;
 import io.quorate.system.Cluster;
 import io.quorate.system.Follow;
+import io.quorate.system.Relay;
 import io.quorate.system.Suite;
 import java.io.IOException;
 import java.util.ArrayList;

@@ -53,28 +53,15 @@ public final class KvStores implements Node.StateMachines<Outcome> {
 
   @Override
   public KvStore open(int group, String directory, DiskRoom disk) {
-    var store =
-        group == Node.DEFAULT_GROUP
-            ? KvStore.open(
-                new StorePorts(
-                    ports.engines(),
-                    ports.storage(),
-                    ports.readers(),
-                    shared.ofDefault(),
-                    ports.pointers()),
-                limits,
-                disk,
-                directory)
-            : KvStore.open(
-                new StorePorts(
-                    ofOthers.of(group),
-                    ports.storage(),
-                    ports.readers().rotated(group),
-                    shared,
-                    ports.pointers().ofGroup(group)),
-                limits.ofOneGroup(),
-                disk,
-                directory);
+    boolean isDefault = group == Node.DEFAULT_GROUP;
+    var own =
+        new StorePorts(
+            isDefault ? ports.engines() : ofOthers.of(group),
+            ports.storage(),
+            isDefault ? ports.readers() : ports.readers().rotated(group),
+            isDefault ? shared.ofDefault() : shared,
+            isDefault ? ports.pointers() : ports.pointers().ofGroup(group));
+    var store = KvStore.open(own, isDefault ? limits : limits.ofOneGroup(), disk, directory);
     unserved.put(group, store);
     onOpened.accept(group, store);
     return store;

@@ -15,6 +15,7 @@ import io.quorate.api.quorate.GroupSettings;
 import io.quorate.api.quorate.ZoneDistances;
 import io.quorate.api.quorate.ZoneNames;
 import io.quorate.consensus.ReplicaId;
+import io.quorate.consensus.raft.Raft;
 import io.quorate.node.Node;
 import io.quorate.simulation.scenarios.fixtures.ChangeScenario;
 import io.quorate.simulation.scenarios.fixtures.Scenario;
@@ -24,6 +25,8 @@ import io.quorate.simulation.world.Site;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// Leaders and replicas across regions. The nodes are dealt to `zone0`, `zone1` and `zone2` in
 /// turn.
@@ -106,6 +109,24 @@ class ZoneTest {
             .successor(
                 node.group(), id -> id.node() == scenario.id(3) || id.node() == scenario.id(5));
     assertThat(successor.orElseThrow().node()).isEqualTo(scenario.id(5));
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {2, 3})
+  void leaderThatStopsChoosesASuccessorThatHasNotJustRestarted(int restarted) {
+    scenario = ChangeScenario.of(3, Raft.PROTOCOL);
+    var leader = scenario.site(1);
+    scenario.lead(leader, Node.DEFAULT_GROUP);
+    scenario.world.run(10 * SECOND);
+    scenario.restart(scenario.site(restarted));
+    scenario.world.run(5 * SECOND);
+    var node = Scenario.nodeOf(leader.host);
+
+    for (int look = 0; look < 20; look++) {
+      scenario.world.run(SECOND / 30);
+      var successor = node.leaderChoice().successor(node.group(), _ -> true);
+      assertThat(successor.orElseThrow().node()).isEqualTo(scenario.id(5 - restarted));
+    }
   }
 
   @Test

@@ -49,6 +49,10 @@ public final class StoreSnapshot {
   private long size;
   private long sent;
   private @Nullable Bytes at;
+
+  /// The piece whose length is being written.
+  private @Nullable Bytes afterLength;
+
   private boolean begun;
 
   private boolean reading;
@@ -189,6 +193,11 @@ public final class StoreSnapshot {
     if (at != null && !at.isEmpty()) {
       return at;
     }
+    if (afterLength != null) {
+      var piece = afterLength;
+      afterLength = null;
+      return piece;
+    }
     if (!begun) {
       begun = true;
       return beginning;
@@ -199,10 +208,10 @@ public final class StoreSnapshot {
           left <= SnapshotFormat.BLOCK + 4, "the snapshot is %d bytes shorter than measured", left);
       return Bytes.of(new byte[(int) left]);
     }
-    var out = new WireWriter(4 + piece.length());
-    out.u32(piece.length());
-    out.raw(piece);
-    return Bytes.of(out.array(), 0, out.length());
+    afterLength = piece;
+    var length = new WireWriter(4);
+    length.u32(piece.length());
+    return length.toBytes();
   }
 
   /// Releases the state. The callback of a pending read is omitted.

@@ -1,28 +1,35 @@
-package io.quorate.system.commands;
+package io.quorate.system;
 
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.net.URI;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 
 /// A second address of a node. After [#cut], its connections stay open but carry nothing.
-final class Relay implements AutoCloseable {
+public final class Relay implements AutoCloseable {
   private final ServerSocket listener = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
   private final List<Socket> sockets = new CopyOnWriteArrayList<>();
   private volatile boolean isCut;
+  private volatile Duration delay = Duration.ZERO;
 
-  Relay(String endpoint) throws IOException {
+  public Relay(String endpoint) throws IOException {
     Thread.startVirtualThread(() -> accept(URI.create("http://" + endpoint)));
   }
 
-  String endpoint() {
+  public String endpoint() {
     return "127.0.0.1:" + listener.getLocalPort();
   }
 
-  void cut() {
+  /// From now on, the bytes of clients take this long to reach the node.
+  public void delayRequests(Duration time) {
+    delay = time;
+  }
+
+  public void cut() {
     isCut = true;
   }
 
@@ -33,22 +40,26 @@ final class Relay implements AutoCloseable {
         sockets.add(client);
         var node = new Socket(target.getHost(), target.getPort());
         sockets.add(node);
-        Thread.startVirtualThread(() -> copy(client, node));
-        Thread.startVirtualThread(() -> copy(node, client));
+        Thread.startVirtualThread(() -> copy(client, node, true));
+        Thread.startVirtualThread(() -> copy(node, client, false));
       }
     } catch (IOException e) {
       // The relay or the node is closed.
     }
   }
 
-  private void copy(Socket from, Socket to) {
+  private void copy(Socket from, Socket to, boolean isToNode) {
     var buffer = new byte[8192];
     try {
       int count;
       while ((count = from.getInputStream().read(buffer)) >= 0 && !isCut) {
+        if (isToNode && delay.isPositive()) {
+
+          Thread.sleep(delay);
+        }
         to.getOutputStream().write(buffer, 0, count);
       }
-    } catch (IOException e) {
+    } catch (IOException | InterruptedException e) {
       // One side has closed the connection.
     }
   }
