@@ -172,6 +172,8 @@ final class ServerCommand implements Callable<Integer> {
       if (time.isZero()) {
         deleteRemains(config);
       } else {
+        LOG.info(
+            "warming up with {} ms of test load; --warm-up 0s turns that off", time.toMillis());
         warmUp(config, time);
       }
     }

@@ -41,7 +41,8 @@ public final class Text {
 
   /// Escapes control characters, except the ends of lines.
   public static String lines(String text) {
-    return text.chars().noneMatch(each -> Character.isISOControl(each) && each != '\n')
+    return text.chars()
+            .noneMatch(each -> (Character.isISOControl(each) && each != '\n') || movesText(each))
         ? text
         : text.lines().map(Text::escaped).collect(Collectors.joining(System.lineSeparator()));
   }
@@ -62,11 +63,19 @@ public final class Text {
           text.append("\\x")
               .append(Character.forDigit(codePoint >> 4 & 15, 16))
               .append(Character.forDigit(codePoint & 15, 16));
+        } else if (movesText(codePoint)) {
+          text.append("\\u").append(Integer.toHexString(codePoint));
         } else {
           text.appendCodePoint(codePoint);
         }
       }
     }
+  }
+
+  /// Whether a character ends a line, or changes the direction of the text behind it.
+  private static boolean movesText(int codePoint) {
+    return (codePoint >= 0x2028 && codePoint <= 0x202e)
+        || (codePoint >= 0x2066 && codePoint <= 0x2069);
   }
 
   /// Such as `1 node` or `3 nodes`.

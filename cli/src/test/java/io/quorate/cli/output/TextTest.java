@@ -35,4 +35,12 @@ class TextTest {
     assertThat(Text.id(-1)).isEqualTo("ffffffffffffffff");
     assertThat(LeaseId.parse("ffffffffffffffff")).isEqualTo(-1);
   }
+
+  @Test
+  void keyCannotReverseOrBreakItsRow() {
+    var key = new String(new int[] {'a', 0x202e, 0x2028, 0x2066, 'b'}, 0, 5);
+
+    assertThat(Text.cell(ByteSequence.of(key)))
+        .isEqualTo(String.join("\\", "a", "u202e", "u2028", "u2066b"));
+  }
 }

@@ -84,7 +84,7 @@ public final class Quantities {
 
   /// @param zero the value for 0
   static Duration duration(String flag, String text, Duration least, Duration zero) {
-    requireNoSmallNumber(text);
+    requireNoSmallNumber(flag, text);
     try {
       var value = GoDuration.parse(text.strip());
       if (value.isZero()) {
@@ -104,12 +104,12 @@ public final class Quantities {
 
   /// Refuses numbers like 7200, which are probably meant as seconds but would be nanoseconds
   /// (etcd-F2).
-  private static void requireNoSmallNumber(String text) {
+  private static void requireNoSmallNumber(String flag, String text) {
     if (SMALL_NUMBER.matcher(text).matches()) {
       var number = text.substring(0, text.length() - NANOSECONDS.length());
       throw new UsageException(
-          "%s would be %s nanoseconds: write %ss for seconds, or %sms for milliseconds"
-              .formatted(number, number, number, number));
+          "--%s is too short: %s would be %s nanoseconds: write %ss for seconds, or %sms for milliseconds"
+              .formatted(flag, number, number, number, number));
     }
   }
 }

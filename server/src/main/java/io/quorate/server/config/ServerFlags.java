@@ -247,7 +247,7 @@ final class ServerFlags {
                   .or(text -> text.strip().equalsIgnoreCase("auto"), Optional.empty()))
           .byDefault("auto")
           .help(
-              "warm-up of the JVM before the start, at most 1m; 0s: none; auto: 3s at a restart"
+              "warm-up of the JVM before the start, at most 1m; 0s: none; auto: 1500ms at a restart"
                   + " while all other nodes run");
   static final Flag<Optional<Path>> CERT_FILE =
       flag("cert-file", FILE)
@@ -471,7 +471,14 @@ final class ServerFlags {
   }
 
   private static Duration upToAMinute(String flag, String text) {
-    var time = DURATION.parse(flag, text);
+    Duration time;
+    try {
+      time = DURATION.parse(flag, text);
+    } catch (UsageException e) {
+      throw text.strip().endsWith("ns")
+          ? e
+          : UsageException.mustBe(flag, "auto, or a duration such as 0s or 3s", text);
+    }
     if (time.compareTo(Duration.ofMinutes(1)) > 0) {
       throw UsageException.mustBe(flag, "at most 1m", text);
     }

@@ -31,6 +31,7 @@ public final class WarmUp {
 
   private static final int NODES = 2;
   private static final int PORTS_TO_TRY = 100;
+  private static final int START_SECONDS = 10;
 
   /// The result of a warm-up.
   ///
@@ -39,23 +40,24 @@ public final class WarmUp {
 
   private final Path directory;
   private final ServerConfig config;
-  private final long end;
+  private final Duration time;
   private final List<Server> servers = new ArrayList<>();
 
-  private WarmUp(ServerConfig config, long end) {
+  private WarmUp(ServerConfig config, Duration time) {
     this.directory = config.warmUpDir();
     this.config = config;
-    this.end = end;
+    this.time = time;
   }
 
-  /// Takes a little longer than the given time. No one else may use the data directory meanwhile.
+  /// The time is that of the load. It does not include the start of the nodes, which could use it
+  /// up on a busy host. No one else may use the data directory meanwhile.
   ///
   /// @param config of the node that will start afterwards
   /// @throws IOException if the warm-up failed; the node can start without it
   public static Result run(ServerConfig config, Duration time)
       throws IOException, InterruptedException {
     long start = System.nanoTime();
-    var warmUp = new WarmUp(config, start + time.toNanos());
+    var warmUp = new WarmUp(config, time);
     long calls;
     try {
       calls = warmUp.run();
@@ -79,15 +81,15 @@ public final class WarmUp {
     }
     try {
       for (var server : servers) {
-        server.ready().get(end - System.nanoTime(), TimeUnit.NANOSECONDS);
+        server.ready().get(START_SECONDS, TimeUnit.SECONDS);
       }
     } catch (TimeoutException e) {
-      return 0; // the time was up after the start
+      throw new IOException("its nodes were not ready within %s s".formatted(START_SECONDS), e);
     } catch (ExecutionException e) {
       throw new IllegalStateException(e);
     }
     try (var load = new WarmUpLoad(clients)) {
-      return load.run(end);
+      return load.run(System.nanoTime() + time.toNanos());
     }
   }
 

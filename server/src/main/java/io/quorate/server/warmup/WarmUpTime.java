@@ -18,7 +18,7 @@ import java.util.concurrent.TimeUnit;
 /// other nodes run. Nodes that start together would compete for the processors of a shared host,
 /// and would delay their quorum.
 public final class WarmUpTime {
-  private static final Duration AUTOMATIC = Duration.ofSeconds(3);
+  private static final Duration AUTOMATIC = Duration.ofMillis(1_500);
 
   /// With fewer, the others are no majority.
   private static final int MIN_OTHERS = 2;

@@ -256,12 +256,12 @@ class ConfigFileTest {
   void implausiblySmallNanosecondsAreRefused() {
     refused(
         "grpc-keepalive-interval: 7200",
-        "7200 would be 7200 nanoseconds: write 7200s for seconds, or 7200ms for milliseconds (FILE,"
-            + " line 1)");
+        "--grpc-keepalive-interval is too short: 7200 would be 7200 nanoseconds: write 7200s for"
+            + " seconds, or 7200ms for milliseconds (FILE, line 1)");
     refused(
         "warm-up: 1500",
-        "1500 would be 1500 nanoseconds: write 1500s for seconds, or 1500ms for milliseconds (FILE,"
-            + " line 1)");
+        "--warm-up is too short: 1500 would be 1500 nanoseconds: write 1500s for seconds, or 1500ms"
+            + " for milliseconds (FILE, line 1)");
     assertThat(
             parse("watch-progress-notify-interval: 5000000000")
                 .calls()

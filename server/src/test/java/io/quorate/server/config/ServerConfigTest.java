@@ -436,6 +436,9 @@ class ServerConfigTest {
             + " -9223372036854775808 to 9223372036854775807, not \"2GB\"; write sizes like 8GiB"
             + " (8589934592 bytes); 8GB is ambiguous",
         "--catch-up-rate=3MiB | --catch-up-rate must be from 4MiB to 1TiB, not \"3MiB\"",
+        "--warm-up=5 | --warm-up must be auto, or a duration such as 0s or 3s, not \"5\"",
+        "--warning-apply-duration=1ns | --warning-apply-duration is too short: 1 would be 1"
+            + " nanoseconds: write 1s for seconds, or 1ms for milliseconds",
         "--warm-up=61s | --warm-up must be at most 1m, not" + " \"61s\"",
         "--metrics=all | --metrics must be one of basic, extensive, not \"all\"",
         "--listen-peer-urls=unixs://127.0.0.1:1 | --listen-peer-urls: \"unixs://127.0.0.1:1\""

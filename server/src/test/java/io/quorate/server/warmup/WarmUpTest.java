@@ -19,8 +19,8 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 @Tag("slow")
 class WarmUpTest {
-  /// On a busy machine, the nodes may use up a short warm-up for their start. So each attempt is
-  /// twice as long as the one before, up to this limit.
+  /// On a busy machine, no call may be answered within a short warm-up. So each attempt is twice as
+  /// long as the one before, up to this limit.
   private static final int MAX_SECONDS = 32;
 
   @TempDir Path directory = Path.of("");
@@ -51,7 +51,7 @@ class WarmUpTest {
     Files.createDirectories(left);
     Files.writeString(left.resolve("1.log"), "torn");
     var config = config("--warm-up=1ms");
-    assertThat(WarmUp.run(config, WarmUpTime.of(config)).calls()).isZero();
+    WarmUp.run(config, WarmUpTime.of(config));
     assertThat(config.dataDir()).isEmptyDirectory();
   }
 

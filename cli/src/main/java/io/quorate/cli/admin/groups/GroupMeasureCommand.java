@@ -57,6 +57,9 @@ final class GroupMeasureCommand extends ClusterCommand {
     var end = TypedText.bytes(separator).toByteArray();
     if (end.length != 1) {
       throw new UsageException("--separator must be a single byte, such as / or :");
+    } else if (TypedText.bytes(prefix).length() > PrefixService.MAX_PREFIX) {
+      throw new UsageException(
+          "--prefix may have at most %s bytes".formatted(PrefixService.MAX_PREFIX));
     } else if (limit < 1 || limit > PrefixService.MAX_LIMIT) {
       throw new UsageException("--limit must be from 1 to " + PrefixService.MAX_LIMIT);
     }

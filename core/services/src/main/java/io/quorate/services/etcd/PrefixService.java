@@ -29,7 +29,7 @@ public final class PrefixService {
   public static final int MAX_LIMIT = 1_000;
 
   /// Each row of the response repeats the prefix.
-  private static final int MAX_PREFIX = 1_024;
+  public static final int MAX_PREFIX = 1_024;
 
   private final KvStore store;
 
