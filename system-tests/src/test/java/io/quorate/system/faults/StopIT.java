@@ -57,7 +57,7 @@ class StopIT {
       assertThat(cluster.terminate(1)).isZero();
       assertThat(cluster.terminate(2)).isZero();
       cluster.start(1);
-      cluster.awaitLeader();
+      Awaitility.await().until(() -> cluster.log(1).matches("(?s).*stopping.*ready to serve.*"));
       assertThat(cluster.log(1))
           .as("a first start, and one for a quorum")
           .doesNotContain("warmed up");

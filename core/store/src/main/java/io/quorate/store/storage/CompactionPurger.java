@@ -39,7 +39,8 @@ final class CompactionPurger extends BackgroundJob {
   private static final long STEP_BYTES = 1 << 20;
 
   /// A step also ends when its changes and the versions that they superseded have this size. Values
-  /// that are not in files have to be read whole, while flushes wait for the same thread.
+  /// that are not in files have to be read whole, while flushes wait for the same thread. Changes
+  /// with values in files do not count, or the purge would fall behind their writes.
   private static final long STEP_VALUE_BYTES = 4 << 20;
 
   /// The result of a step.
@@ -212,7 +213,8 @@ final class CompactionPurger extends BackgroundJob {
         var version = change.version();
         looked++;
         bytes += change.escaped().length();
-        valueBytes += version.size() + findDiscarded(change, index, from.target(), discarded);
+        int supersededSize = findDiscarded(change, index, from.target(), discarded);
+        valueBytes += change.isInFile() ? 0 : version.size() + supersededSize;
         kept += version.mod() == from.target() && version.isDelete() ? version.countedBytes() : 0;
         changes.next();
       }

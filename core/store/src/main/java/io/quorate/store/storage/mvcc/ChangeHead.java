@@ -8,7 +8,8 @@ import org.jspecify.annotations.Nullable;
 /// A stored change without its value.
 ///
 /// @param escaped its key, as in `IDX`
-public record ChangeHead(Bytes escaped, Version version) {
+/// @param isInFile whether its value is in a file, and was not read
+public record ChangeHead(Bytes escaped, Version version, boolean isInFile) {
   /// Enough for all but very long keys.
   private static final int HEAD_BYTES = 512;
 
@@ -26,14 +27,15 @@ public record ChangeHead(Bytes escaped, Version version) {
       var escaped = Layout.escaped(KeyValues.keyInHead(head));
       var version = indexed(escaped, mod, sub, index);
       if (version != null) {
-        return new ChangeHead(escaped, version);
+        return new ChangeHead(escaped, version, true);
       }
     }
     var keyValue = changes.value();
     var stored = KeyValues.ofStored(keyValue);
     return new ChangeHead(
         Layout.escaped(KeyValues.key(keyValue)),
-        new Version(mod, sub, stored.create(), stored.version(), stored.lease(), stored.size()));
+        new Version(mod, sub, stored.create(), stored.version(), stored.lease(), stored.size()),
+        false);
   }
 
   /// The version that a change has given a key; null if the change was not of that key.

@@ -49,6 +49,11 @@ public final class ValueLog extends ValueView implements Engine {
     }
   }
 
+  /// While files are due, each byte that is appended earns evacuations this many bytes of reading.
+  /// With random overwrites, they need about 2.3 to keep up. One step for each flush would let the
+  /// dead space grow without bound under full load.
+  private static final int EVACUATED_PER_APPENDED = 3;
+
   private final Engine engine;
   private final Sizes sizes;
   private final Sources sources;
@@ -66,6 +71,9 @@ public final class ValueLog extends ValueView implements Engine {
 
   private @Nullable Sweep sweep;
   private @Nullable Evacuation evacuation;
+
+  /// How much evacuations have to read to keep up with the writes.
+  private long owedBytes;
 
   /// The files that a defragmentation has yet to evacuate.
   private final ArrayDeque<Long> toDefragment = new ArrayDeque<>();
@@ -121,6 +129,10 @@ public final class ValueLog extends ValueView implements Engine {
     }
     if (isAppended) {
       files.append(Tail.WRITTEN, large, written);
+      owedBytes =
+          files.due().isEmpty()
+              ? 0
+              : Math.min(owedBytes + EVACUATED_PER_APPENDED * bytes, sizes.fileBytes);
     } else if (!large.isEmpty()) {
       firstUnswept = firstUnswept == null ? large.getFirst().key() : firstUnswept;
       unsweptBytes += bytes;
@@ -169,10 +181,15 @@ public final class ValueLog extends ValueView implements Engine {
     return hasWork || nextCopyBytes < sizes.disk.rewritableBytes() || pins.mayHaveFreeFiles();
   }
 
-  /// Evacuations and sweeps both take a step, so that neither starves the other.
+  /// Evacuations and sweeps both take a step, so that neither starves the other. Evacuations take
+  /// more steps to keep up with the writes, which then wait for them.
   @Override
   public void tidy() {
     boolean hasEvacuated = evacuate();
+    // The space of an emptied file must return before the next file is copied.
+    while (owedBytes > 0 && evacuation != null) {
+      evacuate();
+    }
     boolean hasSwept = sweep();
     if (files.hasUnused()) {
       sync();
@@ -209,6 +226,7 @@ public final class ValueLog extends ValueView implements Engine {
     }
     if (!evacuation.isDone()) {
       evacuation.step(sizes.stepBytes());
+      owedBytes = Math.max(0, owedBytes - sizes.stepBytes());
     }
     evacuation = evacuation.isDone() ? null : evacuation;
     return true;

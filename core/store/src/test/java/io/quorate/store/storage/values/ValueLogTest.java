@@ -439,4 +439,30 @@ class ValueLogTest {
     assertThat(fileBytes()).isEqualTo(5 * RECORD);
     assertThat(read(log)).hasSize(5);
   }
+
+  /// Under full load, flushes and evacuations take turns, and a flush is larger than a step.
+  @Test
+  void evacuationsKeepUpWithOneTurnForEachFlush() {
+    int keys = 8_000;
+    int flushed = 50;
+    log = ValueLog.open(inner, new ValueLog.Sizes(VALUE, 4 * VALUE, 400 * RECORD), pointers);
+    raise(FeatureLevel.VALUE_FILES);
+    var revisions = LongStream.range(0, keys).toArray();
+
+    for (long next = 0; next < 4 * keys; next += flushed) {
+      put(next, next + flushed);
+      var superseded = new Batch();
+      for (int i = 0; i < flushed && next >= keys; i++) {
+        int key = random.nextInt(keys);
+        superseded.remove(Family.REV, key(revisions[key]));
+        revisions[key] = next + i;
+      }
+      log.write(superseded);
+      log.tidy();
+
+      var folder = inner.folder();
+      assertThat(folder.list().stream().mapToLong(folder::length).sum())
+          .isLessThan(keys * RECORD * 3L / 2);
+    }
+  }
 }
