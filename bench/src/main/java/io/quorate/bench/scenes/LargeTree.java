@@ -71,7 +71,8 @@ public final class LargeTree {
   }
 
   private void fill() throws Exception {
-    try (var client = new ZooKeeper(server.addresses().getFirst(), SESSION_MILLIS, _ -> {})) {
+    var client = new ZooKeeper(server.addresses().getFirst(), SESSION_MILLIS, _ -> {});
+    try {
       for (int tenth = 0; tenth < 10; tenth++) {
         int first = families * tenth / 10;
         int count = families * (tenth + 1) / 10 - first;
@@ -80,6 +81,8 @@ public final class LargeTree {
                 .run(sent -> sent < count, number -> () -> create(client, first + number));
         report("creates in tenth %s: per second".formatted(tenth + 1), result.perSecond() * FAMILY);
       }
+    } finally {
+      client.close();
     }
   }
 

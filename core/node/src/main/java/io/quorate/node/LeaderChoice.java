@@ -8,7 +8,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 
 /// Says where a group should be led: in its leader zone, and otherwise near a quorum. Each planned
@@ -88,7 +87,7 @@ public final class LeaderChoice {
     var since = returnedAt.get(other);
     return since == null
         ? WARM_SECONDS
-        : Math.min(WARM_SECONDS, TimeUnit.NANOSECONDS.toSeconds(node.now() - since));
+        : Math.min(WARM_SECONDS, (node.now() - since) / 1_000_000_000L);
   }
 
   /// Transfers the leadership of a group to its [#successor], if this node leads it.

@@ -14,6 +14,7 @@ import io.quorate.store.storage.mvcc.Layout;
 import io.quorate.store.storage.mvcc.Meta;
 import io.quorate.store.storage.mvcc.Meta.ValueFile;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
@@ -215,7 +216,7 @@ final class ValueFiles {
 
   /// The files that are worth an evacuation now.
   Set<Long> due() {
-    return bytes - liveBytes > bytes / DEAD_PART ? due : Set.of();
+    return bytes - liveBytes > bytes / DEAD_PART ? due : Collections.emptySortedSet();
   }
 
   /// The live fraction of a file that has live values.

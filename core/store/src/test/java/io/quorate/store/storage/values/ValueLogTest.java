@@ -449,7 +449,7 @@ class ValueLogTest {
     raise(FeatureLevel.VALUE_FILES);
     var revisions = LongStream.range(0, keys).toArray();
 
-    for (long next = 0; next < 4 * keys; next += flushed) {
+    for (long next = 0; next < 4L * keys; next += flushed) {
       put(next, next + flushed);
       var superseded = new Batch();
       for (int i = 0; i < flushed && next >= keys; i++) {
@@ -462,7 +462,7 @@ class ValueLogTest {
 
       var folder = inner.folder();
       assertThat(folder.list().stream().mapToLong(folder::length).sum())
-          .isLessThan(keys * RECORD * 3L / 2);
+          .isLessThan(3L * keys * RECORD / 2);
     }
   }
 }
