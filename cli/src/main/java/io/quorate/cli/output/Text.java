@@ -72,7 +72,7 @@ public final class Text {
     }
   }
 
-  /// Whether a character ends a line, or changes the direction of the text behind it.
+  /// Whether a character ends a line, or changes the direction of the text after it.
   private static boolean movesText(int codePoint) {
     return (codePoint >= 0x2028 && codePoint <= 0x202e)
         || (codePoint >= 0x2066 && codePoint <= 0x2069);

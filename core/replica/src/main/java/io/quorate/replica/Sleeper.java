@@ -25,7 +25,8 @@ import java.util.function.LongSupplier;
 ///   behind.
 ///
 /// A follower that wakes up or cannot sleep wakes its leader. If a message about sleep is lost, the
-/// election timeout of a voter wakes the others. A learner calls no election, so it wakes the voters when it has lost its leader.
+/// election timeout of a voter wakes the others. A learner calls no election, so it wakes the
+/// voters when it has lost its leader.
 ///
 /// A group with leader leases never sleeps, because they need real time.
 final class Sleeper {
@@ -158,7 +159,9 @@ final class Sleeper {
   private void searchLeader(long now) {
     if (now >= nextSearch) {
       nextSearch = now + self.timing().electionNanos();
-      othersUp(replica.era()).stream().filter(replica.era().voters()::contains).forEach(replica::wake);
+      othersUp(replica.era()).stream()
+          .filter(replica.era().voters()::contains)
+          .forEach(replica::wake);
     }
   }
 

@@ -80,7 +80,8 @@ class FitnessTest {
     // The leader falls asleep after three election timeouts.
     scenario.world.run(SECOND * 29 / 10);
     var mend = scenario.world.network().cut(leader.host.id(), learner.host.id());
-    scenario.world.runUntil(() -> scenario.group(leader, GROUP_A).replica().isAsleep(), SECOND / 100, SECOND);
+    scenario.world.runUntil(
+        () -> scenario.group(leader, GROUP_A).replica().isAsleep(), SECOND / 100, SECOND);
     scenario.world.run(SECOND / 100);
     assertThat(scenario.group(leader, GROUP_A).replica().isAsleep()).isTrue();
     assertThat(scenario.group(learner, GROUP_A).replica().isAsleep()).isFalse();
