@@ -54,7 +54,6 @@ public final class Relay implements AutoCloseable {
       int count;
       while ((count = from.getInputStream().read(buffer)) >= 0 && !isCut) {
         if (isToNode && delay.isPositive()) {
-
           Thread.sleep(delay);
         }
         to.getOutputStream().write(buffer, 0, count);

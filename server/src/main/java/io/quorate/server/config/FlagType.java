@@ -91,13 +91,13 @@ record FlagType<T>(String placeholder, Notation notation, BiFunction<String, Str
     return count(least, most)
         .parsedBy((flag, text) -> {
           try {
-            return Optional.of(count(least, most).parse(flag, text));
+            return count(least, most).parse(flag, text);
           } catch (UsageException e) {
             throw UsageException.mustBe(
                 flag, "auto, or a whole number from %s to %s".formatted(least, most), text);
           }
         })
-        .or(text -> text.strip().equalsIgnoreCase("auto"), Optional.empty());
+        .orAuto();
   }
 
   static FlagType<Long> number(long least, long most) {
@@ -142,6 +142,11 @@ record FlagType<T>(String placeholder, Notation notation, BiFunction<String, Str
   /// Also accepts certain texts, which stand for one value.
   FlagType<T> or(Predicate<String> texts, T value) {
     return parsedBy((flag, text) -> texts.test(text) ? value : parse(flag, text));
+  }
+
+  /// Also accepts `auto`, for which the value is empty.
+  FlagType<Optional<T>> orAuto() {
+    return map(Optional::of).or(text -> text.strip().equalsIgnoreCase("auto"), Optional.empty());
   }
 
   private static boolean isTrue(String flag, String text) {

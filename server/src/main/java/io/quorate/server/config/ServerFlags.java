@@ -239,12 +239,7 @@ final class ServerFlags {
           .byDefault("67108864")
           .help("size of a journal file, at least 1048576");
   static final Flag<Optional<Duration>> WARM_UP =
-      flag(
-              "warm-up",
-              DURATION
-                  .parsedBy(ServerFlags::upToAMinute)
-                  .map(Optional::of)
-                  .or(text -> text.strip().equalsIgnoreCase("auto"), Optional.empty()))
+      flag("warm-up", DURATION.parsedBy(ServerFlags::upToAMinute).orAuto())
           .byDefault("auto")
           .help(
               "warm-up of the JVM before the start, at most 1m; 0s: none; auto: 1500ms at a restart"

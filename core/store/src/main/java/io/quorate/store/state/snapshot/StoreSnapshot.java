@@ -39,7 +39,7 @@ public final class StoreSnapshot {
   public record Chunk(Bytes bytes, long remaining, boolean last) {}
 
   private final StoreImage image;
-  private final Bytes beginning;
+
   private final Worker reader;
   private final MessageDigest digest = SnapshotFormat.digest();
   private final ArrayDeque<Chunk> ready = new ArrayDeque<>();
@@ -50,10 +50,8 @@ public final class StoreSnapshot {
   private long sent;
   private @Nullable Bytes at;
 
-  /// The piece whose length is being written.
-  private @Nullable Bytes afterLength;
-
-  private boolean begun;
+  /// What follows [#at]: the beginning of the file, or the piece whose length is being written.
+  private @Nullable Bytes following;
 
   private boolean reading;
   private boolean closed;
@@ -64,7 +62,8 @@ public final class StoreSnapshot {
 
   public StoreSnapshot(StoreImage image, SnapshotFormat.Head head, Worker reader) {
     this.image = image;
-    this.beginning = SnapshotFormat.beginning(head);
+    var beginning = SnapshotFormat.beginning(head);
+    this.following = beginning;
     this.reader = reader;
     this.size = beginning.length();
   }
@@ -193,14 +192,10 @@ public final class StoreSnapshot {
     if (at != null && !at.isEmpty()) {
       return at;
     }
-    if (afterLength != null) {
-      var piece = afterLength;
-      afterLength = null;
-      return piece;
-    }
-    if (!begun) {
-      begun = true;
-      return beginning;
+    if (following != null) {
+      var next = following;
+      following = null;
+      return next;
     }
     var piece = image.next(PIECE);
     if (piece == null) {
@@ -208,7 +203,7 @@ public final class StoreSnapshot {
           left <= SnapshotFormat.BLOCK + 4, "the snapshot is %d bytes shorter than measured", left);
       return Bytes.of(new byte[(int) left]);
     }
-    afterLength = piece;
+    following = piece;
     var length = new WireWriter(4);
     length.u32(piece.length());
     return length.toBytes();
