@@ -129,7 +129,7 @@ public final class Bulk {
   public void restart() throws Exception {
     fill(contender, data.keys, data::putInOrder);
     long memory = Usage.ownBytes(contender.pids()[0]);
-    var restart = Restart.measure(contender, contender.channel(0), data.keys);
+    var restart = Restart.measure(contender, contender.channel(0), data);
     report(restartRows(data.keys), memory / 1e6, restart.getSeconds(), restart.countSeconds());
   }
 

@@ -73,9 +73,14 @@ public final class GroupLoad {
   }
 
   private Channel channel(String group, int node) {
+    return inGroup(contender.channel(node), group);
+  }
+
+  /// A channel whose calls name a group.
+  static Channel inGroup(Channel channel, String group) {
     var metadata = new Metadata();
     metadata.put(GROUP, group);
     return ClientInterceptors.intercept(
-        contender.channel(node), MetadataUtils.newAttachHeadersInterceptor(metadata));
+        channel, MetadataUtils.newAttachHeadersInterceptor(metadata));
   }
 }

@@ -2,9 +2,6 @@ package io.quorate.bench.scenes;
 
 import com.google.protobuf.ByteString;
 import io.grpc.Channel;
-import io.grpc.ClientInterceptors;
-import io.grpc.Metadata;
-import io.grpc.stub.MetadataUtils;
 import io.grpc.stub.StreamObserver;
 import io.quorate.api.CompactionRequest;
 import io.quorate.api.KVGrpc;
@@ -86,11 +83,7 @@ public final class LargeStore implements AutoCloseable {
   }
 
   private Channel inGroup(Channel plain) {
-    var headers = new Metadata();
-    if (hasGroup) {
-      headers.put(Metadata.Key.of("quorate-group", Metadata.ASCII_STRING_MARSHALLER), GROUP);
-    }
-    return ClientInterceptors.intercept(plain, MetadataUtils.newAttachHeadersInterceptor(headers));
+    return hasGroup ? GroupLoad.inGroup(plain, GROUP) : plain;
   }
 
   /// @param time how long the writes of Kubernetes last
@@ -119,7 +112,7 @@ public final class LargeStore implements AutoCloseable {
       overwrite();
     }
     if (isSelected("restart")) {
-      var restart = Restart.measure(contender, inGroup(contender.channel(0)), pods.keys);
+      var restart = Restart.measure(contender, inGroup(contender.channel(0)), pods);
       report("restart: seconds until a count", restart.countSeconds());
     }
   }

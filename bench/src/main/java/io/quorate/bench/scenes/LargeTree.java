@@ -7,6 +7,7 @@ import io.quorate.bench.systems.Contender.Product;
 import io.quorate.bench.systems.Ensemble;
 import io.quorate.bench.systems.StoreClient;
 import io.quorate.bench.systems.Usage;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Locale;
 import java.util.SplittableRandom;
@@ -63,7 +64,7 @@ public final class LargeTree {
     server.kill(0);
     long start = System.nanoTime();
     server.restart(0);
-    server.awaitLeader();
+    server.awaitLeader(Duration.ofMinutes(5));
     try (var client = StoreClient.connect(Product.ZOOKEEPER, server.addresses().getFirst())) {
       Dataset.expect("children", FAMILY - 1, client.children(parent(families - 1)).get());
     }

@@ -4,6 +4,9 @@ import io.grpc.Channel;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.quorate.api.KVGrpc;
+import io.quorate.api.RangeRequest;
+import io.quorate.api.RangeResponse;
+import io.quorate.bench.load.Call;
 import io.quorate.bench.load.Dataset;
 import io.quorate.bench.load.Generator;
 import io.quorate.bench.load.RangeReads;
@@ -20,22 +23,24 @@ record Restart(double getSeconds, double countSeconds) {
   private static final Duration POLL = Duration.ofMillis(20);
 
   /// @param channel leads to node 0
-  /// @param keys how many keys of a [Dataset] the node holds
-  static Restart measure(Contender contender, Channel channel, int keys)
+  /// @param data the keys that the node holds
+  static Restart measure(Contender contender, Channel channel, Dataset data)
       throws IOException, InterruptedException {
     contender.kill(0);
     long start = System.nanoTime();
     contender.start(0);
-    awaitGet(contender, 0, channel);
+    awaitGet(contender, 0, channel, data.get());
     double getSeconds = (System.nanoTime() - start) / 1e9;
-    new RangeReads(channel, keys).count(keys);
+    new RangeReads(channel, data.keys).count(data.keys);
     return new Restart(getSeconds, (System.nanoTime() - start) / 1e9);
   }
 
   /// Waits until a node that starts has answered a linearizable get.
-  static void awaitGet(Contender contender, int node, Channel channel) throws InterruptedException {
+  static void awaitGet(
+      Contender contender, int node, Channel channel, Call<RangeRequest, RangeResponse> get)
+      throws InterruptedException {
     var goesOn = Generator.during(PATIENCE);
-    while (!answers(channel)) {
+    while (!answers(channel, get)) {
       if (!contender.isAlive(node) || !goesOn.test(0)) {
         throw new IllegalStateException("the node did not restart; see " + contender.directory());
       }
@@ -44,9 +49,9 @@ record Restart(double getSeconds, double countSeconds) {
     }
   }
 
-  private static boolean answers(Channel channel) {
+  private static boolean answers(Channel channel, Call<RangeRequest, RangeResponse> get) {
     try {
-      KVGrpc.newBlockingStub(channel).range(Dataset.range(0, 1).build());
+      get.check().accept(KVGrpc.newBlockingStub(channel).range(get.request()));
       return true;
     } catch (StatusRuntimeException e) {
       if (e.getStatus().getCode() != Status.Code.UNAVAILABLE) {

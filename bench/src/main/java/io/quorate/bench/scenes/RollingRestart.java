@@ -1,5 +1,8 @@
 package io.quorate.bench.scenes;
 
+import io.quorate.api.KVGrpc;
+import io.quorate.bench.load.Call;
+import io.quorate.bench.load.Dataset;
 import io.quorate.bench.load.Generator;
 import io.quorate.bench.load.PacedCalls;
 import io.quorate.bench.report.Table;
@@ -70,7 +73,11 @@ public final class RollingRestart {
     process.destroy();
     process.waitFor();
     contender.start(node);
-    Restart.awaitGet(contender, node, contender.channel(node));
+    Restart.awaitGet(
+        contender,
+        node,
+        contender.channel(node),
+        new Call<>(KVGrpc.getRangeMethod(), Dataset.range(0, 1).build()));
     var took = Duration.ofNanos(System.nanoTime() - start);
     Thread.sleep(STEP.minus(took));
     return took.toNanos() / 1e9;

@@ -6,8 +6,8 @@ import java.io.IOException;
 import java.net.Socket;
 import java.net.URI;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
 
 /// Servers that speak ZooKeeper's protocol: ZooKeeper itself, or Quorate with a tree. Nodes are
@@ -33,7 +33,12 @@ public interface Ensemble extends AutoCloseable {
   ///
   /// @return that node
   default int awaitLeader() throws InterruptedException {
-    for (long end = System.nanoTime() + TimeUnit.MINUTES.toNanos(5);
+    return awaitLeader(Duration.ofSeconds(30));
+  }
+
+  /// The same, for servers that need longer to start.
+  default int awaitLeader(Duration patience) throws InterruptedException {
+    for (long end = System.nanoTime() + patience.toNanos();
         System.nanoTime() < end;
         Thread.sleep(100)) {
       var modes = addresses().stream().map(Ensemble::mode).toList();

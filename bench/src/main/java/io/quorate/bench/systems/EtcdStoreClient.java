@@ -12,7 +12,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
-/// jetcd with its default settings, except that it balances its calls as etcd's Go client does.
+/// jetcd with its default settings. With several nodes, it balances its calls as etcd's Go client
+/// does.
 final class EtcdStoreClient implements StoreClient {
   private static final int WATCH_SECONDS = 30;
   private static final GetOption SERIALIZABLE = GetOption.builder().withSerializable(true).build();
@@ -22,7 +23,8 @@ final class EtcdStoreClient implements StoreClient {
 
   EtcdStoreClient(List<String> addresses) {
     var urls = addresses.stream().map(address -> "http://" + address).toArray(String[]::new);
-    client = Client.builder().endpoints(urls).loadBalancerPolicy("round_robin").build();
+    var builder = Client.builder().endpoints(urls);
+    client = (urls.length > 1 ? builder.loadBalancerPolicy("round_robin") : builder).build();
     keys = client.getKVClient();
   }
 
