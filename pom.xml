@@ -25,6 +25,7 @@
     <module>core/node</module>
     <module>core/store</module>
     <module>core/services</module>
+    <module>core/archive</module>
     <module>simulation</module>
     <module>server</module>
     <module>java/client</module>
@@ -192,6 +193,18 @@
         <groupId>org.xerial.snappy</groupId>
         <artifactId>snappy-java</artifactId>
         <version>1.1.10.8</version>
+      </dependency>
+      <dependency>
+        <groupId>com.github.luben</groupId>
+        <artifactId>zstd-jni</artifactId>
+        <version>1.5.7-28</version>
+        <classifier>linux_amd64</classifier>
+      </dependency>
+      <dependency>
+        <groupId>com.github.luben</groupId>
+        <artifactId>zstd-jni</artifactId>
+        <version>1.5.7-28</version>
+        <classifier>linux_aarch64</classifier>
       </dependency>
     </dependencies>
   </dependencyManagement>

@@ -55,6 +55,12 @@ backup:
   keep: 7
   timeoutSeconds: 3600
 
+# A continuous backup, from which any moment can be restored.
+archive:
+  # A PersistentVolumeClaim. The archive is the directory with the name of the StatefulSet. Without it, there is none.
+  claim: ""
+  retention: 7d
+
 # Begins a new cluster from a backup. It needs replicas: 1.
 restore:
   claim: ""

@@ -1,5 +1,5 @@
 # Alert rules for Prometheus. Each cluster must be a job of its own, with "quorate" in its name.
-# The Helm chart replaces the selector of the job, so it must be the same in all rules.
+# The Helm chart replaces the selector of the job, so it must be the same in all rules about nodes.
 groups:
   - name: quorate
     rules:
@@ -141,3 +141,13 @@ groups:
         annotations:
           summary: The lease of a lock's holder has expired in {{ $labels.job }}.
           description: The holder crashed, paused or was cut off. Check whether its work was finished.
+
+      # quorate backup run is a job of its own, which the chart also puts in place of this selector. The rule looks
+      # back, because a process that has gone has no metrics.
+      - alert: QuorateBackupStale
+        expr: time() - max by (job) (max_over_time(quorate_backup_mark_timestamp_seconds{job!=""}[7d])) > 60
+        for: 2m
+        labels: {severity: critical}
+        annotations:
+          summary: The continuous backup {{ $labels.job }} has no recent moment.
+          description: Check whether quorate backup run is running, and read its log.

@@ -29,7 +29,9 @@ metadata:
   labels: {{ toJson $labels }}
 spec:
   {{- $job := printf `job="%s/%s"` .Release.Namespace $name }}
-  {{- .Files.Get "monitoring/alerts.yaml" | replace `job=~".*quorate.*"` $job | fromYaml | toYaml | nindent 2 }}
+  {{- $archive := printf `job="%s/%s-archive"` .Release.Namespace $name }}
+  {{- $rules := .Files.Get "monitoring/alerts.yaml" | replace `job=~".*quorate.*"` $job | replace `job!=""` $archive }}
+  {{- $rules | fromYaml | toYaml | nindent 2 }}
 {{- end }}
 {{- if .Values.monitoring.dashboard }}
 ---

@@ -348,3 +348,20 @@ tests:
               summary: The lease of a lock's holder has expired in quorate.
               description: The holder crashed, paused or was cut off. Check whether its work was finished.
       - {alertname: QuorateLockLost, eval_time: 14m}
+
+  - name: one backup has gone, and another one keeps up
+    interval: 1m
+    input_series:
+      - series: quorate_backup_mark_timestamp_seconds{job="backup", instance="a"}
+        values: 0+60x5 stale
+      - series: quorate_backup_mark_timestamp_seconds{job="backup-b", instance="b"}
+        values: 0+60x60
+    alert_rule_test:
+      - {alertname: QuorateBackupStale, eval_time: 8m}
+      - alertname: QuorateBackupStale
+        eval_time: 60m
+        exp_alerts:
+          - exp_labels: {job: backup, severity: critical}
+            exp_annotations:
+              summary: The continuous backup backup has no recent moment.
+              description: Check whether quorate backup run is running, and read its log.

@@ -44,7 +44,7 @@ final class Options {
       split = ",",
       description =
           "Comma-separated scenes, of ${COMPLETION-CANDIDATES} (default: all but light, small,"
-              + " neighbours, owners, bulk, size, znodes and regions).")
+              + " neighbours, owners, bulk, size, backup, znodes and regions).")
   Set<Scene> scenes =
       EnumSet.complementOf(
           EnumSet.of(
@@ -54,6 +54,7 @@ final class Options {
               Scene.OWNERS,
               Scene.BULK,
               Scene.SIZE,
+              Scene.BACKUP,
               Scene.ZNODES,
               Scene.REGIONS));
 
@@ -90,7 +91,7 @@ final class Options {
       paramLabel = "REGEX",
       description =
           "Measure only the rows whose names match, such as 'random keys', in the scenes objects,"
-              + " clients, small, load, members, bulk, size, regions and neighbours.")
+              + " clients, small, load, members, bulk, size, backup, regions and neighbours.")
   Pattern rows = Pattern.compile("");
 
   @Option(
@@ -119,7 +120,7 @@ final class Options {
       paramLabel = "N",
       description =
           "Data of the node that the scene members replaces (default: 1000, with --quick 100), and"
-              + " of the scene size (default: 10000, with --quick 1000).")
+              + " of the scenes size and backup (default: 10000, with --quick 1000).")
   int megabytes;
 
   @Option(
@@ -206,6 +207,10 @@ final class Options {
 
   int bulkKeys() {
     return requireNonNullElse(keys, BULK_KEYS);
+  }
+
+  int storeMegabytes() {
+    return megabytes > 0 ? megabytes : quick ? 1_000 : 10_000;
   }
 
   int secondsOr(int fallback) {

@@ -43,6 +43,9 @@ enum Scene {
   BULK,
   /// Gigabytes of large values under the writes of a large Kubernetes cluster.
   SIZE,
+  /// The cost of a continuous backup, and the speed of its replay. Only Quorate has one.
+  BACKUP,
+
   /// A tree with ten million znodes, and the same in ZooKeeper.
   ZNODES,
   /// Calls in three regions, writes on narrow links, and a new member far away.

@@ -9,6 +9,7 @@ import io.quorate.bench.network.Hosts;
 import io.quorate.bench.report.Column;
 import io.quorate.bench.report.Table;
 import io.quorate.bench.scenes.Bulk;
+import io.quorate.bench.scenes.ContinuousBackup;
 import io.quorate.bench.scenes.GroupLoad;
 import io.quorate.bench.scenes.LargeStore;
 import io.quorate.bench.scenes.LargeTree;
@@ -189,10 +190,33 @@ final class Turn {
     if (scenes.contains(Scene.SIZE)) {
       size();
     }
+    if (scenes.contains(Scene.BACKUP) && system == Product.QUORATE) {
+      backup();
+    }
+  }
+
+  private void backup() throws Exception {
+    var program = options.withoutQuota(system);
+    var lap = Duration.ofSeconds(options.secondsOr(15));
+    if (options.selectsAny(List.of(ContinuousBackup.WRITERS))) {
+      try (var contender = new Contender(system, program, DATA)) {
+        new ContinuousBackup(contender, program.getFirst(), table).writers(options.warmUp(), lap);
+      }
+    }
+    if (options.selectsAny(List.of(ContinuousBackup.IDLE))) {
+      try (var contender = new Contender(system, program, DATA)) {
+        new ContinuousBackup(contender, program.getFirst(), table).idle(lap);
+      }
+    }
+    if (options.selectsAny(List.of(ContinuousBackup.MEMORY))) {
+      try (var contender = new Contender(system, program, DATA, 1, false)) {
+        new ContinuousBackup(contender, program.getFirst(), table).memory(options.storeMegabytes());
+      }
+    }
   }
 
   private void size() throws Exception {
-    int megabytes = options.megabytes > 0 ? options.megabytes : options.quick ? 1_000 : 10_000;
+    int megabytes = options.storeMegabytes();
     var contender = new Contender(system, options.withoutQuota(system), DATA, options.nodes, false);
     try (contender;
         var store =

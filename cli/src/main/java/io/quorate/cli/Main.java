@@ -2,6 +2,7 @@ package io.quorate.cli;
 
 import io.quorate.cli.admin.AlarmCommand;
 import io.quorate.cli.admin.DefragCommand;
+import io.quorate.cli.admin.backup.BackupCommand;
 import io.quorate.cli.admin.groups.GroupCommand;
 import io.quorate.cli.admin.groups.MachineCommand;
 import io.quorate.cli.admin.groups.ProtocolCommand;
@@ -96,6 +97,7 @@ public final class Main extends CommandGroup {
     COMMANDS.put("defrag", DefragCommand.class);
     COMMANDS.put("hashkv", HashKvCommand.class);
     COMMANDS.put("snapshot", SnapshotCommand.class);
+    COMMANDS.put("backup", BackupCommand.class);
     COMMANDS.put("certs", CertsCommand.class);
     COMMANDS.put("sim", SimCommand.class);
     COMMANDS.put("lab", LabCommand.class);

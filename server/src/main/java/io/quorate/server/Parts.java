@@ -161,7 +161,8 @@ final class Parts {
             config.consensus().heartbeatMillis() * MILLISECOND,
             config.consensus().electionMillis() * MILLISECOND),
         Self.Limits.DEFAULT,
-        new Journal.Options(config.storage().segmentBytes()),
+        new Journal.Options(
+            config.storage().segmentBytes(), config.storage().journalRetentionBytes()),
         config.storage().snapshotBytes(),
         new NodeSettings.Start(
             config.cluster().existing(),

@@ -259,6 +259,16 @@ class SimulationTest {
 
   @Tag("slow")
   @Test
+  void marksOfAnArchiveAreRestored() {
+    assertThat(runWith(3, Part.ARCHIVE, Part.TRANSACTIONS).coverage)
+        .containsKeys(
+            "restored state compared",
+            "archived entry waits for its cause",
+            "backup command restarted");
+  }
+
+  @Tag("slow")
+  @Test
   void copiesOfAMachineAgree() {
     assertThat(runWith(PER_PART, Part.MACHINES).coverage)
         .containsKeys(

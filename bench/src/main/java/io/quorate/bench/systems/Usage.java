@@ -87,6 +87,11 @@ public record Usage(long cpuMicros, long wakeUps, long residentBytes, long major
     return number(Path.of("/proc", Long.toString(pid), "status"), "RssAnon:") * 1024;
   }
 
+  /// The most resident memory that a process has had.
+  public static long peakBytes(long pid) throws IOException {
+    return number(Path.of("/proc", Long.toString(pid), "status"), "VmHWM:") * 1024;
+  }
+
   /// The bytes that a process has read with system calls, from files and sockets.
   public static long readBytes(long pid) throws IOException {
     return number(Path.of("/proc", Long.toString(pid), "io"), "rchar:");

@@ -100,6 +100,14 @@ public final class ClusterOptions {
     return connect(addresses, GroupEntry.DEFAULT);
   }
 
+  /// Connects for a command that runs for a long time, and outlives the given members.
+  public QuorateClient connectFollowingMembers() {
+    requireNoGroup();
+    var client = builder(givenEndpoints()).followingMembers();
+    security.applyTo(client, System.getenv());
+    return client.build();
+  }
+
   private void requireNoGroup() {
     if (!group.isEmpty()) {
       throw new UsageException("this command concerns all groups: leave out --group");

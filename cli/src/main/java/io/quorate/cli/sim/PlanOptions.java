@@ -89,6 +89,11 @@ public final class PlanOptions {
           "Spread the nodes of each run over regions at different distances (default: in some).")
   boolean regions;
 
+  @Option(
+      names = "--archive",
+      description = "Run a continuous backup in each run, and restore 100 of its moments.")
+  boolean archive;
+
   public void check() {
     if (protocol != null && !Protocols.names().contains(protocol)) {
       throw new IllegalArgumentException(
@@ -115,6 +120,7 @@ public final class PlanOptions {
               case MACHINES -> machines;
               case TREES -> trees;
               case REGIONS -> regions;
+              case ARCHIVE -> archive;
               case PLACEMENT -> placement;
             })
         .toList();

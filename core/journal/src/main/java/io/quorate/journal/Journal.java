@@ -26,8 +26,13 @@ public final class Journal {
   private static final long NEVER = Long.MAX_VALUE;
 
   /// @param segmentBytes size of a segment file; less than 1 MiB only for simulated disks
-  public record Options(long segmentBytes) {
+  /// @param retentionBytes how much of the newest records is kept although no replica needs it
+  public record Options(long segmentBytes, long retentionBytes) {
     public static final Options DEFAULT = new Options(64 << 20);
+
+    public Options(long segmentBytes) {
+      this(segmentBytes, 0);
+    }
 
     public Options {
       if (segmentBytes < 1 << 16 || segmentBytes > 1 << 30) {
@@ -60,6 +65,7 @@ public final class Journal {
   private final Segments segments;
   private final Bytes diskId;
   private final Owner owner;
+  private final long retentionBytes;
   private final Map<Integer, Long> neededFrom = new TreeMap<>();
 
   private WireWriter pending = new WireWriter(1 << 16);
@@ -82,7 +88,9 @@ public final class Journal {
   private long markDue = NEVER;
   private long now;
 
-  private Journal(Disk disk, Segments segments, Bytes diskId, Owner owner, Scan scan) {
+  private Journal(
+      Disk disk, Segments segments, Bytes diskId, Options options, Owner owner, Scan scan) {
+    this.retentionBytes = options.retentionBytes();
     this.disk = disk;
     this.segments = segments;
     this.diskId = diskId;
@@ -105,7 +113,7 @@ public final class Journal {
     var segments = new Segments(disk, diskId, options.segmentBytes());
     var scan = new Scan(disk, diskId, segments, replay);
     scan.run();
-    return new Journal(disk, segments, diskId, owner, scan);
+    return new Journal(disk, segments, diskId, options, owner, scan);
   }
 
   /// Begins an item. The caller writes the content to the returned writer and then calls [#end()].
@@ -301,10 +309,10 @@ public final class Journal {
     return segments.current().firstFrame();
   }
 
-  /// The first frame of the segment before the current one. Records from there on are kept for
-  /// followers that lag a little: between one and two segments.
+  /// Records from this frame on are kept for followers that lag a little, and for a continuous
+  /// backup: the current segment, the one before it, and more to reach [Options#retentionBytes].
   public long recentStart() {
-    return (isFrugal ? segments.current() : segments.beforeCurrent()).firstFrame();
+    return (isFrugal ? segments.current() : segments.oldestRecent(retentionBytes)).firstFrame();
   }
 
   /// A *frugal* journal keeps no segment for followers or for reuse, because its disk needs the

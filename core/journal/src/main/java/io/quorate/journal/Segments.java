@@ -86,11 +86,15 @@ final class Segments {
     return inUse.getLast();
   }
 
-  /// The segment before the current one, or the current one if it is the only one.
-  Segment beforeCurrent() {
+  /// The newest segment before the current one from which on the completed segments have this size.
+  /// If there is none, the oldest segment.
+  Segment oldestRecent(long bytes) {
     var newestFirst = inUse.descendingIterator();
-    var current = newestFirst.next();
-    return newestFirst.hasNext() ? newestFirst.next() : current;
+    var oldest = newestFirst.next();
+    for (long kept = 0; kept < Math.max(1, bytes) && newestFirst.hasNext(); kept += oldest.end()) {
+      oldest = newestFirst.next();
+    }
+    return oldest;
   }
 
   Iterable<Segment> all() {

@@ -96,7 +96,7 @@ class SegmentsTest {
     assertThat(segments.current().number).isEqualTo(2);
     assertThat(segments.current().firstFrame()).isEqualTo(6);
     assertThat(segments.current().lastFrame()).isEqualTo(5);
-    assertThat(segments.beforeCurrent().number).isEqualTo(1);
+    assertThat(segments.oldestRecent(0).number).isEqualTo(1);
     assertThat(segments.roll(nextFrame)).isFalse();
   }
 

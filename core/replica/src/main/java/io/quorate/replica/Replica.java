@@ -537,6 +537,18 @@ public final class Replica<R> {
     parts.reader.read(from, status().last(), then);
   }
 
+  /// Whether the journal still has an entry.
+  public boolean holdsEntry(long index) {
+    return parts.index.holds(index);
+  }
+
+  /// Like [#readLog], but it ends at the applied index. Later entries may be undecided, or void.
+  ///
+  /// @param maxBytes the read ends with the entry that reaches this size
+  public void readApplied(long from, int maxBytes, Consumer<List<Entry>> then) {
+    parts.reader.read(from, applied(), maxBytes, then);
+  }
+
   /// The size of the undecided entries in memory.
   public long undecidedBytes() {
     return consensus().undecidedBytes();

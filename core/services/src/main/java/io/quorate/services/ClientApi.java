@@ -2,6 +2,7 @@ package io.quorate.services;
 
 import io.quorate.services.auth.Authorizer;
 import io.quorate.services.backup.BackupService;
+import io.quorate.services.backup.LogService;
 import io.quorate.services.backup.RestoreService;
 import io.quorate.services.commit.TransactionService;
 import io.quorate.services.commit.UnfinishedTransactions;
@@ -33,6 +34,7 @@ public final class ClientApi {
           OverviewService.METHODS,
           LeaderMoveService.METHODS,
           BackupService.METHODS,
+          LogService.METHODS,
           DevService.METHODS,
           TransactionService.METHODS,
           UnfinishedTransactions.METHODS);

@@ -14,6 +14,7 @@ import io.quorate.services.auth.Authorizer;
 import io.quorate.services.auth.MinPolicyVersions;
 import io.quorate.services.backup.BackupService;
 import io.quorate.services.backup.CutServer;
+import io.quorate.services.backup.LogService;
 import io.quorate.services.backup.RestoreService;
 import io.quorate.services.backup.RestoreTimeout;
 import io.quorate.services.commit.Participants;
@@ -210,6 +211,7 @@ public final class ServiceWiring {
         UnfinishedTransactions.METHODS, new UnfinishedTransactions(served, registry, participants));
     served.offer(
         BackupService.METHODS, new BackupService(ofDefault.services(), registry, forwarder));
+    served.offer(LogService.METHODS, new LogService(served, registry));
     served.offer(DevService.METHODS, dev);
     var own = GroupRouting.of(node, served.rpcs(), registry, ClientApi::named);
     var forNodes = authorizer.protect(own, ClientApi::named);

@@ -32,6 +32,7 @@ import io.quorate.store.storage.StoreLimits;
 import io.quorate.store.storage.StorePorts;
 import io.quorate.store.storage.engine.Engine;
 import io.quorate.store.storage.engine.SharedEngine;
+import io.quorate.store.storage.mvcc.Meta;
 import io.quorate.store.storage.spans.Spans;
 import io.quorate.store.storage.values.PointerCache;
 import io.quorate.store.storage.values.ValueLog;
@@ -40,6 +41,7 @@ import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /// The state machine of a key-value group, with etcd's data model: each write gets a revision, old
@@ -352,7 +354,7 @@ public final class KvStore implements StateMachine<Outcome>, KeyView, LeaseView,
 
   /// An image in the format of snapshot files, whatever the feature level.
   public void imageOfChanges(Consumer<Image> taken) {
-    state.storeImage(taken::accept);
+    state.storeImage(UnaryOperator.identity(), taken::accept);
   }
 
   /// Takes a snapshot in the file format. Its state includes everything applied before this call.
@@ -361,11 +363,20 @@ public final class KvStore implements StateMachine<Outcome>, KeyView, LeaseView,
   /// @param cluster the cluster id to record in the file
   /// @param then is called on the loop, unless the store is deleted
   public void snapshot(long cluster, Consumer<StoreSnapshot> then) {
+    snapshot(cluster, UnaryOperator.identity(), then);
+  }
+
+  /// The same with other revisions, which must not be lower than those of the store.
+  public void snapshot(
+      long cluster, UnaryOperator<Meta.Revisions> raise, Consumer<StoreSnapshot> then) {
     if (!isDeleted) {
       var reader = ports.readers().background();
-      state.storeImage(image ->
-          then.accept(
-              new StoreSnapshot(image, new SnapshotFormat.Head(cluster, image.head()), reader)));
+      state.storeImage(
+          raise,
+          image ->
+              then.accept(
+                  new StoreSnapshot(
+                      image, new SnapshotFormat.Head(cluster, image.head()), reader)));
     }
   }
 
@@ -395,7 +406,7 @@ public final class KvStore implements StateMachine<Outcome>, KeyView, LeaseView,
   }
 
   /// Whether only a part of an entry is applied. Such a state must not be compared with another
-  /// replica. For simulations and tests.
+  /// replica.
   public boolean isWithinEntry() {
     return state.storage().layers().flusher().isWithinEntry();
   }

@@ -14,11 +14,14 @@ import io.quorate.api.SnapshotRequest;
 import io.quorate.api.quorate.BackupsGrpc;
 import io.quorate.api.quorate.InspectGrpc;
 import io.quorate.api.quorate.PrefixesRequest;
+import io.quorate.api.quorate.ReadLogRequest;
 import io.quorate.api.quorate.SaveBackupRequest;
 import io.quorate.client.core.Call;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.List;
+import java.util.OptionalInt;
 
 /// Operators' tasks. Calls fail like the calls of [QuorateClient]. Hashes and snapshots are taken
 /// from the node that answers; choose it with [QuorateClient#only].
@@ -162,5 +165,23 @@ public final class Maintenance {
         next = next.getLast() ? pieces.nextSnapshot() : pieces.next();
       }
     }
+  }
+
+  /// Calls `quorate.v1.Backups/ReadLog`, which needs `root`. `quorate backup run` uses it, and
+  /// encodes the messages. Fails with `UNIMPLEMENTED` before version 0.7.0.
+  ///
+  /// @param endpoint a position in [QuorateClient#currentAddresses], which wraps around; empty for
+  ///   any node
+  public ByteBuffer readLog(ByteBuffer encoded, OptionalInt endpoint) {
+    var request = Wire.parse(ReadLogRequest.parser(), encoded);
+    long wait = Duration.ofMillis(request.getWaitMillis()).toNanos();
+    var response =
+        calls.run(task ->
+            (endpoint.isPresent() ? task.atEndpoint(endpoint.getAsInt()) : task)
+                .until(task.deadline() + wait)
+                .call(Call.Kind.READ, BackupsGrpc.getReadLogMethod(), request)
+                .waitingAtNode(wait)
+                .start());
+    return ByteBuffer.wrap(response.toByteArray());
   }
 }

@@ -1,6 +1,8 @@
 package io.quorate.client;
 
 import com.google.protobuf.ByteString;
+import com.google.protobuf.InvalidProtocolBufferException;
+import com.google.protobuf.Parser;
 import io.quorate.api.Compare;
 import io.quorate.api.DeleteRangeRequest;
 import io.quorate.api.DeleteRangeResponse;
@@ -13,6 +15,7 @@ import io.quorate.api.ResponseOp;
 import io.quorate.api.TxnRequest;
 import io.quorate.api.TxnResponse;
 import io.quorate.api.WatchCreateRequest;
+import java.nio.ByteBuffer;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -198,5 +201,13 @@ final class Wire {
       case RESPONSE_NOT_SET ->
           throw new IllegalStateException("the server answered an operation with nothing");
     };
+  }
+
+  static <M> M parse(Parser<M> parser, ByteBuffer encoded) {
+    try {
+      return parser.parseFrom(encoded);
+    } catch (InvalidProtocolBufferException e) {
+      throw new IllegalArgumentException("the request is malformed", e);
+    }
   }
 }

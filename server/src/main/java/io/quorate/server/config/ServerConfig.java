@@ -93,6 +93,7 @@ public record ServerConfig(
   public record Storage(
       long snapshotBytes,
       long segmentBytes,
+      long journalRetentionBytes,
       long quotaBackendBytes,
       CacheSizes caches,
       AutoCompaction autoCompaction,
@@ -103,6 +104,7 @@ public record ServerConfig(
       return new Storage(
           flags.get(ServerFlags.SNAPSHOT_BYTES),
           flags.get(ServerFlags.SEGMENT_BYTES),
+          flags.get(ServerFlags.JOURNAL_RETENTION_BYTES),
           flags.get(ServerFlags.QUOTA_BACKEND_BYTES),
           CacheSizes.of(flags, Runtime.getRuntime().maxMemory(), nodesInProcess),
           flags.get(

@@ -238,6 +238,12 @@ final class ServerFlags {
       flag("segment-bytes", bytes(1 << 20, 1 << 30))
           .byDefault("67108864")
           .help("size of a journal file, at least 1048576");
+  static final Flag<Long> JOURNAL_RETENTION_BYTES =
+      flag("journal-retention-bytes", bytes(0, 8L << 30))
+          .byDefault("0")
+          .help(
+              "journal to keep for a continuous backup that lags, unless the disk is short of room;"
+                  + " 0: one file");
   static final Flag<Optional<Duration>> WARM_UP =
       flag("warm-up", DURATION.parsedBy(ServerFlags::upToAMinute).orAuto())
           .byDefault("auto")

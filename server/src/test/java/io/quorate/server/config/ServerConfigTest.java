@@ -171,6 +171,10 @@ class ServerConfigTest {
               "--snapshot-bytes=1048576", config -> config.storage().snapshotBytes(), 1L << 20),
           Example.of(
               "--segment-bytes=1073741824", config -> config.storage().segmentBytes(), 1L << 30),
+          Example.of(
+              "--journal-retention-bytes=1GiB",
+              config -> config.storage().journalRetentionBytes(),
+              1L << 30),
           Example.of("--warm-up=1m", ServerConfig::warmUp, Optional.of(Duration.ofMinutes(1))),
           new Example(
               List.of("--cert-file=c", "--key-file=k"),

@@ -138,7 +138,7 @@ class EtcdSnapshotTest {
   private static void importAndRead(SnapshotFile file, SnapshotFile.Status status) {
     try (var engine = new HeapEngines().open("1")) {
       importInto(engine, file, status);
-      try (var image = new StoreImage(engine.snapshot())) {
+      try (var image = new StoreImage(engine.snapshot(), same -> same)) {
         for (var piece = image.next(PAGE); piece != null; piece = image.next(PAGE)) {
           assertThat(piece.length()).isPositive();
         }

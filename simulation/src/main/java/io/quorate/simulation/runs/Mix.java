@@ -87,6 +87,7 @@ final class Mix {
     offer(plan, Part.MACHINES, isForMachine || new Draw(~plan.seed()).split().chance(0.1));
     offer(plan, Part.TREES, !isForMachine && new Draw(plan.seed() * 31).split().chance(0.1));
     offer(plan, Part.PLACEMENT, places);
+    offer(plan, Part.ARCHIVE, false);
     boolean hasMachine = parts.contains(Part.MACHINES);
     boolean hasTree = parts.contains(Part.TREES);
     boolean changes = parts.contains(Part.CHANGES);

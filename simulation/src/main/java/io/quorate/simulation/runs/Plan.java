@@ -41,7 +41,10 @@ public record Plan(
     /// Groups on some of the nodes, in three zones. It includes [#CHANGES].
     PLACEMENT,
     /// Nodes in regions, with different distances between them.
-    REGIONS;
+    REGIONS,
+    /// A continuous backup. No seed draws it, because its checks take longer than the rest of a
+    /// run.
+    ARCHIVE;
 
     /// The option of `quorate sim` that requires it.
     public String option() {

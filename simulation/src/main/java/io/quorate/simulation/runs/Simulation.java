@@ -21,6 +21,7 @@ import io.quorate.simulation.trials.FullDiskTrial;
 import io.quorate.simulation.trials.OutageTrial;
 import io.quorate.simulation.trials.RecoveryTrial;
 import io.quorate.simulation.workloads.Workload;
+import io.quorate.simulation.workloads.archive.ArchiveWorkload;
 import io.quorate.simulation.workloads.keys.KeyWorkload;
 import io.quorate.simulation.workloads.machines.MachineWorkload;
 import io.quorate.simulation.workloads.transactions.TransactionWorkload;
@@ -108,6 +109,12 @@ public final class Simulation {
     }
     if (mix.parts.contains(Part.TREES)) {
       workloads.add(new TreeWorkload(cluster, draw.split(), hasSoundClocks()));
+    }
+    if (mix.parts.contains(Part.ARCHIVE)) {
+      boolean hasBank = mix.parts.contains(Part.TRANSACTIONS);
+      workloads.add(
+          new ArchiveWorkload(
+              cluster, draw.split(), hasBank ? TransactionWorkload::checkArchived : _ -> {}));
     }
   }
 

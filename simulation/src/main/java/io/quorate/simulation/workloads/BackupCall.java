@@ -66,19 +66,23 @@ public final class BackupCall implements StreamRpc.Responses {
   @Override
   public void complete() {
     var content = new TreeMap<String, RangeResponse>();
-    files.forEach((group, file) -> {
-      try {
-        content.put(group, keysOf(restore(Bytes.of(file.toByteArray()))));
-      } catch (MalformedException | InvalidProtocolBufferException e) {
-        throw new IllegalStateException("the snapshot of group %s is damaged".formatted(group), e);
-      }
-    });
+    files.forEach(
+        (group, file) -> content.put(group, keysAfterRestore(group, Bytes.of(file.toByteArray()))));
     then.accept(content);
   }
 
   @Override
   public void fail(RpcError why) {
     failed.accept(why.text());
+  }
+
+  /// Restores the snapshot of a group, and reads all keys.
+  public static RangeResponse keysAfterRestore(String group, Bytes file) {
+    try {
+      return keysOf(restore(file));
+    } catch (MalformedException | InvalidProtocolBufferException e) {
+      throw new IllegalStateException("the snapshot of group %s is damaged".formatted(group), e);
+    }
   }
 
   private static KvStore restore(Bytes file) throws MalformedException {
@@ -100,6 +104,10 @@ public final class BackupCall implements StreamRpc.Responses {
     var all = RangeRequest.newBuilder().setKey(zero).setRangeEnd(zero).build();
     var outcomes = new ArrayList<Outcome>();
     store.reads().range(Request.Range.read(Bytes.of(all.toByteArray())), outcomes::add);
-    return RangeResponse.parseFrom(((Outcome.Done) outcomes.getFirst()).body().asByteBuffer());
+    var found =
+        RangeResponse.parseFrom(((Outcome.Done) outcomes.getFirst()).body().asByteBuffer())
+            .toBuilder();
+    found.getHeaderBuilder().setRevision(store.revision());
+    return found.build();
   }
 }

@@ -24,9 +24,12 @@ import io.quorate.simulation.checks.Emission;
 import io.quorate.store.etcd.request.Outcome;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalLong;
 import java.util.TreeMap;
+import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// A cluster with its whole environment, in one thread and virtual time, from one seed.
@@ -117,6 +120,7 @@ public final class World {
   private final Draw draw;
   private Consumer<SimulatedHost> onRemoved = host -> {};
   private Consumer<SimulatedHost> onStopSign = host -> {};
+  private BiConsumer<Group<?>, Supplier<OptionalLong>> onReplicaTurn = (_, _) -> {};
   private int focus = Node.DEFAULT_GROUP;
   private int starts;
   private long operations;
@@ -185,6 +189,12 @@ public final class World {
   /// Sets the listener for a step in which a machine journals or decides a stop-sign.
   public void whenStopSign(Consumer<SimulatedHost> listener) {
     onStopSign = listener;
+  }
+
+  /// Sets the listener for each replica after a turn of its node. It can ask for the digest of the
+  /// state.
+  public void whenTurned(BiConsumer<Group<?>, Supplier<OptionalLong>> listener) {
+    onReplicaTurn = listener;
   }
 
   void onStopSign(SimulatedHost host) {
@@ -398,7 +408,9 @@ public final class World {
       checker.onPlan(node.id(), ofDefault.plan());
     }
     for (var group : node.groups()) {
-      checker.onTurn(node.id(), group, () -> machines.digest(host, group.number()));
+      Supplier<OptionalLong> digest = () -> machines.digest(host, group.number());
+      checker.onTurn(node.id(), group, digest);
+      onReplicaTurn.accept(group, digest);
     }
   }
 

@@ -96,6 +96,24 @@ class ChartIT {
         .success();
   }
 
+  /// After `--reuse-values`, a release of an earlier chart has no value `archive`.
+  @Test
+  void archiveHasOneWriterAndItsOwnJob() throws Exception {
+    var values =
+        "archive.claim=c,archive.retention=36h,monitoring.podMonitor=true,monitoring.alerts=true";
+    assertThat(render(values, "archive.yaml"))
+        .contains(
+            "type: Recreate",
+            "args: [/archives/shop-quorate, \"36h\"]",
+            "claimName: \"c\"",
+            "/shop-quorate-archive}");
+    assertThat(render(values, "monitoring.yaml"))
+        .contains("/shop-quorate-archive\"}")
+        .doesNotContain("job!=");
+    assertThat(helm("template", "shop", Release.CHART, "--set=archive=null").success())
+        .doesNotContain("component: archive");
+  }
+
   @Test
   void scalingChangesNoPod() throws Exception {
     assertThat(render("replicas=64", "statefulset.yaml"))
@@ -142,6 +160,7 @@ class ChartIT {
           zones.spread=always        | /zones/spread
           zones.spread=required,topologySpreadConstraints[0].maxSkew=1 | set only one of them
           replicaCount=5             | replicaCount
+          archive.retention=week     | /archive/retention
           backup.keep=0              | /backup/keep
           zookeeper[0].port=2379,zookeeper[0].group=a | /zookeeper/0/port
           zookeeper[0].port=2181,zookeeper[0].group=a,zookeeper[0].tls=true | needs tls.serverSecret

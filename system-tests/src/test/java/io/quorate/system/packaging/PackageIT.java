@@ -91,6 +91,9 @@ class PackageIT {
   void packageHasOnlyRuntimeFiles() {
     assertThat(List.of("README.md", "LICENSE", "CHANGELOG.md", "packaging/Dockerfile"))
         .allMatch(each -> Files.exists(HOME.resolve(each)));
+    assertThat(HOME.resolve("packaging/quorate-backup.service"))
+        .content()
+        .contains("quorate backup run");
     assertThat(HOME.resolve("packaging/quorate.service"))
         .content()
         .contains("ExecStart=", "RestartPreventExitStatus=2");

@@ -36,6 +36,7 @@ class ArchitectureTest {
           "node",
           "store",
           "services",
+          "archive",
           "client",
           "simulation",
           "server",
@@ -47,7 +48,16 @@ class ArchitectureTest {
 
   /// Modules that must be deterministic, because the same seed must give the same run.
   private static final List<String> DETERMINISTIC =
-      List.of("base", "journal", "consensus", "replica", "node", "store", "services", "simulation");
+      List.of(
+          "base",
+          "journal",
+          "consensus",
+          "replica",
+          "node",
+          "store",
+          "services",
+          "archive",
+          "simulation");
 
   /// The parts of the store in order. Each imports only parts above it.
   private static final List<String> PARTS_OF_THE_STORE =

@@ -100,6 +100,30 @@ final class Kubeadm {
     return metricsPort;
   }
 
+  /// The options with which `quorate` or `etcdctl` calls this machine.
+  List<String> clientOptions() {
+    return List.of(
+        "--endpoints=" + clientUrl(),
+        "--cacert=" + file("pki/etcd/ca.crt"),
+        "--cert=" + file("pki/etcd/healthcheck-client.crt"),
+        "--key=" + file("pki/etcd/healthcheck-client.key"));
+  }
+
+  /// The command that restores a cluster of this machine alone.
+  List<String> restore(String snapshot, String... more) {
+    var command =
+        Cluster.quorate(
+            "snapshot",
+            "restore",
+            snapshot,
+            "--name=" + name,
+            "--data-dir=" + data(),
+            "--initial-cluster=%s=%s".formatted(name, peerUrl()),
+            "--initial-advertise-peer-urls=" + peerUrl());
+    command.addAll(List.of(more));
+    return command;
+  }
+
   /// The flags in the manifest of a static pod, such as `etcd`.
   String[] flags(String pod, String... more) throws IOException {
     var flags = new ArrayList<String>();

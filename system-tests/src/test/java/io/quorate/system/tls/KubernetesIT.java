@@ -80,16 +80,7 @@ class KubernetesIT {
     etcdctl(first, "snapshot", "save", snapshot);
     etcd.kill();
     Files.move(first.data(), directory.resolve("data-of-etcd"));
-    Cluster.run(
-            Cluster.quorate(
-                "snapshot",
-                "restore",
-                snapshot,
-                "--name=" + first.name(),
-                "--data-dir=" + first.data(),
-                "--initial-cluster=%s=%s".formatted(first.name(), first.peerUrl()),
-                "--initial-advertise-peer-urls=" + first.peerUrl()))
-        .success();
+    Cluster.run(first.restore(snapshot)).success();
     cluster.startWith(1, first.flags("etcd"));
     cluster.awaitReady(1);
     for (var probe : List.of("livez", "readyz")) {

@@ -22,8 +22,8 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /// Writes the snapshots of all groups to a directory.
-final class BackupDownload implements BackupSink, Closeable {
-  record Saved(Path file, Snapshot snapshot) {}
+public final class BackupDownload implements BackupSink, Closeable {
+  public record Saved(Path file, Snapshot snapshot) {}
 
   private final Path directory;
   private final Output output;
@@ -33,7 +33,7 @@ final class BackupDownload implements BackupSink, Closeable {
   private @Nullable SnapshotDownload current;
 
   /// @throws UsageException if the directory cannot be used
-  BackupDownload(Path directory, Output output) {
+  public BackupDownload(Path directory, Output output) {
     this.directory = directory;
     this.output = output;
     this.isNew = Files.notExists(directory);
@@ -70,7 +70,7 @@ final class BackupDownload implements BackupSink, Closeable {
   /// Makes the directory complete and durable.
   ///
   /// @return its files by the name of the group
-  Map<String, Saved> complete() throws IOException {
+  public Map<String, Saved> complete() throws IOException {
     var sums = new LinkedHashMap<String, String>();
     saved.forEach((group, each) -> sums.put(group, each.snapshot.sha256()));
     ClusterSnapshot.complete(directory, marker, sums);

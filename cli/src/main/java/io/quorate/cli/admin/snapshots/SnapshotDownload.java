@@ -8,11 +8,11 @@ import java.nio.ByteBuffer;
 import java.nio.file.Path;
 
 /// Writes a snapshot to a [PartFile] as the node sends it.
-final class SnapshotDownload implements SnapshotSink, Closeable {
+public final class SnapshotDownload implements SnapshotSink, Closeable {
   private final PartFile part;
 
   /// @param output shows the progress
-  SnapshotDownload(Path file, Output output) {
+  public SnapshotDownload(Path file, Output output) {
     this.part = new PartFile(file, output);
   }
 
@@ -30,7 +30,7 @@ final class SnapshotDownload implements SnapshotSink, Closeable {
   }
 
   /// See [PartFile#complete].
-  Path complete() throws IOException {
+  public Path complete() throws IOException {
     return part.complete();
   }
 

@@ -16,7 +16,6 @@ import io.quorate.replica.ports.StateMachine;
 import io.quorate.replica.ports.WorkQueue;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.ToLongFunction;
 
@@ -111,17 +110,11 @@ public final class LogReplay {
   }
 
   private void apply(Entry entry, Eras eras) {
-    await(done -> tail.run(List.of(entry), eras.after(entry.index() - 1), done));
+    ports.work.await(done -> tail.run(List.of(entry), eras.after(entry.index() - 1), done));
   }
 
   /// Applies a command as a further entry after the log.
   public void append(Bytes command) {
-    await(done -> tail.append(command, done));
-  }
-
-  private void await(Consumer<Runnable> step) {
-    var isDone = new boolean[1];
-    step.accept(() -> isDone[0] = true);
-    ports.work.runUntil(() -> isDone[0]);
+    ports.work.await(done -> tail.append(command, done));
   }
 }

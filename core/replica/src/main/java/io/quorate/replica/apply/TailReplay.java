@@ -10,6 +10,7 @@ import io.quorate.replica.ports.StateMachine;
 import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Queue;
+import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 
 /// Applies the end of a log to a state, without consensus and without answers. The entries need not
@@ -17,6 +18,7 @@ import java.util.function.Predicate;
 public final class TailReplay {
   private final StateMachine<?> machine;
   private final BatchWindows windows;
+  private final BooleanSupplier isOver;
   private Point applied;
 
   /// How many commands of the next entry the state holds already.
@@ -27,6 +29,12 @@ public final class TailReplay {
 
   /// @param machine has applied nothing since it was opened
   public TailReplay(StateMachine<?> machine) {
+    this(machine, () -> false);
+  }
+
+  /// @param isOver is asked before each command of the log. While it is true, commands are dropped
+  public TailReplay(StateMachine<?> machine, BooleanSupplier isOver) {
+    this.isOver = isOver;
     var state = machine.durableState();
     this.machine = machine;
     this.windows = BatchWindows.of(state);
@@ -47,11 +55,12 @@ public final class TailReplay {
     return tail.stream().anyMatch(entry -> !commandsOf(entry).isEmpty());
   }
 
-  private static List<Bytes> commandsOf(Entry entry) {
+  /// The commands of an entry, whether or not they take effect.
+  public static List<Bytes> commandsOf(Entry entry) {
     return entry.payload() instanceof Payload.Batch batch ? Commands.of(batch) : List.of();
   }
 
-  Point applied() {
+  public Point applied() {
     return applied;
   }
 
@@ -67,7 +76,7 @@ public final class TailReplay {
   private void resume(Queue<Entry> entries, Era era, Runnable then) {
     for (var entry = entries.peek(); entry != null; entry = entries.peek()) {
       var batch = windows.effectOf(entry, era);
-      if (!apply(Commands.of(batch), () -> resume(entries, era, then))) {
+      if (!apply(Commands.of(batch), isOver, () -> resume(entries, era, then))) {
         return;
       }
       windows.onApplied(entries.remove(), batch);
@@ -77,8 +86,8 @@ public final class TailReplay {
   }
 
   /// Applies a command as a further entry after the log.
-  void append(Bytes command, Runnable then) {
-    if (apply(List.of(command), () -> append(command, then))) {
+  public void append(Bytes command, Runnable then) {
+    if (apply(List.of(command), () -> false, () -> append(command, then))) {
       finish(new Point(applied.index() + 1, applied.term()));
       then.run();
     }
@@ -87,9 +96,9 @@ public final class TailReplay {
   /// Applies the rest of the commands of the next entry.
   ///
   /// @param again runs when the machine is ready, if it is not now
-  /// @return whether all are applied
-  private boolean apply(List<Bytes> commands, Runnable again) {
-    while (appliedCommands < commands.size()) {
+  /// @return false if the machine is not ready
+  private boolean apply(List<Bytes> commands, BooleanSupplier dropsRest, Runnable again) {
+    while (appliedCommands < commands.size() && !dropsRest.getAsBoolean()) {
       var rest = commands.subList(appliedCommands, commands.size());
       if (isAdmitted
           ? !machine.hasRoom(rest.getFirst(), false, again)

@@ -3,7 +3,9 @@ package io.quorate.replica.ports;
 import static io.quorate.base.InvariantException.require;
 
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 
 /// A worker for a caller without a loop. Its tasks run in the caller's thread when the caller waits
 /// for them.
@@ -29,5 +31,20 @@ public final class WorkQueue implements Worker {
       require(!waiting.isEmpty(), "no task is left that could end the wait");
       drain();
     }
+  }
+
+  /// Begins a step, and runs tasks until the step has run its callback.
+  public void await(Consumer<Runnable> step) {
+    var isDone = new boolean[1];
+    step.accept(() -> isDone[0] = true);
+    runUntil(() -> isDone[0]);
+  }
+
+  /// The same for a step with a result.
+  public <T> T result(Consumer<Consumer<T>> step) {
+    var results = new ArrayList<T>();
+    step.accept(results::add);
+    runUntil(() -> !results.isEmpty());
+    return results.getFirst();
   }
 }

@@ -225,10 +225,7 @@ public final class Survivor {
     var store = group(number).store;
     var head = new SnapshotFormat.Head(identity.cluster(), store.revision(), store.compacted());
     reader.add(SnapshotFormat.Head.CODEC.encode(head));
-    var taken = new ArrayList<StateMachine.Image>();
-    store.imageOfChanges(taken::add);
-    work.runUntil(() -> !taken.isEmpty());
-    try (var image = taken.getFirst()) {
+    try (StateMachine.Image image = work.result(store::imageOfChanges)) {
       for (var piece = image.next(PIECE_BYTES); piece != null; piece = image.next(PIECE_BYTES)) {
         reader.add(piece);
       }

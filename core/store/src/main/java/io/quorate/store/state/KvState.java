@@ -21,11 +21,13 @@ import io.quorate.store.storage.Storage;
 import io.quorate.store.storage.StoreLimits;
 import io.quorate.store.storage.StorePorts;
 import io.quorate.store.storage.engine.SharedEngine;
+import io.quorate.store.storage.mvcc.Meta;
 import io.quorate.store.storage.spans.Spans;
 import io.quorate.store.zookeeper.TreeChange;
 import java.util.function.Consumer;
 import java.util.function.LongFunction;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /// The state on one engine: everything that is replaced when an image is installed.
@@ -100,12 +102,13 @@ public final class KvState {
       storage.snapshot(
           snapshot -> new BulkImage(new CopySource(snapshot)), image -> handOver(image, taken));
     } else {
-      storeImage(taken::accept);
+      storeImage(UnaryOperator.identity(), taken::accept);
     }
   }
 
-  public void storeImage(Consumer<StoreImage> taken) {
-    storage.snapshot(StoreImage::new, image -> handOver(image, taken));
+  /// @param raise gives the revisions of the image
+  public void storeImage(UnaryOperator<Meta.Revisions> raise, Consumer<StoreImage> taken) {
+    storage.snapshot(snapshot -> new StoreImage(snapshot, raise), image -> handOver(image, taken));
   }
 
   private <T extends EngineImage> void handOver(T image, Consumer<? super T> taken) {

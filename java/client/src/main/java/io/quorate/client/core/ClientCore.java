@@ -2,6 +2,7 @@ package io.quorate.client.core;
 
 import io.grpc.Status;
 import io.quorate.api.ResponseHeader;
+import io.quorate.api.connection.ClusterIdentity;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.LinkedHashMap;

@@ -16,6 +16,7 @@ import io.quorate.api.RangeResponse;
 import io.quorate.api.ResponseHeader;
 import io.quorate.api.TxnResponse;
 import io.quorate.api.WatchResponse;
+import io.quorate.api.connection.ClusterIdentity;
 import io.quorate.api.quorate.PlaceResponse;
 import io.quorate.api.quorate.SettleResponse;
 import java.util.Map;

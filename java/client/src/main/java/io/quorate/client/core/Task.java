@@ -57,6 +57,14 @@ public final class Task {
     return with(view.inGroup(name));
   }
 
+  /// Its calls go to one endpoint.
+  ///
+  /// @param number counts the endpoints that are in use, and wraps around
+  public Task atEndpoint(int number) {
+    var inUse = core.endpoints().inUse();
+    return with(view.only(inUse[Math.floorMod(number, inUse.length)]));
+  }
+
   public Task until(long time) {
     return new Task(core, view, scope, time, retryUntil);
   }

@@ -4,6 +4,7 @@ import static io.quorate.client.core.Loop.MILLISECOND;
 import static io.quorate.client.core.Loop.SECOND;
 import static io.quorate.simulation.checks.ViolationException.check;
 
+import io.quorate.api.RangeResponse;
 import io.quorate.api.quorate.SaveBackupRequest;
 import io.quorate.client.core.Done;
 import io.quorate.client.core.KeyValueCalls;
@@ -26,6 +27,7 @@ import io.quorate.store.KvStore;
 import io.quorate.store.cluster.directory.GroupEntry;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 
 /// Programs that run a [TransactionBodies] on the real core of the client, while their connections
 /// fail. They also read without transactions, and an operator saves backups.
@@ -102,6 +104,11 @@ public final class TransactionWorkload implements Workload {
 
   private long now() {
     return world.timeline().now();
+  }
+
+  /// B2: a moment of a continuous backup has each transaction completely or not at all.
+  public static void checkArchived(Map<String, RangeResponse> content) {
+    TransactionBodies.checkMoment(content, "a moment of the archive");
   }
 
   /// A backup has to fit into the history like a transaction that reads everything.

@@ -215,6 +215,14 @@ public final class Sessions implements Subject.Digested {
     return sessions.containsKey(id);
   }
 
+  /// Whether a command of a session that was opened has taken effect, or never can.
+  public boolean isSettled(long id, long number) {
+    var session = sessions.get(id);
+    return session == null
+        || number <= session.answers.acknowledged()
+        || session.answers.get(number) != null;
+  }
+
   /// The ids of a lease's sessions.
   public List<Long> ofLease(long lease) {
     var ids = byLease.get(lease);

@@ -2,6 +2,8 @@ package io.quorate.store.state.snapshot;
 
 import io.quorate.base.Bytes;
 import io.quorate.base.Codec;
+import io.quorate.base.MalformedException;
+import io.quorate.base.WireReader;
 import io.quorate.base.WireWriter;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
@@ -54,6 +56,13 @@ public final class SnapshotFormat {
     out.u32(encoded.length());
     out.raw(encoded);
     return out.toBytes();
+  }
+
+  /// Reads the head from the first bytes of a file.
+  public static Head headOf(Bytes beginning) throws MalformedException {
+    var in = new WireReader(beginning);
+    SnapshotReader.checkBeginning(in.u32(), in.u32());
+    return Head.CODEC.decode(in.raw(in.u32()));
   }
 
   /// The zero bytes after the last part: end mark and padding.

@@ -25,6 +25,7 @@ import io.quorate.store.storage.mvcc.Keys;
 import io.quorate.store.storage.mvcc.Meta;
 import io.quorate.store.storage.mvcc.RetainedChanges;
 import io.quorate.store.storage.mvcc.StoreView;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /// An image in the [ImageFormat], read from an engine snapshot.
@@ -42,13 +43,15 @@ public final class StoreImage extends EngineImage {
 
   private PieceChain chain = new PieceChain();
 
-  public StoreImage(Engine.Snapshot snapshot) {
+  /// @param raise gives the revisions of the image. It leaves out the versions that they have
+  ///   compacted
+  public StoreImage(Engine.Snapshot snapshot, UnaryOperator<Meta.Revisions> raise) {
     super(snapshot);
     var state = StoreView.of(snapshot);
     this.head =
         new ImageFormat.Head(
             Meta.applied(snapshot),
-            state.revisions(),
+            raise.apply(state.revisions()),
             Directory.storedNodes(snapshot),
             Leases.LESSORSHIP.get(snapshot, Lessorship.NONE),
             Alarms.stored(snapshot),
@@ -66,7 +69,7 @@ public final class StoreImage extends EngineImage {
 
   private RetainedChanges content(StoreView state) {
     return new RetainedChanges(
-        state.keys(), state.revisions(), Meta.purgeProgress(snapshot), 0, Keys.NEWEST);
+        state.keys(), head.revisions(), Meta.purgeProgress(snapshot), 0, Keys.NEWEST);
   }
 
   public ImageFormat.Head head() {

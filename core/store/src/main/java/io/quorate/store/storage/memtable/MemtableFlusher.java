@@ -127,6 +127,11 @@ public final class MemtableFlusher {
     return ((applied.index() + 1) << PLACE_BITS) | begun;
   }
 
+  /// The index of the entry that has the command at a [position][#commandPosition].
+  public static long entryAt(long position) {
+    return position >>> PLACE_BITS;
+  }
+
   /// All commands of an entry are applied.
   public void onEntryApplied(Point point, Supplier<Bytes> newKept) {
     applied = point;

@@ -1,4 +1,4 @@
-package io.quorate.client.core;
+package io.quorate.api.connection;
 
 import com.google.protobuf.ByteString;
 import io.quorate.api.ResponseHeader;
@@ -10,8 +10,8 @@ import java.util.TreeMap;
 /// The id is not enough, because the same token and URLs give the same ids of cluster and nodes. So
 /// a header also names the disks of some members. Within one cluster, a node id has only one disk.
 /// etcd and versions before 0.4.0 name none.
-final class ClusterIdentity {
-  enum Verdict {
+public final class ClusterIdentity {
+  public enum Verdict {
     SAME,
 
     /// The header names only unknown members. The known ones may all have been replaced.
@@ -31,11 +31,11 @@ final class ClusterIdentity {
   /// 0 until a node has answered.
   private long id;
 
-  long id() {
+  public long id() {
     return id;
   }
 
-  Verdict observe(ResponseHeader header) {
+  public Verdict observe(ResponseHeader header) {
     long former = id;
     id = header.getClusterId() == 0 ? former : header.getClusterId();
     boolean isOtherId = former != 0 && former != id;

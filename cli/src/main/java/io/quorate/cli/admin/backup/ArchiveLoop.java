@@ -1,0 +1,73 @@
+package io.quorate.cli.admin.backup;
+
+import io.quorate.archive.write.Loop;
+import io.quorate.server.config.UsageException;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// The thread on which the archiver runs.
+final class ArchiveLoop implements Loop {
+  private static final Logger LOG = LoggerFactory.getLogger(BackupRunCommand.class);
+
+  private final ScheduledExecutorService thread =
+      Executors.newSingleThreadScheduledExecutor(
+          Thread.ofPlatform().name("quorate-backup").daemon().factory());
+  private final CompletableFuture<Exception> end = new CompletableFuture<>();
+
+  @Override
+  public long now() {
+    return System.currentTimeMillis();
+  }
+
+  /// Any thread may call this.
+  @Override
+  public void after(long millis, Runnable action) {
+    var _ = thread.schedule(() -> run(action), millis, TimeUnit.MILLISECONDS);
+  }
+
+  private void run(Runnable action) {
+    try {
+      if (!end.isDone()) {
+        action.run();
+      }
+    } catch (RuntimeException e) {
+      end(e);
+    } catch (Error e) {
+      end(new IllegalStateException(e));
+    }
+  }
+
+  /// Runs an action, and waits for it.
+  void await(Runnable action) {
+    CompletableFuture.runAsync(() -> run(action), thread).join();
+  }
+
+  @Override
+  public void info(String line) {
+    LOG.info("{}", line);
+  }
+
+  @Override
+  public void warn(String line) {
+    LOG.warn("{}", line);
+  }
+
+  @Override
+  public void fail(String why) {
+    end(new UsageException(why));
+  }
+
+  /// No further action runs.
+  void end(Exception why) {
+    end.complete(why);
+  }
+
+  /// Waits until the command cannot continue.
+  Exception awaitEnd() {
+    return end.join();
+  }
+}

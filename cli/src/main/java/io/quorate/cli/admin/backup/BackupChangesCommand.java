@@ -1,0 +1,166 @@
+package io.quorate.cli.admin.backup;
+
+import io.quorate.archive.format.Archive;
+import io.quorate.archive.format.Catalog;
+import io.quorate.archive.replay.Changes;
+import io.quorate.archive.replay.Changes.Change;
+import io.quorate.archive.replay.Extraction;
+import io.quorate.base.Bytes;
+import io.quorate.cli.options.RangeFlags;
+import io.quorate.cli.output.Json;
+import io.quorate.cli.output.Text;
+import io.quorate.client.ByteSequence;
+import io.quorate.server.config.UsageException;
+import io.quorate.store.cluster.directory.GroupEntry;
+import io.quorate.store.storage.mvcc.KeyRange;
+import java.io.IOException;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/// `quorate backup changes DIR KEY`.
+@Command(
+    name = "changes",
+    description = {
+      "Lists the archived puts and deletes of a key or a range, oldest first. Needs no cluster.",
+      "The time is when the change reached the archive, usually within a second. The last line has"
+          + " the options with which quorate backup extract takes the state just before the last"
+          + " listed delete, or else before the last put."
+    },
+    exitCodeList = {"0:listed", "1:the archive cannot be read", "2:wrong usage"})
+final class BackupChangesCommand extends ReplayCommand {
+  /// The table counts further changes of one revision. JSON has all of them.
+  private static final int ROWS_OF_A_REVISION = 10;
+
+  /// The rows are printed while the replay runs, so the columns have fixed widths.
+  private static final String ROW = "%-24s  %12s  %-6s  %s";
+
+  @Parameters(index = "1", paramLabel = "KEY")
+  String key = "";
+
+  @Parameters(index = "2", arity = "0..1", paramLabel = "RANGE_END", description = RangeFlags.END)
+  @Nullable String end;
+
+  @Mixin RangeFlags flags = new RangeFlags();
+
+  @Option(
+      names = "--group",
+      paramLabel = "NAME",
+      description = "The group of the keys (default: ${DEFAULT-VALUE}).")
+  String group = GroupEntry.DEFAULT;
+
+  @Option(
+      names = "--since",
+      paramLabel = "TIME",
+      description =
+          "Only changes from this time on, " + TypedTime.FORMS + ". It also shortens the replay.")
+  @Nullable String since;
+
+  @Option(names = "--until", paramLabel = "TIME", description = "Only changes up to this time.")
+  @Nullable String until;
+
+  @Option(names = "--deletes", description = "Only deletes.")
+  boolean onlyDeletes;
+
+  private @Nullable Change last;
+  private @Nullable Change lastDelete;
+
+  /// The number of changes with the revision of [#last].
+  private long ofRevision;
+
+  @Override
+  int run(Archive archive, Catalog catalog) throws IOException {
+    var range = flags.range(key, end);
+    var keys =
+        KeyRange.of(Bytes.of(range.key().toByteArray()), Bytes.of(range.end().toByteArray()));
+    var query =
+        new Changes.Query(
+            group,
+            keys,
+            since == null ? 0 : moment("since", since),
+            until == null ? Extraction.LATEST : moment("until", until));
+    if (query.since() > query.until()) {
+      throw new UsageException("--since is later than --until: exchange them");
+    }
+    catalog.problems().forEach(this::warn);
+    Changes.find(ports(archive), catalog, query, this::print);
+    if (!output.isJson()) {
+      endRevision();
+      var chosen = lastDelete == null ? last : lastDelete;
+      output.line(chosen == null ? "The archive has no such change." : advice(chosen));
+    }
+    return 0;
+  }
+
+  private void print(Change change) {
+    if (onlyDeletes && change.kind() == Changes.Kind.PUT) {
+      return;
+    }
+    var changed = ByteSequence.of(change.key().toArray());
+    if (output.isJson()) {
+      var kind =
+          switch (change.kind()) {
+            case PUT -> "put";
+            case DELETE -> "delete";
+            case GROUP_DELETED -> "groupDeleted";
+          };
+      var object =
+          Json.object(
+              "time",
+              Archive.time(change.time()),
+              "before",
+              Archive.time(change.before()),
+              "revision",
+              change.revision(),
+              "type",
+              kind);
+      Json.put(object, "key", changed);
+      output.json(object);
+    } else {
+      printRow(change, Text.cell(changed));
+    }
+  }
+
+  private void printRow(Change change, String changed) {
+    boolean isOfGroup = change.kind() == Changes.Kind.GROUP_DELETED;
+    if (last == null) {
+      output.line(ROW.formatted("TIME", "REVISION", "CHANGE", "KEY"));
+    } else if (last.revision() != change.revision() || isOfGroup) {
+      endRevision();
+    }
+    last = change;
+    lastDelete = change.kind() == Changes.Kind.PUT ? lastDelete : change;
+    if (++ofRevision <= ROWS_OF_A_REVISION) {
+      var kind = change.kind() == Changes.Kind.PUT ? "put" : "delete";
+      output.line(
+          ROW.formatted(
+              Archive.time(change.time()),
+              change.revision(),
+              kind,
+              isOfGroup ? "(the whole group)" : changed));
+    }
+  }
+
+  private void endRevision() {
+    if (ofRevision > ROWS_OF_A_REVISION) {
+      output.line(
+          ROW.formatted(
+              "",
+              "",
+              "",
+              "(and %s more in this revision)".formatted(ofRevision - ROWS_OF_A_REVISION)));
+    }
+    ofRevision = 0;
+  }
+
+  private String advice(Change change) {
+    var forAll = "--at " + Archive.time(change.before());
+    return change.kind() == Changes.Kind.GROUP_DELETED
+        ? "To extract the state before the group was deleted: --group %s %s"
+            .formatted(group, forAll)
+        : "To extract the state before revision %s: --group %s --revision %s, or for all groups %s"
+            .formatted(change.revision(), group, change.revision() - 1, forAll);
+  }
+}

@@ -1,0 +1,130 @@
+package io.quorate.archive.replay;
+
+import static java.util.Objects.requireNonNull;
+
+import io.quorate.consensus.Entry;
+import io.quorate.node.Node;
+import io.quorate.replica.apply.TailReplay;
+import io.quorate.store.cluster.directory.GroupChanges;
+import io.quorate.store.cluster.directory.RestoreStep;
+import io.quorate.store.cluster.restore.GroupLoader;
+import io.quorate.store.etcd.command.CommandType;
+import io.quorate.store.etcd.commit.SurvivingDecisions;
+import io.quorate.store.etcd.commit.TransactionCommands;
+import io.quorate.store.etcd.commit.TransactionCommands.Decide;
+import io.quorate.store.etcd.commit.TransactionCommands.Finish;
+import io.quorate.store.etcd.commit.TransactionRecord.Committed;
+import io.quorate.store.etcd.commit.TransactionRecord.Prepared;
+import io.quorate.store.etcd.request.TransactionId;
+import io.quorate.store.etcd.session.Sessions;
+import io.quorate.store.state.apply.CommandTable;
+import io.quorate.store.storage.memtable.MemtableFlusher;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/// Decides whether a replay may apply an entry: only after the entries of other groups that caused
+/// it.
+///
+/// The groups are read at slightly different times, so a mark may have an effect without its cause.
+/// Such an entry waits for a later mark. So wherever a replay stops, [SurvivingDecisions] completes
+/// each transaction across groups or drops it whole.
+///
+/// | an entry that | waits until |
+/// | --- | --- |
+/// | decides a transaction | each participant has applied its prepare |
+/// | commits a prepare | the coordinator has applied the decision |
+/// | forgets a decision | each participant has committed its prepare |
+/// | names a restored group | that group has all its data |
+/// | follows the data of a restored group | that group has its name |
+///
+/// No entry waits for itself, because each cause was decided before its effect was proposed.
+final class Causes {
+  private final Map<Integer, ReplayedGroup> groups;
+  private final ReplayedGroup ofDefault;
+
+  /// @param groups those that are replayed now, by their numbers. No entry waits for a group that
+  ///   has ended, or that the replay leaves out
+  Causes(Map<Integer, ReplayedGroup> groups) {
+    this.groups = groups;
+    this.ofDefault = requireNonNull(groups.get(Node.DEFAULT_GROUP));
+  }
+
+  /// @param heedsTransactions false if the result need not agree with other groups
+  boolean allow(ReplayedGroup group, Entry entry, boolean heedsTransactions) {
+    if (isUnnamed(group.number()) && isLoaded(group)) {
+      return false;
+    }
+    for (var command : TailReplay.commandsOf(entry)) {
+      var type = CommandTable.typeOf(command).orElse(null);
+      boolean mayWait = type == GroupChanges.RESTORE || (heedsTransactions && isStepOfCommit(type));
+      if (mayWait && !hasCauses(group, CommandTable.requestOf(command))) {
+        return false;
+      }
+    }
+    return true;
+  }
+
+  private static boolean isStepOfCommit(@Nullable CommandType type) {
+    return type == TransactionCommands.DECIDE
+        || type == TransactionCommands.FINISH
+        || type == TransactionCommands.FORGET;
+  }
+
+  private boolean hasCauses(ReplayedGroup group, @Nullable Object request) {
+    return switch (request) {
+      case Decide decide ->
+          decide.participants().stream()
+              .allMatch(each -> hasApplied(each.group(), each.position()));
+      case Finish finish -> finish.position() == 0 || isDecided(finish.id());
+      case List<?> forgotten ->
+          group.store().transactions().decisions().stream()
+              .filter(each -> forgotten.contains(each.id()))
+              .allMatch(this::isFinished);
+      case RestoreStep.Finish(int restored) ->
+          !isUnnamed(restored) || holds(restored, Causes::isLoaded);
+      case null, default -> true;
+    };
+  }
+
+  /// Whether a group passes a test. One that is not created yet passes none.
+  private boolean holds(int number, Predicate<ReplayedGroup> test) {
+    var group = groups.get(number);
+    return group == null ? number <= ofDefault.store().groups().lastNumber() : test.test(group);
+  }
+
+  private boolean hasApplied(int number, long position) {
+    return holds(number, group -> group.applied() >= MemtableFlusher.entryAt(position));
+  }
+
+  /// The session tells this even if the decision was forgotten before the base. The id of a session
+  /// is the position of the command that opened it.
+  private boolean isDecided(TransactionId id) {
+    return hasApplied(id.coordinator(), id.session())
+        && holds(
+            id.coordinator(),
+            group -> group.store().subject(Sessions.class).isSettled(id.session(), id.number()));
+  }
+
+  private boolean isFinished(Committed decision) {
+    return decision.participants().stream()
+        .allMatch(each ->
+            hasApplied(each.group(), each.position())
+                && holds(
+                    each.group(), group -> !hasPrepare(group, decision.id(), each.position())));
+  }
+
+  private static boolean hasPrepare(ReplayedGroup group, TransactionId id, long position) {
+    return group.store().transactions().holding(id) instanceof Prepared held
+        && held.position() == position;
+  }
+
+  private boolean isUnnamed(int number) {
+    return ofDefault.store().groups().restores().pending().containsKey(number);
+  }
+
+  private static boolean isLoaded(ReplayedGroup group) {
+    return group.store().subject(GroupLoader.class).progress().isComplete();
+  }
+}

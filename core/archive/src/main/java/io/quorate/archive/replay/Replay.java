@@ -1,0 +1,328 @@
+package io.quorate.archive.replay;
+
+import io.quorate.archive.format.Archive;
+import io.quorate.archive.format.ArchiveException;
+import io.quorate.archive.format.DamagedFileException;
+import io.quorate.archive.format.Frames;
+import io.quorate.archive.format.Generation;
+import io.quorate.archive.format.Mark;
+import io.quorate.archive.format.MarkReader;
+import io.quorate.archive.format.Stretch;
+import io.quorate.base.FeatureLevel;
+import io.quorate.base.MalformedException;
+import io.quorate.consensus.Entry;
+import io.quorate.consensus.Era;
+import io.quorate.node.Node;
+import io.quorate.replica.ports.DiskRoom;
+import io.quorate.store.cluster.directory.GroupDirectory;
+import io.quorate.store.cluster.directory.GroupEntry;
+import io.quorate.store.state.snapshot.SnapshotInstallation;
+import java.io.Closeable;
+import java.io.IOException;
+import java.util.ArrayDeque;
+import java.util.Collections;
+import java.util.Deque;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/// Installs the base of a generation, and applies its marks in their order.
+public final class Replay implements Closeable {
+  /// Follows the groups that the replay was asked for.
+  interface Observer {
+    Observer NONE = new Observer() {};
+
+    /// The group has the state of the base, or is new.
+    default void onOpened(ReplayedGroup group) {}
+
+    default void afterEntry(ReplayedGroup group, Arrival arrival) {}
+
+    default void onDeleted(ReplayedGroup group, Arrival arrival) {}
+  }
+
+  /// The mark that has brought an entry.
+  ///
+  /// @param before the previous moment that can be restored
+  record Arrival(long time, long before, String file) {}
+
+  /// An entry that is read, but not applied yet.
+  ///
+  /// @param revision the revision that the group had after it; 0 if it is unknown
+  private record Waiting(Entry entry, long revision, Arrival arrival) {}
+
+  /// What the replays of an archive have in common.
+  public record Ports(Archive archive, Workspace.Factory workspaces, Progress progress) {}
+
+  private static final String EMPTY = "1";
+  private static final String INSTALLED = "2";
+
+  private final Ports ports;
+  private final Generation generation;
+  private final @Nullable String only;
+  private final Observer observer;
+  private final Workspace workspace;
+  private final MarkReader marks;
+
+  /// By their numbers. A deleted group stays until it has [ended][Mark#ended].
+  private final NavigableMap<Integer, ReplayedGroup> groups = new TreeMap<>();
+
+  private final NavigableMap<Integer, Deque<Waiting>> waiting = new TreeMap<>();
+
+  /// The directory that [#groups] follows.
+  private GroupDirectory directory = GroupDirectory.EMPTY;
+
+  private long time;
+  private long lagMillis;
+
+  /// @param only the name of the group to replay, beside `default`; null for all groups
+  Replay(Ports ports, Generation generation, @Nullable String only, Observer observer)
+      throws IOException {
+    this.ports = ports;
+    this.generation = generation;
+    this.only = only;
+    this.observer = observer;
+    this.marks = new MarkReader(ports.archive, generation);
+    this.time = generation.from();
+    this.workspace = ports.workspaces.open();
+  }
+
+  // The base
+
+  /// Has to be called first.
+  void installBase() throws IOException, DamagedFileException {
+    try {
+      directory = install(Node.DEFAULT_GROUP, GroupEntry.DEFAULT, null).store().groups();
+      for (var entry : directory.groups()) {
+        if (isWanted(entry.name())) {
+          install(entry.number(), entry.name(), entry.firstEra());
+        }
+      }
+      directory.restores().pending().values().forEach(begun -> begin(begun.group()));
+    } catch (MalformedException e) {
+      throw new DamagedFileException(generation.baseName(), e.getMessage());
+    }
+  }
+
+  private boolean isWanted(String name) {
+    return only == null || only.equals(name);
+  }
+
+  private ReplayedGroup install(int number, String name, @Nullable Era first)
+      throws IOException, DamagedFileException, MalformedException {
+    var part =
+        generation
+            .base()
+            .partOf(name)
+            .orElseThrow(() -> new MalformedException("it lacks the group " + name));
+    var store = workspace.stores().open(number, EMPTY, DiskRoom.UNLIMITED);
+    var installation = new SnapshotInstallation(store, INSTALLED);
+    try (var frames = new Frames(ports.archive, generation.baseName(), part.from(), part.end())) {
+      while (frames.hasNext()) {
+        installation.add(frames.next());
+        ports.progress.onProgress(Progress.Step.BASE, frames.position(), generation.baseBytes());
+      }
+    }
+    installation.finish();
+    return add(new ReplayedGroup(number, name, store, first, workspace.work()));
+  }
+
+  private ReplayedGroup add(ReplayedGroup group) {
+    groups.put(group.number(), group);
+    if (isWanted(group.name())) {
+      observer.onOpened(group);
+    }
+    return group;
+  }
+
+  /// Opens a group whose log begins after the base.
+  private void begin(GroupEntry entry) {
+    if (isWanted(entry.name())) {
+      var store = workspace.stores().open(entry.number(), EMPTY, DiskRoom.UNLIMITED);
+      add(
+          new ReplayedGroup(
+              entry.number(), entry.name(), store, entry.firstEra(), workspace.work()));
+    }
+  }
+
+  // The log
+
+  /// Applies the marks up to a time, or until a group has [ended][ReplayedGroup#endAt]. It may be
+  /// called once.
+  void advance(long until) throws IOException, DamagedFileException {
+    long bytes =
+        generation.files().values().stream()
+            .filter(file -> file.time() <= until)
+            .mapToLong(Stretch.File::length)
+            .sum();
+    var causes = new Causes(groups);
+    while (!hasEnded() && time < until) {
+      var mark = marks.next();
+      if (mark == null || mark.time() > until) {
+        return;
+      }
+      // The marks that were written while the base was opened count as the time of the base.
+      var arrival = new Arrival(Math.max(mark.time(), generation.from()), time, marks.file());
+      for (var chunk : mark.chunks()) {
+        queue(chunk, arrival);
+      }
+      applyWaiting(causes);
+      if (!mark.ended().isEmpty() && !hasEnded()) {
+        mark.ended().forEach(this::drop);
+        applyWaiting(causes);
+      }
+      time = arrival.time;
+      lagMillis = mark.lagMillis();
+      ports.progress.onProgress(Progress.Step.LOG, marks.position(), bytes);
+    }
+  }
+
+  boolean hasEnded() {
+    return only != null && groups.values().stream().anyMatch(ReplayedGroup::hasEnded);
+  }
+
+  private void queue(Mark.Chunk chunk, Arrival arrival) throws DamagedFileException {
+    if (chunk.featureLevel() > FeatureLevel.UNDERSTOOD) {
+      throw new ArchiveException(
+          "%s has feature level %s, but this version supports only up to %s: use the version of the cluster"
+              .formatted(arrival.file, chunk.featureLevel(), FeatureLevel.UNDERSTOOD));
+    } else if (chunk.entries().isEmpty() || isLeftOut(chunk.group())) {
+      return;
+    }
+    try {
+      var queue = waiting.computeIfAbsent(chunk.group(), _ -> new ArrayDeque<>());
+      for (var entry : Entry.LIST_CODEC.decode(chunk.entries())) {
+        queue.add(
+            new Waiting(
+                entry, entry.index() == chunk.end().index() ? chunk.end().revision() : 0, arrival));
+      }
+    } catch (MalformedException e) {
+      throw new DamagedFileException(arrival.file, e.getMessage());
+    }
+  }
+
+  /// Whether a group is not wanted, or was deleted before the base.
+  private boolean isLeftOut(int number) {
+    return number <= directory.lastNumber() && !groups.containsKey(number);
+  }
+
+  private void drop(int number) {
+    waiting.remove(number);
+    var group = groups.remove(number);
+    if (group != null) {
+      group.store().delete();
+    }
+  }
+
+  /// An entry of one group may allow one of another, so it repeats until none is allowed.
+  private void applyWaiting(Causes causes) throws DamagedFileException {
+    boolean hasMoved = true;
+    while (hasMoved) {
+      hasMoved = false;
+      for (var each : waiting.entrySet()) {
+        var group = groups.get(each.getKey());
+        var queue = each.getValue();
+        while (group != null
+            && !queue.isEmpty()
+            && !hasEnded()
+            && applyIfAllowed(group, queue.getFirst(), causes)) {
+          queue.removeFirst();
+          hasMoved = true;
+        }
+      }
+      waiting.entrySet().removeIf(each -> each.getValue().isEmpty() || isLeftOut(each.getKey()));
+    }
+  }
+
+  /// @return false if the entry has to wait
+  private boolean applyIfAllowed(ReplayedGroup group, Waiting next, Causes causes)
+      throws DamagedFileException {
+    long index = next.entry.index();
+    if (index > group.applied() + 1) {
+      throw new DamagedFileException(
+          next.arrival.file,
+          "entry %s of group %s follows entry %s".formatted(index, group.name(), group.applied()));
+    } else if (index > group.applied()) {
+      if (!causes.allow(group, next.entry, only == null)) {
+        return false;
+      }
+      group.apply(next.entry);
+      afterEntry(group, next.arrival);
+    }
+    long revision = group.store().revision();
+    if (index == group.applied()
+        && next.revision != 0
+        && revision != next.revision
+        && !group.hasEnded()) {
+      throw new DamagedFileException(
+          next.arrival.file,
+          "the replay of group %s has revision %s after entry %s, but the cluster had %s"
+              .formatted(group.name(), revision, index, next.revision));
+    }
+    return true;
+  }
+
+  private void afterEntry(ReplayedGroup group, Arrival arrival) {
+    if (isWanted(group.name())) {
+      observer.afterEntry(group, arrival);
+    }
+    var now = group.store().groups();
+    if (group.number() == Node.DEFAULT_GROUP && !now.equals(directory)) {
+      var before = directory;
+      directory = now;
+      now.withReplicas().stream()
+          .filter(entry -> entry.number() > before.lastNumber())
+          .forEach(this::begin);
+      groups.values().stream()
+          .filter(each -> before.exists(each.number()) && !now.exists(each.number()))
+          .forEach(each -> observer.onDeleted(each, arrival));
+    }
+  }
+
+  // The result
+
+  /// The time of the last applied mark, or of the base.
+  public long time() {
+    return time;
+  }
+
+  /// See [Mark#lagMillis].
+  long lagMillis() {
+    return lagMillis;
+  }
+
+  /// The groups that were asked for and have a name now, in the order of their numbers.
+  public List<ReplayedGroup> named() {
+    return groups.values().stream()
+        .filter(each -> directory.exists(each.number()) && isWanted(each.name()))
+        .toList();
+  }
+
+  /// Those with deleted groups and groups that are being restored, by their numbers.
+  Map<Integer, ReplayedGroup> all() {
+    return Collections.unmodifiableMap(groups);
+  }
+
+  boolean hasAllGroups() {
+    return only == null;
+  }
+
+  /// The highest number that a group has had so far.
+  int lastGroup() {
+    return directory.lastNumber();
+  }
+
+  /// The moment that a group shows. It is earlier than [#time] if entries wait for their causes.
+  public long timeOf(ReplayedGroup group) {
+    var queue = waiting.get(group.number());
+    return queue == null ? time : queue.getFirst().arrival.before;
+  }
+
+  @Override
+  public void close() throws IOException {
+    try (workspace) {
+      marks.close();
+    }
+  }
+}

@@ -1,0 +1,198 @@
+package io.quorate.archive.write;
+
+import io.quorate.api.quorate.ReadLogRequest;
+import io.quorate.api.quorate.ReadLogResponse;
+import io.quorate.archive.format.Mark;
+import io.quorate.archive.format.Position;
+import io.quorate.base.Bytes;
+import io.quorate.node.Node;
+import java.util.OptionalInt;
+import org.jspecify.annotations.Nullable;
+
+/// Polls the log of one group, with one call at a time.
+final class GroupReader {
+  /// A busy group is read in few large calls, which cost its nodes less than many small ones.
+  private static final long PAUSE_MILLIS = 200;
+
+  /// A call waits as long as its group has been idle, within these limits. A node that hangs is
+  /// noticed only after the wait.
+  private static final long MIN_WAIT_MILLIS = 1_000;
+
+  private static final long MAX_WAIT_MILLIS = 10_000;
+
+  private final LogReaders all;
+  private final Source source;
+  private final Loop loop;
+  private final int group;
+
+  /// Null until a node has told where the log ends.
+  private @Nullable Position position;
+
+  /// Which node to ask. 0 leaves the choice to the client, and the following ones name each node.
+  private int turn;
+
+  private int goneAnswers;
+  private boolean isInDoubt = true;
+  private long lastEntryAt;
+  private long currentAt;
+  private boolean isBehind;
+  private boolean isStopped;
+
+  /// The number of deleted groups that were known when the last barrier began; -1 before the first.
+  private int barrierDeletions = -1;
+
+  /// The applied index after that barrier.
+  private long barrierIndex;
+
+  /// @param currentAt see [#currentAt]
+  GroupReader(
+      LogReaders all,
+      Source source,
+      Loop loop,
+      int group,
+      @Nullable Position position,
+      long currentAt) {
+    this.all = all;
+    this.source = source;
+    this.loop = loop;
+    this.group = group;
+    this.position = position;
+    this.currentAt = currentAt;
+    this.lastEntryAt = loop.now();
+  }
+
+  boolean hasPosition() {
+    return position != null;
+  }
+
+  /// Whether the next calls may find a gap.
+  boolean isInDoubt() {
+    return isInDoubt;
+  }
+
+  boolean isBehind() {
+    return isBehind;
+  }
+
+  /// When a replica last had no further entry.
+  long currentAt() {
+    return currentAt;
+  }
+
+  /// Whether it has read all that the group decided before this many deletions were known.
+  boolean hasPassed(int deletions) {
+    return barrierDeletions == deletions && position != null && position.index() >= barrierIndex;
+  }
+
+  void stop() {
+    isStopped = true;
+  }
+
+  void poll() {
+    if (isStopped) {
+      return;
+    } else if (!all.hasRoom()) {
+      loop.after(PAUSE_MILLIS, this::poll);
+      return;
+    }
+    int deletions = all.deletions();
+    var request =
+        ReadLogRequest.newBuilder()
+            .setGroup(group)
+            .setLinearizable(barrierDeletions < deletions)
+            .setWaitMillis((int) waitMillis())
+            .setMaxBytes(all.shareOf(this));
+    if (position != null) {
+      request.setAfter(position.index()).setChecksum(position.checksum());
+    }
+    source.read(
+        turn == 0 ? OptionalInt.empty() : OptionalInt.of(turn - 1),
+        request.build(),
+        response -> onResponse(response, deletions),
+        this::onFailure);
+  }
+
+  /// `default` never sleeps. Its short calls cause a mark in each second.
+  private long waitMillis() {
+    return group == Node.DEFAULT_GROUP
+        ? MIN_WAIT_MILLIS
+        : Math.clamp(loop.now() - lastEntryAt, MIN_WAIT_MILLIS, MAX_WAIT_MILLIS);
+  }
+
+  private void onFailure(String why) {
+    if (!isStopped) {
+      isInDoubt = false;
+      all.onFailure(group, why);
+      askNextNode();
+    }
+  }
+
+  private void askNextNode() {
+    turn = (turn + 1) % (source.nodes() + 1);
+    loop.after(PAUSE_MILLIS, this::poll);
+  }
+
+  /// @param deletions the number that was known when the call began
+  private void onResponse(ReadLogResponse response, int deletions) {
+    if (isStopped || !all.isOwnCluster(response.getHeader())) {
+      return;
+    }
+    switch (response.getResult()) {
+      case READ -> onRead(response, deletions);
+      case DELETED -> all.onDeleted(group);
+      case OTHER_LOG -> all.onOtherLog(group);
+      case GONE -> onGone();
+      case UNRECOGNIZED -> onFailure("the node has a newer version than this command");
+    }
+  }
+
+  /// A node that has just received an image lacks entries that other nodes still have.
+  private void onGone() {
+    isInDoubt = true;
+    if (++goneAnswers > source.nodes()) {
+      all.onGap(group);
+    } else {
+      askNextNode();
+    }
+  }
+
+  private void onRead(ReadLogResponse response, int deletions) {
+    isBehind = response.getLast() < response.getApplied();
+    var end =
+        new Position(
+            response.getLast(), response.getChecksum(), isBehind ? 0 : response.getRevision());
+    var before = position;
+    if (before != null && contradicts(before, end)) {
+      all.onOtherLog(group);
+      return;
+    }
+    isInDoubt = false;
+    goneAnswers = 0;
+    if (barrierDeletions < deletions) {
+      barrierDeletions = deletions;
+      barrierIndex = response.getApplied();
+    }
+    currentAt = isBehind ? currentAt : loop.now();
+    boolean hasMoved = before == null || before.index() < end.index();
+    if (hasMoved) {
+      position = end;
+      lastEntryAt = loop.now();
+      all.add(
+          new Mark.Chunk(
+              group,
+              end,
+              response.getFeatureLevel(),
+              Bytes.of(response.getEntries().toByteArray())));
+    }
+    all.onAnswer(group, response);
+    loop.after(isBehind && hasMoved ? 0 : PAUSE_MILLIS, this::poll);
+  }
+
+  /// A node cannot compare the checksum of an entry that its journal has dropped.
+  private static boolean contradicts(Position known, Position answered) {
+    return known.index() == answered.index()
+        && known.revision() != 0
+        && answered.revision() != 0
+        && known.revision() != answered.revision();
+  }
+}

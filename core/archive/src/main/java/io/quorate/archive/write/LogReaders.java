@@ -1,0 +1,229 @@
+package io.quorate.archive.write;
+
+import static java.util.Objects.requireNonNull;
+
+import io.quorate.api.ResponseHeader;
+import io.quorate.api.quorate.ReadLogResponse;
+import io.quorate.archive.format.Mark;
+import io.quorate.archive.format.Position;
+import io.quorate.archive.format.Positions;
+import io.quorate.node.Node;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.NavigableMap;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/// Reads the logs of all groups for one chain, and collects their entries for the next mark.
+///
+/// A deleted group takes its last entries with it, and other groups may depend on those. So a mark
+/// says that a group has [ended][Mark#ended] only after all other groups have passed a barrier.
+final class LogReaders {
+  /// What the archiver has to know.
+  interface Listener {
+    /// Whether a response comes from the archived cluster. If not, the command ends.
+    boolean isOwnCluster(ResponseHeader header);
+
+    void onOtherLog(int group);
+
+    /// No node has the next entry of a group.
+    void onGap(int group);
+
+    void onFailure(String what);
+
+    /// So many entries wait that the next mark should be written at once.
+    void onMuchWaiting();
+  }
+
+  /// The size of the entries that may wait for a mark, and of those that may be on their way.
+  private static final int MAX_BYTES = 16 << 20;
+
+  private static final int MIN_SHARE = 16 << 10;
+
+  private final Source source;
+  private final Loop loop;
+  private final Listener listener;
+  private final long markedAt;
+  private final NavigableMap<Integer, GroupReader> readers = new TreeMap<>();
+  private final List<Mark.Chunk> chunks = new ArrayList<>();
+  private final List<Integer> deleted = new ArrayList<>();
+  private int deletions;
+  private long waitingBytes;
+  private boolean hasNews;
+
+  /// Null until `default` has answered, in a new chain.
+  private @Nullable Positions marked;
+
+  /// The applied index of `default` that [#lastGroup] and [#isRestoring] come from; -1 at first.
+  private long directoryIndex = -1;
+
+  private int lastGroup;
+  private boolean isRestoring;
+
+  /// @param marked the positions of the chain to continue; null for a new chain
+  /// @param markedAt the time of those positions
+  LogReaders(
+      Source source, Loop loop, Listener listener, @Nullable Positions marked, long markedAt) {
+    this.source = source;
+    this.loop = loop;
+    this.listener = listener;
+    this.marked = marked;
+    this.markedAt = markedAt;
+  }
+
+  /// Begins with `default`, so that no other group is read from a foreign cluster.
+  void start() {
+    read(
+        Node.DEFAULT_GROUP,
+        marked == null ? null : marked.groups().get(Node.DEFAULT_GROUP),
+        markedAt);
+  }
+
+  private void read(int group, @Nullable Position position, long currentAt) {
+    var reader = new GroupReader(this, source, loop, group, position, currentAt);
+    readers.put(group, reader);
+    loop.after(0, reader::poll);
+  }
+
+  void stop() {
+    readers.values().forEach(GroupReader::stop);
+  }
+
+  // For the archiver
+
+  /// The positions at the last mark.
+  Positions marked() {
+    return requireNonNull(marked);
+  }
+
+  /// Whether a base may begin now. It needs the position of each group, because a large group would
+  /// never be caught up if its reading began after the base. And it would lack a group that is
+  /// being restored, whose first entries may be in earlier files.
+  boolean allowBase() {
+    return directoryIndex > 0
+        && !isRestoring
+        && readers.values().stream().allMatch(GroupReader::hasPosition);
+  }
+
+  boolean isRestoring() {
+    return isRestoring;
+  }
+
+  /// Null if no node has answered since the last mark. After a pause, no mark is made before it is
+  /// clear that no group has a gap, because the archive would seem to cover the pause.
+  @Nullable Mark nextMark() {
+    if (!hasNews
+        || (!isMuchWaiting() && readers.values().stream().anyMatch(GroupReader::isInDoubt))) {
+      return null;
+    }
+    long now = loop.now();
+    long currentAt = readers.values().stream().mapToLong(GroupReader::currentAt).min().orElse(now);
+    boolean havePassed = readers.values().stream().allMatch(each -> each.hasPassed(deletions));
+    return new Mark(
+        now,
+        Math.max(0, now - currentAt),
+        lastGroup,
+        List.copyOf(chunks),
+        havePassed ? List.copyOf(deleted) : List.of());
+  }
+
+  /// The result of [#nextMark] is written.
+  void onMarked(Mark mark) {
+    marked().add(mark);
+    deleted.removeAll(mark.ended());
+    chunks.clear();
+    waitingBytes = 0;
+    hasNews = false;
+  }
+
+  // For the readers
+
+  private boolean isMuchWaiting() {
+    return waitingBytes >= MAX_BYTES / 2;
+  }
+
+  /// False while the marks cannot be written.
+  boolean hasRoom() {
+    return waitingBytes < MAX_BYTES;
+  }
+
+  /// The number of groups that were found deleted.
+  int deletions() {
+    return deletions;
+  }
+
+  /// How many bytes a reader may ask for. Those that are behind share a budget of their own.
+  int shareOf(GroupReader reader) {
+    long sharing =
+        reader.isBehind()
+            ? readers.values().stream().filter(GroupReader::isBehind).count()
+            : readers.size();
+    return (int) Math.max(MIN_SHARE, MAX_BYTES / sharing);
+  }
+
+  boolean isOwnCluster(ResponseHeader header) {
+    return listener.isOwnCluster(header);
+  }
+
+  void add(Mark.Chunk chunk) {
+    chunks.add(chunk);
+    waitingBytes += chunk.entries().length();
+  }
+
+  void onAnswer(int group, ReadLogResponse response) {
+    hasNews = true;
+    if (group == Node.DEFAULT_GROUP && response.getApplied() >= directoryIndex) {
+      onDirectory(response);
+    }
+    if (isMuchWaiting()) {
+      listener.onMuchWaiting();
+    }
+  }
+
+  private void onDirectory(ReadLogResponse response) {
+    if (directoryIndex < 0) {
+      readOthers(response);
+    }
+    directoryIndex = response.getApplied();
+    isRestoring = response.getRestoring();
+    while (lastGroup < response.getLastGroup()) {
+      read(++lastGroup, Position.START, loop.now());
+    }
+  }
+
+  private void readOthers(ReadLogResponse first) {
+    if (marked == null) {
+      marked = new Positions(first.getLastGroup());
+      first.getGroupsList().forEach(group -> read(group, null, loop.now()));
+    } else {
+      marked
+          .groups()
+          .tailMap(Node.DEFAULT_GROUP, false)
+          .forEach((group, position) -> read(group, position, markedAt));
+    }
+    lastGroup = marked.lastGroup();
+  }
+
+  void onDeleted(int group) {
+    readers.remove(group);
+    deleted.add(group);
+    deletions++;
+  }
+
+  void onOtherLog(int group) {
+    listener.onOtherLog(group);
+  }
+
+  void onGap(int group) {
+    listener.onGap(group);
+  }
+
+  void onFailure(int group, String why) {
+    listener.onFailure("cannot read the log of %s: %s".formatted(describe(group), why));
+  }
+
+  /// A reader knows no names, because a name can pass to another group.
+  static String describe(int group) {
+    return group == Node.DEFAULT_GROUP ? "the group default" : "group number " + group;
+  }
+}

@@ -1,0 +1,23 @@
+package io.quorate.archive.write;
+
+import io.quorate.api.quorate.ReadLogRequest;
+import io.quorate.api.quorate.ReadLogResponse;
+import java.util.OptionalInt;
+import java.util.function.Consumer;
+
+/// Port to the cluster. Each call ends with one callback on the loop, never within the call.
+public interface Source {
+  /// The number of nodes that can be asked.
+  int nodes();
+
+  /// @param node counts the nodes, and wraps around; empty for any node
+  /// @param failed takes the reason
+  void read(
+      OptionalInt node,
+      ReadLogRequest request,
+      Consumer<ReadLogResponse> then,
+      Consumer<String> failed);
+
+  /// Passes a snapshot of each group to a writer, all of one moment, and finishes the writer.
+  void save(BaseWriter writer, Runnable then, Consumer<String> failed);
+}

@@ -1,0 +1,152 @@
+package io.quorate.services.backup;
+
+import com.google.protobuf.UnsafeByteOperations;
+import io.quorate.api.quorate.ReadLogRequest;
+import io.quorate.api.quorate.ReadLogResponse;
+import io.quorate.api.quorate.ReadLogResponse.Result;
+import io.quorate.base.WireWriter;
+import io.quorate.consensus.Entry;
+import io.quorate.consensus.Payload;
+import io.quorate.node.Group;
+import io.quorate.node.Node;
+import io.quorate.node.requests.CallFailure;
+import io.quorate.services.groups.ServedGroup;
+import io.quorate.services.rpc.Rpc;
+import io.quorate.store.KvStore;
+import io.quorate.store.etcd.request.Outcome;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.zip.CRC32C;
+
+/// The answer to one call of [LogService].
+final class LogRead {
+  private static final int MAX_BYTES = 4 << 20;
+
+  private final ServedGroup ofDefault;
+  private final Group<Outcome> group;
+  private final KvStore store;
+  private final ReadLogRequest request;
+  private final Rpc.Reply reply;
+  private final ReadLogResponse.Builder response = ReadLogResponse.newBuilder();
+  private final List<Entry> entries = new ArrayList<>();
+  private long bytesLeft;
+
+  LogRead(
+      ServedGroup ofDefault,
+      Group<Outcome> group,
+      KvStore store,
+      ReadLogRequest request,
+      Rpc.Reply reply) {
+    this.ofDefault = ofDefault;
+    this.group = group;
+    this.store = store;
+    this.request = request;
+    this.reply = reply;
+    this.bytesLeft = Math.clamp(Integer.toUnsignedLong(request.getMaxBytes()), 1, MAX_BYTES);
+  }
+
+  /// A replica that is cut off must not answer, because its group would look idle.
+  ///
+  /// @return whether the call has failed
+  boolean refuseIfUnfit() {
+    var refusal = group.isStopped() ? CallFailure.NO_REPLICA : group.fitness().refusal();
+    if (refusal != null) {
+      reply.fail(refusal);
+    }
+    return refusal != null;
+  }
+
+  /// Answers with what the replica has applied by now.
+  void answer() {
+    if (refuseIfUnfit()) {
+      return;
+    }
+    var replica = group.replica();
+    describeState(replica.applied());
+    long after = request.getAfter();
+    if (!request.hasAfter()) {
+      response.setLast(replica.applied());
+      complete(Result.READ);
+    } else if (after > replica.applied()) {
+      complete(Result.OTHER_LOG);
+    } else if (request.getChecksum() != 0 && replica.holdsEntry(after)) {
+      replica.readApplied(after, 1, this::compare);
+    } else {
+      readNext();
+    }
+  }
+
+  private void describeState(long applied) {
+    response
+        .setLast(request.getAfter())
+        .setChecksum(request.getChecksum())
+        .setApplied(applied)
+        .setRevision(store.isWithinEntry() ? 0 : store.revision())
+        .setFeatureLevel(store.featureLevel());
+    if (group.number() == Node.DEFAULT_GROUP) {
+      var directory = store.groups();
+      directory.withReplicas().forEach(entry -> response.addGroups(entry.number()));
+      response
+          .setLastGroup(directory.lastNumber())
+          .setRestoring(!directory.restores().pending().isEmpty());
+    }
+  }
+
+  /// @param known has the caller's last entry, unless the journal is rewriting it
+  private void compare(List<Entry> known) {
+    if (!known.isEmpty() && checksumOf(known.getFirst()) != request.getChecksum()) {
+      complete(Result.OTHER_LOG);
+    } else {
+      readNext();
+    }
+  }
+
+  private void readNext() {
+    if (refuseIfUnfit()) {
+      return;
+    }
+    long next = response.getLast() + 1;
+    if (next > response.getApplied() || bytesLeft <= 0) {
+      complete(Result.READ);
+    } else if (!group.replica().holdsEntry(next)) {
+      complete(entries.isEmpty() ? Result.GONE : Result.READ);
+    } else {
+      group.replica().readApplied(next, (int) bytesLeft, this::add);
+    }
+  }
+
+  /// Entries that were applied during the call are left out, so that the revision belongs to the
+  /// last entry of most responses.
+  private void add(List<Entry> read) {
+    for (var entry : read) {
+      if (entry.index() <= response.getApplied()) {
+        entries.add(entry);
+        bytesLeft -= entry.size();
+        response.setLast(entry.index());
+      }
+    }
+    if (read.isEmpty()) {
+      complete(Result.READ);
+    } else {
+      readNext();
+    }
+  }
+
+  private void complete(Result result) {
+    if (!entries.isEmpty()) {
+      var out = new WireWriter((int) Entry.size(entries));
+      Entry.LIST_CODEC.write(entries, out);
+      response
+          .setEntries(UnsafeByteOperations.unsafeWrap(out.array(), 0, out.length()))
+          .setChecksum(checksumOf(entries.getLast()));
+    }
+    reply.complete(response.setHeader(ofDefault.header(0)).setResult(result));
+  }
+
+  /// It leaves out the term, which is not part of the replicated state. It is never 0.
+  private static int checksumOf(Entry entry) {
+    var checksum = new CRC32C();
+    checksum.update(Payload.CODEC.encode(entry.payload()).asByteBuffer());
+    return (int) Math.max(1, checksum.getValue());
+  }
+}

@@ -1,0 +1,40 @@
+package io.quorate.store.state.snapshot;
+
+import io.quorate.base.Bytes;
+import io.quorate.base.MalformedException;
+import io.quorate.replica.ports.StateMachine;
+
+/// Gives a store the state of a snapshot file, with its sessions and its position in the log. So
+/// unlike a restore, the store can apply the entries that followed the snapshot.
+///
+/// The caller protects the file against damage, because this class does not verify its SHA-256.
+public final class SnapshotInstallation {
+  private final StateMachine<?> store;
+  private final StateMachine.Installation installation;
+  private final SnapshotParts parts = new SnapshotParts(this::addPart);
+  private boolean hasHead;
+
+  /// @param directory a name that no state of this store has had
+  public SnapshotInstallation(StateMachine<?> store, String directory) {
+    this.store = store;
+    this.installation = store.install(directory);
+  }
+
+  /// Takes the next bytes of the file.
+  public void add(Bytes chunk) throws MalformedException {
+    parts.add(chunk);
+  }
+
+  private void addPart(Bytes part) throws MalformedException {
+    if (hasHead) {
+      installation.add(part);
+    }
+    hasHead = true; // The image repeats the revisions of the head.
+  }
+
+  /// @throws MalformedException if the snapshot is incomplete
+  public void finish() throws MalformedException {
+    installation.finish();
+    store.switchTo(installation);
+  }
+}

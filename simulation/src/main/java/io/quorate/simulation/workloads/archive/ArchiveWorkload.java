@@ -1,0 +1,171 @@
+package io.quorate.simulation.workloads.archive;
+
+import static io.quorate.simulation.checks.ViolationException.check;
+
+import io.quorate.api.RangeResponse;
+import io.quorate.archive.format.ArchiveException;
+import io.quorate.archive.format.DamagedFileException;
+import io.quorate.archive.replay.Extraction;
+import io.quorate.archive.replay.ReplayedGroup;
+import io.quorate.archive.replay.Verification;
+import io.quorate.archive.write.Archiver;
+import io.quorate.node.Group;
+import io.quorate.simulation.checks.ViolationException;
+import io.quorate.simulation.workloads.Workload;
+import io.quorate.simulation.world.Draw;
+import io.quorate.simulation.world.SimulatedCluster;
+import io.quorate.simulation.world.World;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Map;
+import java.util.OptionalLong;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+
+/// A continuous backup that is killed at times, and whose disk fills. At the end, random marks are
+/// restored, and compared with the states that the replicas had.
+public final class ArchiveWorkload implements Workload {
+  private static final long SECOND = 1_000_000_000;
+  private static final int RESTORED_MARKS = 100;
+
+  /// A base that has failed during the faults is repeated after a pause.
+  private static final long REPAIR = 120 * SECOND;
+
+  private final World world;
+  private final Draw draw;
+  private final SimulatedBackup backup;
+  private final Archiver.Settings settings;
+  private final Consumer<Map<String, RangeResponse>> checkMoment;
+
+  /// The digests of the replicas' states, by group and applied index.
+  private final Map<Integer, Map<Long, Long>> digests = new TreeMap<>();
+
+  /// @param checkMoment checks the invariants that other workloads keep across groups
+  public ArchiveWorkload(
+      SimulatedCluster cluster, Draw draw, Consumer<Map<String, RangeResponse>> checkMoment) {
+    this.world = cluster.world;
+    this.draw = draw;
+    this.checkMoment = checkMoment;
+    this.backup = new SimulatedBackup(world, cluster.root, draw.split());
+    var limits =
+        new Archiver.Limits(
+            50,
+            (long) draw.magnitude(300, 5_000),
+            16 << 10,
+            (long) draw.magnitude(20_000, 1_000_000));
+    this.settings =
+        new Archiver.Settings(
+            draw.chance(0.2) ? 10_000 : 3_600_000, (long) draw.magnitude(5_000, 100_000), limits);
+  }
+
+  @Override
+  public void begin(long until) {
+    world.whenTurned(this::recordState);
+    backup.start(settings);
+    var timeline = world.timeline();
+    timeline.repeat(timeline.now(), until, () -> draw.below(6 * SECOND), this::strike);
+    timeline.repeat(timeline.now(), until, () -> draw.below(SECOND), this::restart);
+    timeline.at(until, () -> backup.files.disk().capacity(Long.MAX_VALUE));
+  }
+
+  private void recordState(Group<?> group, Supplier<OptionalLong> digest) {
+    var known = digests.computeIfAbsent(group.number(), _ -> new TreeMap<>());
+    long applied = group.replica().applied();
+    if (group.replica().hasBegun() && !group.isStopped() && !known.containsKey(applied)) {
+      digest.get().ifPresent(hash -> known.put(applied, hash));
+    }
+  }
+
+  private void strike() {
+    var disk = backup.files.disk();
+    if (draw.chance(0.25)) {
+      disk.capacity(disk.used() + draw.below(20_000));
+      world.timeline().in(draw.below(2 * SECOND), () -> disk.capacity(Long.MAX_VALUE));
+    } else {
+      backup.killAfter(draw.below(10));
+    }
+  }
+
+  private void restart() {
+    if (!backup.isRunning()) {
+      world.coverage().record("backup command restarted");
+      backup.start(settings);
+    }
+  }
+
+  @Override
+  public void finish() {
+    backup.killAfter(-1);
+    restart();
+    long healed = backup.now();
+    world.runUntil(
+        () -> backup.markTime() > healed || !backup.refusal().isEmpty(), SECOND / 10, REPAIR);
+    check(
+        backup.refusal().isEmpty(),
+        "B3",
+        "the backup refuses its own cluster: %s",
+        backup.refusal());
+    check(
+        backup.markTime() > healed,
+        "B3",
+        "the backup does not catch up: %s",
+        backup.log.reversed());
+    backup.kill();
+    if (backup.log.stream().anyMatch(line -> line.contains("has a gap"))) {
+      world.coverage().record("gap in the archive");
+    }
+    try {
+      checkArchive(healed);
+    } catch (IOException | DamagedFileException | ArchiveException e) {
+      throw new ViolationException("B1", "the archive cannot be restored: " + e.getMessage());
+    }
+  }
+
+  private void checkArchive(long healed) throws IOException, DamagedFileException {
+    var problems = Verification.of(backup.ports(), backup.catalog()).problems();
+    check(problems.isEmpty(), "B1", "the archive is damaged: %s", problems);
+    var marks = new ArrayList<>(backup.marks());
+    for (int i = 0; i < RESTORED_MARKS && !marks.isEmpty(); i++) {
+      checkMark(marks.remove(draw.below(marks.size())), 0);
+    }
+    checkMark(Extraction.LATEST, healed);
+  }
+
+  /// @param complete each group must have its entries up to this time
+  private void checkMark(long time, long complete) throws IOException {
+    try (var extraction = backup.extract(time)) {
+      var replay = extraction.replay();
+      for (var group : replay.named()) {
+        check(
+            replay.timeOf(group) >= complete,
+            "B3",
+            "entries of group %s wait for ever",
+            group.name());
+        if (replay.timeOf(group) < replay.time()) {
+          world.coverage().record("archived entry waits for its cause");
+        }
+        checkState(group);
+      }
+      var content = SimulatedBackup.restore(extraction, draw.chance(0.5) ? 0 : 1_000);
+      content.keySet().retainAll(SimulatedCluster.GROUPS);
+      checkMoment.accept(content);
+      world.coverage().record("mark restored");
+    }
+  }
+
+  /// A state within a turn of a node has no digest.
+  private void checkState(ReplayedGroup group) {
+    group.settle();
+    var expected = digests.getOrDefault(group.number(), new TreeMap<>()).get(group.applied());
+    if (expected != null) {
+      world.coverage().record("restored state compared");
+      check(
+          group.store().digest() == expected,
+          "B1",
+          "the replay of group %s has another state at entry %s than its replicas",
+          group.name(),
+          group.applied());
+    }
+  }
+}

@@ -1,0 +1,130 @@
+package io.quorate.simulation.workloads.archive;
+
+import io.quorate.archive.format.ArchiveFiles;
+import io.quorate.base.Bytes;
+import io.quorate.cli.output.Output;
+import io.quorate.simulation.world.Draw;
+import io.quorate.simulation.world.SimulatedDisk;
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.util.SortedMap;
+import java.util.TreeMap;
+
+/// The files of an archive on a simulated disk.
+public final class SimulatedFiles implements ArchiveFiles, SimulatedDisk.Environment {
+  /// Ends the command within an operation.
+  static final class KilledException extends RuntimeException {}
+
+  private static final long FULL_BYTES = 8 << 10;
+
+  private final SimulatedDisk disk;
+
+  /// The command is killed before the operation that finds 0 here; never if it is negative.
+  private int operationsLeft = -1;
+
+  SimulatedFiles(Draw draw) {
+    disk = new SimulatedDisk(draw, this);
+  }
+
+  public SimulatedDisk disk() {
+    return disk;
+  }
+
+  void killAfter(int operations) {
+    operationsLeft = operations;
+  }
+
+  @Override
+  public SortedMap<String, Long> list() {
+    var sizes = new TreeMap<String, Long>();
+    disk.list("").forEach(name -> sizes.put(name, disk.open(name).length()));
+    return sizes;
+  }
+
+  @Override
+  public InputStream read(String name, long offset) throws IOException {
+    if (!disk.list("").contains(name)) {
+      throw new IOException(name + " does not exist");
+    }
+    var file = disk.open(name);
+    var rest = new byte[(int) Math.max(0, file.length() - offset)];
+    file.read(offset, rest, 0, rest.length);
+    return new ByteArrayInputStream(rest);
+  }
+
+  @Override
+  public Output create(String name) {
+    disk.delete(name);
+    var file = disk.open(name);
+    disk.forceDirectory("");
+    return new Output() {
+      // A full disk takes the first part of a write.
+      @Override
+      public void append(Bytes bytes) throws IOException {
+        int fitting = (int) Math.min(bytes.length(), disk.space().free());
+        if (fitting > 0) {
+          file.write(file.length(), bytes.array(), bytes.offset(), fitting);
+        }
+        if (fitting < bytes.length()) {
+          throw new IOException("cannot write %s: no space left on device".formatted(name));
+        }
+      }
+
+      @Override
+      public void force() {
+        file.force();
+      }
+
+      @Override
+      public void close() {}
+    };
+  }
+
+  @Override
+  public void force(String name) {
+    disk.open(name).force();
+  }
+
+  @Override
+  public void rename(String from, String to) {
+    disk.rename(from, to);
+    disk.forceDirectory("");
+  }
+
+  @Override
+  public void delete(String name) {
+    disk.delete(name);
+    disk.forceDirectory("");
+  }
+
+  @Override
+  public boolean isFull() {
+    return disk.space().free() < FULL_BYTES;
+  }
+
+  // The host of the disk. No file is appended to in the background.
+
+  @Override
+  public void onWrite(String what) {
+    if (operationsLeft >= 0 && operationsLeft-- == 0) {
+      throw new KilledException();
+    }
+  }
+
+  @Override
+  public boolean flushesWithinCall() {
+    return true;
+  }
+
+  @Override
+  public void later(Runnable action) {
+    action.run();
+  }
+
+  @Override
+  public void onAppend(String file, long position, Bytes bytes) {}
+
+  @Override
+  public void onAppendDurable() {}
+}

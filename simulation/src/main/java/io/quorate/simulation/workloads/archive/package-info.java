@@ -1,0 +1,5 @@
+/// The continuous backup in a simulated world.
+@NullMarked
+package io.quorate.simulation.workloads.archive;
+
+import org.jspecify.annotations.NullMarked;

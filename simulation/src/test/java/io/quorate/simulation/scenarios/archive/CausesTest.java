@@ -1,0 +1,107 @@
+package io.quorate.simulation.scenarios.archive;
+
+import static io.quorate.simulation.scenarios.fixtures.Scenario.SECOND;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.archive.replay.Extraction;
+import io.quorate.node.Node;
+import java.util.TreeSet;
+import org.junit.jupiter.api.Test;
+
+/// Tests that each moment of an archive has a transaction across groups completely or not at all,
+/// even if one of its groups is read late.
+class CausesTest extends ArchiveScenario {
+  private void assertEachMarkIsOneOf(String... states) throws Exception {
+    var found = new TreeSet<String>();
+    for (long time : backup.marks()) {
+      found.add(valuesAt(time));
+    }
+    assertThat(found).containsExactlyInAnyOrder(states);
+  }
+
+  /// Its last call may have been waiting.
+  private void stall(int group) {
+    backup.stall(each -> each == group);
+    world.run(11 * SECOND);
+  }
+
+  private void resume() {
+    world.run(3 * SECOND);
+    backup.stall(_ -> false);
+    awaitMark();
+  }
+
+  @Test
+  void decisionWaitsForItsPrepare() throws Exception {
+    start(ONE_BASE);
+    stall(ZAB);
+    done(commit(0, writing("a", "k", "1"), writing("b", "k", "1")));
+    resume();
+
+    assertEachMarkIsOneOf("", "a=1 b=1");
+  }
+
+  @Test
+  void commitWaitsForItsDecision() throws Exception {
+    start(ONE_BASE);
+    stall(PAXOS);
+    done(commit(0, writing("a", "k", "1"), writing("b", "k", "1")));
+    resume();
+
+    assertEachMarkIsOneOf("", "a=1 b=1");
+  }
+
+  @Test
+  void decisionIsKeptUntilItsPrepareIsCommitted() throws Exception {
+    start(ONE_BASE);
+    long position = prepare(writing("b", "k", "1"));
+    backup.stall(group -> group == ZAB);
+    decide(position, writing("a", "k", "1"));
+    world.run(5 * SECOND);
+    assertThat(scenario.store(world.host(0), PAXOS).transactions().isIdle()).isTrue();
+
+    assertThat(valuesAt(Extraction.LATEST)).isEqualTo("a=1 b=1");
+  }
+
+  /// The archive never gets the decision, because its group is deleted first.
+  @Test
+  void commitsOfADeletedCoordinatorWaitForAllGroups() throws Exception {
+    create("c", "raft");
+    start(ONE_BASE);
+    backup.stall(group -> group == PAXOS || group == ZAB);
+    world.run(11 * SECOND);
+    done(commit(0, writing("a", "k", "1"), writing("b", "k", "1"), writing("c", "k", "1")));
+    world.run(2 * SECOND);
+    done(delete("a"));
+    world.run(SECOND);
+    stall(ZAB);
+    resume();
+
+    assertEachMarkIsOneOf("", "b=1 c=1");
+  }
+
+  @Test
+  void transactionWaitsForTheCreationOfItsGroup() throws Exception {
+    start(ONE_BASE);
+    stall(Node.DEFAULT_GROUP);
+    create("c", "raft");
+    world.run(SECOND);
+    done(commit(0, writing("a", "k", "1"), writing("c", "k", "1")));
+    resume();
+
+    assertEachMarkIsOneOf("", "a=1 c=1");
+  }
+
+  @Test
+  void groupThatIsHeldBackIsReported() throws Exception {
+    start(ONE_BASE);
+    stall(ZAB);
+    done(commit(0, writing("a", "k", "1"), writing("b", "k", "1")));
+    world.run(10 * SECOND);
+
+    assertThat(valuesAt(Extraction.LATEST)).isEmpty();
+    assertThat(backup.log)
+        .anyMatch(line -> line.startsWith("group a lacks writes after"))
+        .anyMatch(line -> line.contains("the archive was behind"));
+  }
+}

@@ -1,0 +1,107 @@
+package io.quorate.simulation.scenarios.archive;
+
+import static java.util.Objects.requireNonNull;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.quorate.api.DeleteRangeRequest;
+import io.quorate.api.DeleteRangeResponse;
+import io.quorate.api.TxnRequest;
+import io.quorate.api.TxnResponse;
+import io.quorate.archive.replay.Changes;
+import io.quorate.archive.replay.Extraction;
+import io.quorate.archive.write.Archiver;
+import io.quorate.base.Bytes;
+import io.quorate.simulation.workloads.archive.SimulatedBackup;
+import io.quorate.store.storage.mvcc.KeyRange;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+
+/// Tests the choice of a revision, the bump of revisions, and the list of changes.
+class ExtractionTest extends ArchiveScenario {
+  private String valuesAtRevision(String group, long revision) throws IOException {
+    try (var extraction =
+        Extraction.atRevision(backup.ports(), backup.catalog(), group, revision)) {
+      return values(extraction);
+    }
+  }
+
+  private List<Changes.Change> changes(String group, KeyRange keys) throws IOException {
+    var found = new ArrayList<Changes.Change>();
+    Changes.find(
+        backup.ports(),
+        backup.catalog(),
+        new Changes.Query(group, keys, 0, Extraction.LATEST),
+        found::add);
+    return found;
+  }
+
+  @Test
+  void revisionMayLieWithinAnEntry() throws Exception {
+    start(new Archiver.Settings(HOUR, 2_000, LIMITS));
+    var calls = IntStream.range(0, 20).mapToObj(i -> put(0, "b", "k", String.valueOf(i))).toList();
+    calls.forEach(this::done);
+    write("b", "later");
+
+    assertThat(scenario.store(world.host(0), ZAB).durableState().applied().index()).isLessThan(20);
+    for (int i = 0; i < calls.size(); i++) {
+      assertThat(valuesAtRevision("b", calls.get(i).response().getHeader().getRevision()))
+          .isEqualTo("b=" + i);
+    }
+    assertThatThrownBy(() -> valuesAtRevision("b", 100))
+        .hasMessageContaining("does not have revision 100");
+  }
+
+  @Test
+  void bumpPassesEachArchivedRevision() throws Exception {
+    start(ONE_BASE);
+    long early = write("a", "1");
+    for (int i = 0; i < 20; i++) {
+      done(put(0, "a", "k", "later"));
+    }
+    write("a", "last");
+
+    try (var extraction = backup.extract(early)) {
+      var restored = requireNonNull(SimulatedBackup.restore(extraction, 5).get("a"));
+      assertThat(text(restored)).isEqualTo("1");
+      assertThat(restored.getHeader().getRevision())
+          .isEqualTo(scenario.store(world.host(0), PAXOS).revision() + 5);
+    }
+  }
+
+  @Test
+  void changesLeadToTheMomentBeforeADelete() throws Exception {
+    start(ONE_BASE);
+    // So many keys are deleted in the background.
+    for (int batch = 0; batch < 12; batch++) {
+      var puts = TxnRequest.newBuilder();
+      for (int i = 0; i < 100; i++) {
+        puts.addSuccess(putOp("key/%s/%s".formatted(batch, i), ""));
+      }
+      done(call(0, "etcdserverpb.KV/Txn", in("b"), puts.build(), TxnResponse.parser()));
+    }
+    write("b", "other");
+    var all = DeleteRangeRequest.newBuilder().setKey(key("\0")).setRangeEnd(key("\0")).build();
+    long revision =
+        done(call(0, "etcdserverpb.KV/DeleteRange", in("b"), all, DeleteRangeResponse.parser()))
+            .getHeader()
+            .getRevision();
+    awaitMark();
+    done(delete("b"));
+    awaitMark();
+
+    var found = changes("b", KeyRange.of(Bytes.utf8("key/"), Bytes.utf8("key0")));
+
+    var deletes = found.stream().filter(each -> each.kind() == Changes.Kind.DELETE).toList();
+    assertThat(found).hasSize(2_401);
+    assertThat(found.getLast().kind()).isEqualTo(Changes.Kind.GROUP_DELETED);
+    assertThat(deletes).hasSize(1_200).allMatch(each -> each.revision() == revision);
+    assertThat(valuesAt(deletes.getFirst().before())).contains("b=other");
+    assertThat(valuesAt(deletes.getFirst().time())).isEmpty();
+    assertThat(valuesAtRevision("b", revision - 1)).contains("b=other");
+    assertThatThrownBy(() -> changes("typo", KeyRange.ALL)).hasMessageContaining("no group typo");
+  }
+}

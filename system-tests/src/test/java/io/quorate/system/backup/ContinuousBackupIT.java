@@ -1,0 +1,309 @@
+package io.quorate.system.backup;
+
+import static io.quorate.system.backup.RunningBackup.command;
+import static io.quorate.system.backup.RunningBackup.json;
+import static io.quorate.test.Patience.PATIENCE;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.client.ByteSequence;
+import io.quorate.client.Put;
+import io.quorate.client.QuorateClient;
+import io.quorate.server.disk.Directories;
+import io.quorate.system.Built;
+import io.quorate.system.Cluster;
+import io.quorate.system.Cluster.Ran;
+import io.quorate.system.DebianPrograms;
+import io.quorate.system.Homes;
+import io.quorate.system.Releases;
+import io.quorate.system.SmallDisk;
+import io.quorate.system.Suite;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.List;
+import java.util.NavigableMap;
+import java.util.SplittableRandom;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.stream.LongStream;
+import org.awaitility.Awaitility;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/// `quorate backup` with real processes and disks.
+class ContinuousBackupIT {
+  private final Path home = Path.of("target", "it", "archive").toAbsolutePath();
+  private final Path archive = home.resolve("archive");
+
+  @BeforeEach
+  void emptyHome() throws IOException {
+    Directories.recreate(home);
+  }
+
+  private static void restore(Cluster cluster, Path backup) throws Exception {
+    for (int node = 1; node <= cluster.size(); node++) {
+      cluster.wipe(node);
+      cluster.restore(node, backup, "--initial-cluster-token=restored").success();
+    }
+    cluster.startAll();
+  }
+
+  @Test
+  @Tag(Suite.DOOR)
+  void wrongDeleteIsUndoneInOneGroup() throws Exception {
+    try (var cluster = Cluster.of(1, "archive-undo").startAll();
+        var client = cluster.connect();
+        var backup = new RunningBackup(archive, cluster)) {
+      backup.awaitMark();
+      client.groups().create("orders");
+      var orders = client.inGroup("orders");
+      orders.put("order/1", "tea");
+      orders.put("order/2", "rice");
+      cluster.command("del", "--prefix", "", "--group=orders").success();
+      long last = orders.put("later", "").revision();
+      client.put("other", "stays");
+      backup.awaitMark();
+
+      var changes =
+          command("changes", archive, "order/", "--prefix", "--group=orders", "--deletes")
+              .success();
+      assertThat(changes)
+          .containsPattern("4 +delete +order/2")
+          .contains("--group orders --revision 3,")
+          .doesNotContain("put");
+      var file = home.resolve("orders.db");
+      command("extract", archive, file, "--group=orders", "--revision=3").success();
+      cluster.command("group", "restore", "orders", file.toString(), "--replace").success();
+
+      assertThat(cluster.command("get", "", "--prefix", "--group=orders").success())
+          .contains("tea", "rice")
+          .doesNotContain("later");
+      assertThat(orders.put("next", "").revision()).isGreaterThan(last + 1_000_000_000);
+      assertThat(client.get("other")).isPresent();
+      backup.awaitMark();
+      assertThat(backup.process.terminate()).isZero();
+      assertThat(json("extract", archive, home.resolve("all")).toString())
+          .contains("\"orders\",\"revision\":" + (last + 1_000_000_001));
+      try (var files = Files.list(archive)) {
+        assertThat(files)
+            .allSatisfy(each ->
+                assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(each)))
+                    .isEqualTo("rw-------"));
+      }
+    }
+  }
+
+  /// Each transaction writes its number to two groups.
+  private static void keepCommitting(
+      QuorateClient client, NavigableMap<Long, Long> acknowledgedAt) {
+    for (long number = 1; ; number++) {
+      var transaction = client.begin();
+      transaction.put("number", String.valueOf(number));
+      transaction.in("other").put("number", String.valueOf(number));
+      if (transaction.commit()) {
+        acknowledgedAt.put(System.currentTimeMillis(), number);
+      }
+    }
+  }
+
+  private static long numberIn(QuorateClient group) {
+    return Long.parseLong(group.get("number").orElseThrow().value().toString());
+  }
+
+  @Test
+  @Tag(Suite.TIMING)
+  void lossOfAllHostsCostsAtMostTwoSeconds() throws Exception {
+    var acknowledgedAt = new ConcurrentSkipListMap<Long, Long>();
+    try (var cluster = Cluster.of(3, "archive-loss").startAll()) {
+      long killedAt;
+      try (var client = cluster.connect();
+          var backup = new RunningBackup(archive, cluster)) {
+        client.groups().create("other", "zab");
+        backup.awaitMark();
+        var _ =
+            CompletableFuture.runAsync(
+                () -> keepCommitting(client, acknowledgedAt), Thread::startVirtualThread);
+        Awaitility.await()
+            .atMost(PATIENCE.multipliedBy(3))
+            .until(() ->
+                acknowledgedAt.size() > 500
+                    && acknowledgedAt.lastKey() - acknowledgedAt.firstKey() > 5_000);
+        var pids =
+            LongStream.of(backup.process.pid(), cluster.pid(1), cluster.pid(2), cluster.pid(3));
+        killedAt = System.currentTimeMillis();
+        pids.forEach(pid -> ProcessHandle.of(pid).orElseThrow().destroyForcibly());
+      }
+
+      command("extract", archive, home.resolve("last")).success();
+      restore(cluster, home.resolve("last"));
+
+      try (var client = cluster.connect()) {
+        assertThat(numberIn(client))
+            .isEqualTo(numberIn(client.inGroup("other")))
+            .isGreaterThanOrEqualTo(acknowledgedAt.floorEntry(killedAt - 2_000).getValue());
+      }
+      assertThat(cluster.command("backup", "run", archive.toString()))
+          .satisfies(ran -> assertRefused(ran, "archive of another cluster"));
+    }
+  }
+
+  private static void assertRefused(Ran ran, String why) {
+    assertThat(ran.err()).contains(why);
+    assertThat(ran.exit()).isEqualTo(2);
+  }
+
+  @Test
+  void commandOutlivesItsKillAndChangesOfTheCluster() throws Exception {
+    try (var cluster = Cluster.of(3, "archive-changes").startAll();
+        var client = cluster.connect()) {
+      cluster.command("group", "create", "placed", "--replicas=1").success();
+      var placed = client.inGroup("placed");
+      try (var first = new RunningBackup(archive, cluster)) {
+        first.awaitMark();
+        assertRefused(
+            cluster.command("backup", "run", archive.toString()), "another command is writing");
+      }
+      placed.put("while killed", "");
+      try (var backup = new RunningBackup(archive, List.of("--endpoints=" + cluster.endpoint(1)))) {
+        backup.awaitMark();
+        client.groups().switchProtocol("default", "paxos");
+        client.put("after the switch", "");
+        cluster.command("member", "drain", "n1").success();
+        cluster.command("member", "remove", "n1").success();
+        cluster.kill(1);
+        placed.put("after the removal", "");
+        backup.awaitMark();
+
+        assertThat(backup.metrics()).contains("quorate_backup_gaps_total 0");
+      }
+      assertThat(json("list", archive).getAsJsonArray("generations")).hasSize(1);
+      assertThat(command("changes", archive, "", "--prefix", "--group=placed").success())
+          .contains("while killed", "after the removal");
+      assertThat(command("verify", archive).success()).contains("The archive is intact");
+    }
+  }
+
+  @Test
+  void copyOfARunningArchiveIsRestoredWithItsUsers() throws Exception {
+    try (var cluster = Cluster.of(1, "archive-copy").startAll()) {
+      Homes.create(cluster, "shop");
+      var login = "--user=root:" + Homes.PASSWORD;
+      var denied =
+          cluster.command("backup", "run", archive.toString(), "--user=shop:" + Homes.PASSWORD);
+      assertThat(denied.exit()).isOne();
+      assertThat(denied.err()).contains("role root");
+      var copy = home.resolve("copy");
+      try (var shop = Homes.connect(cluster, "shop");
+          var backup = new RunningBackup(archive, cluster, login, "--base-interval=2s")) {
+        backup.awaitMark();
+        cluster.command("user", "add", "late:word", login).success();
+        shop.put("copied", "yes");
+        backup.awaitMark();
+        var rclone = DebianPrograms.find("rclone", "rclone").toString();
+        Cluster.run(
+                List.of(
+                    rclone,
+                    "copy",
+                    archive.toString(),
+                    copy.toString(),
+                    "--exclude",
+                    "*.part",
+                    "--local-no-check-updated",
+                    "--config=/dev/null"))
+            .success();
+      }
+
+      command("verify", copy).success();
+      command("extract", copy, home.resolve("last")).success();
+      restore(cluster, home.resolve("last"));
+
+      assertThat(cluster.command("get", "copied", "--user=shop:" + Homes.PASSWORD).success())
+          .contains("yes");
+      assertThat(cluster.command("user", "list", login).success()).contains("late");
+    }
+  }
+
+  private static void write(QuorateClient client, int megabytes) {
+    var random = new SplittableRandom(1);
+    for (int i = 0; i < 10 * megabytes; i++) {
+      var value = new byte[100_000];
+      random.nextBytes(value);
+      client.put(Put.of(ByteSequence.of("key" + i % 10), ByteSequence.of(value)));
+    }
+  }
+
+  @Test
+  void journalRetentionBridgesAPause() throws Exception {
+    var flags =
+        new String[] {
+          "--segment-bytes=1MiB", "--snapshot-bytes=1MiB", "--journal-retention-bytes=16MiB"
+        };
+    try (var cluster = Cluster.of(1, "archive-pause", flags).startAll();
+        var client = cluster.connect()) {
+      for (int megabytes : List.of(10, 40, 0)) {
+        try (var backup = new RunningBackup(archive, cluster)) {
+          backup.awaitMark();
+          assertThat(backup.metrics())
+              .contains("quorate_backup_gaps_total " + (megabytes == 0 ? 1 : 0));
+        }
+        write(client, megabytes);
+        cluster.terminate(1);
+        cluster.startAll();
+      }
+      assertThat(command("list", archive).success()).containsOnlyOnce("gap");
+    }
+  }
+
+  @Test
+  void fullDiskKeepsTheLastGeneration() throws Exception {
+    try (var disk = SmallDisk.mount(archive, "8m");
+        var cluster = Cluster.of(1, "archive-full").startAll();
+        var client = cluster.connect();
+        var backup = new RunningBackup(archive, cluster, "--base-interval=1s")) {
+      client.put("early", "");
+      backup.process.await("generation 3 is complete");
+      write(client, 12);
+      backup.process.await("No space left on device");
+      backup.process.await("deleted early");
+      command("extract", archive, home.resolve("while-full")).success();
+
+      disk.resize("100m");
+      long last = client.put("late", "").revision();
+      backup.awaitMark();
+      assertThat(backup.process.terminate()).isZero();
+
+      assertThat(json("extract", archive, home.resolve("last")).toString())
+          .contains("\"revision\":%s,".formatted(last));
+      command("verify", archive).success();
+    }
+  }
+
+  /// The nodes of the last release lack the call, so the archive begins with the first upgraded
+  /// node.
+  @Test
+  @Tag(Suite.UPGRADE)
+  void archiveBeginsDuringARollingUpgrade() throws Exception {
+    try (var cluster = Cluster.of(3, "archive-upgrade")) {
+      for (int node = 1; node <= cluster.size(); node++) {
+        cluster.useBuild(node, Releases.build("0.6.0"));
+      }
+      try (var client = cluster.startAll().connect();
+          var backup = new RunningBackup(archive, cluster)) {
+        backup.process.await("older version");
+        for (int node : List.of(3, 2, 1)) {
+          cluster.terminate(node);
+          cluster.useBuild(node, Built.ROOT);
+          cluster.start(node);
+          backup.awaitMark();
+          client.put("after n" + node, "");
+        }
+        backup.awaitMark();
+      }
+      assertThat(command("changes", archive, "after", "--prefix").success())
+          .contains("after n3", "after n2", "after n1");
+      assertThat(json("list", archive).getAsJsonArray("gaps")).isEmpty();
+    }
+  }
+}

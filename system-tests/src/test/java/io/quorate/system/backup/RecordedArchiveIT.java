@@ -1,0 +1,134 @@
+package io.quorate.system.backup;
+
+import static io.quorate.system.backup.RunningBackup.command;
+import static io.quorate.system.backup.RunningBackup.json;
+import static io.quorate.test.Patience.PATIENCE;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.client.KeyRange;
+import io.quorate.client.Query;
+import io.quorate.client.QuorateClient;
+import io.quorate.system.Cluster;
+import io.quorate.system.Suite;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.List;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/// Reads the archive of format 1 that `compat/released/write-archive` has recorded with version
+/// 0.7.0.
+class RecordedArchiveIT {
+  private static final Path RECORDED = Path.of("src/test/resources/archives/format-1");
+
+  @TempDir Path home = Path.of("");
+
+  private Path copy() throws IOException {
+    var copy = Files.createDirectory(home.resolve("copy"));
+    try (var files = Files.list(RECORDED)) {
+      for (var file : files.toList()) {
+        Files.copy(file, copy.resolve(file.getFileName()));
+      }
+    }
+    return copy;
+  }
+
+  @Test
+  @Tag(Suite.DOOR)
+  void lastMomentIsRestored() throws Exception {
+    assertThat(json("verify", RECORDED).getAsJsonArray("generations")).hasSizeGreaterThan(1);
+    command("extract", RECORDED, home.resolve("last")).success();
+    try (var cluster = Cluster.of(1, "recorded-archive")) {
+      cluster.restore(1, home.resolve("last")).success();
+      try (var client =
+          QuorateClient.builder()
+              .endpoints(cluster.startAll().endpoint(1))
+              .user("root", "secret")
+              .timeout(PATIENCE)
+              .retryFor(PATIENCE)
+              .build()) {
+        assertThat(client.get("color").orElseThrow().value()).hasToString("green");
+        assertThat(client.get("leased").orElseThrow().lease()).isNotZero();
+        assertThat(client.inGroup("orders").get(Query.of(KeyRange.prefix(""))).keyValues())
+            .extracting(each -> each.key().toString())
+            .containsExactly("order/3");
+        assertThat(client.inGroup("copy").get("order/1")).isPresent();
+        assertThat(client.groups().list()).hasSize(3);
+      }
+    }
+  }
+
+  @Test
+  void earlierMomentsAreFound() throws Exception {
+    assertThat(command("changes", RECORDED, "order/", "--prefix", "--group=orders").success())
+        .contains("--group orders --revision 3,");
+    assertThat(
+            json(
+                    "extract",
+                    RECORDED,
+                    home.resolve("one"),
+                    "--group=orders",
+                    "--revision=3",
+                    "--bump-revision=0")
+                .toString())
+        .contains("\"revision\":3,\"newRevision\":3,");
+  }
+
+  @Test
+  void damagedFileIsNamedWithTheLastMoment() throws Exception {
+    var copy = copy();
+    var first = copy.resolve("0000000002.log");
+    var bytes = Files.readAllBytes(first);
+    bytes[bytes.length / 2] ^= 1;
+    Files.write(first, bytes);
+    var until =
+        json("list", RECORDED)
+            .getAsJsonArray("generations")
+            .get(0)
+            .getAsJsonObject()
+            .get("until")
+            .getAsString();
+
+    var verified = command("verify", copy);
+    var extracted =
+        command(
+            "extract", copy, home.resolve("out"), "--at=" + Instant.parse(until).minusMillis(1));
+
+    assertThat(List.of(verified.exit(), extracted.exit())).containsOnly(1);
+    assertThat(verified.out()).contains("0000000002.log is damaged");
+    assertThat(extracted.err()).contains("0000000002.log is damaged");
+    assertThat(home).isDirectoryNotContaining(each -> !each.equals(copy));
+    command(
+            "extract",
+            copy,
+            home.resolve("out"),
+            "--at=" + extracted.err().replaceFirst("(?s).*--at ", "").strip())
+        .success();
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          --at=yesterday            | 2 | --at must be a time
+          --at=2001-01-01 10:00     | 1 | It begins at
+          --at=2999-01-01T00:00Z    | 1 | which can be restored is --at
+          --group=typo              | 1 | no group typo
+          --revision=999            | 1 | does not have revision 999
+          --bump-revision=-1        | 2 | --bump-revision must be
+          --work-dir=/no/such/place | 2 | See --work-dir
+          """)
+  void wrongOptionLeavesNothing(String option, int exit, String advice) throws Exception {
+    var ran = command("extract", RECORDED, home.resolve("out"), option);
+
+    assertThat(ran.err()).contains(advice);
+    assertThat(ran.exit()).isEqualTo(exit);
+    assertThat(home).isEmptyDirectory();
+  }
+}
