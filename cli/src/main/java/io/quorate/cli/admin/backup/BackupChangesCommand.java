@@ -7,6 +7,7 @@ import io.quorate.archive.replay.Changes.Change;
 import io.quorate.archive.replay.Extraction;
 import io.quorate.base.Bytes;
 import io.quorate.cli.options.RangeFlags;
+import io.quorate.cli.output.Failures;
 import io.quorate.cli.output.Json;
 import io.quorate.cli.output.Text;
 import io.quorate.client.ByteSequence;
@@ -29,7 +30,11 @@ import picocli.CommandLine.Parameters;
           + " the options with which quorate backup extract takes the state just before the last"
           + " listed delete, or else before the last put."
     },
-    exitCodeList = {"0:listed", "1:the archive cannot be read", "2:wrong usage"})
+    exitCodeList = {
+      "0:listed",
+      "1:the archive cannot be read, or has damaged files",
+      "2:wrong usage"
+    })
 final class BackupChangesCommand extends ReplayCommand {
   /// The table counts further changes of one revision. JSON has all of them.
   private static final int ROWS_OF_A_REVISION = 10;
@@ -89,9 +94,14 @@ final class BackupChangesCommand extends ReplayCommand {
     if (!output.isJson()) {
       endRevision();
       var chosen = lastDelete == null ? last : lastDelete;
-      output.line(chosen == null ? "The archive has no such change." : advice(chosen));
+      output.line(
+          chosen == null
+              ? "The archive has no such change in the group %s. Another group needs --group, and quorate backup list shows the times that the archive covers."
+                  .formatted(group)
+              : advice(chosen));
     }
-    return 0;
+    // The search has left out what a damaged or missing file hides.
+    return catalog.problems().isEmpty() ? 0 : Failures.EXIT_CODE;
   }
 
   private void print(Change change) {

@@ -2,7 +2,6 @@ package io.quorate.simulation.workloads.archive;
 
 import io.quorate.archive.format.ArchiveFiles;
 import io.quorate.base.Bytes;
-import io.quorate.cli.output.Output;
 import io.quorate.simulation.world.Draw;
 import io.quorate.simulation.world.SimulatedDisk;
 import java.io.ByteArrayInputStream;
