@@ -50,8 +50,11 @@ class FullDiskIT {
   }
 
   private void useSmallDisk(Cluster cluster, int node) throws Exception {
-    var disk =
-        SmallDisk.mount(cluster.data(node).resolveSibling("small" + node), DISK_MEBIBYTES + "m");
+    useDisk(cluster, node, DISK_MEBIBYTES);
+  }
+
+  private void useDisk(Cluster cluster, int node, int mebibytes) throws Exception {
+    var disk = SmallDisk.mount(cluster.data(node).resolveSibling("small" + node), mebibytes + "m");
     disks.add(disk);
     cluster.data(node, disk.directory().resolve("data"));
   }
@@ -179,7 +182,8 @@ class FullDiskIT {
   @Test
   void runningNodeFreesADiskWithoutAFreeByte() throws Exception {
     try (var cluster = Cluster.of(1, "no-byte")) {
-      useSmallDisk(cluster, 1);
+      // The values must also fit if the journal has its spare file before the last put.
+      useDisk(cluster, 1, DISK_MEBIBYTES + 32);
       try (var node = Node.at(cluster.startAll().endpoint(1))) {
         for (int i = 0; i < 70; i++) {
           putLargeValue(node);
