@@ -17,6 +17,10 @@ flags: {}
 # Further environment variables of the nodes, such as QUORATE_JAVA_OPTS, as in a container's env.
 env: []
 
+# Ports at which etcd's clients reach a group without naming it, such as [{port: 2479, group: events}]. They use the
+# same TLS as the client port. Create each group with quorate group create.
+groupPorts: []
+
 # Ports for ZooKeeper's clients, such as [{port: 2181, group: solr}]. Create each group with quorate group create.
 # tls: true uses the certificates below. With authentication, user: NAME is the user of clients without a certificate.
 zookeeper: []

@@ -33,6 +33,12 @@
 {{- end }}
 {{- $ports = append $ports (int .port) }}
 {{- end }}
+{{- range .Values.groupPorts }}
+{{- if has (int .port) $ports }}
+{{- fail (printf "groupPorts has the port %d, which is in use: give each group a port of its own" (int .port)) }}
+{{- end }}
+{{- $ports = append $ports (int .port) }}
+{{- end }}
 {{- $sasl := .Values.zookeeperSasl | default dict }}
 {{- if and $sasl.secret (not .Values.zookeeper) }}
 {{- fail "zookeeperSasl.secret needs a port for ZooKeeper's clients: set zookeeper too" }}

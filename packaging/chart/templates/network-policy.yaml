@@ -14,7 +14,7 @@ spec:
       from:
         - podSelector:
             matchLabels: {{- include "quorate.nodeLabels" . | nindent 14 }}
-    - ports: [{port: 2379}{{ range .Values.zookeeper }}, {port: {{ int .port }}}{{ end }}]
+    - ports: [{port: 2379}{{ range .Values.groupPorts }}, {port: {{ int .port }}}{{ end }}{{ range .Values.zookeeper }}, {port: {{ int .port }}}{{ end }}]
       {{- with .Values.networkPolicy.clients }}
       from:
         - podSelector:

@@ -8,6 +8,9 @@ spec:
   selector: {{- include "quorate.nodeLabels" . | nindent 4 }}
   ports:
     - {name: client, port: 2379, targetPort: client}
+    {{- range .Values.groupPorts }}
+    - {name: group-{{ int .port }}, port: {{ int .port }}, targetPort: {{ int .port }}}
+    {{- end }}
     {{- range .Values.zookeeper }}
     - {name: zookeeper-{{ int .port }}, port: {{ int .port }}, targetPort: {{ int .port }}}
     {{- end }}
@@ -26,6 +29,9 @@ spec:
     - {name: client, port: 2379, targetPort: client}
     - {name: peer, port: 2380, targetPort: peer}
     - {name: metrics, port: 2381, targetPort: metrics}
+    {{- range .Values.groupPorts }}
+    - {name: group-{{ int .port }}, port: {{ int .port }}, targetPort: {{ int .port }}}
+    {{- end }}
     {{- range .Values.zookeeper }}
     - {name: zookeeper-{{ int .port }}, port: {{ int .port }}, targetPort: {{ int .port }}}
     {{- end }}

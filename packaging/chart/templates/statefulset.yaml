@@ -78,10 +78,10 @@ spec:
           {{- include "quorate.container" (list . "start") | nindent 10 }}
           args:
             - --name=$(POD_NAME)
-            - --listen-client-urls={{ $client }}://0.0.0.0:2379
+            - --listen-client-urls={{ $client }}://0.0.0.0:2379{{ range .Values.groupPorts }},{{ $client }}://0.0.0.0:{{ int .port }}/{{ .group }}{{ end }}
             - --listen-peer-urls={{ $peer }}://0.0.0.0:2380
             - --listen-metrics-urls=http://0.0.0.0:2381
-            - --advertise-client-urls={{ $client }}://$(POD_NAME).{{ $domain }}:2379
+            - --advertise-client-urls={{ $client }}://$(POD_NAME).{{ $domain }}:2379{{ range .Values.groupPorts }},{{ $client }}://$(POD_NAME).{{ $domain }}:{{ int .port }}/{{ .group }}{{ end }}
             - --initial-advertise-peer-urls={{ $peer }}://$(POD_NAME).{{ $domain }}:2380
             - --initial-cluster={{ include "quorate.initialCluster" . }}
             - --auto-join
@@ -131,6 +131,9 @@ spec:
             - {name: client, containerPort: 2379}
             - {name: peer, containerPort: 2380}
             - {name: metrics, containerPort: 2381}
+            {{- range .Values.groupPorts }}
+            - {name: group-{{ int .port }}, containerPort: {{ int .port }}}
+            {{- end }}
             {{- range .Values.zookeeper }}
             - {name: zookeeper-{{ int .port }}, containerPort: {{ int .port }}}
             {{- end }}

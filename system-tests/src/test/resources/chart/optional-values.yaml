@@ -20,4 +20,5 @@ priorityClassName: high
 podAnnotations: {prometheus.io/port: "2381"}
 zookeeper: [{port: 2181, group: solr}, {port: 2281, group: hdfs, tls: true, user: "hdfs, prod"}]
 zookeeperSasl: {secret: sasl, kerberos: true}
+groupPorts: [{port: 2479, group: events}]
 zones: {configMap: zones}

@@ -44,7 +44,7 @@ final class Options {
       split = ",",
       description =
           "Comma-separated scenes, of ${COMPLETION-CANDIDATES} (default: all but light, small,"
-              + " neighbours, owners, bulk, size, backup, znodes and regions).")
+              + " neighbours, owners, bulk, size, backup, move, znodes and regions).")
   Set<Scene> scenes =
       EnumSet.complementOf(
           EnumSet.of(
@@ -55,6 +55,7 @@ final class Options {
               Scene.BULK,
               Scene.SIZE,
               Scene.BACKUP,
+              Scene.MOVE,
               Scene.ZNODES,
               Scene.REGIONS));
 
@@ -91,7 +92,7 @@ final class Options {
       paramLabel = "REGEX",
       description =
           "Measure only the rows whose names match, such as 'random keys', in the scenes objects,"
-              + " clients, small, load, members, bulk, size, backup, regions and neighbours.")
+              + " clients, small, load, members, bulk, size, backup, move, regions and neighbours.")
   Pattern rows = Pattern.compile("");
 
   @Option(

@@ -46,6 +46,9 @@ enum Scene {
   /// The cost of a continuous backup, and the speed of its replay. Only Quorate has one.
   BACKUP,
 
+  /// The pause of a move from a running etcd, with a small and a large store.
+  MOVE,
+
   /// A tree with ten million znodes, and the same in ZooKeeper.
   ZNODES,
   /// Calls in three regions, writes on narrow links, and a new member far away.

@@ -18,6 +18,7 @@ import io.quorate.bench.scenes.Locks;
 import io.quorate.bench.scenes.LoopCost;
 import io.quorate.bench.scenes.ManyOwners;
 import io.quorate.bench.scenes.MemberChanges;
+import io.quorate.bench.scenes.MoveFromEtcd;
 import io.quorate.bench.scenes.Neighbours;
 import io.quorate.bench.scenes.PlacedLoad;
 import io.quorate.bench.scenes.Regions;
@@ -193,6 +194,9 @@ final class Turn {
     if (scenes.contains(Scene.BACKUP) && system == Product.QUORATE) {
       backup();
     }
+    if (scenes.contains(Scene.MOVE) && system == Product.QUORATE) {
+      move();
+    }
   }
 
   private void backup() throws Exception {
@@ -211,6 +215,21 @@ final class Turn {
     if (options.selectsAny(List.of(ContinuousBackup.MEMORY))) {
       try (var contender = new Contender(system, program, DATA, 1, false)) {
         new ContinuousBackup(contender, program.getFirst(), table).memory(options.storeMegabytes());
+      }
+    }
+  }
+
+  private void move() throws Exception {
+    var program = options.withoutQuota(system);
+    for (int megabytes : List.of(20, 2_000)) {
+      if (options.selectsAny(List.of(MoveFromEtcd.rowsOf(megabytes)))) {
+        try (var etcd = new Contender(Product.ETCD, options.withoutQuota(Product.ETCD), DATA);
+            var quorate = new Contender(system, program, DATA)) {
+          new MoveFromEtcd(etcd, quorate, program.getFirst(), table).run(megabytes);
+        } finally {
+          Directories.delete(DATA.resolve(Product.ETCD.label));
+          Directories.delete(DATA.resolve(system.label));
+        }
       }
     }
   }

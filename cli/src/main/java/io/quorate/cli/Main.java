@@ -8,6 +8,7 @@ import io.quorate.cli.admin.groups.MachineCommand;
 import io.quorate.cli.admin.groups.ProtocolCommand;
 import io.quorate.cli.admin.members.MemberCommand;
 import io.quorate.cli.admin.members.MoveLeaderCommand;
+import io.quorate.cli.admin.move.MoveCommand;
 import io.quorate.cli.admin.snapshots.SnapshotCommand;
 import io.quorate.cli.admin.status.EndpointCommand;
 import io.quorate.cli.admin.status.HashKvCommand;
@@ -98,6 +99,7 @@ public final class Main extends CommandGroup {
     COMMANDS.put("hashkv", HashKvCommand.class);
     COMMANDS.put("snapshot", SnapshotCommand.class);
     COMMANDS.put("backup", BackupCommand.class);
+    COMMANDS.put("move", MoveCommand.class);
     COMMANDS.put("certs", CertsCommand.class);
     COMMANDS.put("sim", SimCommand.class);
     COMMANDS.put("lab", LabCommand.class);

@@ -81,7 +81,7 @@ public final class Claim implements AutoCloseable {
   }
 
   /// Binds without listening, so that no client connects.
-  private static void requireFree(SocketAddress address) throws IOException {
+  static void requireFree(SocketAddress address) throws IOException {
     try (var socket = new Socket()) {
       socket.setReuseAddress(true);
       socket.bind(address);

@@ -20,10 +20,12 @@ import io.quorate.server.rpc.ClientPort;
 import io.quorate.server.rpc.DirectPort;
 import io.quorate.server.rpc.RpcCounters;
 import io.quorate.server.rpc.RpcServices;
+import io.quorate.server.rpc.UrlGroup;
 import io.quorate.server.tls.TlsSide;
 import io.quorate.server.zookeeper.FourLetterWords;
 import io.quorate.server.zookeeper.ZooKeeperPort;
 import io.quorate.server.zookeeper.sasl.SaslAcceptor;
+import io.quorate.services.directory.TakeoverService;
 import io.quorate.services.rpc.RpcMethods;
 import io.quorate.services.rpc.Unread;
 import io.quorate.services.zookeeper.TreeService;
@@ -33,7 +35,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
+import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -58,6 +62,7 @@ final class ClientListeners {
   private final ConnectionLimit listeners =
       new ConnectionLimit(ConnectionLimit.below(ProcessFacts.maxOpenFiles()));
 
+  private final Takeovers takeovers;
   private volatile @Nullable ClientPort grpc;
   private volatile @Nullable DirectPort direct;
   private volatile @Nullable ZooKeeperPort zooKeeper;
@@ -74,6 +79,7 @@ final class ClientListeners {
     this.config = config;
     this.loops = loops;
     this.loop = loop;
+    this.takeovers = new Takeovers(config.urls().takeOver());
     this.http1 = new DefaultChannelGroup(loops.group().next(), true);
   }
 
@@ -155,19 +161,9 @@ final class ClientListeners {
   /// @param http the pages for HTTP/1 clients on this port; null if they have a port of their own
   private void openGrpc(RpcServices services, @Nullable HttpPages http, BooleanSupplier turnsAway)
       throws IOException {
-    var opened =
-        new ClientPort(
-            Addresses.toBind(config.urls().listenClient()),
-            new ClientPort.Limits(
-                config.calls().maxRequestBytes(),
-                config.calls().maxStreams(),
-                config.calls().keepalive()),
-            new ClientPort.Parts(
-                loops.group(),
-                listenersAt(config.urls().listenClient()),
-                services,
-                () -> http == null ? List.of() : HttpHandler.handlers(http, this::onNode, http1)));
-    opened.turnAwayWhile(turnsAway);
+    Function<List<Endpoint>, ClientPort> portAt = urls -> newPort(urls, services, http, turnsAway);
+    takeovers.usePorts(portAt);
+    var opened = portAt.apply(config.urls().listenClient());
     grpc = opened;
     try {
       opened.start();
@@ -177,6 +173,37 @@ final class ClientListeners {
     }
     Addresses.chosenPorts("listen-client-urls", config.urls().listenClient(), opened.addresses())
         .ifPresent(LOG::info);
+  }
+
+  private ClientPort newPort(
+      List<Endpoint> urls,
+      RpcServices services,
+      @Nullable HttpPages http,
+      BooleanSupplier turnsAway) {
+    var port =
+        new ClientPort(
+            Addresses.toBind(urls),
+            new ClientPort.Limits(
+                config.calls().maxRequestBytes(),
+                config.calls().maxStreams(),
+                config.calls().keepalive()),
+            new ClientPort.Parts(
+                loops.group(),
+                listenersAt(urls),
+                services,
+                () -> http == null ? List.of() : HttpHandler.handlers(http, this::onNode, http1)));
+    port.turnAwayWhile(turnsAway);
+    return port;
+  }
+
+  /// Binds the URLs of `--take-over-client-urls` when their time has come.
+  void takeOver(TakeoverService service) {
+    takeovers.start(service, loop::submit);
+  }
+
+  /// The gRPC ports that are open.
+  private List<ClientPort> grpcPorts() {
+    return Stream.concat(Stream.ofNullable(grpc), takeovers.ports().stream()).toList();
   }
 
   private void openPages(String listener, String flag, List<Endpoint> at, HttpPages shown)
@@ -199,8 +226,15 @@ final class ClientListeners {
   /// its factory the address, but Unix sockets need another kind of listener.
   private ChannelFactory<ServerChannel> listenersAt(List<Endpoint> urls) {
     var addresses = Addresses.toBind(urls).iterator();
-    return () ->
-        tls.guard(listeners.add(Sockets.ofThisMachine().newListener(addresses.next())), urls);
+    return () -> {
+      var address = addresses.next();
+      var listener = listeners.add(Sockets.ofThisMachine().newListener(address));
+      urls.stream()
+          .filter(url -> url.bindAddress().equals(address))
+          .flatMap(url -> url.group().stream())
+          .forEach(group -> UrlGroup.set(listener, group));
+      return tls.guard(listener, urls);
+    };
   }
 
   Optional<DirectPort> direct() {
@@ -227,7 +261,7 @@ final class ClientListeners {
 
   /// The number of gRPC connections.
   int clients() {
-    return grpc == null ? 0 : grpc.clients();
+    return grpcPorts().stream().mapToInt(ClientPort::clients).sum();
   }
 
   /// Sets gRPC's health service to SERVING.
@@ -239,9 +273,7 @@ final class ClientListeners {
 
   /// See [ClientPort#dismissClients].
   void dismissClients() {
-    if (grpc != null) {
-      grpc.dismissClients();
-    }
+    grpcPorts().forEach(ClientPort::dismissClients);
   }
 
   /// See [ClientPort#shutDown].
@@ -251,9 +283,8 @@ final class ClientListeners {
     if (zooKeeper != null) {
       zooKeeper.shutDown();
     }
-    if (grpc != null) {
-      grpc.shutDown();
-    }
+    takeovers.stop();
+    grpcPorts().forEach(ClientPort::shutDown);
   }
 
   /// See [ClientPort#cancelWaiting].
@@ -278,8 +309,9 @@ final class ClientListeners {
       zooKeeper.close();
     }
     HttpHandler.closeAll(http1, CLOSE_MILLIS);
-    if (grpc != null) {
-      grpc.stop();
+    takeovers.stop();
+    for (var port : grpcPorts()) {
+      port.stop();
     }
     if (gateway != null) {
       gateway.close();

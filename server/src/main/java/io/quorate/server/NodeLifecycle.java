@@ -210,6 +210,7 @@ final class NodeLifecycle {
     if (started.isInService()) {
       parts.disk.expect(Identity.FILE);
       parts.fileCheck.start();
+      started.groups().ifPresent(groups -> parts.listeners.takeOver(groups.takeovers()));
       parts.loop.submit(this::recordActivity);
       parts.loop.submit(words::start);
       parts.loop.submit(this::awaitService);

@@ -56,6 +56,10 @@ public final class EtcdTools {
     return built("judge").orElseThrow(() -> Tools.missing("judge", REMEDY));
   }
 
+  public static synchronized Path etcd35() {
+    return built("etcd-3.5").orElseThrow(() -> Tools.missing("etcd 3.5", REMEDY));
+  }
+
   /// Debian 12 has 3.4.
   public static Path etcdOfDebian() {
     return DebianPrograms.find("etcd", "etcd-server");

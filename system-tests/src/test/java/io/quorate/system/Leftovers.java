@@ -20,7 +20,7 @@ public final class Leftovers implements TestWatcher, AfterAllCallback {
   private static final Set<Path> DIRECTORIES = ConcurrentHashMap.newKeySet();
   private static final AtomicBoolean HAS_FAILED = new AtomicBoolean();
 
-  static void add(Path data) {
+  public static void add(Path data) {
     DIRECTORIES.add(data);
   }
 

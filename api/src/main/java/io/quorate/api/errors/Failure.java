@@ -153,6 +153,23 @@ public enum Failure {
   PART_OUT_OF_ORDER(
       Code.INVALID_ARGUMENT, "quorate: this part of the snapshot does not follow the last one"),
   PARTS_MISSING(Code.FAILED_PRECONDITION, "quorate: the group lacks the last part of the snapshot"),
+  FOLLOWING(
+      Code.UNAVAILABLE,
+      REFUSED_FOR_NOW,
+      "quorate: this group follows an etcd, and serves no clients before quorate move cut-over"),
+  NOT_NEW(
+      Code.FAILED_PRECONDITION,
+      "quorate: only a group that was never written can follow an etcd: name a new one with"
+          + " --group"),
+  DIVERGED(
+      Code.FAILED_PRECONDITION,
+      "quorate: a change of etcd does not follow from the keys that the group has"),
+  /// Some nodes run an earlier version.
+  NO_FOLLOWING_YET(
+      Code.UNAVAILABLE,
+      REFUSED_FOR_NOW,
+      "quorate: a group can follow an etcd once all nodes have started with version 0.7.0 or"
+          + " later"),
   TOO_MANY_GROUPS(
       Code.RESOURCE_EXHAUSTED,
       "quorate: the cluster has %s groups: delete one that is not needed"

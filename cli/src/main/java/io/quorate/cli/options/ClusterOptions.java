@@ -169,6 +169,17 @@ public final class ClusterOptions {
     return Failures.is(failure, Failure.USER_EMPTY) ? problem + ": log in with --user" : problem;
   }
 
+  /// The same options for a command that does not use the Java client.
+  public Access access() {
+    var given = givenEndpoints();
+    var user = security.user(System.getenv());
+    return new Access(
+        given.isEmpty() ? List.of(DEFAULT_ENDPOINT) : given,
+        security.tls(System.getenv()),
+        user == null ? List.of() : List.of(new Access.Login(user.name(), user.password())),
+        timeout());
+  }
+
   /// Whether the command logs in with a password.
   public boolean hasPassword() {
     return security.user(System.getenv()) != null;

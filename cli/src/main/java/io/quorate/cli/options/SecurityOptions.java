@@ -2,8 +2,10 @@ package io.quorate.cli.options;
 
 import io.quorate.cli.output.Terminal;
 import io.quorate.client.ClientBuilder;
+import io.quorate.client.shell.TlsSettings;
 import io.quorate.server.config.FilePath;
 import io.quorate.server.config.UsageException;
+import java.nio.file.Path;
 import java.util.Locale;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -61,21 +63,33 @@ public final class SecurityOptions {
   }
 
   void applyTlsTo(ClientBuilder client, Map<String, String> environment) {
-    var caFile = given(authorities, "CACERT", environment);
+    var tls = tls(environment);
+    if (tls.authorities() != null) {
+      client.caCertificate(tls.authorities());
+    }
+    if (tls.certificate() != null && tls.key() != null) {
+      client.clientCertificate(tls.certificate(), tls.key());
+    }
+    if (tls.skipsVerification()) {
+      client.insecureSkipTlsVerify();
+    }
+  }
+
+  TlsSettings tls(Map<String, String> environment) {
     var certificateFile = given(certificate, "CERT", environment);
     var keyFile = given(key, "KEY", environment);
     if (certificateFile.isEmpty() != keyFile.isEmpty()) {
       throw new UsageException("--cert and --key need each other: use both or none");
     }
-    if (!caFile.isEmpty()) {
-      client.caCertificate(FilePath.parse(caFile));
-    }
-    if (!keyFile.isEmpty()) {
-      client.clientCertificate(FilePath.parse(certificateFile), FilePath.parse(keyFile));
-    }
-    if (skipsVerification(environment)) {
-      client.insecureSkipTlsVerify();
-    }
+    return new TlsSettings(
+        file(given(authorities, "CACERT", environment)),
+        file(certificateFile),
+        file(keyFile),
+        skipsVerification(environment));
+  }
+
+  private static @Nullable Path file(String name) {
+    return name.isEmpty() ? null : FilePath.parse(name);
   }
 
   private static String given(

@@ -60,7 +60,10 @@ public enum FeatureLevel {
   ENGINE_FILES(21, "0.6.0"),
 
   /// A session of a tree keeps its password, as in ZooKeeper.
-  FIXED_PASSWORDS(22, "0.7.0");
+  FIXED_PASSWORDS(22, "0.7.0"),
+
+  /// A group may follow a running etcd.
+  FOLLOWING(23, "0.7.0");
 
   /// The number of the highest level that this version supports. A node does not join an era, nor
   /// open a state, with a higher one.

@@ -11,6 +11,7 @@ import io.quorate.services.directory.GroupListService;
 import io.quorate.services.directory.GroupService;
 import io.quorate.services.directory.LeaderMoveService;
 import io.quorate.services.directory.OverviewService;
+import io.quorate.services.directory.TakeoverService;
 import io.quorate.services.etcd.EtcdServices;
 import io.quorate.services.members.MemberServices;
 import io.quorate.services.queue.QueueServices;
@@ -36,6 +37,7 @@ public final class ClientApi {
           BackupService.METHODS,
           LogService.METHODS,
           DevService.METHODS,
+          TakeoverService.METHODS,
           TransactionService.METHODS,
           UnfinishedTransactions.METHODS);
 

@@ -31,6 +31,7 @@ import io.quorate.services.directory.LeaderHistory;
 import io.quorate.services.directory.LeaderMoveService;
 import io.quorate.services.directory.OverviewService;
 import io.quorate.services.directory.RecentWork;
+import io.quorate.services.directory.TakeoverService;
 import io.quorate.services.etcd.EtcdServices;
 import io.quorate.services.etcd.ReadLatencies;
 import io.quorate.services.forwarding.ForwardedServer;
@@ -48,6 +49,7 @@ import io.quorate.services.recovery.RecoveryService;
 import io.quorate.services.routing.GroupRouting;
 import io.quorate.services.routing.KnownReplicas;
 import io.quorate.services.routing.ReplicaRouting;
+import io.quorate.services.routing.UrlGroups;
 import io.quorate.services.rpc.RpcError;
 import io.quorate.services.rpc.RpcMethods;
 import io.quorate.services.rpc.Shares;
@@ -133,6 +135,7 @@ public final class ServiceWiring {
   private final MinPolicyVersions minVersions;
   private final SpaceReport space;
   private final SetbackReport setbacks;
+  private final TakeoverService takeovers;
   private final RpcMethods rpcs;
 
   private Supplier<List<String>> warnings = List::of;
@@ -184,6 +187,7 @@ public final class ServiceWiring {
     registry.open();
     new Reclaimer(node, registry::all).addTo(ofDefault.services().tasks());
     node.onService(_ -> endStreamsIfOut());
+    this.takeovers = new TakeoverService(registry, forwarder);
     this.rpcs = ofAll(auth);
   }
 
@@ -213,6 +217,7 @@ public final class ServiceWiring {
         BackupService.METHODS, new BackupService(ofDefault.services(), registry, forwarder));
     served.offer(LogService.METHODS, new LogService(served, registry));
     served.offer(DevService.METHODS, dev);
+    served.offer(TakeoverService.METHODS, takeovers);
     var own = GroupRouting.of(node, served.rpcs(), registry, ClientApi::named);
     var forNodes = authorizer.protect(own, ClientApi::named);
     CutServer.addTo(forNodes, registry);
@@ -223,8 +228,9 @@ public final class ServiceWiring {
       hashes.addTo(forNodes, registry);
     }
     ForwardedServer.listen(node, unread, replicas, forNodes);
+    var routed = ReplicaRouting.of(node, own, registry, forwarder, ClientApi::named);
     return authorizer.protect(
-        ReplicaRouting.of(node, own, registry, forwarder, ClientApi::named), ClientApi::named);
+        UrlGroups.of(routed, served.store(), ClientApi::named), ClientApi::named);
   }
 
   /// Watches would fall silent, and leases would expire. Their clients continue at another node.
@@ -366,6 +372,10 @@ public final class ServiceWiring {
   /// The methods for the clients of all groups.
   public RpcMethods rpcs() {
     return rpcs;
+  }
+
+  public TakeoverService takeovers() {
+    return takeovers;
   }
 
   public DevService dev() {

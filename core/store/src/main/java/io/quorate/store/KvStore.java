@@ -9,6 +9,8 @@ import io.quorate.store.cluster.directory.ClusterPlan;
 import io.quorate.store.cluster.directory.Directory;
 import io.quorate.store.cluster.directory.GroupDirectory;
 import io.quorate.store.cluster.directory.NodeEntry;
+import io.quorate.store.cluster.following.Follower;
+import io.quorate.store.cluster.following.Following;
 import io.quorate.store.cluster.users.CommandAuthorizer;
 import io.quorate.store.cluster.users.Policy;
 import io.quorate.store.etcd.alarm.Alarms;
@@ -307,6 +309,11 @@ public final class KvStore implements StateMachine<Outcome>, KeyView, LeaseView,
   @Override
   public Policy policy() {
     return subject(Policy.class);
+  }
+
+  @Override
+  public Following following() {
+    return subject(Follower.class).state();
   }
 
   /// The transactions across groups in which this group takes part.

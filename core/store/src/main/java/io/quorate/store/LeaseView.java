@@ -1,5 +1,6 @@
 package io.quorate.store;
 
+import io.quorate.store.cluster.following.Following;
 import io.quorate.store.cluster.users.CommandAuthorizer;
 import io.quorate.store.etcd.lease.LeaseObserver;
 import io.quorate.store.etcd.lease.Leases;
@@ -15,4 +16,7 @@ public interface LeaseView {
   long featureLevel();
 
   void observeLeases(LeaseObserver by);
+
+  /// No lease expires while the group is closed.
+  Following following();
 }

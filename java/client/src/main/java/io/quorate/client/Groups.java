@@ -229,6 +229,21 @@ public final class Groups {
         .toList();
   }
 
+  /// Returns the groups that follow an etcd, and so serve no clients yet. Like [#listSerializable],
+  /// it needs no quorum.
+  public List<MoveStatus> moves() {
+    return knownToNode().getGroupsList().stream()
+        .filter(each -> each.hasFollowing() && !each.getFollowing().getPhase().equals("open"))
+        .map(each ->
+            new MoveStatus(
+                each.getName(),
+                each.getFollowing().getPhase(),
+                List.copyOf(each.getFollowing().getEndpointsList()),
+                each.getFollowing().getRevisionsBehind(),
+                Duration.ofMillis(each.getFollowing().getMillisSinceReport())))
+        .toList();
+  }
+
   private ListGroupsResponse knownToNode() {
     return calls.read(
         GroupsGrpc.getListMethod(), ListGroupsRequest.newBuilder().setSerializable(true).build());

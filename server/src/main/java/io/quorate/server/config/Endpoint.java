@@ -2,14 +2,17 @@ package io.quorate.server.config;
 
 import io.netty.channel.epoll.Epoll;
 import io.netty.channel.unix.DomainSocketAddress;
+import io.quorate.store.cluster.directory.GroupEntry;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
 import java.net.UnixDomainSocketAddress;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.BiFunction;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -24,6 +27,7 @@ public record Endpoint(String url, String host, int port) {
   private static final String HTTPS = "https://";
 
   private static final Pattern UNIX_SOCKET = Pattern.compile("unixs?://(.*)");
+  private static final Pattern WITH_GROUP = Pattern.compile("(https?://[^/]+)/(.+)");
   private static final Pattern HOST_AND_PORT =
       Pattern.compile("https?://([A-Za-z0-9._-]+|\\[[0-9A-Fa-f:.]+(?:%[^]]+)?]):([0-9]{1,9})");
 
@@ -50,6 +54,38 @@ public record Endpoint(String url, String host, int port) {
       }
     }
     return endpoints;
+  }
+
+  /// Parses the URLs of clients, each of which may end with a group.
+  ///
+  /// @param parser parses a list of URLs without groups
+  static List<Endpoint> listWithGroups(
+      String flag, String text, BiFunction<String, String, List<Endpoint>> parser) {
+    if (text.isBlank()) {
+      return parser.apply(flag, text);
+    }
+    var endpoints = new ArrayList<Endpoint>();
+    for (var each : text.split(",", -1)) {
+      var url = each.strip();
+      var parts = WITH_GROUP.matcher(url);
+      if (!parts.matches()) {
+        endpoints.add(url.isEmpty() ? parse(flag, url) : parser.apply(flag, url).getFirst());
+      } else if (!GroupEntry.isName(parts.group(2)) || parts.group(2).equals(GroupEntry.DEFAULT)) {
+        throw new UsageException(
+            "--%s: \"%s\" must end with the port, or with the name of a group other than default, as in http://10.0.0.1:2381/events"
+                .formatted(flag, url));
+      } else {
+        var plain = parser.apply(flag, parts.group(1)).getFirst();
+        endpoints.add(new Endpoint(url, plain.host, plain.port));
+      }
+    }
+    return List.copyOf(endpoints);
+  }
+
+  /// The group that a client URL names; empty if it names none.
+  public Optional<String> group() {
+    var parts = WITH_GROUP.matcher(url);
+    return parts.matches() ? Optional.of(parts.group(2)) : Optional.empty();
   }
 
   /// Parses one URL.

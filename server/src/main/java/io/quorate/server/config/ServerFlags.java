@@ -33,6 +33,8 @@ final class ServerFlags {
 
   private static final FlagType<List<Endpoint>> MORE_URLS =
       LISTEN_URLS.or(String::isBlank, List.of());
+  private static final FlagType<List<Endpoint>> CLIENT_URLS =
+      URLS.parsedBy((flag, text) -> Endpoint.listWithGroups(flag, text, Endpoint::listToBind));
   private static final FlagType<Boolean> TLS_SWITCH = SWITCH.or(EtcdFlags::requestsNothing, false);
   private static final FlagType<List<String>> TLS_NAMES =
       list("NAME").or(EtcdFlags::requestsNothing, List.of());
@@ -47,13 +49,20 @@ final class ServerFlags {
   static final Flag<String> DATA_DIR =
       flag("data-dir", text("DIR")).help("data directory (default NAME.quorate)");
   static final Flag<List<Endpoint>> LISTEN_CLIENT_URLS =
-      flag("listen-client-urls", LISTEN_URLS)
+      flag("listen-client-urls", CLIENT_URLS)
           .byDefault("http://localhost:2379")
-          .help("listen URLs for clients");
+          .help("listen URLs for clients; one that ends with /GROUP serves that group");
   static final Flag<List<Endpoint>> ADVERTISE_CLIENT_URLS =
-      flag("advertise-client-urls", URLS)
+      flag(
+              "advertise-client-urls",
+              URLS.parsedBy((flag, text) -> Endpoint.listWithGroups(flag, text, Endpoint::list)))
           .byDefault("http://localhost:2379")
-          .help("URLs under which clients reach this node");
+          .help("URLs under which clients reach this node, each with the /GROUP of its listen URL");
+  static final Flag<List<Endpoint>> TAKE_OVER_CLIENT_URLS =
+      flag("take-over-client-urls", CLIENT_URLS.or(String::isBlank, List.of()))
+          .help(
+              "listen URLs that etcd still holds; the node binds them during quorate move"
+                  + " cut-over");
   static final Flag<List<Endpoint>> LISTEN_CLIENT_HTTP_URLS =
       flag("listen-client-http-urls", MORE_URLS)
           .help(

@@ -138,6 +138,7 @@ public record TlsConfig(
         side,
         List.of(
             ServerFlags.LISTEN_CLIENT_URLS,
+            ServerFlags.TAKE_OVER_CLIENT_URLS,
             ServerFlags.LISTEN_CLIENT_HTTP_URLS,
             ServerFlags.LISTEN_METRICS_URLS,
             ServerFlags.LISTEN_ZOOKEEPER_URLS));

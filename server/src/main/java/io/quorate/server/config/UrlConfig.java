@@ -1,15 +1,20 @@
 package io.quorate.server.config;
 
+import java.net.SocketAddress;
+import java.util.HashMap;
 import java.util.List;
+import java.util.stream.Stream;
 
 /// The URLs of a node.
 ///
 /// @param advertiseClient URLs under which clients reach the node
+/// @param takeOver listen URLs for clients, which etcd holds until the cut-over of a move
 /// @param listenHttp separate URLs for HTTP clients; empty if they share the client URLs
 /// @param listenMetrics additional URLs for health and metrics
 public record UrlConfig(
     List<Endpoint> listenClient,
     List<Endpoint> advertiseClient,
+    List<Endpoint> takeOver,
     List<Endpoint> listenHttp,
     List<Endpoint> listenMetrics,
     List<Endpoint> listenPeer) {
@@ -22,10 +27,18 @@ public record UrlConfig(
       throw new UsageException(
           "--advertise-client-urls is required when --listen-client-urls is set explicitly");
     }
+    var takeOver = flags.get(ServerFlags.TAKE_OVER_CLIENT_URLS);
+    var advertised = flags.get(ServerFlags.ADVERTISE_CLIENT_URLS);
     requireApart(listenClient, listenHttp);
+    requireOneGroupEach(listenClient);
+    requireOneGroupEach(takeOver);
+    requireFreeUntilCutOver(takeOver, listenClient);
+    requireSameGroups(
+        Stream.concat(listenClient.stream(), takeOver.stream()).toList(), advertised, flags);
     return new UrlConfig(
         listenClient,
-        flags.get(ServerFlags.ADVERTISE_CLIENT_URLS),
+        advertised,
+        takeOver,
         listenHttp,
         flags.get(ServerFlags.LISTEN_METRICS_URLS),
         flags.get(ServerFlags.LISTEN_PEER_URLS));
@@ -42,5 +55,53 @@ public record UrlConfig(
                 + endpoint);
       }
     }
+  }
+
+  /// Clients drop the path of a URL, so only the address tells the groups apart.
+  private static void requireOneGroupEach(List<Endpoint> urls) {
+    var groups = new HashMap<SocketAddress, Endpoint>();
+    for (var url : urls) {
+      var other = groups.put(url.bindAddress(), url);
+      if (other != null && !other.group().equals(url.group())) {
+        throw new UsageException(
+            "%s and %s have the same address: give each group a port of its own"
+                .formatted(other, url));
+      }
+    }
+  }
+
+  private static void requireFreeUntilCutOver(List<Endpoint> takeOver, List<Endpoint> listen) {
+    for (var url : takeOver) {
+      if (url.socketFile().isPresent()) {
+        throw new UsageException(
+            "--take-over-client-urls cannot have a Unix socket, such as " + url);
+      } else if (listen.stream().anyMatch(other -> other.bindAddress().equals(url.bindAddress()))) {
+        throw new UsageException(
+            "--listen-client-urls and --take-over-client-urls both contain %s: give the node a port of its own beside etcd's"
+                .formatted(url));
+      }
+    }
+  }
+
+  /// A client that follows the members would reach another group at an advertised URL without a
+  /// listener.
+  private static void requireSameGroups(
+      List<Endpoint> listen, List<Endpoint> advertised, Flags flags) {
+    var served = listen.stream().flatMap(url -> url.group().stream()).toList();
+    var named = advertised.stream().flatMap(url -> url.group().stream()).toList();
+    for (var group : named) {
+      if (!served.contains(group)) {
+        throw new UsageException(
+            "--advertise-client-urls names the group %s, but no listen URL does: add /%s there too"
+                .formatted(group, group));
+      }
+    }
+    served.stream()
+        .filter(group -> !named.contains(group))
+        .distinct()
+        .forEach(group ->
+            flags.warn(
+                "--advertise-client-urls has no URL that ends with /%s, so the clients of that group cannot find this node in the list of members"
+                    .formatted(group)));
   }
 }

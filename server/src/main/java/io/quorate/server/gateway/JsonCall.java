@@ -231,6 +231,6 @@ final class JsonCall extends ImitatedCall
 
   @Override
   public Attributes getAttributes() {
-    return Caller.at(exchange.channel().remoteAddress());
+    return Caller.on(exchange.channel());
   }
 }

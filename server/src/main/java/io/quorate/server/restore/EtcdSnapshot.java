@@ -27,7 +27,7 @@ import java.util.HashMap;
 ///
 /// Numbers are big-endian. [EtcdUsers] reads three more buckets. The others describe the old
 /// cluster.
-final class EtcdSnapshot {
+public final class EtcdSnapshot {
   static final String KEY_BUCKET = "key";
   static final String META_BUCKET = "meta";
   static final String LEASE_BUCKET = "lease";
@@ -45,13 +45,14 @@ final class EtcdSnapshot {
   /// What a snapshot contains.
   ///
   /// @param purged the compaction that etcd had finished; -1 if there was none
-  record Content(Meta.Revisions revisions, long purged, long changes, StoreImport.Users users) {}
+  public record Content(
+      Meta.Revisions revisions, long purged, long changes, StoreImport.Users users) {}
 
   private final SeekableByteChannel file;
   private final long length;
   private final BoltFile buckets;
 
-  EtcdSnapshot(SeekableByteChannel file) throws IOException, MalformedException {
+  public EtcdSnapshot(SeekableByteChannel file) throws IOException, MalformedException {
     this.file = file;
     boolean hasTrailer = file.size() % SnapshotFormat.BLOCK == SnapshotFormat.TRAILER;
     this.length = file.size() - (hasTrailer ? SnapshotFormat.TRAILER : 0);
@@ -66,12 +67,12 @@ final class EtcdSnapshot {
   }
 
   /// The SHA-256 at the end of the file.
-  Bytes checksum() throws IOException {
+  public Bytes checksum() throws IOException {
     return BoltFile.read(file, length, SnapshotFormat.TRAILER);
   }
 
   /// Computes the SHA-256 of the data.
-  Bytes hash(Progress progress) throws IOException {
+  public Bytes hash(Progress progress) throws IOException {
     var digest = SnapshotFormat.digest();
     for (long done = 0; done < length; done += CHUNK) {
       progress.onProgress(Progress.Step.HASHING, done, length);
@@ -81,7 +82,7 @@ final class EtcdSnapshot {
   }
 
   /// Validates the content, and passes it on.
-  Content readInto(StoreImport.Sink sink, Progress progress, Progress.Step step)
+  public Content readInto(StoreImport.Sink sink, Progress progress, Progress.Step step)
       throws IOException, MalformedException {
     var meta = new HashMap<String, Bytes>();
     require(

@@ -58,8 +58,9 @@ record CallHead(
   private static StatusOr<Rpc.Metadata> parse(
       Caller caller, Function<String, @Nullable String> headers) {
     try {
+      var metadata = Rpc.Metadata.parse(headers).from(caller.address(), caller.commonName());
       return StatusOr.fromValue(
-          Rpc.Metadata.parse(headers).from(caller.address(), caller.commonName()));
+          caller.group() == null ? metadata : metadata.atUrlOf(caller.group()));
     } catch (IllegalArgumentException e) {
       return StatusOr.fromStatus(
           Status.INVALID_ARGUMENT.withDescription("quorate: " + e.getMessage()));

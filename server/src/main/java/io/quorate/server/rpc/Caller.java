@@ -3,6 +3,7 @@ package io.quorate.server.rpc;
 import io.grpc.Attributes;
 import io.grpc.Grpc;
 import io.grpc.ServerTransportFilter;
+import io.netty.channel.Channel;
 import io.quorate.api.tls.Certificates;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
@@ -16,13 +17,17 @@ import org.jspecify.annotations.Nullable;
 /// @param commonName the CN of the verified certificate, which may be empty; null if no certificate
 ///   may name a user
 /// @param isDirect whether Quorate's client has made the HTTP/2 connection itself, and no proxy
-public record Caller(String address, @Nullable String commonName, boolean isDirect) {
+/// @param group the group that the listen URL names; null if it names none
+public record Caller(
+    String address, @Nullable String commonName, boolean isDirect, @Nullable String group) {
   private static final Attributes.Key<Caller> KEY = Attributes.Key.create("quorate-caller");
-  private static final Caller UNKNOWN = new Caller("", null, false);
+  private static final Caller UNKNOWN = new Caller("", null, false, null);
 
   /// The attributes of a call whose certificate must not name a user (etcd-A18).
-  public static Attributes at(@Nullable SocketAddress remote) {
-    return at(remote, null, null);
+  public static Attributes on(Channel connection) {
+    var caller =
+        new Caller(addressOf(connection.remoteAddress()), null, false, UrlGroup.of(connection));
+    return Attributes.newBuilder().set(KEY, caller).build();
   }
 
   /// The attributes of a call on a connection that is not gRPC's.
@@ -32,7 +37,9 @@ public record Caller(String address, @Nullable String commonName, boolean isDire
   public static Attributes at(
       @Nullable SocketAddress remote, @Nullable SSLSession verified, @Nullable String otherwise) {
     var user = verified == null ? otherwise : commonNameOf(verified);
-    return Attributes.newBuilder().set(KEY, new Caller(addressOf(remote), user, false)).build();
+    return Attributes.newBuilder()
+        .set(KEY, new Caller(addressOf(remote), user, false, null))
+        .build();
   }
 
   static Caller of(Attributes attributes) {
@@ -52,7 +59,8 @@ public record Caller(String address, @Nullable String commonName, boolean isDire
             new Caller(
                 addressOf(attributes.get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR)),
                 certificatesNameUsers && session != null ? commonNameOf(session) : null,
-                FirstBytes.isMarked(attributes));
+                FirstBytes.isMarked(attributes),
+                attributes.get(UrlGroup.OF_TRANSPORT));
         return attributes.toBuilder().set(KEY, caller).build();
       }
     };

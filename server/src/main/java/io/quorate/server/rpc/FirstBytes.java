@@ -151,6 +151,10 @@ final class FirstBytes implements InternalProtocolNegotiator.ProtocolNegotiator 
       var facts =
           InternalProtocolNegotiationEvent.getAttributes(event).toBuilder().set(ON_READY, onSpoken);
       facts.set(IS_MARKED, isMarked);
+      var group = UrlGroup.of(context.channel());
+      if (group != null) {
+        facts.set(UrlGroup.OF_TRANSPORT, group);
+      }
       var tls = context.pipeline().get(SslHandler.class);
       if (tls != null) {
         facts.set(Grpc.TRANSPORT_ATTR_SSL_SESSION, tls.engine().getSession());

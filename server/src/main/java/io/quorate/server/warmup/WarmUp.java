@@ -123,6 +123,7 @@ public final class WarmUp {
         Stream.of(
                 config.urls().listenClient(),
                 config.urls().advertiseClient(),
+                config.urls().takeOver(),
                 config.urls().listenPeer(),
                 config.urls().listenHttp(),
                 config.urls().listenMetrics())

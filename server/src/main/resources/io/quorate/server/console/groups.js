@@ -4,7 +4,7 @@ import { Component, h } from './lib/preact.js';
 import { PROTOCOLS, configureGroup, createGroup, moveLeader, successors, switchProtocol } from './actions.js';
 import { saveBackup } from './backup.js';
 import { visibleName } from './bytes.js';
-import { counted, number, size } from './format.js';
+import { counted, number, size, some } from './format.js';
 import { answeringVoters, hasReplica, nameOf, quotaOf } from './overview.js';
 import { zoneList } from './placement.js';
 import { href } from './route.js';
@@ -26,12 +26,19 @@ const ORDERS = {
   size: (/** @type {Group} */ a, /** @type {Group} */ b) => Number(b.size_in_use ?? 0) - Number(a.size_in_use ?? 0),
 };
 
+/** @param {NonNullable<Group['following']>} following */
+function describeMove({ phase, endpoints, revisions_behind }) {
+  const activity = { copying: 'copies', following: 'follows' }[phase] ?? 'is cutting over from';
+  return `${activity} etcd at ${some(endpoints)}, ${counted(revisions_behind, 'revision')} behind`;
+}
+
 /** @param {Group} group */
-function nameCell({ name, alarms, tree, isMachine, settings }) {
+function nameCell({ name, alarms, tree, following, isMachine, settings }) {
   return [
     h('a', { href: href({ view: 'keys', group: name }) }, name),
     alarms && [' ', badge('bad', 'alarm')],
     tree && h('div', { class: 'hint' }, `tree: ${counted(tree.sessions, 'session')}, ${counted(tree.znodes, 'znode')}`),
+    following && following.phase !== 'open' && h('div', { class: 'hint' }, describeMove(following)),
     isMachine && h('div', { class: 'hint' }, 'machine'),
     settings?.owner && h('div', { class: 'hint' }, `owner: ${visibleName(settings.owner)}`),
     settings?.zones && h('div', { class: 'hint' }, `voters in ${zoneList(settings.zones)}`),

@@ -8,6 +8,7 @@ import { byName, hex } from './format.js';
  *   size_in_use?: string, options?: string, alarms?: { memberID?: string, alarm?: string }[],
  *   settings?: { quota_bytes?: string, owner?: string, replicas?: number,
  *     zones?: { names: string[] }, learner_zones?: { names: string[] }, leader_zone?: string },
+ *   following?: { phase: string, endpoints: string[], revisions_behind?: string, millis_since_report?: string },
  *   tree?: { sessions?: string, znodes?: string } }} GroupFacts
  * @typedef {GroupFacts & { voters?: string[], learners?: string[] }} ListedGroup
  * @typedef {{ group: string, calls_per_second?: number, is_machine?: boolean }} GroupActivity

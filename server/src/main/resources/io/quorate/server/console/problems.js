@@ -14,6 +14,9 @@ import { fateOf, zoneName, zonesOf } from './placement.js';
 /** A smaller lag can come from the different times at which the nodes report. */
 const NOTABLE_LAG = 5000;
 
+/** quorate move follow reports every few seconds. */
+const SILENT_MOVE_MILLIS = 30_000;
+
 /** A group or a disk that is fuller gets a warning. */
 const NEARLY_FULL = { quota: 0.8, disk: 0.95 };
 
@@ -73,6 +76,23 @@ function ofAlarms(overview, { name, alarms = [], revision = '0', tree }) {
     }
     return { level: 'warn', what: `A client has raised an alarm in ${name}.`, remedy: 'To end it:', commands: [disarm] };
   });
+}
+
+/** @param {import('./overview.js').Group} group @returns {Problem[]} */
+function ofMove({ name, following }) {
+  if (!following || following.phase === 'open') return [];
+  if (following.phase === 'paused' || following.phase === 'stopping') {
+    return [{
+      level: 'warn',
+      what: `The group ${name} is cutting over from etcd, so neither side may take writes.`,
+      remedy: 'If quorate move cut-over has ended, repeat it, or run quorate move undo.',
+    }];
+  }
+  return Number(following.millis_since_report ?? 0) < SILENT_MOVE_MILLIS ? [] : [{
+    level: 'warn',
+    what: `The group ${name} gets no news of the etcd that it follows.`,
+    remedy: 'Check that quorate move follow runs.',
+  }];
 }
 
 /** @param {Overview} overview @returns {Problem[]} */
@@ -221,6 +241,7 @@ export function problemsOf(overview, status, reports, changes, isInDev) {
     ...ofNodes(overview, changes, isInDev),
     ...ofLeaders(overview),
     ...overview.groups.flatMap((group) => ofAlarms(overview, group)),
+    ...overview.groups.flatMap(ofMove),
     ...ofSpace(overview, reports),
     ...ofStatus(status),
     ...(changes ? ofPlacement(overview, changes) : []),

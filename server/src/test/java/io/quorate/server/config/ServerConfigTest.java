@@ -69,6 +69,10 @@ class ServerConfigTest {
               config -> config.urls().advertiseClient(),
               List.of(new Endpoint("http://n1:1", "n1", 1))),
           Example.of(
+              "--take-over-client-urls=http://127.0.0.1:1/events",
+              config -> config.urls().takeOver().getFirst().group(),
+              Optional.of("events")),
+          Example.of(
               "--listen-client-http-urls=http://127.0.0.1:1",
               config -> config.urls().listenHttp().stream().map(Endpoint::port).toList(),
               List.of(1)),

@@ -23,17 +23,17 @@ public final class Database {
   private final Path patroni = Programs.fromPyPi("patroni[etcd3]==4.1.5", "psycopg2-binary");
   private final Path postgres = Programs.fromCondaForge("postgresql=18");
   private final Path directory;
-  private final Cluster cluster;
+  private final String endpoints;
   private final CertificateDirectory certificates;
   private final String name;
   private final int port = FreePorts.next();
   private final Process process;
   private boolean isKilled;
 
-  public Database(String name, Path directory, Cluster cluster, CertificateDirectory certificates)
+  public Database(String name, Path directory, String endpoints, CertificateDirectory certificates)
       throws IOException, InterruptedException {
     this.directory = directory;
-    this.cluster = cluster;
+    this.endpoints = endpoints;
     this.certificates = certificates;
     this.name = name;
     var command = new ArrayList<String>();
@@ -82,7 +82,7 @@ public final class Database {
         .formatted(
             name,
             FreePorts.next(),
-            cluster.endpoints(),
+            endpoints,
             certificates.certificate(CertificateDirectory.CA),
             certificates.certificate("client"),
             certificates.key("client"),

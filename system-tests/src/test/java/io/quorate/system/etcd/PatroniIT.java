@@ -32,7 +32,7 @@ class PatroniIT {
   private CertificateDirectory certificates;
 
   private Database startDatabase(String name) throws Exception {
-    var database = new Database(name, directory, cluster, certificates);
+    var database = new Database(name, directory, cluster.endpoints(), certificates);
     databases.add(database);
     return database;
   }

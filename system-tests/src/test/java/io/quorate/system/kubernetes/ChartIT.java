@@ -115,6 +115,24 @@ class ChartIT {
   }
 
   @Test
+  void groupPortIsServedAdvertisedAndReachable() throws Exception {
+    var values = "groupPorts[0].port=2479,groupPorts[0].group=events";
+
+    assertThat(render(values, "statefulset.yaml"))
+        .contains(
+            ":2379,http://0.0.0.0:2479/events", ":2379,http://$(POD_NAME).", "containerPort: 2479");
+    assertThat(render(values, "services.yaml")).contains("{name: group-2479, port: 2479");
+    assertThat(
+            helm(
+                    "template",
+                    "shop",
+                    Release.CHART,
+                    "--set=" + values + ",zookeeper[0].port=2479,zookeeper[0].group=solr")
+                .err())
+        .contains("give each group a port of its own");
+  }
+
+  @Test
   void scalingChangesNoPod() throws Exception {
     assertThat(render("replicas=64", "statefulset.yaml"))
         .isEqualTo(render("replicas=3", "statefulset.yaml").replace("replicas: 3", "replicas: 64"));

@@ -42,7 +42,7 @@ class OwnersIT {
       quorate("root", "group", "create", "postgres", "--owner=patroni");
       startAs("staying", staying);
       staying.kubectl("create", "configmap", "paint", "--from-literal=color=red");
-      var database = new Database("first", directory, cluster, pki.files());
+      var database = new Database("first", directory, cluster.endpoints(), pki.files());
       try {
         database.await("select pg_is_in_recovery()", "f");
         database.sql("create table orders (id int)");

@@ -16,6 +16,7 @@ import io.quorate.cli.output.Terminal;
 import io.quorate.cli.output.Text;
 import io.quorate.client.Changes;
 import io.quorate.client.GroupStatus;
+import io.quorate.client.MoveStatus;
 import io.quorate.client.NodeStatus;
 import io.quorate.client.Placement;
 import io.quorate.client.QuorateClient;
@@ -54,6 +55,7 @@ import picocli.CommandLine.Option;
           + " the group takes from each.",
       "A line says when the last corruption check of the group ended, if a node knows that.",
       "Each tree of ZooKeeper's clients gets a line with its sessions and znodes.",
+      "Each group that follows an etcd gets a line with that etcd and the lag.",
       "Warnings, such as for certificates that expire soon, do not change the exit code.",
       "With --group, it shows only the replicas and problems of that group."
     },
@@ -126,6 +128,7 @@ public final class StatusCommand extends ClusterCommand {
       Placement placement,
       Optional<SummaryReport> summary,
       List<TreeStatus> trees,
+      MoveReport moves,
       DistanceTable distances,
       Optional<Duration> sinceCheck,
       RunningNodes runningNodes) {}
@@ -228,6 +231,11 @@ public final class StatusCommand extends ClusterCommand {
             placement,
             summary(client, rows, placement),
             trees,
+            new MoveReport(
+                askFurthest(client, rows, node -> node.groups().moves(), List.<MoveStatus>of())
+                    .stream()
+                    .filter(move -> cluster.covers(move.name()))
+                    .toList()),
             distances(client, rows),
             sinceCheck(client, rows),
             rows.isEmpty() ? runningNodes(client, answers) : RunningNodes.NONE);
@@ -243,6 +251,8 @@ public final class StatusCommand extends ClusterCommand {
         view.groups.describeAlarms(
             id -> nameOf(id, view.rows), trees.stream().map(TreeStatus::name).toList()));
     view.warnings.addAll(map(view).warnings());
+    view.warnings.addAll(view.moves.warnings());
+    view.problems.addAll(view.moves.problems());
     view.warnings.addAll(waitingGroups(client, rows, placement));
     return view;
   }
@@ -368,6 +378,7 @@ public final class StatusCommand extends ClusterCommand {
                     tree.name(),
                     Text.counted(tree.sessions(), "session"),
                     Text.counted(tree.znodes(), "znode"))));
+    lines.addAll(view.moves.lines());
     ChangeReport.lines(view.placement, cluster::covers)
         .forEach(line -> lines.add("under way: " + line));
     var map = map(view);
@@ -519,6 +530,9 @@ public final class StatusCommand extends ClusterCommand {
               tree ->
                   Json.object(
                       "group", tree.name(), "sessions", tree.sessions(), "znodes", tree.znodes())));
+    }
+    if (!view.moves.moves().isEmpty()) {
+      object.add("following", view.moves.json());
     }
     if (!view.runningNodes.nodes().isEmpty()) {
       object.add("withoutLogin", view.runningNodes.json());

@@ -139,6 +139,7 @@ public final class GroupListService {
     here.checkProgress()
         .endedAt()
         .ifPresent(at -> status.setMillisSinceCheck((served.node().now() - at) / 1_000_000));
+    here.following().figures().ifPresent(status::setFollowing);
     if (store.kind() == GroupKind.TREE) {
       var counts = here.treeCounts();
       status.setTree(

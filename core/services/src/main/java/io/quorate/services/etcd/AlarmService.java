@@ -29,6 +29,7 @@ final class AlarmService {
                         case ACTIVATE, UNKNOWN -> Demand.ROOT;
                       })
               .at("maintenance/alarm")
+              .whileFollowing()
               .unaryWithBytes(AlarmService::alarm));
 
   private final ServedGroup served;

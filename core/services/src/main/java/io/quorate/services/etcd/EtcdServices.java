@@ -12,6 +12,7 @@ import io.quorate.api.election.ElectionGrpc;
 import io.quorate.api.lock.LockGrpc;
 import io.quorate.api.quorate.BackupsGrpc;
 import io.quorate.api.quorate.DevGrpc;
+import io.quorate.api.quorate.EtcdMoveGrpc;
 import io.quorate.api.quorate.GroupsGrpc;
 import io.quorate.api.quorate.InspectGrpc;
 import io.quorate.api.quorate.MembersGrpc;
@@ -82,6 +83,7 @@ public final class EtcdServices {
           GroupsGrpc.getServiceDescriptor(),
           MembersGrpc.getServiceDescriptor(),
           BackupsGrpc.getServiceDescriptor(),
+          EtcdMoveGrpc.getServiceDescriptor(),
           DevGrpc.getServiceDescriptor(),
           TransactionsGrpc.getServiceDescriptor());
 
@@ -97,6 +99,7 @@ public final class EtcdServices {
           AlarmService.METHODS,
           SnapshotService.METHODS,
           PrefixService.METHODS,
+          FollowingService.METHODS,
           InspectService.METHODS);
 
   private EtcdServices() {}
@@ -140,6 +143,7 @@ public final class EtcdServices {
         RangeStreamService.METHODS,
         new RangeStreamService(served, reads, leaderless, settings.maxRequestBytes()));
     served.offer(PrefixService.METHODS, new PrefixService(store));
+    served.offer(FollowingService.METHODS, new FollowingService(served));
     served.offer(InspectService.METHODS, new InspectService(served, settings.version(), warnings));
     served.offer(
         WatchService.METHODS,

@@ -2,6 +2,7 @@ package io.quorate.services.etcd;
 
 import io.quorate.api.KVGrpc;
 import io.quorate.api.errors.Failure;
+import io.quorate.api.quorate.EtcdMoveGrpc;
 import io.quorate.base.Bytes;
 import io.quorate.node.requests.CallFailure;
 import io.quorate.node.requests.Callback;
@@ -32,6 +33,10 @@ final class KeyValueService {
       MethodTable.of(
           ApiMethod.of(KVGrpc.getRangeMethod(), Request.Range::read, Scope.GROUP, Right.KEYS)
               .at("kv/range")
+              .unary(KeyValueService::range),
+          ApiMethod.of(
+                  EtcdMoveGrpc.getRangeMethod(), Request.Range::read, Scope.GROUP, Right.ROOT_READS)
+              .whileFollowing()
               .unary(KeyValueService::range),
           ApiMethod.of(KVGrpc.getPutMethod(), Request.Put::read, Scope.GROUP, Right.KEYS)
               .at("kv/put")

@@ -33,18 +33,21 @@ final class MaintenanceService {
               .at("maintenance/hashkv")
               .aboutReplica()
               .untimed()
+              .whileFollowing()
               .unary(MaintenanceService::hashKv),
           ApiMethod.of(
                   MaintenanceGrpc.getHashMethod(), Reader.UNREAD, Scope.GROUP, Right.OWNER_READS)
               .at("maintenance/hash")
               .aboutReplica()
               .untimed()
+              .whileFollowing()
               .unary(MaintenanceService::hash),
           ApiMethod.of(
                   MaintenanceGrpc.getDefragmentMethod(), Reader.UNREAD, Scope.GROUP, Right.ROOT)
               .at("maintenance/defragment")
               .aboutReplica()
               .untimed()
+              .whileFollowing()
               .unary(MaintenanceService::defragment),
           ApiMethod.of(MaintenanceGrpc.getDowngradeMethod(), Scope.GROUP, Right.ROOT)
               .at("maintenance/downgrade")
@@ -53,6 +56,7 @@ final class MaintenanceService {
           ApiMethod.of(MaintenanceGrpc.getMoveLeaderMethod(), Scope.GROUP, Right.ROOT)
               .at("maintenance/transfer-leadership")
               .untimed()
+              .whileFollowing()
               .unary(MaintenanceService::moveLeader));
 
   private final ServedGroup served;

@@ -23,6 +23,7 @@ public final class PrefixService {
       MethodTable.of(
           ApiMethod.of(InspectGrpc.getPrefixesMethod(), Scope.GROUP, Right.OWNER_READS)
               .untimed()
+              .whileFollowing()
               .unary(PrefixService::measure));
 
   public static final int DEFAULT_LIMIT = 15;

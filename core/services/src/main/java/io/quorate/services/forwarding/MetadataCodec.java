@@ -34,6 +34,7 @@ final class MetadataCodec {
         in.bool() ? readConsistency(in) : null,
         in.bool() ? readSequence(in) : null,
         readText(in),
+        false,
         new Credentials(readText(in), readText(in), in.string()),
         Caller.UNCHECKED);
   }

@@ -74,7 +74,7 @@ public final class ReplicaHints {
   private List<String> clientUrlsOf(long node) {
     for (var entry : ofDefault.directory()) {
       if (entry.id() == node) {
-        return entry.clientUrls();
+        return entry.ordinaryUrls();
       }
     }
     return List.of();

@@ -60,6 +60,7 @@ public final class ServedGroup {
   private final RpcMethods rpcs = new RpcMethods();
   private final Quota quota;
   private final LeaderlessStreams leaderless;
+  private final FollowingGate following;
   private final GroupLoad load = new GroupLoad();
   private final TreeCounts treeCounts = new TreeCounts();
   private final CheckProgress checkProgress = new CheckProgress();
@@ -86,6 +87,8 @@ public final class ServedGroup {
     this.tasks = new GroupTasks(node, group);
     this.quota = new Quota(this, quotaBytes, maxRequestBytes);
     this.leaderless = new LeaderlessStreams(node, group);
+    this.following = new FollowingGate(node, store);
+    group.onProgress(following::onProgress);
   }
 
   public Node<Outcome> node() {
@@ -236,7 +239,16 @@ public final class ServedGroup {
 
   /// Lets clients call the methods of a service.
   public <S> void offer(MethodTable<S> methods, S service) {
-    methods.rows().forEach(row -> row.binder().bind(service, group, rpcs));
+    for (var row : methods.rows()) {
+      row.binder().bind(service, group, rpcs);
+      if (!row.method().servesWhileFollowing()) {
+        following.refuseWhileClosed(row.method().name(), rpcs);
+      }
+    }
+  }
+
+  public FollowingGate following() {
+    return following;
   }
 
   /// The offered methods, without a check of rights.

@@ -102,7 +102,12 @@ public final class Lessor implements LeaseHandler, LeaseObserver {
   }
 
   private void check() {
-    if (ownLeadership == null || (active != null && active.isCurrent())) {
+    if (ownLeadership == null) {
+      return;
+    } else if (store.following().phase().isClosed()) {
+      end(); // etcd keeps the time, and each lease gets its full TTL when the group opens
+      return;
+    } else if (active != null && active.isCurrent()) {
       return;
     }
     var present = store.leases().lessorship();

@@ -32,22 +32,27 @@ final class ClusterService {
       MethodTable.of(
           ApiMethod.of(ClusterGrpc.getMemberListMethod(), Scope.GROUP, Right.USER)
               .at("cluster/member/list")
+              .whileFollowing()
               .unary(ClusterService::list),
           ApiMethod.of(ClusterGrpc.getMemberAddMethod(), Scope.GROUP, Right.ROOT)
               .at("cluster/member/add")
               .untimed()
+              .whileFollowing()
               .unary(ClusterService::add),
           ApiMethod.of(ClusterGrpc.getMemberPromoteMethod(), Scope.GROUP, Right.ROOT)
               .at("cluster/member/promote")
               .untimed()
+              .whileFollowing()
               .unary(ClusterService::promote),
           ApiMethod.of(ClusterGrpc.getMemberRemoveMethod(), Scope.GROUP, Right.ROOT)
               .at("cluster/member/remove")
               .untimed()
+              .whileFollowing()
               .unary(ClusterService::remove),
           ApiMethod.of(ClusterGrpc.getMemberUpdateMethod(), Scope.GROUP, Right.ROOT)
               .at("cluster/member/update")
               .untimed()
+              .whileFollowing()
               .unary(ClusterService::update));
 
   private final ServedGroup served;
@@ -225,7 +230,7 @@ final class ClusterService {
                 .setID(entry.id())
                 .setName(entry.name())
                 .addAllPeerURLs(entry.peerUrls())
-                .addAllClientURLs(entry.clientUrls())
+                .addAllClientURLs(entry.ordinaryUrls())
                 .setIsLearner(learners.contains(entry.id()))
                 .build())
         .toList();

@@ -256,7 +256,7 @@ final class MembersService {
         .setStage(stageOf(entry, check, roles))
         .setIsUp(check.isUp(entry.id()))
         .addAllPeerUrls(entry.peerUrls())
-        .addAllClientUrls(entry.clientUrls())
+        .addAllClientUrls(entry.ordinaryUrls())
         .setVotingGroups(roles.votesOn(entry.id()))
         .setCurrentGroups((int) report.currentGroups())
         .setReceivedBytes(report.receivedBytes())

@@ -59,8 +59,9 @@ public final class GroupRouting {
       if (why != null && !(isDiagnostic && isDefault(metadata))) {
         reply.fail(RpcError.outOfService(why));
       } else if (!isRouted) {
-        boolean hidesTerm = hasTerm && metadata.caller().home() != User.NO_HOME;
-        ofDefault.call(metadata, request, hidesTerm ? new WithoutTerm(reply) : reply);
+        boolean hidesTerm =
+            hasTerm && (metadata.isGroupOfUrl() || metadata.caller().home() != User.NO_HOME);
+        ofDefault.call(metadata, request, hidesTerm ? WithoutTerm.of(reply) : reply);
       } else if (isDefault(metadata)) {
         count(method, groups.ofDefault());
         ofDefault.call(metadata, request, reply);

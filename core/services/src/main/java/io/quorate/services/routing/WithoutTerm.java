@@ -11,13 +11,18 @@ import io.quorate.base.WireReader;
 import io.quorate.base.WireWriter;
 import io.quorate.services.rpc.ApiMethod;
 import io.quorate.services.rpc.Rpc;
-import io.quorate.services.rpc.RpcError;
 
-/// Removes the term from an answer of `default` to an owner. The owner's client knows one cluster
-/// id, and with it the terms of its home. Patroni refuses an answer with a lower term, but takes
-/// one without a term.
-record WithoutTerm(Rpc.Reply reply) implements Rpc.Reply {
+/// Removes the term from an answer of `default` to an owner, or to a client at the URL of a group.
+/// Such a client knows one cluster id, and with it the terms of its own group. Patroni refuses an
+/// answer with a lower term, but takes one without a term.
+final class WithoutTerm {
   private static final int HEADER_TAG = 1 << 3 | WireFormat.WIRETYPE_LENGTH_DELIMITED;
+
+  private WithoutTerm() {}
+
+  static Rpc.Reply of(Rpc.Reply reply) {
+    return new RewrittenReply(reply, WithoutTerm::rewrite);
+  }
 
   /// Whether the responses of a method begin with a header.
   static boolean appliesTo(ApiMethod<?> method) {
@@ -31,14 +36,12 @@ record WithoutTerm(Rpc.Reply reply) implements Rpc.Reply {
   }
 
   /// Rewrites the header. A second one would do for protobuf, but would replace the first in JSON.
-  @Override
-  public void complete(Bytes response) {
+  private static Bytes rewrite(Bytes response) {
     var in = new WireReader(response);
     var head = new WireWriter(80);
     try {
       if (in.remaining() == 0 || in.u8() != HEADER_TAG) {
-        reply.complete(response);
-        return;
+        return response;
       }
       var header = ResponseHeader.parseFrom(in.bytes().asByteBuffer()).toBuilder().clearRaftTerm();
       head.u8(HEADER_TAG);
@@ -46,28 +49,7 @@ record WithoutTerm(Rpc.Reply reply) implements Rpc.Reply {
     } catch (MalformedException | InvalidProtocolBufferException e) {
       throw new IllegalStateException("the header of a response is malformed", e);
     }
-    reply.complete(
-        Bytes.of(head.array(), 0, head.length()),
-        response.from(response.length() - in.remaining()));
-  }
-
-  @Override
-  public void fail(RpcError why) {
-    reply.fail(why);
-  }
-
-  @Override
-  public void metadata(String key, String value) {
-    reply.metadata(key, value);
-  }
-
-  @Override
-  public void whenCancelled(Runnable action) {
-    reply.whenCancelled(action);
-  }
-
-  @Override
-  public boolean isCancelled() {
-    return reply.isCancelled();
+    return Bytes.of(head.array(), 0, head.length())
+        .concat(response.from(response.length() - in.remaining()));
   }
 }

@@ -59,6 +59,7 @@ public final class ApiMethod<Q> {
   private Right.@Nullable ToOpen toOpen;
   private List<String> paths = List.of();
   private boolean heedsLeader = true;
+  private boolean servesWhileFollowing;
   private Predicate<Rpc.Metadata> isAboutReplica = _ -> false;
   private boolean isTimed;
   private @Nullable Predicate<Q> waits;
@@ -72,6 +73,7 @@ public final class ApiMethod<Q> {
     this.reader = reader;
     this.scope = scope;
     this.right = right;
+    this.servesWhileFollowing = scope != Scope.GROUP;
     this.isTimed = scope.isRouted() && descriptor.getType() == MethodDescriptor.MethodType.UNARY;
   }
 
@@ -100,6 +102,12 @@ public final class ApiMethod<Q> {
   /// The handler also gets calls that require a leader while none is known.
   public ApiMethod<Q> withoutLeader() {
     heedsLeader = false;
+    return this;
+  }
+
+  /// The method also answers while its group follows an etcd, because it is for operators.
+  public ApiMethod<Q> whileFollowing() {
+    servesWhileFollowing = true;
     return this;
   }
 
@@ -214,6 +222,11 @@ public final class ApiMethod<Q> {
 
   public Scope scope() {
     return scope;
+  }
+
+  /// See [#whileFollowing].
+  public boolean servesWhileFollowing() {
+    return servesWhileFollowing;
   }
 
   /// See [#at].

@@ -20,6 +20,8 @@ public interface Rpc {
   /// @param consistency the consistency level of reads; null if the request itself says it
   /// @param sequence the place of a write in its session; null if it has none
   /// @param group the name of the group; null for the default one
+  /// @param isGroupOfUrl whether the listen URL has named the group. Only the node that the client
+  ///   has called knows that
   /// @param credentials who the client claims to be
   /// @param caller the result of the check of its rights
   record Metadata(
@@ -27,6 +29,7 @@ public interface Rpc {
       @Nullable Consistency consistency,
       SessionId.@Nullable Sequence sequence,
       @Nullable String group,
+      boolean isGroupOfUrl,
       Credentials credentials,
       Caller caller) {
 
@@ -41,7 +44,7 @@ public interface Rpc {
         @Nullable Consistency consistency,
         SessionId.@Nullable Sequence sequence,
         @Nullable String group) {
-      this(requiresLeader, consistency, sequence, group, Credentials.NONE, Caller.UNCHECKED);
+      this(requiresLeader, consistency, sequence, group, false, Credentials.NONE, Caller.UNCHECKED);
     }
 
     /// Adds what the transport knows about the client.
@@ -53,20 +56,35 @@ public interface Rpc {
     }
 
     public Metadata with(Credentials shown) {
-      return new Metadata(requiresLeader, consistency, sequence, group, shown, caller);
+      return new Metadata(
+          requiresLeader, consistency, sequence, group, isGroupOfUrl, shown, caller);
     }
 
     public Metadata by(Caller checked) {
-      return new Metadata(requiresLeader, consistency, sequence, group, credentials, checked);
+      return new Metadata(
+          requiresLeader, consistency, sequence, group, isGroupOfUrl, credentials, checked);
     }
 
     public Metadata requiringLeader() {
-      return new Metadata(true, consistency, sequence, group, credentials, caller);
+      return new Metadata(true, consistency, sequence, group, isGroupOfUrl, credentials, caller);
     }
 
     /// The same for another group.
     public Metadata in(@Nullable String name) {
-      return new Metadata(requiresLeader, consistency, sequence, name, credentials, caller);
+      return new Metadata(requiresLeader, consistency, sequence, name, false, credentials, caller);
+    }
+
+    /// The same for a call at a listen URL that names a group.
+    ///
+    /// @throws IllegalArgumentException with a message for the client if the call names another
+    ///   group
+    public Metadata atUrlOf(String name) {
+      if (!groupName().equals(GroupEntry.DEFAULT) && !groupName().equals(name)) {
+        throw new IllegalArgumentException(
+            "this URL serves only the group %s: call other groups at a URL without a group"
+                .formatted(name));
+      }
+      return new Metadata(requiresLeader, consistency, sequence, name, true, credentials, caller);
     }
 
     /// The name of the group, even if it is the default one.
@@ -92,6 +110,7 @@ public interface Rpc {
           consistency,
           sequence,
           headers.apply(Headers.GROUP),
+          false,
           Credentials.parse(headers),
           Caller.UNCHECKED);
     }

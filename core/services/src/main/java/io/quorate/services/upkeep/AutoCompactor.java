@@ -104,9 +104,10 @@ public final class AutoCompactor {
             _ -> underWay = false));
   }
 
-  /// The log of a machine is left to [MachineCompactor].
+  /// The log of a machine is left to [MachineCompactor], and a group that follows an etcd compacts
+  /// when etcd does.
   private static boolean isFinal(Outcome outcome) {
     return outcome instanceof Outcome.Failed(var why)
-        && (why == Failure.COMPACTED || why == Failure.LOG_OF_MACHINE);
+        && (why == Failure.COMPACTED || why == Failure.LOG_OF_MACHINE || why == Failure.FOLLOWING);
   }
 }

@@ -148,10 +148,14 @@ public final class CorruptionCheck {
                 () -> new Round(firstPiece(), 1, () -> done.after(0)).begin()));
   }
 
+  /// While the group follows an etcd, replicas may have different parts of the newest revision.
   private Piece firstPiece() {
+    var following = store.following();
+    long last =
+        following.phase().isClosed() ? following.position().completeRevision() : store.revision();
     return requireNonNullElse(
         served.checkProgress().next(),
-        Piece.first(store.compacted(), store.revision(), store.limits().flushBytes()));
+        Piece.first(store.compacted(), last, store.limits().flushBytes()));
   }
 
   /// A replica is corrupt if it differs from a majority of the voters.

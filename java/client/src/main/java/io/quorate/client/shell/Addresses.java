@@ -66,6 +66,10 @@ public final class Addresses {
       throw new IllegalArgumentException(
           "\"%s\" is a Unix socket, which only etcd's clients can use: name HOST:PORT"
               .formatted(endpoint));
+    } else if (text.matches("[^/]+:[0-9]+/[A-Za-z0-9][A-Za-z0-9._-]*")) {
+      throw new IllegalArgumentException(
+          "\"%s\" is not an endpoint (expected HOST:PORT): leave out the path, because the port alone selects a group"
+              .formatted(endpoint));
     } else if (!HOST_AND_PORT.matcher(named).matches()) {
       throw new IllegalArgumentException(
           "\"%s\" is not an endpoint (expected HOST:PORT, such as 127.0.0.1:2379)"

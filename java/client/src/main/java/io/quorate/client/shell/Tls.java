@@ -63,6 +63,13 @@ public final class Tls {
     return context;
   }
 
+  /// A context for connections beside those of a client. It uses the JDK's engine, which accepts
+  /// all kinds of certificates.
+  public SslContext ofJdk() {
+    switchToJdk();
+    return current().ssl();
+  }
+
   /// BoringSSL refuses some certificates, such as those with Ed25519 or without `digitalSignature`.
   /// A node shows its certificate only in a handshake.
   synchronized void switchToJdk() {

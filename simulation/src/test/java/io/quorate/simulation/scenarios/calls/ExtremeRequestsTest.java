@@ -81,6 +81,8 @@ class ExtremeRequestsTest {
           "MoveLeader",
           "Downgrade",
           "Delete",
+          "ChangePhase",
+          "Feed",
           "ContinueRestore",
           "FinishRestore",
           "Recover",

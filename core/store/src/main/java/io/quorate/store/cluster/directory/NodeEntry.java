@@ -9,7 +9,8 @@ import java.util.List;
 ///
 /// @param disk the id of the node's data directory, 16 bytes, or [#NO_DISK]
 /// @param name its configured name; empty until the node has published it
-/// @param clientUrls where clients reach it; empty until the node has published them
+/// @param clientUrls where clients reach it, each perhaps with a group as its path; empty until the
+///   node has published them
 /// @param version its software version; empty until the node has published it
 /// @param understands the highest feature level that it supports
 public record NodeEntry(
@@ -32,6 +33,25 @@ public record NodeEntry(
     }
     peerUrls = List.copyOf(peerUrls);
     clientUrls = List.copyOf(clientUrls);
+  }
+
+  /// The client URLs that name no group.
+  public List<String> ordinaryUrls() {
+    return urlsOf("");
+  }
+
+  /// The client URLs that name a group, without that name.
+  public List<String> urlsOf(String group) {
+    return clientUrls.stream()
+        .filter(url -> groupOf(url).equals(group))
+        .map(url -> group.isEmpty() ? url : url.substring(0, url.lastIndexOf('/')))
+        .toList();
+  }
+
+  /// Empty if the URL names no group. The path of a Unix socket is its file.
+  private static String groupOf(String url) {
+    int slash = url.lastIndexOf('/');
+    return url.startsWith("http") && slash > "https:/".length() ? url.substring(slash + 1) : "";
   }
 
   public boolean hasDisk() {

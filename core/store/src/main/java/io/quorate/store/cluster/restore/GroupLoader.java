@@ -9,7 +9,6 @@ import io.quorate.store.etcd.command.CommandType;
 import io.quorate.store.etcd.command.MachineHead;
 import io.quorate.store.etcd.command.Subject;
 import io.quorate.store.etcd.lease.Leases;
-import io.quorate.store.storage.mvcc.KeyValues;
 import io.quorate.store.storage.mvcc.Keys;
 import io.quorate.store.storage.mvcc.Meta;
 import org.jspecify.annotations.Nullable;
@@ -94,12 +93,9 @@ public final class GroupLoader {
     long newest = before.newest();
     int lastSub = progress.lastSub();
     for (var change : part.changes()) {
-      var version = change.version();
-      var keyValue = KeyValues.encode(change.key(), version, change.value());
-      memtable.add(
-          version.ofSize(keyValue.length()), keyValue, keys.live(change.key(), Keys.NEWEST));
-      newest = version.mod();
-      lastSub = version.sub();
+      change.addTo(context);
+      newest = change.version().mod();
+      lastSub = change.version().sub();
     }
     var end = part.end();
     progress = new LoadProgress(part.index() + 1, lastSub, end != null);

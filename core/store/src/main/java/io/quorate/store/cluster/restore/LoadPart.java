@@ -6,7 +6,10 @@ import io.quorate.base.MalformedException;
 import io.quorate.base.WireReader;
 import io.quorate.base.WireWriter;
 import io.quorate.store.etcd.command.Action;
+import io.quorate.store.etcd.command.ApplyContext;
 import io.quorate.store.etcd.request.Request;
+import io.quorate.store.storage.mvcc.KeyValues;
+import io.quorate.store.storage.mvcc.Keys;
 import io.quorate.store.storage.mvcc.Meta;
 import io.quorate.store.storage.mvcc.Version;
 import java.util.List;
@@ -25,7 +28,7 @@ public record LoadPart(long index, List<Lease> leases, List<KeyChange> changes, 
 
   /// @param ttlSeconds 0 takes back a lease of an earlier item
   public record Lease(long id, long ttlSeconds) {
-    private static Lease read(WireReader in) throws MalformedException {
+    public static Lease read(WireReader in) throws MalformedException {
       var lease = new Lease(in.u64(), in.count());
       if (lease.id == 0 || lease.ttlSeconds > Request.LeaseGrant.MAX_TTL) {
         throw new MalformedException("invalid lease: " + lease);
@@ -33,7 +36,7 @@ public record LoadPart(long index, List<Lease> leases, List<KeyChange> changes, 
       return lease;
     }
 
-    private void write(WireWriter out) {
+    public void write(WireWriter out) {
       out.u64(id);
       out.varint(ttlSeconds);
     }
@@ -41,7 +44,7 @@ public record LoadPart(long index, List<Lease> leases, List<KeyChange> changes, 
 
   /// A put or a delete with its original revisions.
   public record KeyChange(Version version, Bytes key, Bytes value) {
-    private static KeyChange read(WireReader in) throws MalformedException {
+    public static KeyChange read(WireReader in) throws MalformedException {
       var change = new KeyChange(Version.CODEC.read(in), in.bytes(), in.bytes());
       if (!change.isValid()) {
         throw new MalformedException("invalid change: " + change.version);
@@ -57,7 +60,15 @@ public record LoadPart(long index, List<Lease> leases, List<KeyChange> changes, 
       return fitsItsKind && !key.isEmpty() && version.sub() >= 0 && version.mod() <= MAX_REVISION;
     }
 
-    private void write(WireWriter out) {
+    /// Adds the change to a store. It must be later than all changes there.
+    public void addTo(ApplyContext context) {
+      var keyValue = KeyValues.encode(key, version, value);
+      context
+          .memtable()
+          .add(version.ofSize(keyValue.length()), keyValue, context.keys().live(key, Keys.NEWEST));
+    }
+
+    public void write(WireWriter out) {
       Version.CODEC.write(version, out);
       out.bytes(key);
       out.bytes(value);

@@ -70,10 +70,15 @@ public final class CompactionCommands {
         && compact.revision() > MachineHead.compactable(context.keys())) {
       return Failure.LOG_OF_MACHINE;
     }
-    context.observers().tell(WriteObserver.class, by -> by.beforeCompaction(compact.revision()));
-    hashJobs.onCompaction(compact.revision());
-    storage.setRevisions(new Meta.Revisions(revisions.newest(), compact.revision()));
+    discardUpTo(compact.revision());
     return null;
+  }
+
+  /// Compacts without any check.
+  public void discardUpTo(long revision) {
+    context.observers().tell(WriteObserver.class, by -> by.beforeCompaction(revision));
+    hashJobs.onCompaction(revision);
+    storage.setRevisions(new Meta.Revisions(context.revision(), revision));
   }
 
   private @Nullable Failure compactDelete(long revision) {

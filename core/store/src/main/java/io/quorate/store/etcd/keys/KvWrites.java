@@ -4,7 +4,6 @@ import io.quorate.base.Bytes;
 import io.quorate.store.etcd.query.ResponseBudget;
 import io.quorate.store.etcd.request.Outcome;
 import io.quorate.store.etcd.request.Request;
-import io.quorate.store.state.apply.PreparedCommand;
 import io.quorate.store.storage.memtable.Memtables;
 import io.quorate.store.storage.mvcc.DeleteRules;
 import io.quorate.store.storage.mvcc.Keys;
@@ -15,7 +14,7 @@ import java.util.function.LongPredicate;
 import java.util.function.Supplier;
 
 /// Applies the commands that change keys. Runs on the loop, or on the reader for a command that
-/// scans many keys ([PreparedCommand]).
+/// scans many keys (`PreparedCommand`).
 public final class KvWrites {
   private final Keys keys;
   private final Memtables memtables;

@@ -7,6 +7,7 @@ import io.quorate.base.MalformedException;
 import io.quorate.base.WireReader;
 import io.quorate.store.cluster.directory.DirectoryCommands;
 import io.quorate.store.cluster.directory.GroupChanges;
+import io.quorate.store.cluster.following.Follower;
 import io.quorate.store.cluster.restore.GroupLoader;
 import io.quorate.store.cluster.users.UserCommands;
 import io.quorate.store.etcd.alarm.Alarms;
@@ -24,6 +25,7 @@ import io.quorate.store.zookeeper.Tree;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// All subjects of a store, and their commands by number.
@@ -42,7 +44,26 @@ public final class CommandTable {
           DirectoryCommands.SUBJECT,
           GroupChanges.SUBJECT,
           GroupLoader.SUBJECT,
+          Follower.SUBJECT,
           Tree.SUBJECT);
+
+  /// The commands that a group refuses while it follows an etcd. The end of a transaction is not
+  /// among them, because the deletion of a group needs it.
+  static final List<CommandType> OF_SERVED_GROUPS =
+      Stream.concat(
+              Stream.of(
+                      KeyCommands.SUBJECT,
+                      LeaseCommands.SUBJECT,
+                      CompactionCommands.SUBJECT,
+                      SessionCommands.SUBJECT,
+                      GroupLoader.SUBJECT,
+                      Tree.SUBJECT)
+                  .flatMap(subject -> subject.commands().stream()),
+              Stream.of(
+                  TransactionCommands.PREPARE,
+                  TransactionCommands.DECIDE,
+                  TransactionCommands.RESERVE))
+          .toList();
 
   private static final List<CommandType> TYPES =
       SUBJECTS.stream()

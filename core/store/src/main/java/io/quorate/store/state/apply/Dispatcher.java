@@ -4,6 +4,7 @@ import io.quorate.api.errors.Failure;
 import io.quorate.base.Bytes;
 import io.quorate.base.MalformedException;
 import io.quorate.base.WireWriter;
+import io.quorate.store.cluster.following.Follower;
 import io.quorate.store.cluster.users.CommandAuthorizer;
 import io.quorate.store.etcd.command.Action;
 import io.quorate.store.etcd.command.ApplyContext;
@@ -24,6 +25,7 @@ public final class Dispatcher {
   private final List<Object> subjects = new ArrayList<>();
   private final CommandAuthorizer authorizer;
   private final Sessions sessions;
+  private final Follower follower;
 
   /// Opens all subjects.
   public Dispatcher(ApplyContext context) {
@@ -31,6 +33,7 @@ public final class Dispatcher {
     CommandTable.SUBJECTS.forEach(subject -> subjects.add(subject.open(context)));
     this.authorizer = context.get(CommandAuthorizer.class);
     this.sessions = context.get(Sessions.class);
+    this.follower = context.get(Follower.class);
     var writes = context.get(KvWrites.class);
     var ofTree = context.get(TreeChange.Observer.class);
     context.provide(
@@ -64,7 +67,7 @@ public final class Dispatcher {
     var request = command.decodedRequest();
     var refusal = authorizer.refusal(command, Action.of(request));
     if (refusal == null) {
-      refusal = KindRules.refusal(context, request);
+      refusal = isClosedTo(command) ? Failure.FOLLOWING : KindRules.refusal(context, request);
     }
     if (refusal != null) {
       return new Outcome.Failed(refusal);
@@ -77,6 +80,11 @@ public final class Dispatcher {
             context.revision(),
             responseNeeded ? context.responseBytesLeft() : 0,
             () -> command.type().apply(context, request));
+  }
+
+  private boolean isClosedTo(Command command) {
+    return follower.state().phase().isClosed()
+        && CommandTable.OF_SERVED_GROUPS.contains(command.type());
   }
 
   /// Writes the state of the subjects, to compare replicas.

@@ -10,6 +10,7 @@ import io.quorate.replica.ports.StateMachine.Durable;
 import io.quorate.store.cluster.directory.ClusterPlan;
 import io.quorate.store.cluster.directory.GroupDirectory;
 import io.quorate.store.cluster.directory.NodeEntry;
+import io.quorate.store.cluster.following.Following;
 import io.quorate.store.cluster.restore.LoadProgress;
 import io.quorate.store.etcd.alarm.Alarm;
 import io.quorate.store.etcd.lease.Lessorship;
@@ -55,7 +56,8 @@ final class ImageFormat {
       GroupDirectory groups,
       ClusterPlan plan,
       LoadProgress loadProgress,
-      long leaseTicks) {
+      long leaseTicks,
+      Following following) {
     static final Codec<Head> CODEC =
         new Codec<>() {
           @Override
@@ -81,6 +83,9 @@ final class ImageFormat {
             }
             if (FeatureLevel.LEASE_TICKS.isReachedAt(head.featureLevel)) {
               out.varint(head.leaseTicks);
+            }
+            if (FeatureLevel.FOLLOWING.isReachedAt(head.featureLevel)) {
+              Following.CODEC.write(head.following, out);
             }
           }
 
@@ -110,7 +115,10 @@ final class ImageFormat {
                 FeatureLevel.HOMES.isReachedAt(level)
                     ? LoadProgress.CODEC.read(in)
                     : LoadProgress.NOTHING,
-                FeatureLevel.LEASE_TICKS.isReachedAt(level) ? in.count() : 0);
+                FeatureLevel.LEASE_TICKS.isReachedAt(level) ? in.count() : 0,
+                FeatureLevel.FOLLOWING.isReachedAt(level)
+                    ? Following.CODEC.read(in)
+                    : Following.NONE);
           }
         };
   }

@@ -8,6 +8,7 @@ import io.quorate.replica.ports.StateMachine.Durable;
 import io.quorate.store.cluster.directory.ClusterPlan;
 import io.quorate.store.cluster.directory.Directory;
 import io.quorate.store.cluster.directory.GroupDirectory;
+import io.quorate.store.cluster.following.Following;
 import io.quorate.store.cluster.restore.LoadProgress;
 import io.quorate.store.cluster.users.AuthRecords;
 import io.quorate.store.etcd.alarm.Alarms;
@@ -60,7 +61,8 @@ public final class StoreImage extends EngineImage {
             Directory.GROUPS.get(snapshot, GroupDirectory.EMPTY),
             Directory.PLAN.get(snapshot, ClusterPlan.NONE),
             LoadProgress.RECORD.get(snapshot, LoadProgress.NOTHING),
-            Leases.TICKS.get(snapshot, 0L));
+            Leases.TICKS.get(snapshot, 0L),
+            Following.RECORD.get(snapshot, Following.NONE));
     require(
         head.at().appliedCommands() == 0, "the engine contains a part of an entry: %s", head.at());
     this.records = new Records(snapshot);

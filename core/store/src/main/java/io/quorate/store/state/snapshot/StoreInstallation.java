@@ -8,6 +8,7 @@ import io.quorate.replica.ports.StateMachine.Installation;
 import io.quorate.replica.ports.Worker;
 import io.quorate.store.cluster.directory.Directory;
 import io.quorate.store.cluster.directory.GroupDirectory;
+import io.quorate.store.cluster.following.Following;
 import io.quorate.store.cluster.restore.LoadProgress;
 import io.quorate.store.cluster.users.AuthRecords;
 import io.quorate.store.cluster.users.RestoredPolicy;
@@ -187,6 +188,9 @@ public final class StoreInstallation implements Installation, ImageReader.Sink {
     }
     if (!head.loadProgress().equals(LoadProgress.NOTHING)) {
       LoadProgress.RECORD.set(changes, head.loadProgress());
+    }
+    if (!head.following().equals(Following.NONE)) {
+      Following.RECORD.set(changes, head.following());
     }
     if (FeatureLevel.ACCOUNTS.isReachedAt(head.featureLevel())) {
       Meta.putCountedBytes(batch, countedBytes);

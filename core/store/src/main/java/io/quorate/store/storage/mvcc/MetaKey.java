@@ -50,7 +50,10 @@ public enum MetaKey {
   /// The counted size of all versions; absent if they have to be counted.
   COUNTED_BYTES(0x14),
   /// The count of ticks for long leases; absent if it is 0.
-  LEASE_TICKS(0x15);
+  LEASE_TICKS(0x15),
+
+  /// Absent unless the group follows an etcd, or has done so.
+  FOLLOWING(0x16);
 
   static {
     int next = 0;

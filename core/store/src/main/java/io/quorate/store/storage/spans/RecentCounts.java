@@ -49,4 +49,8 @@ final class RecentCounts {
             .limit(MAX_COUNTS)
             .toList();
   }
+
+  void clear() {
+    counts = List.of();
+  }
 }

@@ -62,6 +62,11 @@ public final class Spans {
             : new State(tree, revision, now.tree, now.revision);
   }
 
+  /// Is called when a revision may have got further changes since it was read.
+  public void forgetCounts() {
+    counts.clear();
+  }
+
   SpanTree tree() {
     return state.tree;
   }

@@ -39,7 +39,7 @@ class ActionTest {
   @Test
   void releasedTypesKeepTheirChecks() {
     assertThat(numbersOf(type -> type.is(Action.Writing.class)))
-        .containsExactly(1, 2, 3, 6, 9, 36, 37, 38, 39, 40);
+        .containsExactly(1, 2, 3, 6, 9, 36, 37, 38, 39, 40, 43);
     assertThat(numbersOf(type -> type.is(Action.OfPart.class))).containsExactly(21, 22);
     assertThat(numbersOf(type -> !type.mayComeFromClients()))
         .containsExactly(7, 9, 13, 16, 17, 18, 23, 24, 27, 31, 33, 34, 35, 40, 41);

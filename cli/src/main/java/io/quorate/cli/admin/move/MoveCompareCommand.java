@@ -1,0 +1,37 @@
+package io.quorate.cli.admin.move;
+
+import io.quorate.cli.output.Failures;
+import io.quorate.cli.output.Json;
+import io.quorate.store.cluster.following.Following.Phase;
+import picocli.CommandLine.Command;
+
+/// `quorate move compare`.
+@Command(
+    name = "compare",
+    description = {
+      "Compares all keys of etcd and of the group that follows it, at the newest revision of the"
+          + " group.",
+      "It compares values, versions, revisions and leases of keys, and names the first difference."
+          + " Both sides keep working."
+    },
+    exitCodeList = {"0:equal", "1:different, or failed", "2:wrong usage"})
+final class MoveCompareCommand extends MoveStep {
+  @Override
+  int run(Target target, Notes notes) {
+    if (target.load().phase() == Phase.OPEN) {
+      throw new MoveException("the move is over, so there is nothing to compare");
+    }
+    requireCopy(target);
+    try (var etcd = connectToEtcd(target)) {
+      var _ = etcd.revision(); // fails if it is another cluster
+      var result =
+          Comparison.of(etcd, target, () -> target.load().position().completeRevision(), notes);
+      var json =
+          Json.object(
+              "group", target.group(), "revision", result.revision(), "equalKeys", result.keys());
+      result.difference().ifPresent(difference -> json.addProperty("difference", difference));
+      output.result(json, result.describe());
+      return result.difference().isEmpty() ? 0 : Failures.EXIT_CODE;
+    }
+  }
+}

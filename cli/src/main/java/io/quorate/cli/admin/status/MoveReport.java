@@ -1,0 +1,79 @@
+package io.quorate.cli.admin.status;
+
+import com.google.gson.JsonArray;
+import com.google.gson.JsonPrimitive;
+import io.quorate.cli.output.Json;
+import io.quorate.cli.output.Text;
+import io.quorate.client.MoveStatus;
+import io.quorate.store.cluster.directory.GroupEntry;
+import io.quorate.store.cluster.following.Following;
+import java.time.Duration;
+import java.util.List;
+
+/// Shows the groups that follow an etcd.
+record MoveReport(List<MoveStatus> moves) {
+  /// `quorate move follow` reports every few seconds.
+  private static final Duration SILENCE = Duration.ofSeconds(30);
+
+  List<String> lines() {
+    return moves.stream()
+        .map(move ->
+            "group %s %s etcd at %s: %s behind, as of %s ago"
+                .formatted(
+                    move.name(),
+                    activity(move),
+                    String.join(",", move.endpoints()),
+                    Text.counted(move.revisionsBehind(), "revision"),
+                    Text.duration(move.sinceReport())))
+        .toList();
+  }
+
+  private static String activity(MoveStatus move) {
+    if (isCuttingOver(move)) {
+      return "is cutting over from";
+    }
+    return move.phase().equals(Following.Phase.COPYING.label()) ? "copies" : "follows";
+  }
+
+  private static boolean isCuttingOver(MoveStatus move) {
+    return List.of(Following.Phase.PAUSED.label(), Following.Phase.STOPPING.label())
+        .contains(move.phase());
+  }
+
+  List<String> warnings() {
+    return moves.stream()
+        .filter(move -> !isCuttingOver(move) && move.sinceReport().compareTo(SILENCE) > 0)
+        .map(move ->
+            "the group %s gets no news of etcd: check that quorate move follow%s runs"
+                .formatted(move.name(), GroupEntry.option(move.name())))
+        .toList();
+  }
+
+  List<String> problems() {
+    return moves.stream()
+        .filter(MoveReport::isCuttingOver)
+        .map(move ->
+            "neither etcd nor the group %1$s may take writes now: finish with quorate move cut-over%2$s, or run quorate move undo%2$s"
+                .formatted(move.name(), GroupEntry.option(move.name())))
+        .toList();
+  }
+
+  JsonArray json() {
+    return Json.array(
+        moves,
+        move -> {
+          var object =
+              Json.object(
+                  "group",
+                  move.name(),
+                  "phase",
+                  move.phase(),
+                  "revisionsBehind",
+                  move.revisionsBehind(),
+                  "millisSinceReport",
+                  move.sinceReport().toMillis());
+          object.add("endpoints", Json.array(move.endpoints(), JsonPrimitive::new));
+          return object;
+        });
+  }
+}

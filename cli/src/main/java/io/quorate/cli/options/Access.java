@@ -1,0 +1,20 @@
+package io.quorate.cli.options;
+
+import io.quorate.client.shell.TlsSettings;
+import java.time.Duration;
+import java.util.List;
+
+/// What the options say about a cluster, for a command that makes its own gRPC calls.
+///
+/// @param logins the users to try, in order
+public record Access(
+    List<String> endpoints, TlsSettings tls, List<Login> logins, Duration timeout) {
+  /// A user with a password.
+  public record Login(String name, String password) {
+    /// Leaves out the password.
+    @Override
+    public String toString() {
+      return name;
+    }
+  }
+}

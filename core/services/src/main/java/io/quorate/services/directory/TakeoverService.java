@@ -1,0 +1,72 @@
+package io.quorate.services.directory;
+
+import io.quorate.api.quorate.EtcdMoveGrpc;
+import io.quorate.api.quorate.TakeoversRequest;
+import io.quorate.api.quorate.TakeoversResponse;
+import io.quorate.services.forwarding.Forwarder;
+import io.quorate.services.groups.GroupRegistry;
+import io.quorate.services.peers.NodeApi;
+import io.quorate.services.rpc.ApiMethod;
+import io.quorate.services.rpc.MethodTable;
+import io.quorate.services.rpc.Right;
+import io.quorate.services.rpc.Rpc;
+import io.quorate.services.rpc.Scope;
+import io.quorate.store.cluster.following.Following;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
+
+/// Tells the process when it may bind the addresses that it takes over from etcd, and tells
+/// `quorate move` which they are.
+public final class TakeoverService {
+  public static final MethodTable<TakeoverService> METHODS =
+      MethodTable.of(
+          ApiMethod.of(EtcdMoveGrpc.getTakeoversMethod(), Scope.CLUSTER, Right.ROOT_READS)
+              .withoutLeader()
+              .unary(TakeoverService::list));
+
+  private final GroupRegistry groups;
+  private final Forwarder forwarder;
+  private List<String> urls = List.of();
+
+  public TakeoverService(GroupRegistry groups, Forwarder forwarder) {
+    this.groups = groups;
+    this.forwarder = forwarder;
+  }
+
+  /// Sets the URLs that the node reports. Called before the first client connects.
+  public void report(List<String> ofProcess) {
+    urls = List.copyOf(ofProcess);
+  }
+
+  private void list(Rpc.Metadata metadata, TakeoversRequest request, Rpc.Reply reply) {
+    reply.complete(
+        TakeoversResponse.newBuilder().setHeader(groups.ofDefault().header(0)).addAllUrls(urls));
+  }
+
+  /// Finds out whether the addresses of a group belong to this node now. Before that, an etcd that
+  /// restarts must find its ports free.
+  ///
+  /// @param then takes nothing if no replica of the group answers
+  public void askIfDue(String group, Consumer<Optional<Boolean>> then) {
+    var here = groups.named(group);
+    var number = groups.numberOf(group);
+    if (here != null) {
+      then.accept(Optional.of(isDue(here.store().following().phase().label())));
+    } else if (number.isEmpty()) {
+      then.accept(Optional.of(false));
+    } else {
+      NodeApi.GROUP_STATUS.call(
+          forwarder,
+          number.getAsInt(),
+          group,
+          _ -> then.accept(Optional.empty()),
+          status -> then.accept(Optional.of(isDue(status.getFollowing().getPhase()))));
+    }
+  }
+
+  private static boolean isDue(String phase) {
+    return phase.equals(Following.Phase.STOPPING.label())
+        || phase.equals(Following.Phase.OPEN.label());
+  }
+}

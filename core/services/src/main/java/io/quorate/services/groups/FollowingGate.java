@@ -1,0 +1,80 @@
+package io.quorate.services.groups;
+
+import io.quorate.api.errors.Failure;
+import io.quorate.api.quorate.FollowingFigures;
+import io.quorate.node.Node;
+import io.quorate.services.rpc.IgnoredRequests;
+import io.quorate.services.rpc.RpcMethods;
+import io.quorate.store.KvStore;
+import io.quorate.store.cluster.following.Following;
+import java.util.Optional;
+
+/// Keeps clients away from a group while it follows an etcd, and tells operators how far it is.
+public final class FollowingGate {
+  private static final long NANOS_PER_MILLI = 1_000_000;
+
+  private final Node<?> node;
+  private final KvStore store;
+  private long reports;
+  private long reportedAt;
+
+  FollowingGate(Node<?> node, KvStore store) {
+    this.node = node;
+    this.store = store;
+    this.reportedAt = node.now();
+  }
+
+  private boolean isClosed() {
+    return store.following().phase().isClosed();
+  }
+
+  /// The error must not be "no leader", which ends the watches of etcd's clients for good.
+  void refuseWhileClosed(String method, RpcMethods rpcs) {
+    rpcs.unary()
+        .computeIfPresent(
+            method,
+            (_, rpc) ->
+                (metadata, request, reply) -> {
+                  if (isClosed()) {
+                    reply.fail(Failure.FOLLOWING);
+                  } else {
+                    rpc.call(metadata, request, reply);
+                  }
+                });
+    rpcs.streams()
+        .computeIfPresent(
+            method,
+            (_, rpc) ->
+                (metadata, responses) -> {
+                  if (!isClosed()) {
+                    return rpc.open(metadata, responses);
+                  }
+                  responses.fail(Failure.FOLLOWING);
+                  return IgnoredRequests.INSTANCE;
+                });
+  }
+
+  void onProgress() {
+    long applied = store.following().reports();
+    if (applied != reports) {
+      reports = applied;
+      reportedAt = node.now();
+    }
+  }
+
+  /// Empty if the group has never followed.
+  public Optional<FollowingFigures> figures() {
+    var state = store.following();
+    if (state.phase() == Following.Phase.NONE) {
+      return Optional.empty();
+    }
+    return Optional.of(
+        FollowingFigures.newBuilder()
+            .setPhase(state.phase().label())
+            .addAllEndpoints(state.source().endpoints())
+            .setRevisionsBehind(
+                Math.max(0, state.sourceRevision() - state.position().completeRevision()))
+            .setMillisSinceReport((node.now() - reportedAt) / NANOS_PER_MILLI)
+            .build());
+  }
+}

@@ -1,0 +1,16 @@
+package io.quorate.client;
+
+import java.time.Duration;
+import java.util.List;
+
+/// A group that follows an etcd, as the node that answers knows it.
+///
+/// @param phase `copying`, `following`, `paused` or `stopping`
+/// @param endpoints the URLs at which `quorate move` calls etcd
+/// @param revisionsBehind the revisions that the group lacked when that command last reported
+public record MoveStatus(
+    String name,
+    String phase,
+    List<String> endpoints,
+    long revisionsBehind,
+    Duration sinceReport) {}

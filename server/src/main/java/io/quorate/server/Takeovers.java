@@ -1,0 +1,145 @@
+package io.quorate.server;
+
+import static java.util.Objects.requireNonNull;
+
+import io.netty.util.NetUtil;
+import io.quorate.server.config.Endpoint;
+import io.quorate.server.rpc.ClientPort;
+import io.quorate.services.directory.TakeoverService;
+import io.quorate.store.cluster.directory.GroupEntry;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.net.NetworkInterface;
+import java.net.SocketException;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.ArrayBlockingQueue;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Binds the addresses of an etcd on this host as soon as a cut-over has freed them, so that its
+/// clients need no new addresses. If the cut-over is undone, it releases them again.
+final class Takeovers {
+  private static final Logger LOG = LoggerFactory.getLogger(Takeovers.class);
+
+  /// The pause between two questions for the phase of the move.
+  private static final long ASK_MILLIS = 100;
+
+  /// The pause between two attempts to bind. Writes wait meanwhile.
+  private static final long BIND_MILLIS = 10;
+
+  private static final long ANSWER_SECONDS = 10;
+
+  /// The URLs of each address, which has at most two schemes.
+  private final Collection<List<Endpoint>> addresses;
+
+  private final Map<List<Endpoint>, ClientPort> bound = new ConcurrentHashMap<>();
+  private @Nullable Function<List<Endpoint>, ClientPort> portAt;
+  private volatile boolean isStopped;
+
+  Takeovers(List<Endpoint> urls) {
+    addresses = urls.stream().collect(Collectors.groupingBy(Endpoint::bindAddress)).values();
+  }
+
+  void usePorts(Function<List<Endpoint>, ClientPort> factory) {
+    portAt = factory;
+  }
+
+  List<ClientPort> ports() {
+    return List.copyOf(bound.values());
+  }
+
+  /// @param loop runs the calls of the service
+  void start(TakeoverService service, Executor loop) {
+    var all = addresses.stream().flatMap(List::stream).flatMap(Takeovers::forEachAddress).toList();
+    loop.execute(() -> service.report(all));
+    for (var urls : addresses) {
+      LOG.info("will listen at {} once quorate move cut-over stops etcd", Addresses.urls(urls));
+      Thread.ofPlatform()
+          .daemon()
+          .name("quorate-takeover")
+          .start(() -> follow(urls, service, loop));
+    }
+  }
+
+  private static Stream<String> forEachAddress(Endpoint url) {
+    if (!((InetSocketAddress) url.bindAddress()).getAddress().isAnyLocalAddress()) {
+      return Stream.of(url.url());
+    }
+    try {
+      return NetworkInterface.networkInterfaces()
+          .flatMap(NetworkInterface::inetAddresses)
+          .map(address ->
+              url.scheme(url.isTls())
+                  + NetUtil.toSocketAddressString(new InetSocketAddress(address, url.port()))
+                  + url.group().map(group -> "/" + group).orElse(""));
+    } catch (SocketException e) {
+      return Stream.of(url.url());
+    }
+  }
+
+  private void follow(List<Endpoint> urls, TakeoverService service, Executor loop) {
+    var group = urls.getFirst().group().orElse(GroupEntry.DEFAULT);
+    try {
+      while (!isStopped) {
+        var answer = new ArrayBlockingQueue<Optional<Boolean>>(1);
+        loop.execute(() -> service.askIfDue(group, answer::add));
+        boolean isDue =
+            Objects.requireNonNullElse(
+                    answer.poll(ANSWER_SECONDS, TimeUnit.SECONDS), Optional.<Boolean>empty())
+                .orElse(bound.containsKey(urls));
+        if (isDue) {
+          bind(urls);
+        } else {
+          release(urls);
+        }
+        Thread.sleep(isDue && !bound.containsKey(urls) ? BIND_MILLIS : ASK_MILLIS);
+      }
+    } catch (InterruptedException | RejectedExecutionException e) {
+      // The node has stopped.
+    }
+  }
+
+  private void bind(List<Endpoint> urls) throws InterruptedException {
+    if (bound.containsKey(urls)) {
+      return;
+    }
+    try {
+      Claim.requireFree(urls.getFirst().bindAddress());
+      var port = requireNonNull(portAt).apply(urls);
+      port.start();
+      port.serving();
+      bound.put(urls, port);
+      LOG.info("listening at {} in place of etcd", Addresses.urls(urls));
+    } catch (IOException e) {
+      // etcd still holds the address. The cut-over reports that.
+    }
+    if (isStopped) {
+      release(urls);
+    }
+  }
+
+  private void release(List<Endpoint> urls) throws InterruptedException {
+    var port = bound.remove(urls);
+    if (port != null) {
+      port.stop();
+      LOG.info("released {}", Addresses.urls(urls));
+    }
+  }
+
+  /// Binds no further address. The caller closes the [#ports].
+  void stop() {
+    isStopped = true;
+  }
+}

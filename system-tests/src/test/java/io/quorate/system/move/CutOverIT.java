@@ -1,0 +1,199 @@
+package io.quorate.system.move;
+
+import static io.quorate.test.Patience.PATIENCE;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.client.Put;
+import io.quorate.system.Follow;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/// Quorate takes the place of a real etcd, at its ports.
+class CutOverIT {
+
+  @ParameterizedTest
+  @ValueSource(strings = {"3.4", "3.5", "3.7"})
+  void watchesLeasesAndLocksContinue(String version) throws Exception {
+    try (var move = new Move("cut-over-" + version, version, 1, "default").start();
+        var follow = move.follow();
+        var watch = new Follow(move.etcdctlLine("watch", "--prefix", "k", "--rev=1"));
+        var holder = new Follow(move.etcdctlLine("lock", "mutex", "--ttl=30"))) {
+      holder.await("mutex/");
+      try (var waiter = new Follow(move.etcdctlLine("lock", "mutex", "--ttl=30"))) {
+        Awaitility.await()
+            .atMost(PATIENCE)
+            .until(() ->
+                move.etcdctl("get", "--prefix", "mutex/", "--keys-only")
+                        .out()
+                        .split("mutex/", -1)
+                        .length
+                    == 3);
+        move.etcdctl("put", "k1", "before").success();
+        var locks =
+            move.etcdctl("get", "--prefix", "mutex/", "-w=json")
+                .success()
+                .replaceFirst(".*\"kvs\"", "");
+        assertThat(move.run("cut-over", "--dry-run").success())
+            .contains("ok: the node n1 takes over", "equal at revision 4")
+            .doesNotContain("problem");
+        assertThat(move.etcdctl("alarm", "list").success()).isEmpty();
+
+        assertThat(move.cutOver().success())
+            .startsWith("Quorate serves.")
+            .contains("at revision 4");
+
+        assertThat(follow.exit()).isZero();
+        move.etcdctl("put", "k2", "after").success();
+        watch.await("after");
+        assertThat(watch.lines())
+            .filteredOn(line -> line.startsWith("k"))
+            .containsExactly("k1", "k2");
+        assertThat(move.etcdctl("get", "--prefix", "mutex/", "-w=json").success()).endsWith(locks);
+        assertThat(waiter.lines()).noneMatch(line -> line.startsWith("mutex/"));
+        holder.terminate();
+        waiter.await("mutex/");
+      }
+      assertThat(move.cutOver().success()).startsWith("Quorate serves.");
+      assertThat(move.run("undo").err()).contains("snapshot save --format etcd");
+
+      // The port stays Quorate's after a restart.
+      move.cluster.kill(1);
+      move.cluster.start(1, "--take-over-client-urls=http://" + move.oldEndpoints());
+      move.cluster.awaitLog(1, "in place of etcd");
+      assertThat(move.etcdctl("get", "k2").success()).contains("after");
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"3.4", "3.7"})
+  void leaseThatExpiresDuringTheCutOverEndsInQuorate(String version) throws Exception {
+    try (var move = new Move("cut-over-lease-" + version, version, 1, "default").start();
+        var _ = move.follow();
+        var etcd = move.connect()) {
+      long lease = etcd.leases().grant(4, 0).id();
+      etcd.put(Put.of("leased", "1").lease(lease));
+      var renewals = etcd.leases().keepAlive(lease);
+      try (var cutOver =
+          new Follow(move.line("cut-over", "--stop=sleep 7; " + move.killCommand()))) {
+        cutOver.await("Stopping etcd");
+        renewals.close();
+        assertThat(cutOver.exit()).isZero();
+        assertThat(cutOver.lines().getLast()).contains("at revision 2");
+      }
+
+      try (var watch = new Follow(move.etcdctlLine("watch", "leased", "--rev=3"))) {
+        watch.await("DELETE");
+      }
+      assertThat(move.etcdctl("lease", "list").success()).contains("found 0 leases");
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"3.4", "3.7"})
+  void usersMoveWithTlsAlsoIfTheyChangeMeanwhile(String version) throws Exception {
+    try (var move = new Move("cut-over-users-" + version, version, 1, "default")) {
+      move.useTls();
+      move.start();
+      for (var step :
+          List.of(
+              "user add root:secret",
+              "user grant-role root root",
+              "role add app",
+              "role grant-permission app --prefix readwrite app/",
+              "user add gone:secret",
+              "auth enable")) {
+        move.etcdctl(step.split(" ", -1)).success();
+      }
+      assertThat(move.run("follow", "--from=" + move.oldEndpoints()).err())
+          .contains("A move needs the role root");
+      move.follow("--user=root:secret").close();
+      for (var step : List.of("user add app:word", "user grant-role app app", "user delete gone")) {
+        move.etcdctl((step + " --user=root:secret").split(" ", -1)).success();
+      }
+
+      assertThat(move.cutOver("--user=root:secret").err())
+          .contains("problem: the users or roles of etcd have changed")
+          .endsWith("etcd serves, and Quorate does not.");
+      move.follow("--user=root:secret").close();
+      move.cutOver("--user=root:secret").success();
+
+      move.etcdctl("put", "app/a", "1", "--user=app:word").success();
+      assertThat(move.etcdctl("put", "b", "1", "--user=app:word").err())
+          .contains("permission denied");
+      assertThat(move.etcdctl("user", "list", "--user=root:secret").success().lines())
+          .containsExactly("app", "root");
+    }
+  }
+
+  @Test
+  void dryRunFindsACertificateThatDoesNotFit() throws Exception {
+    try (var move = new Move("cut-over-dry", "3.7", 1, "default")) {
+      var certificates = move.useTls();
+      certificates.addNode("other", List.of(), Instant.now().plus(Duration.ofDays(365)));
+      move.start().follow().close();
+      assertThat(move.run("cut-over", "--dry-run").success()).contains("the certificates fit");
+      move.cluster.kill(1);
+      move.startNode(
+          1,
+          "--cert-file=" + certificates.certificate("other"),
+          "--key-file=" + certificates.key("other"));
+      move.cluster.awaitReady(1);
+
+      var ran = move.run("cut-over", "--dry-run");
+
+      assertThat(ran.exit()).isOne();
+      assertThat(ran.out())
+          .as(ran.err())
+          .contains(
+              "problem: the clients of https://%s could not use the node n1"
+                  .formatted(move.oldEndpoints()));
+    }
+  }
+
+  @Test
+  void etcdThatStaysKeepsQuorateClosedUntilTheUndo() throws Exception {
+    try (var move = new Move("cut-over-undo", "3.7", 1, "default").start();
+        var _ = move.follow()) {
+      var stayed = move.run("cut-over", "--stop=true", "--stop-timeout=1");
+      assertThat(stayed.err()).contains("etcd still", "neither side takes writes");
+      assertThat(move.etcdctl("put", "a", "lost").err()).contains("corrupt");
+      assertThat(move.cluster.command("put", "a", "lost", "--timeout=2").err())
+          .contains("follows an etcd");
+      assertThat(move.cluster.command("status").err())
+          .contains("finish with quorate move cut-over");
+
+      assertThat(move.run("undo").success()).startsWith("etcd serves.");
+      move.etcdctl("put", "a", "1").success();
+
+      assertThat(move.run("cut-over", "--stop=" + move.killCommand() + "; false").err())
+          .contains("has ended with the code 1");
+      move.cluster.awaitLog(1, "in place of etcd");
+      assertThat(move.run("undo").err()).contains("start it, and repeat this command");
+      move.cluster.awaitLog(1, "released");
+      move.startEtcd(1);
+      move.awaitEtcd();
+      move.run("undo").success();
+      move.etcdctl("put", "a", "2").success();
+
+      assertThat(move.cutOver().success()).contains("at revision 3");
+    }
+  }
+
+  @Test
+  void etcdThatWasDisarmedByHandIsNotOverrun() throws Exception {
+    try (var move = new Move("cut-over-disarmed", "3.7", 1, "default").start();
+        var _ = move.follow()) {
+      assertThat(move.run("cut-over", "--stop=false").exit()).isOne();
+      move.etcdctl("alarm", "disarm").success();
+      move.etcdctl("put", "a", "1").success();
+
+      assertThat(move.cutOver().err()).contains("the alarms of etcd have changed");
+      assertThat(move.etcdctl("get", "a").success()).contains("1");
+    }
+  }
+}
