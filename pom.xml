@@ -12,6 +12,7 @@
   <licenses>
     <license>
       <name>Apache-2.0</name>
+      <url>https://www.apache.org/licenses/LICENSE-2.0.txt</url>
     </license>
   </licenses>
 
@@ -82,6 +83,10 @@
     <!-- The profile dist turns these on. -->
     <dist.skip>true</dist.skip>
     <maven.javadoc.skip>true</maven.javadoc.skip>
+    <!-- packaging/release stages the public artifacts in a directory. Nothing is deployed from here. -->
+    <maven.deploy.skip>true</maven.deploy.skip>
+    <!-- A public artifact turns this off. The client has its own rules, because its sources are in another module. -->
+    <sources.skip>true</sources.skip>
     <format.skip>true</format.skip>
     <format.mode>check</format.mode>
     <errorprone.runs>false</errorprone.runs>
@@ -504,6 +509,52 @@
         <dist.skip>false</dist.skip>
         <maven.javadoc.skip>false</maven.javadoc.skip>
       </properties>
+    </profile>
+    <profile>
+      <!-- packaging/release: the sources and the Javadoc of the public artifacts. -->
+      <id>release</id>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-source-plugin</artifactId>
+            <version>3.4.0</version>
+            <executions>
+              <execution>
+                <id>release</id>
+                <goals>
+                  <goal>jar-no-fork</goal>
+                </goals>
+                <configuration>
+                  <skipSource>${sources.skip}</skipSource>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-javadoc-plugin</artifactId>
+            <version>3.12.0</version>
+            <executions>
+              <execution>
+                <id>release</id>
+                <goals>
+                  <goal>jar</goal>
+                </goals>
+                <configuration>
+                  <skip>${sources.skip}</skip>
+                  <release>25</release>
+                  <doclint>none</doclint>
+                  <noindex>true</noindex>
+                  <notimestamp>true</notimestamp>
+                  <quiet>true</quiet>
+                  <additionalOptions>--no-fonts</additionalOptions>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
     </profile>
     <profile>
       <!-- The format check, compiler warnings and Error Prone. -->

@@ -13,7 +13,7 @@
 FROM eclipse-temurin:25-jdk AS unpacked
 ADD quorate-0.7.0.tar.gz /opt
 # A node does not need the artifacts for applications.
-RUN rm -r /opt/quorate-0.7.0/repository
+RUN rm -rf /opt/quorate-0.7.0/repository
 
 FROM eclipse-temurin:25-jdk
 COPY --from=unpacked /opt/quorate-0.7.0 /opt/quorate-0.7.0
@@ -21,6 +21,9 @@ RUN useradd --system --no-create-home quorate && install -d -o quorate -m 0700 /
 # The Helm chart runs the command quorate, and kubeadm's pod runs etcd.
 RUN ln -s /opt/quorate-0.7.0/bin/quorate /usr/local/bin/quorate
 RUN ln -s /opt/quorate-0.7.0/bin/quorate /usr/local/bin/etcd
+# If the image has another JDK build than the package, these commands record archives of classes for it.
+RUN sh -c 'quorate server --data-dir /tmp/training --warm-up 6s & \
+    until quorate put key value; do kill -0 $! && sleep 1 || exit; done; kill $! && wait $! && rm -r /tmp/training'
 USER quorate
 
 # Flags, variables such as QUORATE_DATA_DIR, and a configuration file override these defaults.

@@ -11,7 +11,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
-import java.nio.file.attribute.FileTime;
+import java.time.LocalDateTime;
 import java.util.Map;
 import java.util.jar.JarEntry;
 import java.util.jar.JarFile;
@@ -22,9 +22,9 @@ import java.util.regex.Pattern;
 /// Copies the jars into a package, and changes some libraries so that a process starts faster and
 /// the package is smaller. Quorate's own jars stay as they are.
 ///
-/// - The native libraries of RocksDB and Netty for x86-64 and arm64 are copied to files, which the
-///   launcher names. A process that is started without it unpacks them from the jars. RocksDB's jar
-///   loses the libraries of other systems.
+/// - The native libraries of RocksDB and Netty for this JVM's architecture are copied to files,
+///   which the launcher names. A process that is started without it unpacks them from the jars. The
+///   jars lose the libraries of other architectures and systems.
 /// - picocli's classes get the version of Java 8. The JVM puts no class older than Java 6 into an
 ///   AOT cache.
 /// - Signed jars lose their signatures, because the JVM would parse a digest of each class at every
@@ -47,6 +47,11 @@ final class PrepareJars {
           "x86_64/libnetty_tcnative_linux_x86_64.so",
           "META-INF/native/libnetty_tcnative_linux_aarch_64.so",
           "aarch64/libnetty_tcnative_linux_aarch_64.so");
+
+  private static final boolean IS_ARM = System.getProperty("os.arch").equals("aarch64");
+
+  /// The time of all entries, so that two builds give equal jars.
+  private static final LocalDateTime TIME = LocalDateTime.of(2026, 1, 1, 0, 0);
 
   private static final Pattern SIGNATURE = Pattern.compile("META-INF/[^/]*\\.(SF|RSA|DSA|EC)");
 
@@ -83,13 +88,15 @@ final class PrepareJars {
   private static Change copyLibraries(Path lib) {
     return (name, content) -> {
       var target = LIBRARIES.get(name);
-      if (target != null) {
+      if (target != null && target.startsWith(IS_ARM ? "aarch64/" : "x86_64/")) {
         Files.createDirectories(lib.resolve(target).getParent());
         Files.write(lib.resolve(target), content);
         return content;
       }
       boolean isLibrary = name.matches(".*\\.(so|dll|jnilib)");
-      return isLibrary && !name.matches(".*linux(64|-aarch64)-musl.so") ? null : content;
+      return isLibrary && !name.endsWith(IS_ARM ? "linux-aarch64-musl.so" : "linux64-musl.so")
+          ? null
+          : content;
     };
   }
 
@@ -107,24 +114,20 @@ final class PrepareJars {
     var transform =
         ClassTransform.transformingMethodBodies(CodeTransform.ACCEPT_ALL).andThen(newVersion);
     return (name, content) ->
-        isClass(name)
-            ? file.transformClass(file.parse(content), transform)
-            : content;
+        isClass(name) ? file.transformClass(file.parse(content), transform) : content;
   }
 
   private static void change(Path jar, Path copy, String note, Change change) throws IOException {
-    FileTime time = Files.getLastModifiedTime(jar);
     try (var from = new JarFile(jar.toFile());
         var to = new JarOutputStream(Files.newOutputStream(copy))) {
       for (var entry : (Iterable<JarEntry>) from.stream()::iterator) {
         byte[] content = change.apply(entry.getName(), from.getInputStream(entry).readAllBytes());
         if (content != null && !entry.getName().equals(NOTE)) {
-          add(to, entry.getName(), content, time);
+          add(to, entry.getName(), content);
         }
       }
-      add(to, NOTE, (note + "\n").getBytes(StandardCharsets.UTF_8), time);
+      add(to, NOTE, (note + "\n").getBytes(StandardCharsets.UTF_8));
     }
-    Files.setLastModifiedTime(copy, time);
   }
 
   private static boolean isSigned(Path jar) throws IOException {
@@ -145,10 +148,9 @@ final class PrepareJars {
     return out.toByteArray();
   }
 
-  private static void add(JarOutputStream to, String name, byte[] content, FileTime time)
-      throws IOException {
+  private static void add(JarOutputStream to, String name, byte[] content) throws IOException {
     var entry = new JarEntry(name);
-    entry.setLastModifiedTime(time);
+    entry.setTimeLocal(TIME);
     to.putNextEntry(entry);
     to.write(content);
   }

@@ -1,4 +1,5 @@
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.MessageDigest;
@@ -15,6 +16,9 @@ import javax.xml.xpath.XPathNodes;
 
 /// Writes a Maven repository from the results of a build. It has the named artifacts, their parent,
 /// and all artifacts of Quorate that they need. Other libraries are not in it.
+///
+/// The system properties `release.url`, `release.scm.url`, `release.scm.connection`,
+/// `release.developer.name` and `release.developer.email` go into the parent's POM.
 ///
 /// Usage: `java WriteRepository.java CHECKOUT REPOSITORY ARTIFACT…`
 final class WriteRepository {
@@ -37,7 +41,28 @@ final class WriteRepository {
       var directory = checkout.resolve(module);
       modules.put(texts(directory.resolve("pom.xml"), "artifactId").getFirst(), directory);
     }
-    copy(parent, texts(parent, "artifactId").getFirst(), ".pom");
+    var pom = Files.readString(parent).replace("  <modules>", description() + "  <modules>");
+    write(pom.getBytes(StandardCharsets.UTF_8), texts(parent, "artifactId").getFirst(), ".pom");
+  }
+
+  /// The elements that Maven Central requires, as far as their properties are set.
+  private static String description() {
+    var developer =
+        element(
+            "developer", property("name", "developer.name") + property("email", "developer.email"));
+    return property("url", "url")
+        + element("scm", property("url", "scm.url") + property("connection", "scm.connection"))
+        + element("developers", developer);
+  }
+
+  private static String property(String element, String name) {
+    return element(
+        element,
+        System.getProperty("release." + name, "").replace("&", "&amp;").replace("<", "&lt;"));
+  }
+
+  private static String element(String name, String content) {
+    return content.isEmpty() ? "" : "<%s>%s</%s>\n".formatted(name, content, name);
   }
 
   public static void main(String[] arguments) throws Exception {
@@ -69,14 +94,19 @@ final class WriteRepository {
     }
   }
 
-  /// Maven warns about a file without a checksum.
   private void copy(Path file, String artifact, String ending) throws Exception {
+    write(Files.readAllBytes(file), artifact, ending);
+  }
+
+  /// Maven warns about a file without a checksum, and Maven Central wants both kinds.
+  private void write(byte[] content, String artifact, String ending) throws Exception {
     var folder = Files.createDirectories(repository.resolve("io/quorate", artifact, version));
     var name = artifact + "-" + version + ending;
-    var content = Files.readAllBytes(file);
     Files.write(folder.resolve(name), content);
-    var checksum = MessageDigest.getInstance("SHA-1").digest(content);
-    Files.writeString(folder.resolve(name + ".sha1"), HexFormat.of().formatHex(checksum));
+    for (var algorithm : List.of("sha1", "md5")) {
+      var checksum = MessageDigest.getInstance(algorithm).digest(content);
+      Files.writeString(folder.resolve(name + "." + algorithm), HexFormat.of().formatHex(checksum));
+    }
   }
 
   /// @param path an XPath below the element `project`

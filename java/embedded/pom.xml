@@ -14,6 +14,7 @@
   <description>A cluster for a Java program. The server's libraries are inside, under names of their own, so that the program may use any version of them.</description>
 
   <properties>
+    <sources.skip>false</sources.skip>
     <!-- The server's classes need Java 25. An older Java runs them in a child process. -->
     <maven.compiler.release>17</maven.compiler.release>
     <maven.compiler.testRelease>25</maven.compiler.testRelease>

@@ -13,6 +13,7 @@
   <name>Quorate: junit</name>
 
   <properties>
+    <sources.skip>false</sources.skip>
     <maven.compiler.release>17</maven.compiler.release>
   </properties>
 

@@ -14,6 +14,7 @@
   <description>A clean node for the tests of a Spring Boot application</description>
 
   <properties>
+    <sources.skip>false</sources.skip>
     <maven.compiler.release>17</maven.compiler.release>
     <!-- The older generation, as in the starter. SpringStarterIT runs these tests on each one. -->
     <spring-boot.version>3.5.16</spring-boot.version>

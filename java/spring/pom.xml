@@ -14,6 +14,7 @@
   <description>A client, a shared cache, health, metrics, locks and leader events for Spring Boot 3.5 and 4</description>
 
   <properties>
+    <sources.skip>false</sources.skip>
     <maven.compiler.release>17</maven.compiler.release>
     <!-- Built against the older generation. LockRegistry has a type parameter in the newer one, and a class that names it cannot be inspected in the older one. -->
     <spring-boot.version>3.5.16</spring-boot.version>

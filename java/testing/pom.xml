@@ -14,6 +14,7 @@
   <description>The simulator, for tests of a user's state machine. It has its own copy of the nodes and of the client's core, under names of their own.</description>
 
   <properties>
+    <sources.skip>false</sources.skip>
     <!-- Java 17 can compile a test against this jar. The test itself needs Java 25, and so may use its API. -->
     <maven.compiler.release/>
     <maven.compiler.source>17</maven.compiler.source>

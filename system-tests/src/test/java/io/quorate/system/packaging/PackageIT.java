@@ -238,6 +238,20 @@ class PackageIT {
   }
 
   @Test
+  @Tag(Suite.DOOR)
+  void anotherJdkBuildRecordsAnArchiveOfItsOwn() throws Exception {
+    var log = PLACE.resolve("other-build.log");
+    var environment = javaOfVersion("25.0.999", "-Xlog:class+load:file=" + log);
+
+    Cluster.run(launch(environment, "version")).success();
+    Cluster.run(launch(environment, "version")).success();
+
+    assertThat(HOME.resolve("lib/help.jsa")).exists();
+    assertThat(Files.readString(log))
+        .contains("io.quorate.cli.Main source: shared objects file (top)");
+  }
+
+  @Test
   void jarsOfQuorateAreShippedAsBuilt() throws IOException {
     var built = Built.ROOT.resolve("cli/target/lib");
     var names = new ArrayList<Path>();

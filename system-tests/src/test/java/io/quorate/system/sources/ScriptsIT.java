@@ -37,7 +37,9 @@ class ScriptsIT {
         "compat/zookeeper/c/build",
         "packaging/archive",
         "packaging/build",
-        "packaging/install"
+        "packaging/install",
+        "packaging/pack",
+        "packaging/release"
       })
   void scriptHasNoLint(String script) throws Exception {
     var shellcheck = DebianPrograms.find("shellcheck", "shellcheck").toString();
