@@ -70,7 +70,7 @@ final class LogScan {
         if (number == sizes.lastKey() && frames.position() == 0 && frames.isAtTornEnd()) {
           return;
         }
-        onDamage(e.getMessage());
+        onDamage(String.valueOf(e.getMessage()));
       }
     }
     lastNumber = number;

@@ -91,7 +91,7 @@ public final class Changes implements Replay.Observer {
         replay.installBase();
         replay.advance(query.until);
       } catch (DamagedFileException e) {
-        ports.progress().warn(e.getMessage());
+        ports.progress().warn(String.valueOf(e.getMessage()));
       }
       return replay.time();
     }

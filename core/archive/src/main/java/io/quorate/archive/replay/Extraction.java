@@ -65,7 +65,7 @@ public final class Extraction implements Closeable {
       } catch (DamagedFileException e) {
         replay.close();
         damage = e;
-        ports.progress().warn(e.getMessage());
+        ports.progress().warn(String.valueOf(e.getMessage()));
         continue;
       }
       var extraction = advance(new Extraction(ports, catalog, generation, replay), time);
@@ -78,7 +78,7 @@ public final class Extraction implements Closeable {
       extraction.warnOfLag(time);
       return extraction;
     }
-    throw moments.without(candidates, requireNonNull(damage).getMessage());
+    throw moments.without(candidates, String.valueOf(requireNonNull(damage).getMessage()));
   }
 
   /// Closes the extraction if it fails.
@@ -88,7 +88,7 @@ public final class Extraction implements Closeable {
       return extraction;
     } catch (DamagedFileException e) {
       extraction.close();
-      throw Moments.endingAt(e.getMessage(), extraction.replay.time());
+      throw Moments.endingAt(String.valueOf(e.getMessage()), extraction.replay.time());
     }
   }
 
@@ -119,7 +119,7 @@ public final class Extraction implements Closeable {
         replay.installBase();
       } catch (DamagedFileException e) {
         replay.close();
-        ports.progress().warn(e.getMessage());
+        ports.progress().warn(String.valueOf(e.getMessage()));
         continue;
       }
       if (advance(extraction, until).replay.hasEnded()) {

@@ -158,7 +158,7 @@ public final class Archiver {
         log.append(mark);
       }
     } catch (IOException e) {
-      onWriteFailure(e.getMessage());
+      onWriteFailure(String.valueOf(e.getMessage()));
       return false;
     }
     readers.onMarked(mark);
@@ -184,7 +184,7 @@ public final class Archiver {
         generations.makeRoom();
       }
     } catch (IOException e) {
-      onFailure(e.getMessage());
+      onFailure(String.valueOf(e.getMessage()));
     }
   }
 
@@ -228,7 +228,7 @@ public final class Archiver {
       loop.info("saving the base of generation " + number);
       source.save(writer, () -> completeBase(number, writer), why -> dropBase(number, writer, why));
     } catch (IOException e) {
-      onWriteFailure(e.getMessage());
+      onWriteFailure(String.valueOf(e.getMessage()));
       pauseBases();
     }
   }
@@ -242,7 +242,7 @@ public final class Archiver {
       writer.close();
       archive.files().rename(FileKind.PART.name(number), FileKind.BASE.name(number));
     } catch (IOException e) {
-      dropBase(number, writer, e.getMessage());
+      dropBase(number, writer, String.valueOf(e.getMessage()));
       return;
     }
     saving = null;
@@ -253,7 +253,7 @@ public final class Archiver {
     try {
       roll(); // Its head names the new base.
     } catch (IOException e) {
-      onWriteFailure(e.getMessage());
+      onWriteFailure(String.valueOf(e.getMessage()));
     }
     loop.info(
         "generation %s is complete: it begins at %s"
@@ -272,7 +272,7 @@ public final class Archiver {
       writer.close();
       archive.files().delete(FileKind.PART.name(number));
     } catch (IOException e) {
-      onFailure(e.getMessage());
+      onFailure(String.valueOf(e.getMessage()));
     }
   }
 
