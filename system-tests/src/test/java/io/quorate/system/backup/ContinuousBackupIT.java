@@ -296,6 +296,7 @@ class ContinuousBackupIT {
           cluster.terminate(node);
           cluster.useBuild(node, Built.ROOT);
           cluster.start(node);
+          cluster.awaitReady(node);
           backup.awaitMark();
           client.put("after n" + node, "");
         }
