@@ -15,6 +15,7 @@ import io.quorate.server.config.UsageException;
 import io.quorate.store.cluster.directory.GroupEntry;
 import io.quorate.store.storage.mvcc.KeyRange;
 import java.io.IOException;
+import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -136,7 +137,7 @@ final class BackupChangesCommand extends ReplayCommand {
   private void printRow(Change change, String changed) {
     boolean isOfGroup = change.kind() == Changes.Kind.GROUP_DELETED;
     if (last == null) {
-      output.line(ROW.formatted("TIME", "REVISION", "CHANGE", "KEY"));
+      output.line(String.format(Locale.ROOT, ROW, "TIME", "REVISION", "CHANGE", "KEY"));
     } else if (last.revision() != change.revision() || isOfGroup) {
       endRevision();
     }
@@ -145,7 +146,9 @@ final class BackupChangesCommand extends ReplayCommand {
     if (++ofRevision <= ROWS_OF_A_REVISION) {
       var kind = change.kind() == Changes.Kind.PUT ? "put" : "delete";
       output.line(
-          ROW.formatted(
+          String.format(
+              Locale.ROOT,
+              ROW,
               Archive.time(change.time()),
               change.revision(),
               kind,
@@ -156,7 +159,9 @@ final class BackupChangesCommand extends ReplayCommand {
   private void endRevision() {
     if (ofRevision > ROWS_OF_A_REVISION) {
       output.line(
-          ROW.formatted(
+          String.format(
+              Locale.ROOT,
+              ROW,
               "",
               "",
               "",
