@@ -5,12 +5,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.client.Put;
 import io.quorate.system.Follow;
+import java.nio.file.Files;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// Quorate takes the place of a real etcd, at its ports.
@@ -194,6 +196,80 @@ class CutOverIT {
 
       assertThat(move.cutOver().err()).contains("the alarms of etcd have changed");
       assertThat(move.etcdctl("get", "a").success()).contains("1");
+      // The next command cannot ask etcd any more.
+      move.killEtcd(1);
+      assertOpensOnlyWithTheLateWrite(move, 1);
     }
+  }
+
+  /// The stop command waits until the cut-over has seen the write, and then kills etcd.
+  @ParameterizedTest
+  @CsvSource({"false, true", "false, false", "true, true"})
+  void writeDuringTheStopCommandIsNotLost(boolean isRepeated, boolean succeeds) throws Exception {
+    try (var move =
+            new Move("cut-over-late-%s-%s".formatted(isRepeated, succeeds), "3.7", 1, "default")
+                .start();
+        var _ = move.follow()) {
+      if (isRepeated) {
+        assertThat(move.run("cut-over", "--stop=false").exit()).isOne();
+      }
+      var go = move.directory.resolve("go");
+      var stop =
+          "--stop=until [ -e %s ]; do sleep 0.1; done; %s; %s"
+              .formatted(go, move.killCommand(), succeeds);
+      try (var cutOver = new Follow(move.line("cut-over", stop))) {
+        cutOver.await("Stopping etcd");
+        move.etcdctl("alarm", "disarm").success();
+        move.etcdctl("put", "a", "1").success();
+        Awaitility.await()
+            .atMost(PATIENCE)
+            .until(() ->
+                !move.cluster
+                    .command("status")
+                    .err()
+                    .contains("finish with quorate move cut-over"));
+        Files.createFile(go);
+
+        assertThat(cutOver.exit()).isOne();
+        assertThat(cutOver.lines()).anyMatch(line -> line.contains("although it was paused at 1"));
+        assertThat(cutOver.lines().getLast()).contains("Start etcd if it is stopped");
+      }
+      assertOpensOnlyWithTheLateWrite(move, 1);
+    }
+  }
+
+  @Test
+  void memberWithoutAQuorumRevealsALateWrite() throws Exception {
+    try (var move = new Move("cut-over-minority", "3.7", 2, "default").start();
+        var _ = move.follow()) {
+      assertThat(move.run("cut-over", "--stop=false").exit()).isOne();
+      move.etcdctl("alarm", "disarm").success();
+      move.etcdctl("put", "a", "1").success();
+      Awaitility.await()
+          .atMost(PATIENCE)
+          .until(() ->
+              move.etcdctl("endpoint", "status", "-w=json")
+                      .success()
+                      .split("\"revision\":2", -1)
+                      .length
+                  == 3);
+      move.killEtcd(2);
+
+      assertThat(move.cutOver().err()).contains("although it was paused at 1");
+      move.killEtcd(1);
+      assertOpensOnlyWithTheLateWrite(move, 2);
+    }
+  }
+
+  /// All members of etcd must be stopped.
+  private static void assertOpensOnlyWithTheLateWrite(Move move, int members) throws Exception {
+    assertThat(move.cutOver().exit()).isOne();
+
+    for (int number = 1; number <= members; number++) {
+      move.startEtcd(number);
+    }
+    move.awaitEtcd();
+    assertThat(move.cutOver().success()).contains("at revision 2");
+    assertThat(move.etcdctl("get", "a", "--print-value-only").success()).isEqualTo("1");
   }
 }

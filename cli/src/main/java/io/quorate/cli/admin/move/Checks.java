@@ -20,17 +20,10 @@ record Checks(Etcd etcd, Target target, Feeder feeder, Notes notes) {
       checkOwnUsers(findings);
     }
     new AddressCheck(etcd, target, findings).run(addresses);
-    var comparison = Comparison.of(etcd, target, this::catchUp, notes);
+    var comparison = Comparison.of(etcd, target, feeder::catchUp, notes);
     (comparison.difference().isEmpty() ? findings.passed() : findings.problems())
         .add(comparison.describe());
     return findings;
-  }
-
-  /// @return the revision that the group has then
-  long catchUp() {
-    feeder.report();
-    feeder.catchUp(etcd.revision());
-    return target.state().position().completeRevision();
   }
 
   private void checkAlarms(Findings findings) {

@@ -12,6 +12,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -29,11 +30,23 @@ final class CutOver implements AutoCloseable {
   record Settings(
       String stopCommand, Duration stopTimeout, List<String> ignoredUrls, Path spoolDirectory) {}
 
+  /// The pause was lifted while etcd was being stopped, so the group may lack writes.
+  static final class Abandoned extends RuntimeException {
+    /// Says which system serves, and what to do.
+    final String advice;
+
+    private Abandoned(String reason, String advice) {
+      super(reason);
+      this.advice = advice;
+    }
+  }
+
   private final Etcd etcd;
   private final Target target;
   private final Settings settings;
   private final Notes notes;
   private final List<OldAddress> addresses = new ArrayList<>();
+  private List<String> oldUrls = List.of();
   private @Nullable Feeder feeder;
   private long pausedAt = System.nanoTime();
 
@@ -61,6 +74,7 @@ final class CutOver implements AutoCloseable {
   }
 
   private void useAddresses(List<String> urls) {
+    oldUrls = urls;
     for (var ignored : settings.ignoredUrls) {
       if (!urls.contains(ignored)) {
         throw new UsageException(
@@ -76,9 +90,7 @@ final class CutOver implements AutoCloseable {
   /// The dry run, and the first step of a cut-over.
   Findings check() {
     useAddresses(AddressCheck.oldUrls(etcd));
-    feeder =
-        new Feeder(
-            etcd, target, target.state().position().completeRevision(), settings.spoolDirectory);
+    feeder = new Feeder(etcd, target, revision(), settings.spoolDirectory);
     try {
       return new Checks(etcd, target, feeder, notes).run(addresses);
     } catch (MoveException e) {
@@ -94,9 +106,8 @@ final class CutOver implements AutoCloseable {
     addresses.forEach(OldAddress::holdStream);
     // The same calls follow in the pause, and are then quicker.
     var _ = etcd.members().atOne(member -> EtcdLeases.read(etcd, member, Map.of()));
-    var urls = AddressCheck.oldUrls(etcd);
-    var _ = new Checks(etcd, target, feeding, notes).catchUp();
-    target.change(Phase.PAUSED, target.state().source().withAddresses(urls));
+    var _ = feeding.catchUp();
+    target.change(Phase.PAUSED, target.state().source().withAddresses(oldUrls));
     var pause = Pause.of(etcd, target.state().token());
     notes.say(
         "Pausing the writes of etcd. If this command ends now, repeat it, or run quorate move undo%s."
@@ -105,7 +116,10 @@ final class CutOver implements AutoCloseable {
     try {
       var frozen = pause.begin();
       feeding.finish(frozen);
-      requireUnchanged(frozen.revision());
+      breach(frozen.revision())
+          .ifPresent(reason -> {
+            throw new MoveException(reason);
+          });
     } catch (MoveException e) {
       giveUp(pause);
       throw e;
@@ -125,26 +139,56 @@ final class CutOver implements AutoCloseable {
     }
   }
 
-  private void requireUnchanged(long revision) {
-    Pause.requireHeld(etcd, revision);
-    if (target.isDefault() && new Users(etcd.members()).hash() != target.state().source().users()) {
-      throw new MoveException("the users or roles of etcd have changed during the cut-over");
+  /// Asks etcd whether anything has changed since it was paused at a revision.
+  private Optional<String> breach(long revision) {
+    var breach = Pause.breach(etcd, revision);
+    if (breach.isEmpty()
+        && target.isDefault()
+        && new Users(etcd.members()).hash() != target.state().source().users()) {
+      return Optional.of("the users or roles of etcd have changed during the cut-over");
     }
+    return breach;
   }
 
-  /// Continues the work of a command that has ended in the phase `STOPPING`. etcd may be gone
-  /// already.
+  /// Continues the work of a command that has ended in the phase `STOPPING`. Some members of etcd,
+  /// or all, may be gone already.
   void resume() {
     useAddresses(target.state().source().addresses());
+    feeder = new Feeder(etcd, target, revision(), settings.spoolDirectory);
     addresses.forEach(OldAddress::holdStream);
     try {
-      requireUnchanged(revision());
+      breach(revision()).ifPresent(this::abandon);
     } catch (MoveException e) {
-      if (!e.isTransient()
-          && addresses.stream().anyMatch(address -> address.probe() == OldAddress.Holder.ETCD)) {
+      // A member without a quorum answers no read, but it tells its revision to a probe.
+      var holders = addresses.stream().map(OldAddress::probe).toList();
+      if (!e.isTransient() && holders.contains(OldAddress.Holder.ETCD)) {
         throw e;
       }
     }
+    abandonAfterLateWrite();
+  }
+
+  private void abandonAfterLateWrite() {
+    long probed = addresses.stream().mapToLong(OldAddress::etcdRevision).max().orElse(0);
+    Pause.lateWrite(revision(), Math.max(probed, requireNonNull(feeder).newest()))
+        .ifPresent(this::abandon);
+  }
+
+  /// The group leaves the cut-over, because a repeated command could not learn of the breach from a
+  /// stopped etcd.
+  private void abandon(String breach) {
+    try {
+      target.change(Phase.FOLLOWING);
+    } catch (MoveException e) {
+      throw new Abandoned(
+          "%s, and Quorate could not store that (%s)".formatted(breach, e.getMessage()),
+          "Quorate does not serve, and may lack writes. Do not repeat this command: run quorate move undo%s, and start etcd."
+              .formatted(GroupEntry.option(target.group())));
+    }
+    throw new Abandoned(
+        breach,
+        "Quorate does not serve, and releases the addresses of etcd. Start etcd if it is stopped,"
+            + " and repeat this command.");
   }
 
   private long revision() {
@@ -160,15 +204,13 @@ final class CutOver implements AutoCloseable {
             .formatted(revision()));
     stopEtcd();
     for (var address : addresses) {
-      if (!await(address::isLeft, settings.stopTimeout)) {
+      if (!await(() -> isLeft(address), settings.stopTimeout)) {
         throw new MoveException(
             "etcd may still serve at %s. Stop it there, or add --ignore-url if that member can never serve again"
                 .formatted(address.trouble()));
       }
     }
-    if (feeder != null) {
-      Pause.requireNoWrite(revision(), feeder.newest());
-    }
+    abandonAfterLateWrite();
     try {
       target.change(Phase.OPEN);
     } catch (MoveException e) {
@@ -186,6 +228,12 @@ final class CutOver implements AutoCloseable {
     return pause;
   }
 
+  private boolean isLeft(OldAddress address) {
+    boolean isLeft = address.isLeft();
+    abandonAfterLateWrite();
+    return isLeft;
+  }
+
   private static boolean await(BooleanSupplier condition, Duration time) {
     long start = System.nanoTime();
     while (!condition.getAsBoolean()) {
@@ -200,11 +248,19 @@ final class CutOver implements AutoCloseable {
   /// The output of the command goes to stderr, because stdout is for the result.
   private void stopEtcd() {
     try {
-      int exit =
-          new ProcessBuilder("sh", "-c", "exec >&2\n" + settings.stopCommand)
-              .inheritIO()
-              .start()
-              .waitFor();
+      var command =
+          new ProcessBuilder("sh", "-c", "exec >&2\n" + settings.stopCommand).inheritIO().start();
+      int exit;
+      try {
+        boolean hasEnded;
+        do {
+          hasEnded = command.waitFor(LOOK_INTERVAL);
+          abandonAfterLateWrite();
+        } while (!hasEnded);
+      } finally {
+        // Also after a late write, or the command could stop an etcd that was started again.
+        exit = command.waitFor();
+      }
       if (exit != 0) {
         throw new MoveException(
             "the stop command has ended with the code %s. If etcd is stopped for good all the same, repeat this command with --stop true"

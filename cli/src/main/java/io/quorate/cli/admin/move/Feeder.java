@@ -38,6 +38,15 @@ final class Feeder implements AutoCloseable {
     return next != null;
   }
 
+  /// Passes on all that etcd has now.
+  ///
+  /// @return the revision that the group has then
+  long catchUp() {
+    report();
+    catchUp(etcd.revision());
+    return target.state().position().completeRevision();
+  }
+
   /// Returns when the group has a revision.
   void catchUp(long revision) {
     requireNotBehind(revision);

@@ -101,6 +101,10 @@ final class MoveCutOverCommand extends MoveStep {
       }
       output.result(json, line + ".");
       return 0;
+    } catch (CutOver.Abandoned e) {
+      output.note("quorate: " + e.getMessage());
+      output.note(e.advice);
+      return Failures.EXIT_CODE;
     }
   }
 

@@ -34,6 +34,7 @@ final class OldAddress implements AutoCloseable {
   private final long quorate;
   private final CompletableFuture<Void> streamEnd = new CompletableFuture<>();
   private boolean holdsStream;
+  private long etcdRevision;
   private String trouble = "";
 
   /// @param access that of etcd
@@ -52,21 +53,26 @@ final class OldAddress implements AutoCloseable {
     return trouble;
   }
 
+  /// The newest revision that etcd has told a [#probe]; 0 if it has told none.
+  long etcdRevision() {
+    return etcdRevision;
+  }
+
   /// Needs no login, because an error of Quorate has a name, and one of etcd has not.
   Holder probe() {
     try {
-      long cluster =
+      var header =
           ClientCalls.blockingUnaryCall(
                   connection.forCalls(),
                   MaintenanceGrpc.getStatusMethod(),
                   connection.inTime(),
                   StatusRequest.getDefaultInstance())
-              .getHeader()
-              .getClusterId();
-      if (cluster == etcd) {
+              .getHeader();
+      if (header.getClusterId() == etcd) {
+        etcdRevision = Math.max(etcdRevision, header.getRevision());
         return Holder.ETCD;
       }
-      return cluster == quorate ? Holder.QUORATE : Holder.ANOTHER_CLUSTER;
+      return header.getClusterId() == quorate ? Holder.QUORATE : Holder.ANOTHER_CLUSTER;
     } catch (StatusRuntimeException e) {
       var failure = connection.failure(e);
       var cause = Connection.rootOf(e);

@@ -5,6 +5,7 @@ import io.quorate.api.AlarmRequest;
 import io.quorate.api.AlarmType;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 
 /// Stops the writes of etcd with the alarm `CORRUPT`, which also stops the expiry of leases, and
 /// survives restarts.
@@ -61,22 +62,22 @@ record Pause(Etcd etcd, long id) {
             .build());
   }
 
-  /// Fails unless etcd is still paused at a revision. In 3.4 and 3.5, a change of the alarm
+  /// Says why etcd is no longer paused at a revision. In 3.4 and 3.5, a change of the alarm
   /// `NOSPACE` lets writes through again.
-  static void requireHeld(Etcd etcd, long revision) {
+  static Optional<String> breach(Etcd etcd, long revision) {
     var alarms = etcd.alarms();
     if (alarms.isEmpty() || !alarms.stream().allMatch(Pause::isPause)) {
-      throw new MoveException(
+      return Optional.of(
           "the alarms of etcd have changed during the pause: see etcdctl alarm list");
     }
-    requireNoWrite(revision, etcd.revision());
+    return lateWrite(revision, etcd.revision());
   }
 
-  static void requireNoWrite(long revision, long seen) {
-    if (seen > revision) {
-      throw new MoveException(
-          "etcd has written the revision %s, although it was paused at %s"
-              .formatted(seen, revision));
-    }
+  static Optional<String> lateWrite(long revision, long seen) {
+    return seen > revision
+        ? Optional.of(
+            "etcd has written the revision %s, although it was paused at %s"
+                .formatted(seen, revision))
+        : Optional.empty();
   }
 }
