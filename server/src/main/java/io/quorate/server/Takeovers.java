@@ -6,6 +6,7 @@ import io.netty.util.NetUtil;
 import io.quorate.server.config.Endpoint;
 import io.quorate.server.rpc.ClientPort;
 import io.quorate.services.directory.TakeoverService;
+import io.quorate.services.directory.TakeoverService.Due;
 import io.quorate.store.cluster.directory.GroupEntry;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -93,16 +94,20 @@ final class Takeovers {
     var group = urls.getFirst().group().orElse(GroupEntry.DEFAULT);
     try {
       while (!isStopped) {
-        var answer = new ArrayBlockingQueue<Optional<Boolean>>(1);
+        var answer = new ArrayBlockingQueue<Optional<Due>>(1);
         loop.execute(() -> service.askIfDue(group, answer::add));
-        boolean isDue =
+        var due =
             Objects.requireNonNullElse(
-                    answer.poll(ANSWER_SECONDS, TimeUnit.SECONDS), Optional.<Boolean>empty())
-                .orElse(bound.containsKey(urls));
+                    answer.poll(ANSWER_SECONDS, TimeUnit.SECONDS), Optional.<Due>empty())
+                .orElse(bound.containsKey(urls) ? Due.UNTIL_UNDONE : Due.NO);
+        boolean isDue = due != Due.NO;
         if (isDue) {
           bind(urls);
         } else {
           release(urls);
+        }
+        if (due == Due.FOR_GOOD && bound.containsKey(urls)) {
+          return;
         }
         Thread.sleep(isDue && !bound.containsKey(urls) ? BIND_MILLIS : ASK_MILLIS);
       }

@@ -25,6 +25,15 @@ public final class TakeoverService {
               .withoutLeader()
               .unary(TakeoverService::list));
 
+  /// Whether the addresses of a group belong to this node.
+  public enum Due {
+    NO,
+    /// A cut-over is stopping etcd.
+    UNTIL_UNDONE,
+    /// The group has opened.
+    FOR_GOOD
+  }
+
   private final GroupRegistry groups;
   private final Forwarder forwarder;
   private List<String> urls = List.of();
@@ -48,25 +57,27 @@ public final class TakeoverService {
   /// restarts must find its ports free.
   ///
   /// @param then takes nothing if no replica of the group answers
-  public void askIfDue(String group, Consumer<Optional<Boolean>> then) {
+  public void askIfDue(String group, Consumer<Optional<Due>> then) {
     var here = groups.named(group);
     var number = groups.numberOf(group);
     if (here != null) {
-      then.accept(Optional.of(isDue(here.store().following().phase().label())));
+      then.accept(Optional.of(dueIn(here.store().following().phase().label())));
     } else if (number.isEmpty()) {
-      then.accept(Optional.of(false));
+      then.accept(Optional.of(Due.NO));
     } else {
       NodeApi.GROUP_STATUS.call(
           forwarder,
           number.getAsInt(),
           group,
           _ -> then.accept(Optional.empty()),
-          status -> then.accept(Optional.of(isDue(status.getFollowing().getPhase()))));
+          status -> then.accept(Optional.of(dueIn(status.getFollowing().getPhase()))));
     }
   }
 
-  private static boolean isDue(String phase) {
-    return phase.equals(Following.Phase.STOPPING.label())
-        || phase.equals(Following.Phase.OPEN.label());
+  private static Due dueIn(String phase) {
+    if (phase.equals(Following.Phase.OPEN.label())) {
+      return Due.FOR_GOOD;
+    }
+    return phase.equals(Following.Phase.STOPPING.label()) ? Due.UNTIL_UNDONE : Due.NO;
   }
 }
