@@ -35,7 +35,7 @@ import org.slf4j.LoggerFactory;
 /// One life of a node: from the opening of its data directory to its [Shutdown].
 final class NodeLifecycle {
   /// Learns what happens to the node. Called on the loop, so no method may block.
-  interface Owner {
+  interface Listener {
     /// The node serves clients.
     void onReady();
 
@@ -51,7 +51,7 @@ final class NodeLifecycle {
 
   private final ServerConfig config;
   private final Parts parts;
-  private final Owner owner;
+  private final Listener owner;
   private final Optional<NodeControl> control;
   private final Shutdown shutdown;
   private final Started started;
@@ -67,7 +67,10 @@ final class NodeLifecycle {
   /// @param failed called once if the node must stop
   /// @param control empty unless the node belongs to `quorate dev`
   NodeLifecycle(
-      ServerConfig config, Owner owner, Consumer<Throwable> failed, Optional<NodeControl> control)
+      ServerConfig config,
+      Listener owner,
+      Consumer<Throwable> failed,
+      Optional<NodeControl> control)
       throws IOException, InterruptedException {
     this.config = config;
     this.owner = owner;
@@ -279,7 +282,7 @@ final class NodeLifecycle {
     try {
       var bound =
           parts.network.start(
-              new LoopOwner(parts.loop, parts.node.networkOwner()),
+              new LoopListener(parts.loop, parts.node.networkListener()),
               Addresses.toBind(config.urls().listenPeer()));
       Addresses.chosenPorts("listen-peer-urls", config.urls().listenPeer(), bound)
           .ifPresent(LOG::info);

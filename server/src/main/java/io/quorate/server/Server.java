@@ -142,7 +142,7 @@ public final class Server {
   }
 
   /// The events of one life.
-  private final class Events implements NodeLifecycle.Owner {
+  private final class Events implements NodeLifecycle.Listener {
     private boolean hasEnded;
 
     @Override

@@ -90,7 +90,7 @@ class FaultsTest {
 
   // Other nodes
 
-  private static final class Faulty implements Network.Owner {
+  private static final class Faulty implements Network.Listener {
     @Override
     public Bytes hello(long to) {
       return Bytes.EMPTY;
@@ -127,7 +127,7 @@ class FaultsTest {
                 loop, sockets.clientType(), sockets.serverType(), new PlainLinks(_ -> {})),
             new NettyNetwork.Patience(5_000, 2_000));
     var at = freeAddress();
-    network.start(new LoopOwner(nodeLoop, new Faulty()), List.of(at));
+    network.start(new LoopListener(nodeLoop, new Faulty()), List.of(at));
     try (var socket = new Socket(at.getAddress(), at.getPort())) {
       var out = new DataOutputStream(socket.getOutputStream());
       out.write(new byte[] {0, 0, 0, 1, 'h'});

@@ -11,7 +11,7 @@ import java.util.TreeMap;
 /// a header also names the disks of some members. Within one cluster, a node id has only one disk.
 /// etcd and versions before 0.4.0 name none.
 public final class ClusterIdentity {
-  public enum Verdict {
+  public enum Match {
     SAME,
 
     /// The header names only unknown members. The known ones may all have been replaced.
@@ -35,17 +35,17 @@ public final class ClusterIdentity {
     return id;
   }
 
-  public Verdict observe(ResponseHeader header) {
+  public Match observe(ResponseHeader header) {
     long former = id;
     id = header.getClusterId() == 0 ? former : header.getClusterId();
     boolean isOtherId = former != 0 && former != id;
     if (!isOtherId && (header.getDisks().isEmpty() || header.getDisks().equals(lastDisks))) {
-      return Verdict.SAME;
+      return Match.SAME;
     }
     lastDisks = header.getDisks();
     var named = decode(lastDisks);
-    var verdict = isOtherId ? Verdict.OTHER_ID : compare(named);
-    if (verdict == Verdict.OTHER_ID || verdict == Verdict.OTHER_DISKS) {
+    var verdict = isOtherId ? Match.OTHER_ID : compare(named);
+    if (verdict == Match.OTHER_ID || verdict == Match.OTHER_DISKS) {
       disks.clear();
     }
     named.forEach(disks::putIfAbsent);
@@ -53,13 +53,11 @@ public final class ClusterIdentity {
   }
 
   /// One equal disk is enough: a node that has just joined may know a member by its wiped disk.
-  private Verdict compare(Map<Integer, Integer> named) {
+  private Match compare(Map<Integer, Integer> named) {
     if (disks.isEmpty() || named.entrySet().stream().anyMatch(disks.entrySet()::contains)) {
-      return Verdict.SAME;
+      return Match.SAME;
     }
-    return named.keySet().stream().anyMatch(disks::containsKey)
-        ? Verdict.OTHER_DISKS
-        : Verdict.UNCLEAR;
+    return named.keySet().stream().anyMatch(disks::containsKey) ? Match.OTHER_DISKS : Match.UNCLEAR;
   }
 
   private static Map<Integer, Integer> decode(ByteString encoded) {

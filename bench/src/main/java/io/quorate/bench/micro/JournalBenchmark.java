@@ -14,7 +14,7 @@ import org.openjdk.jmh.annotations.Setup;
 
 /// Measures the journaling of a batch on a disk that takes no time: the record is encoded, and its
 /// frame is sealed with CRC32C.
-public class JournalBenchmark extends Micro implements Journal.Owner {
+public class JournalBenchmark extends Micro implements Journal.Listener {
   private static final int GROUP = 1;
 
   private final Codec<JournalRecord> codec = Raft.PROTOCOL.records();

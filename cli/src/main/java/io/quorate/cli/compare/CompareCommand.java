@@ -322,13 +322,13 @@ public final class CompareCommand extends BaseCommand {
       printWrapped(out, "- %s: %s".formatted(sentence.concern(), sentence.because()));
     }
     out.println();
-    for (var verdict : Verdict.of(figures)) {
+    for (var verdict : ShortAnswer.of(figures)) {
       for (var paragraph : verdict.paragraphs()) {
         out.println(paragraph.lead());
         paragraph.reasons().forEach(reason -> out.println("  " + reason));
       }
     }
-    out.println(Verdict.OTHERWISE);
+    out.println(ShortAnswer.OTHERWISE);
     out.printf(Locale.ROOT, "%nmeasured in %.0f s; page: %s%n", seconds, output.toAbsolutePath());
     out.flush();
   }

@@ -110,7 +110,7 @@ public final class Page {
   private void verdict() {
     line("<h2>In short</h2>");
     line("<div class=\"cards\">");
-    for (var verdict : Verdict.of(figures)) {
+    for (var verdict : ShortAnswer.of(figures)) {
       line("<div class=\"verdict\"><h3>");
       line(
           "<span class=\"choice t%s\">%s</span></h3>",
@@ -119,10 +119,10 @@ public final class Page {
       line("</div>");
     }
     line("</div>");
-    line("<p><strong>%s</strong></p>", Verdict.OTHERWISE);
+    line("<p><strong>%s</strong></p>", ShortAnswer.OTHERWISE);
   }
 
-  private void paragraph(Verdict.Paragraph paragraph) {
+  private void paragraph(ShortAnswer.Paragraph paragraph) {
     if (paragraph.reasons().isEmpty()) {
       line("<p class=\"soft\">%s</p>", paragraph.lead());
       return;

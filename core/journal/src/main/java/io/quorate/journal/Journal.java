@@ -51,7 +51,7 @@ public final class Journal {
   }
 
   /// Callbacks to the owner of the journal.
-  public interface Owner {
+  public interface Listener {
     /// A new segment begins. Append a checkpoint of each group with waiting items: everything that
     /// it needs except decided entries. All other groups need one before their next item. Older
     /// segments are deleted once no group needs them.
@@ -64,7 +64,7 @@ public final class Journal {
   private final Disk disk;
   private final Segments segments;
   private final Bytes diskId;
-  private final Owner owner;
+  private final Listener owner;
   private final long retentionBytes;
   private final Map<Integer, Long> neededFrom = new TreeMap<>();
 
@@ -89,7 +89,7 @@ public final class Journal {
   private long now;
 
   private Journal(
-      Disk disk, Segments segments, Bytes diskId, Options options, Owner owner, Scan scan) {
+      Disk disk, Segments segments, Bytes diskId, Options options, Listener owner, Scan scan) {
     this.retentionBytes = options.retentionBytes();
     this.disk = disk;
     this.segments = segments;
@@ -107,7 +107,7 @@ public final class Journal {
   /// Opens the journal of a disk and replays it. New frames follow the last complete one.
   ///
   /// @throws DamageException if durable data are damaged; the message names file and offset
-  public static Journal open(Disk disk, DiskId id, Options options, Replay replay, Owner owner)
+  public static Journal open(Disk disk, DiskId id, Options options, Replay replay, Listener owner)
       throws DamageException {
     var diskId = id.bytes();
     var segments = new Segments(disk, diskId, options.segmentBytes());

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /// A journal without its last frames must be detected as damaged.
-class EndMarkTest implements Journal.Owner {
+class EndMarkTest implements Journal.Listener {
   private static final Journal.Options OPTIONS = new Journal.Options(1 << 16);
   private static final long SECOND = 1_000_000_000;
   private static final String FIRST = Segment.name(1);

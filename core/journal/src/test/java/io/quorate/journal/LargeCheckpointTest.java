@@ -6,7 +6,7 @@ import java.util.Random;
 import org.junit.jupiter.api.Test;
 
 /// Over long round trips, the undecided entries of a checkpoint can be larger than a segment.
-class LargeCheckpointTest implements Journal.Owner {
+class LargeCheckpointTest implements Journal.Listener {
   private static final int SEGMENT_BYTES = 1 << 16;
 
   private final HeapDisk disk = new HeapDisk();

@@ -20,7 +20,7 @@ import io.quorate.node.peers.Hello;
 import io.quorate.node.peers.Join;
 import io.quorate.node.peers.KnownGroups;
 import io.quorate.node.peers.Network;
-import io.quorate.node.peers.PeerDisks;
+import io.quorate.node.peers.PeerDiskIds;
 import io.quorate.node.peers.PeerTransport;
 import io.quorate.node.peers.Peers;
 import io.quorate.node.peers.Retirement;
@@ -32,7 +32,7 @@ import java.util.OptionalLong;
 
 /// A node's links to other nodes: who they are, whether they are up, and where their messages go.
 final class Connections {
-  final PeerDisks peerDisks = new PeerDisks();
+  final PeerDiskIds peerDisks = new PeerDiskIds();
   final Admission admission = new Admission();
   final PeerCalls calls = new PeerCalls(new ForCalls());
   final FailureDetector detector;
@@ -68,7 +68,7 @@ final class Connections {
   }
 
   /// The node as its groups see it.
-  GroupTable.Owner forGroups() {
+  GroupTable.NodeAccess forGroups() {
     return new ForGroups();
   }
 
@@ -118,7 +118,7 @@ final class Connections {
     }
   }
 
-  private final class ForHandshake implements Handshake.Subject {
+  private final class ForHandshake implements Handshake.NodeState {
     @Override
     public Era era() {
       return node.group().replica().era();
@@ -172,7 +172,7 @@ final class Connections {
     }
   }
 
-  private final class ForGroups implements GroupTable.Owner {
+  private final class ForGroups implements GroupTable.NodeAccess {
     @Override
     public long id() {
       return peers.self();
@@ -289,12 +289,12 @@ final class Connections {
       var from = new ReplicaId(peers.self(), 0);
       var to = new ReplicaId(other, 0);
       Segment.CODEC.write(
-          segment, transport.begin(PeerDisks.NODE_GROUP, PeerTransport.CALL_LAYER, from, to));
+          segment, transport.begin(PeerDiskIds.NODE_GROUP, PeerTransport.CALL_LAYER, from, to));
       transport.end();
     }
   }
 
-  private final class FromPeers implements PeerTransport.Owner, GroupHost.NodeListener {
+  private final class FromPeers implements PeerTransport.Listener, GroupHost.NodeListener {
     @Override
     public void onMessage(int number, int layer, ReplicaId from, ReplicaId to, WireReader content)
         throws MalformedException {

@@ -34,14 +34,14 @@ public final class FullDisks {
   /// @param leader the node that has given it
   /// @param spared the full nodes that it has counted; empty if the group refuses growth
   /// @param sizeBytes the size of the leader's replica
-  private record Verdict(long leader, long at, Set<Long> spared, long sizeBytes) {}
+  private record GrowthDecision(long leader, long at, Set<Long> spared, long sizeBytes) {}
 
   private final Node<?> node;
   private final DiskStates disks;
   private final long timeoutNanos;
 
   /// By the number of the group.
-  private final Map<Integer, Verdict> verdicts = new TreeMap<>();
+  private final Map<Integer, GrowthDecision> verdicts = new TreeMap<>();
 
   /// When this node last began to hand each group over.
   private final Map<Integer, Long> handOvers = new TreeMap<>();
@@ -180,10 +180,10 @@ public final class FullDisks {
     long now = node.now();
     message
         .sparing()
-        .forEach(
-            (group, size) -> verdicts.put(group, new Verdict(leader, now, message.full(), size)));
+        .forEach((group, size) ->
+            verdicts.put(group, new GrowthDecision(leader, now, message.full(), size)));
     for (int group : message.refusing()) {
-      verdicts.put(group, new Verdict(leader, now, Collections.emptySortedSet(), 0));
+      verdicts.put(group, new GrowthDecision(leader, now, Collections.emptySortedSet(), 0));
     }
     actsAt = disks.isFull(node.id()) ? now : actsAt;
   }
@@ -205,7 +205,7 @@ public final class FullDisks {
     }
   }
 
-  private void spare(Group<?> group, Verdict verdict, long now) {
+  private void spare(Group<?> group, GrowthDecision verdict, long now) {
     var replica = group.replica();
     if (group.isLeader()) {
       handOver(group, now);

@@ -408,7 +408,7 @@ public final class Group<R> {
     return barriers.failures();
   }
 
-  private final class ForReads implements GroupReads.Owner {
+  private final class ForReads implements GroupReads.GroupAccess {
     @Override
     public Replica<?> replica() {
       return replica;

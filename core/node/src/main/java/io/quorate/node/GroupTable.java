@@ -57,7 +57,7 @@ public final class GroupTable<R> {
   private static final int FULL_WINDOWS = 32;
 
   /// What the groups need from their node.
-  interface Owner extends Liveness {
+  interface NodeAccess extends Liveness {
     long id();
 
     long incarnation();
@@ -77,7 +77,7 @@ public final class GroupTable<R> {
     void onOtherGroup();
   }
 
-  private final Owner node;
+  private final NodeAccess node;
   private final NodeSettings settings;
   private final NodePorts ports;
   private final Node.StateMachines<R> stateMachines;
@@ -114,7 +114,7 @@ public final class GroupTable<R> {
   private KnownGroups known = KnownGroups.NONE;
 
   GroupTable(
-      Owner node,
+      NodeAccess node,
       NodeSettings settings,
       NodePorts ports,
       Node.StateMachines<R> stateMachines,

@@ -16,7 +16,7 @@ import io.quorate.node.distance.Distances;
 import io.quorate.node.peers.Join;
 import io.quorate.node.peers.Members;
 import io.quorate.node.peers.Network;
-import io.quorate.node.peers.PeerDisks;
+import io.quorate.node.peers.PeerDiskIds;
 import io.quorate.node.peers.Retirement;
 import io.quorate.node.peers.Roster;
 import io.quorate.node.settings.NodePorts;
@@ -136,7 +136,7 @@ public final class Node<R> implements Scheduler {
             identity.disk(),
             settings.journal(),
             this::replay,
-            new Journal.Owner() {
+            new Journal.Listener() {
               @Override
               public void onNewSegment() {
                 connections.peerDisks.checkpoint();
@@ -162,7 +162,7 @@ public final class Node<R> implements Scheduler {
 
   private void replay(long frame, int groupNumber, int type, Bytes content)
       throws MalformedException {
-    if (groupNumber == PeerDisks.NODE_GROUP) {
+    if (groupNumber == PeerDiskIds.NODE_GROUP) {
       connections.peerDisks.add(frame, type, content);
     } else {
       groups.replay(frame, groupNumber, type, content);
@@ -275,7 +275,7 @@ public final class Node<R> implements Scheduler {
   }
 
   /// Takes the events of the network.
-  public Network.Owner networkOwner() {
+  public Network.Listener networkListener() {
     return connections.transport;
   }
 

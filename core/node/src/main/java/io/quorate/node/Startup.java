@@ -4,7 +4,7 @@ import io.quorate.node.peers.Admission;
 import io.quorate.node.peers.FoundingGuard;
 import io.quorate.node.peers.Handshake;
 import io.quorate.node.peers.Hello.Answer.Cause;
-import io.quorate.node.peers.PeerDisks;
+import io.quorate.node.peers.PeerDiskIds;
 import io.quorate.node.peers.Peers;
 import io.quorate.node.peers.Retirement;
 import io.quorate.node.settings.NodeSettings;
@@ -29,7 +29,7 @@ final class Startup {
   private final Admission admission;
   private final FoundingGuard guard;
   private final Retirement retirement;
-  private final PeerDisks disks;
+  private final PeerDiskIds disks;
   private final LongPredicate isReachable;
   private final Runnable onRemoved;
   private boolean isAwaitingAdmission;
@@ -53,7 +53,7 @@ final class Startup {
       Admission admission,
       FoundingGuard guard,
       Retirement retirement,
-      PeerDisks disks,
+      PeerDiskIds disks,
       LongPredicate isReachable) {}
 
   /// @param onRemoved runs once, when a node of the cluster says that this one is removed

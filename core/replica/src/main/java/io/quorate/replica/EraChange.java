@@ -196,7 +196,7 @@ final class EraChange {
     replica.moveTo(new ReplicaState.Waiting(newVoters, listensUntil));
   }
 
-  /// See [EraAnnouncer.Subject#mayAnnounce].
+  /// See [EraAnnouncer.ReplicaAccess#mayAnnounce].
   boolean mayAnnounce() {
     return replica.hasBegun() && !replica.isWithheld() && eraFrame <= ports.journal().durable();
   }

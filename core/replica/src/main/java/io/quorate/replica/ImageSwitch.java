@@ -26,14 +26,14 @@ record ImageSwitch(
     EraChange eraChange) {
 
   void onInstalled(StateMachine.Installation installation, StateMachine.Durable state) {
-    var its = ReplicaMetadata.of(state).era();
-    var installed = new JournalItems.Installed(state.applied(), its, installation.directory());
+    var imageEra = ReplicaMetadata.of(state).era();
+    var installed = new JournalItems.Installed(state.applied(), imageEra, installation.directory());
     long frame = log.writeInstalled(installed);
-    if (isOtherEra(its)) {
-      log.writeEraOf(installed, protocols.apply(its.protocol()));
+    if (isOtherEra(imageEra)) {
+      log.writeEraOf(installed, protocols.apply(imageEra.protocol()));
     }
     gate.stepAfter(frame);
-    gate.runAfter(frame, () -> switchState(installation, state, its));
+    gate.runAfter(frame, () -> switchState(installation, state, imageEra));
   }
 
   private boolean isOtherEra(Era ofImage) {
@@ -41,7 +41,7 @@ record ImageSwitch(
   }
 
   private void switchState(
-      StateMachine.Installation installation, StateMachine.Durable state, Era its) {
+      StateMachine.Installation installation, StateMachine.Durable state, Era imageEra) {
     var point = state.applied();
     require(
         point.index() > applier.decided().index(),
@@ -50,9 +50,9 @@ record ImageSwitch(
         applier.decided());
     stateMachine.switchTo(installation);
     log.onInstalled(point, installation.directory());
-    boolean isOtherEra = isOtherEra(its);
+    boolean isOtherEra = isOtherEra(imageEra);
     if (isOtherEra) {
-      eraChange.moveTo(its);
+      eraChange.moveTo(imageEra);
     }
     applier.onInstalled(state);
     replica.consensus().onCaughtUp(point);

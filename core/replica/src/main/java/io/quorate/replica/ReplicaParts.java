@@ -34,7 +34,8 @@ import io.quorate.replica.ports.StateMachine;
 import java.util.List;
 
 /// Builds the parts of a replica from its journal, and connects them with each other.
-final class ReplicaParts<R> implements CatchUpTarget, Sleeper.Subject, EraAnnouncer.Subject {
+final class ReplicaParts<R>
+    implements CatchUpTarget, Sleeper.ReplicaAccess, EraAnnouncer.ReplicaAccess {
   final ReplicaSettings settings;
   final ReplicaPorts ports;
   final Journal journal;

@@ -36,7 +36,7 @@ final class Sleeper {
   private static final long AWAKE = Long.MAX_VALUE;
 
   /// The replica that sleeps.
-  interface Subject extends ReplicaMessage.Sender {
+  interface ReplicaAccess extends ReplicaMessage.Sender {
     Era era();
 
     Status status();
@@ -60,7 +60,7 @@ final class Sleeper {
     void wake(ReplicaId member);
   }
 
-  private final Subject replica;
+  private final ReplicaAccess replica;
   private final boolean isEnabled;
   private final Self self;
   private final LongSupplier clock;
@@ -72,7 +72,8 @@ final class Sleeper {
   private long nextSearch = Long.MIN_VALUE;
 
   /// @param isEnabled whether the replica may sleep at all
-  Sleeper(Subject replica, boolean isEnabled, Self self, LongSupplier clock, Liveness liveness) {
+  Sleeper(
+      ReplicaAccess replica, boolean isEnabled, Self self, LongSupplier clock, Liveness liveness) {
     this.replica = replica;
     this.isEnabled = isEnabled;
     this.self = self;

@@ -393,17 +393,23 @@ public final class KvStore implements StateMachine<Outcome>, KeyView, LeaseView,
   /// @param directory a name that no store of this group has had
   /// @param then is called on the loop, unless the copy is abandoned
   public void copy(String directory, BooleanSupplier isAbandoned, Consumer<KvStore> then) {
-    var its =
+    var copyPorts =
         new StorePorts(
             ports.engines(), ports.storage(), ports.readers(), null, PointerCache.small());
     var target =
         new StoreInstallation(
-            its.engines(), its.storage(), directory, limits.valueFiles(), its.pointers());
+            copyPorts.engines(),
+            copyPorts.storage(),
+            directory,
+            limits.valueFiles(),
+            copyPorts.pointers());
     image(image ->
-        new StoreCopier(image, target, its.storage())
+        new StoreCopier(image, target, copyPorts.storage())
             .run(
                 isAbandoned,
-                () -> then.accept(new KvStore(its, limits, DiskRoom.UNLIMITED, target.take()))));
+                () ->
+                    then.accept(
+                        new KvStore(copyPorts, limits, DiskRoom.UNLIMITED, target.take()))));
   }
 
   /// Two checksums in one number over the store's whole content, to compare replicas at the same

@@ -33,7 +33,7 @@ record Acquirer(Calls calls, String name, Acquirable target, long leaseSeconds) 
   }
 
   Optional<HeldLock> acquireUninterruptibly(LockListener listener, long limit) {
-    return start(Owner.THIS, listener, limit).awaitUninterruptibly();
+    return start(ProcessName.THIS, listener, limit).awaitUninterruptibly();
   }
 
   /// If an interrupt comes too late to end the wait, the lock is returned and the interrupt stays

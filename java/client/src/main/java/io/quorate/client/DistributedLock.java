@@ -59,12 +59,12 @@ public final class DistributedLock implements Lock {
 
   /// Waits for the lock. It does not belong to a thread, and is released by [HeldLock#close].
   public HeldLock acquire() throws InterruptedException {
-    return acquirer.acquire(Owner.THIS, listener, Loop.FOREVER).orElseThrow();
+    return acquirer.acquire(ProcessName.THIS, listener, Loop.FOREVER).orElseThrow();
   }
 
   /// Waits for the lock for a limited time; empty if others hold it for longer.
   public Optional<HeldLock> tryAcquire(Duration limit) throws InterruptedException {
-    return acquirer.acquire(Owner.THIS, listener, Shell.nanos(limit));
+    return acquirer.acquire(ProcessName.THIS, listener, Shell.nanos(limit));
   }
 
   /// Waits for the lock. An interruption does not end the wait.
@@ -109,7 +109,7 @@ public final class DistributedLock implements Lock {
             () -> turn.tryAcquire(limit, TimeUnit.NANOSECONDS),
             () ->
                 acquirer.acquire(
-                    Owner.THIS, listener, limit == 0 ? 0 : Math.max(1, end - shell.now())));
+                    ProcessName.THIS, listener, limit == 0 ? 0 : Math.max(1, end - shell.now())));
   }
 
   /// Locks it again if this thread holds it. Refuses a wait for the thread itself.

@@ -32,11 +32,11 @@ public final class DistributedSemaphore {
 
   /// Waits for a permit, which is returned by [HeldLock#close].
   public HeldLock acquire() throws InterruptedException {
-    return acquirer.acquire(Owner.THIS, listener, Loop.FOREVER).orElseThrow();
+    return acquirer.acquire(ProcessName.THIS, listener, Loop.FOREVER).orElseThrow();
   }
 
   /// Waits for a permit for a limited time; empty if there is none.
   public Optional<HeldLock> tryAcquire(Duration limit) throws InterruptedException {
-    return acquirer.acquire(Owner.THIS, listener, Shell.nanos(limit));
+    return acquirer.acquire(ProcessName.THIS, listener, Shell.nanos(limit));
   }
 }

@@ -43,7 +43,7 @@ public final class Election {
 
   /// The same with the host and process of this client as its value.
   public Candidacy stand(ElectionListener listener) {
-    return stand(Owner.THIS, listener);
+    return stand(ProcessName.THIS, listener);
   }
 
   /// The present leader; empty if there is none.

@@ -40,7 +40,7 @@ final class RunningCopy<M extends Machine<C, A>, C, A extends @Nullable Object>
     group = calls.view().group();
     thread = new MachineThread(group, shell::post);
     var settings =
-        Copy.Settings.of(protocol, Owner.THIS, why -> warn("continues after a failure", why));
+        Copy.Settings.of(protocol, ProcessName.THIS, why -> warn("continues after a failure", why));
     core =
         calls.run(task -> {
           var copy = Copy.begin(task, type, thread, settings);

@@ -3,9 +3,9 @@ package io.quorate.testing;
 import io.quorate.client.Machine;
 import io.quorate.simulation.machines.LogEntry;
 import io.quorate.simulation.machines.MachineHistory;
+import io.quorate.simulation.machines.MachineUnderTest;
 import io.quorate.simulation.machines.Observation;
 import io.quorate.simulation.machines.Reference;
-import io.quorate.simulation.machines.Subject;
 import io.quorate.testing.CodeScan.Kind;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
@@ -36,7 +36,7 @@ final class Diagnosis<M extends Machine<C, A>, C, A extends @Nullable Object> {
   private static final int FURTHER_RUNS = 20;
 
   private final MachineHistory<M, C, A> history;
-  private final Subject<M, C, A> subject;
+  private final MachineUnderTest<M, C, A> subject;
   private final Class<?> machineClass;
   private final Values values;
   private final CodeScan code;
@@ -87,7 +87,7 @@ final class Diagnosis<M extends Machine<C, A>, C, A extends @Nullable Object> {
     var results = new ArrayList<String>();
     for (var entry : history.log().subList((int) from, (int) to)) {
       between.accept(reference.machine());
-      results.add(Subject.resultOf(() -> reference.apply(entry), values::describe));
+      results.add(MachineUnderTest.resultOf(() -> reference.apply(entry), values::describe));
     }
     between.accept(reference.machine());
     IntStream.range(0, subject.reads().size())

@@ -2,9 +2,9 @@ package io.quorate.testing;
 
 import io.quorate.client.Machine;
 import io.quorate.simulation.machines.MachineHistory;
+import io.quorate.simulation.machines.MachineUnderTest;
 import io.quorate.simulation.machines.Observation;
 import io.quorate.simulation.machines.Reference;
-import io.quorate.simulation.machines.Subject;
 import io.quorate.simulation.runs.Report;
 import java.util.Locale;
 import java.util.Optional;
@@ -30,7 +30,7 @@ final class FailureReport<M extends Machine<C, A>, C, A extends @Nullable Object
   AssertionError of(Report.Violation violation) {
     var thrown = violation.cause().getCause();
     var difference = firstDifference();
-    if (violation.cause() instanceof Subject.CodecException changed) {
+    if (violation.cause() instanceof MachineUnderTest.CodecException changed) {
       describeResults("sent command", changed.sent, "decoded command", changed.decoded);
       line("likely cause", "The codec does not read all fields that it writes, in the same order.");
       return error(null);

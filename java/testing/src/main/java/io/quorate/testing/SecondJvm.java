@@ -8,9 +8,9 @@ import io.quorate.client.Machine;
 import io.quorate.client.MachineType;
 import io.quorate.simulation.machines.LogEntry;
 import io.quorate.simulation.machines.MachineHistory;
+import io.quorate.simulation.machines.MachineUnderTest;
 import io.quorate.simulation.machines.Observation;
 import io.quorate.simulation.machines.Reference;
-import io.quorate.simulation.machines.Subject;
 import io.quorate.testing.MachineSimulation.Read;
 import java.io.BufferedInputStream;
 import java.io.BufferedOutputStream;
@@ -210,12 +210,13 @@ final class SecondJvm {
         var context =
             new Machine.Context(position, Instant.ofEpochMilli(command.millis), command.version);
         var entry = new LogEntry(Bytes.of(Base64.getDecoder().decode(command.base64)), context);
-        var answer = Subject.resultOf(() -> reference.apply(entry), values::describe);
+        var answer = MachineUnderTest.resultOf(() -> reference.apply(entry), values::describe);
         results.add(new Result(position, Observation.ANSWER, answer));
         for (int number = 0; number < job.reads.size() && position % READ_EVERY == 0; number++) {
           var read = (Read<M>) job.reads.get(number);
           if (read != null) {
-            var text = Subject.resultOf(() -> read.from(reference.machine()), values::describe);
+            var text =
+                MachineUnderTest.resultOf(() -> read.from(reference.machine()), values::describe);
             results.add(new Result(position, number, text));
           }
         }

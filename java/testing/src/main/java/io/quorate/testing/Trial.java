@@ -3,8 +3,8 @@ package io.quorate.testing;
 import io.quorate.client.Machine;
 import io.quorate.client.MachineType;
 import io.quorate.simulation.machines.MachineHistory;
+import io.quorate.simulation.machines.MachineUnderTest;
 import io.quorate.simulation.machines.Reference;
-import io.quorate.simulation.machines.Subject;
 import io.quorate.simulation.runs.Plan;
 import io.quorate.simulation.runs.Simulation;
 import io.quorate.testing.MachineSimulation.Read;
@@ -23,7 +23,7 @@ final class Trial<M extends Machine<C, A>, C, A extends @Nullable Object> {
 
   private final MachineType<M, C, A> type;
   private final Values values;
-  private final LongFunction<Subject<M, C, A>> subjects;
+  private final LongFunction<MachineUnderTest<M, C, A>> subjects;
   private final List<Read<M>> reads;
   private final Class<?> machineClass;
   private final PrintStream out;
@@ -43,7 +43,7 @@ final class Trial<M extends Machine<C, A>, C, A extends @Nullable Object> {
     this.values = new Values(machineClass);
     this.subjects =
         seed ->
-            new Subject<>(
+            new MachineUnderTest<>(
                 type,
                 start.from(),
                 (random, version) ->

@@ -4,8 +4,8 @@ import io.quorate.base.Bytes;
 import io.quorate.node.peers.Network;
 
 /// The listener before the network starts and after it has closed: ignores all events.
-final class IgnoredEvents implements Network.Owner {
-  static final Network.Owner OWNER = new IgnoredEvents();
+final class IgnoredEvents implements Network.Listener {
+  static final Network.Listener LISTENER = new IgnoredEvents();
 
   @Override
   public Bytes hello(long to) {

@@ -65,7 +65,7 @@ public final class NettyNetwork implements Network {
   private final Map<Long, LinkCounts> counts = new TreeMap<>();
   private final List<Channel> listening = new ArrayList<>();
 
-  private Owner owner = IgnoredEvents.OWNER;
+  private Listener owner = IgnoredEvents.LISTENER;
   private LongFunction<String> names = Long::toHexString;
   private boolean isOpen;
 
@@ -78,7 +78,7 @@ public final class NettyNetwork implements Network {
   /// Accepts links, and opens those that the node has asked for so far.
   ///
   /// @return the bound addresses, in the order of `listen`
-  public List<SocketAddress> start(Owner listener, List<? extends SocketAddress> listen)
+  public List<SocketAddress> start(Listener listener, List<? extends SocketAddress> listen)
       throws InterruptedException {
     owner = listener;
     for (var address : listen) {
@@ -226,7 +226,7 @@ public final class NettyNetwork implements Network {
     return sockets.loop();
   }
 
-  Owner owner() {
+  Listener owner() {
     return owner;
   }
 
@@ -294,7 +294,7 @@ public final class NettyNetwork implements Network {
 
   /// Closes all links and listeners. Called on the loop.
   public void close() {
-    owner = IgnoredEvents.OWNER;
+    owner = IgnoredEvents.LISTENER;
     isOpen = false;
     listening.forEach(Channel::close);
     dialers.values().forEach(Dialer::stop);

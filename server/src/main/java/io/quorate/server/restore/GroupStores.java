@@ -64,12 +64,12 @@ record GroupStores(Members members, long self, long bump, boolean markCompacted)
       var turns = new ArrayDeque<>(members.nodes().values());
       for (var entry : groups.groups()) {
         var hosts = next(groups.replicasOf(entry.number()), turns);
-        var its =
+        var groupStore =
             hosts.nodes().containsKey(self)
                 ? restore(entry, source, others.of(entry.number()))
                 : restoreAndDiscard(entry, source, building.resolve(SCRATCH));
-        restored.put(entry.name(), its);
-        var era = firstEra(entry.firstEra(), hosts).withOrigin(its.origin());
+        restored.put(entry.name(), groupStore);
+        var era = firstEra(entry.firstEra(), hosts).withOrigin(groupStore.origin());
         entries.add(new GroupEntry(entry.number(), entry.name(), era));
       }
       var directory = groups.withEntries(entries);

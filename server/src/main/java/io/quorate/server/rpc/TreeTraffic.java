@@ -2,9 +2,9 @@ package io.quorate.server.rpc;
 
 import io.quorate.base.Bytes;
 import io.quorate.node.DurationHistogram;
+import io.quorate.store.zookeeper.wire.LoginResult;
 import io.quorate.store.zookeeper.wire.OpCode;
 import io.quorate.store.zookeeper.wire.Replies;
-import io.quorate.store.zookeeper.wire.Verdict;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.function.Consumer;
@@ -119,7 +119,7 @@ public final class TreeTraffic {
 
     @Override
     public void onRequest(Bytes message) {
-      if (Verdict.isOne(message)) {
+      if (LoginResult.isOne(message)) {
         return; // it comes from the listener, and has no frames
       }
       long now = clock.getAsLong();

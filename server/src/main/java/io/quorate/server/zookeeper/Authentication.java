@@ -8,15 +8,16 @@ import io.quorate.server.zookeeper.sasl.SaslExchange;
 import io.quorate.store.zookeeper.wire.ErrorCode;
 import io.quorate.store.zookeeper.wire.Identity;
 import io.quorate.store.zookeeper.wire.Jute;
+import io.quorate.store.zookeeper.wire.LoginResult;
 import io.quorate.store.zookeeper.wire.OpCode;
 import io.quorate.store.zookeeper.wire.Packet;
 import io.quorate.store.zookeeper.wire.Replies;
-import io.quorate.store.zookeeper.wire.Verdict;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// Authenticates one connection. It passes the client's frames on to the tree, adds the identity of
-/// its certificate, and replaces each step of SASL by a [Verdict]. Used on the connection's loop.
+/// its certificate, and replaces each step of SASL by a [LoginResult]. Used on the connection's
+/// loop.
 final class Authentication {
   /// The time that a client has for its next token. Where SASL is required, that also holds for the
   /// first one. A client may have to ask its KDC in that time.
@@ -48,7 +49,7 @@ final class Authentication {
   /// Whole frames that are not passed on yet.
   private Bytes frames = Bytes.EMPTY;
 
-  private @Nullable Verdict verdict;
+  private @Nullable LoginResult verdict;
 
   /// Null unless an exchange is under way. A connection has only one.
   private @Nullable SaslExchange exchange;
@@ -151,7 +152,7 @@ final class Authentication {
                 decide(
                     identities(Identity.X509, subject, isSuper),
                     new WireWriter(),
-                    Verdict.End.NOTHING);
+                    LoginResult.End.NOTHING);
               }
             });
           });
@@ -193,7 +194,7 @@ final class Authentication {
           "the client has not logged in with SASL, which --zookeeper-require-sasl demands");
       var reply = new WireWriter();
       Replies.empty(xid, 0, ErrorCode.SASL_REQUIRED, reply);
-      decide(List.of(), reply, Verdict.End.NEW_SESSION);
+      decide(List.of(), reply, LoginResult.End.NEW_SESSION);
       return;
     }
     var token = Jute.string(in).toArray();
@@ -225,14 +226,14 @@ final class Authentication {
         Replies.sasl(xid, ErrorCode.OK, token == null ? null : Bytes.of(token), reply);
         if (name == null) {
           awaitToken();
-          decide(List.of(), reply, Verdict.End.NOTHING);
+          decide(List.of(), reply, LoginResult.End.NOTHING);
         } else {
           exchange = null;
           hasLoggedIn = true;
           decide(
               identities(Identity.SASL, name, config.superUsers().contains(name)),
               reply,
-              Verdict.End.NOTHING);
+              LoginResult.End.NOTHING);
         }
       }
       case SaslExchange.Failed(var why) -> {
@@ -240,13 +241,13 @@ final class Authentication {
         client.warn(config.keepsFailedClients() ? "kept" : "closed", "SASL has failed: " + why);
         if (config.keepsFailedClients()) {
           Replies.sasl(xid, ErrorCode.OK, null, reply);
-          decide(List.of(), reply, Verdict.End.NOTHING);
+          decide(List.of(), reply, LoginResult.End.NOTHING);
         } else if (config.isRequired() && !hasLoggedIn) {
           Replies.sasl(xid, ErrorCode.SASL_REQUIRED, null, reply);
-          decide(List.of(), reply, Verdict.End.NEW_SESSION);
+          decide(List.of(), reply, LoginResult.End.NEW_SESSION);
         } else {
           Replies.sasl(xid, ErrorCode.AUTH_FAILED, null, reply);
-          decide(List.of(), reply, Verdict.End.CONNECTION);
+          decide(List.of(), reply, LoginResult.End.CONNECTION);
         }
       }
     }
@@ -257,8 +258,8 @@ final class Authentication {
     return isSuper ? List.of(own, Identity.SUPER) : List.of(own);
   }
 
-  private void decide(List<Identity> identities, WireWriter reply, Verdict.End ends) {
-    verdict = new Verdict(identities, reply.toBytes(), ends);
-    isRefused = ends != Verdict.End.NOTHING;
+  private void decide(List<Identity> identities, WireWriter reply, LoginResult.End ends) {
+    verdict = new LoginResult(identities, reply.toBytes(), ends);
+    isRefused = ends != LoginResult.End.NOTHING;
   }
 }

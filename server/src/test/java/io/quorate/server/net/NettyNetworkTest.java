@@ -40,7 +40,7 @@ class NettyNetworkTest {
       new MultiThreadIoEventLoopGroup(1, EpollIoHandler.newFactory());
   private final EventLoop loop = loops.next();
   private final BlockingQueue<Channel> links = new LinkedBlockingQueue<>();
-  private final RecordingOwner owner = new RecordingOwner();
+  private final RecordingListener owner = new RecordingListener();
 
   @BeforeEach
   void hasEpoll() {
@@ -53,7 +53,7 @@ class NettyNetworkTest {
   }
 
   /// The recorded events of the network.
-  private static final class RecordingOwner implements Network.Owner {
+  private static final class RecordingListener implements Network.Listener {
     final BlockingQueue<Network.Greeting> greetings = new LinkedBlockingQueue<>();
     final BlockingQueue<String> log = new LinkedBlockingQueue<>();
 

@@ -99,7 +99,7 @@ class ForcedClusterTest {
     }
   }
 
-  private static final class Idle implements Journal.Owner {
+  private static final class Idle implements Journal.Listener {
     @Override
     public void onNewSegment() {}
 

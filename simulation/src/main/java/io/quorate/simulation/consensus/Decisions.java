@@ -153,20 +153,26 @@ public final class Decisions<F extends Fold<F>> {
   /// A state machine has applied all entries up to an index. Checks C1 and C2, and C11 after an
   /// image.
   void onApplied(Member<F> member, long index, long digest) {
-    var its = of(member);
-    check(index >= its.upTo, "C2", "node %x applied %d after %d", member.node, index, its.upTo);
+    var ofMember = of(member);
+    check(
+        index >= ofMember.upTo,
+        "C2",
+        "node %x applied %d after %d",
+        member.node,
+        index,
+        ofMember.upTo);
     check(index <= upTo(), "C2", "node %x applied %d, decided %d", member.node, index, upTo());
-    its.upTo = index;
+    ofMember.upTo = index;
     var before = digests.putIfAbsent(index, digest);
     check(
         before == null || before == digest,
-        its.isImage ? "C11" : "C1",
+        ofMember.isImage ? "C11" : "C1",
         "at entry %d, the state of node %x differs from that of other nodes",
         index,
         member.node);
-    if (before != null && its.isImage) {
+    if (before != null && ofMember.isImage) {
       coverage.record("image compared");
-      its.isImage = false;
+      ofMember.isImage = false;
     }
   }
 

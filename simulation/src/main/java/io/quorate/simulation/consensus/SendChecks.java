@@ -48,19 +48,19 @@ final class SendChecks<F extends Fold<F>> {
 
   /// @param holdsSends whether later notices must wait until the record is durable
   void onJournal(Member<F> member, JournalRecord record, boolean holdsSends) {
-    var its = of(member);
-    its.records++;
-    its.underWay.addLast(record);
+    var ofMember = of(member);
+    ofMember.records++;
+    ofMember.underWay.addLast(record);
     if (holdsSends) {
-      its.hardRecords = its.records;
+      ofMember.hardRecords = ofMember.records;
     }
   }
 
   /// The next record became durable.
   JournalRecord onDurable(Member<F> member) {
-    var its = of(member);
-    its.durableRecords++;
-    return its.underWay.removeFirst();
+    var ofMember = of(member);
+    ofMember.durableRecords++;
+    return ofMember.underWay.removeFirst();
   }
 
   /// A machine asks to send a message after all records journaled so far.
@@ -68,41 +68,42 @@ final class SendChecks<F extends Fold<F>> {
   /// @param overtakesEntries whether it may be sent before journaled entries are durable
   void onSend(Member<F> member, ReplicaId to, Message message, boolean overtakesEntries) {
     if (to.node() != member.node) {
-      var its = of(member);
-      its.due
+      var ofMember = of(member);
+      ofMember
+          .due
           .computeIfAbsent(new Due(to, codec.encode(message)), due -> new ArrayDeque<>())
-          .addLast(overtakesEntries ? its.hardRecords : its.records);
+          .addLast(overtakesEntries ? ofMember.hardRecords : ofMember.records);
     }
   }
 
   /// A message was sent. The records before it must be durable.
   Message onSent(Member<F> member, ReplicaId to, Bytes bytes) throws MalformedException {
-    var its = of(member);
+    var ofMember = of(member);
     var key = new Due(to, bytes);
-    var due = its.due.getOrDefault(key, new ArrayDeque<>());
+    var due = ofMember.due.getOrDefault(key, new ArrayDeque<>());
     check(
         !due.isEmpty(), "C8", "node %x sends a message that its machine did not emit", member.node);
     long needed = due.removeFirst();
     if (due.isEmpty()) {
-      its.due.remove(key);
+      ofMember.due.remove(key);
     }
     var message = codec.decode(bytes);
     check(
-        needed <= its.durableRecords,
+        needed <= ofMember.durableRecords,
         "C8",
         "node %x sent %s with %d of %d required records durable",
         member.node,
         message,
-        its.durableRecords,
+        ofMember.durableRecords,
         needed);
     return message;
   }
 
   void onCrash(Member<F> member) {
-    var its = of(member);
-    its.underWay.clear();
-    its.records = its.durableRecords;
-    its.hardRecords = its.durableRecords;
-    its.due.clear();
+    var ofMember = of(member);
+    ofMember.underWay.clear();
+    ofMember.records = ofMember.durableRecords;
+    ofMember.hardRecords = ofMember.durableRecords;
+    ofMember.due.clear();
   }
 }

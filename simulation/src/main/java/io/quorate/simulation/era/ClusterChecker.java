@@ -180,8 +180,8 @@ public final class ClusterChecker implements Checker {
   public void onPlan(long node, ClusterPlan plan) {
     if (plans.put(node, plan) != plan) {
       plan.groups()
-          .forEach((number, its) ->
-              group(number).onPlanned(its.confirmed(), plan.placement(number).voters()));
+          .forEach((number, ofGroup) ->
+              group(number).onPlanned(ofGroup.confirmed(), plan.placement(number).voters()));
     }
   }
 

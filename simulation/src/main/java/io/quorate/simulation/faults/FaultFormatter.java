@@ -20,9 +20,11 @@ record FaultFormatter(Function<Who, String> names) {
       case Fault.PowerLoss loss -> "All nodes lose power for %s.".formatted(time(loss.away()));
       case Fault.FragileCatchUp fragile ->
           "From now on, %s may crash after it has caught up.".formatted(name(fragile.who()));
-      case Fault.Pause(var who, long length) -> lasting("%s is paused", who, length);
-      case Fault.Stall(var who, long length) -> lasting("A flush may block %s", who, length);
-      case Fault.Isolate(var who, var way, long length) -> lasting("%s " + cut(way), who, length);
+      case Fault.Pause(var affected, long length) -> lasting("%s is paused", affected, length);
+      case Fault.Stall(var affected, long length) ->
+          lasting("A flush may block %s", affected, length);
+      case Fault.Isolate(var affected, var way, long length) ->
+          lasting("%s " + cut(way), affected, length);
       case Fault.Split(var side, var way, long length) ->
           "The side of %s %s for %s."
               .formatted(
@@ -38,20 +40,22 @@ record FaultFormatter(Function<Who, String> names) {
       case Fault.NarrowLink(int from, int to, _, long length) ->
           "The link from %s to %s carries little for %s."
               .formatted(name(from), name(to), time(length));
-      case Fault.CrowdedDisk(var who, _, long length) ->
-          lasting("The disk of %s is nearly full", who, length);
+      case Fault.CrowdedDisk(var affected, _, long length) ->
+          lasting("The disk of %s is nearly full", affected, length);
       case Fault.Weather weather ->
           "The network may delay, lose, repeat or damage messages for %s."
               .formatted(time(weather.length()));
-      case Fault.ClockJump(var who, long by) ->
-          "The clock of %s jumps ahead by %s.".formatted(name(who), time(by));
-      case Fault.ClockDrift(var who, long ppm) ->
-          "The clock of %s drifts by %s ppm.".formatted(name(who), ppm);
+      case Fault.ClockJump(var affected, long by) ->
+          "The clock of %s jumps ahead by %s.".formatted(name(affected), time(by));
+      case Fault.ClockDrift(var affected, long ppm) ->
+          "The clock of %s drifts by %s ppm.".formatted(name(affected), ppm);
       case Fault.SlowDisk slow -> lasting("The disk of %s is slow", slow.who(), slow.length());
-      case Fault.HangingDisk(var who, long length) -> lasting("The disk of %s hangs", who, length);
-      case Fault.HangingStorage(var who, long length) ->
-          lasting("The storage engine of %s hangs", who, length);
-      case Fault.FullDisk(var who, long length) -> lasting("The disk of %s is full", who, length);
+      case Fault.HangingDisk(var affected, long length) ->
+          lasting("The disk of %s hangs", affected, length);
+      case Fault.HangingStorage(var affected, long length) ->
+          lasting("The storage engine of %s hangs", affected, length);
+      case Fault.FullDisk(var affected, long length) ->
+          lasting("The disk of %s is full", affected, length);
       case Fault.FailingDisk failing ->
           "One of the next writes of %s will fail.".formatted(name(failing.who()));
       case Fault.FailingRead failing ->
@@ -62,8 +66,8 @@ record FaultFormatter(Function<Who, String> names) {
     };
   }
 
-  private String lasting(String what, Who who, long length) {
-    return "%s for %s.".formatted(what.replace("%s", name(who)), time(length));
+  private String lasting(String what, Who affected, long length) {
+    return "%s for %s.".formatted(what.replace("%s", name(affected)), time(length));
   }
 
   private static String cut(Way way) {
@@ -74,8 +78,8 @@ record FaultFormatter(Function<Who, String> names) {
     };
   }
 
-  private String name(Who who) {
-    return names.apply(who);
+  private String name(Who affected) {
+    return names.apply(affected);
   }
 
   private String name(int number) {

@@ -35,8 +35,8 @@ public final class Faults {
     world.timeline().at(time, this::heal);
   }
 
-  private SimulatedHost host(Who who) {
-    return switch (who) {
+  private SimulatedHost host(Who affected) {
+    return switch (affected) {
       case Who.Numbered(int number) -> world.host(number);
       case Who.Leader(int otherwise) -> {
         var leader = world.leader();
@@ -54,22 +54,23 @@ public final class Faults {
     world.trace().line(() -> "fault " + fault);
     if (world.trace().hasOnlooker()) {
       var onlooker = world.trace().onlooker();
-      onlooker.onFault(new FaultFormatter(who -> onlooker.nameOf(host(who).id())).of(fault));
+      onlooker.onFault(
+          new FaultFormatter(affected -> onlooker.nameOf(host(affected).id())).of(fault));
     }
     switch (fault) {
-      case Fault.Crash(var who, int operations, var loss, long away) ->
-          crash(host(who), operations, loss, away);
+      case Fault.Crash(var affected, int operations, var loss, long away) ->
+          crash(host(affected), operations, loss, away);
       case Fault.PowerLoss(var loss, long away) -> {
         for (var host : world.hosts()) {
           crash(host, 0, loss, away);
         }
       }
-      case Fault.FragileCatchUp(var who, double probability, int operations, long away) ->
-          host(who).endsAfterCatchUp(probability, operations, away);
-      case Fault.Pause(var who, long length) -> host(who).pause(length);
-      case Fault.Stall(var who, long length) -> host(who).stallNextFlush(length);
-      case Fault.Isolate(var who, var way, long length) ->
-          cut(List.of(host(who)), world.hosts(), way, length);
+      case Fault.FragileCatchUp(var affected, double probability, int operations, long away) ->
+          host(affected).endsAfterCatchUp(probability, operations, away);
+      case Fault.Pause(var affected, long length) -> host(affected).pause(length);
+      case Fault.Stall(var affected, long length) -> host(affected).stallNextFlush(length);
+      case Fault.Isolate(var affected, var way, long length) ->
+          cut(List.of(host(affected)), world.hosts(), way, length);
       case Fault.Split(var side, var way, long length) -> split(side, way, length);
       case Fault.Partial(var topology, int centre, long length) ->
           partial(topology, centre, length);
@@ -78,20 +79,20 @@ public final class Faults {
           in(
               length,
               world.network().narrow(world.host(from).id(), world.host(to).id(), bytesPerSecond));
-      case Fault.CrowdedDisk(var who, long freeBytes, long length) ->
-          in(length, host(who).crowdDisk(freeBytes));
+      case Fault.CrowdedDisk(var affected, long freeBytes, long length) ->
+          in(length, host(affected).crowdDisk(freeBytes));
       case Fault.Weather(var conditions, long length) ->
           in(length, world.network().begin(conditions));
-      case Fault.ClockJump(var who, long by) -> host(who).clock().jump(by);
-      case Fault.ClockDrift(var who, long ppm) -> host(who).clock().drift(ppm);
-      case Fault.SlowDisk(var who, long flush, long length) -> {
-        var host = host(who);
+      case Fault.ClockJump(var affected, long by) -> host(affected).clock().jump(by);
+      case Fault.ClockDrift(var affected, long ppm) -> host(affected).clock().drift(ppm);
+      case Fault.SlowDisk(var affected, long flush, long length) -> {
+        var host = host(affected);
         in(length, host.begin(new SimulatedHost.Speed(flush, flush, 0.5)));
       }
-      case Fault.HangingDisk(var who, long length) -> host(who).hangDisk(length);
-      case Fault.HangingStorage(var who, long length) -> host(who).hangStorage(length);
-      case Fault.FullDisk(var who, long length) -> {
-        var host = host(who);
+      case Fault.HangingDisk(var affected, long length) -> host(affected).hangDisk(length);
+      case Fault.HangingStorage(var affected, long length) -> host(affected).hangStorage(length);
+      case Fault.FullDisk(var affected, long length) -> {
+        var host = host(affected);
         host.disk().capacity(0);
         in(
             length,
@@ -100,24 +101,24 @@ public final class Faults {
               host.start();
             });
       }
-      case Fault.FailingDisk(var who, int operations, long away) -> {
-        var host = host(who);
+      case Fault.FailingDisk(var affected, int operations, long away) -> {
+        var host = host(affected);
         host.failAfter(operations);
         restart(host, away);
       }
-      case Fault.FailingRead(var who, int reads, long away) -> {
-        var host = host(who);
+      case Fault.FailingRead(var affected, int reads, long away) -> {
+        var host = host(affected);
         host.failReadingAfter(reads);
         restart(host, away);
       }
-      case Fault.BitRot(var who, long away) -> {
-        var host = host(who);
+      case Fault.BitRot(var affected, long away) -> {
+        var host = host(affected);
         if (host.rot()) {
           crash(host, 0, SimulatedDisk.Loss.NOTHING, away);
         }
       }
-      case Fault.Wipe(var who, long away) -> {
-        var host = host(who);
+      case Fault.Wipe(var affected, long away) -> {
+        var host = host(affected);
         host.crash(SimulatedDisk.Loss.NOTHING);
         host.wipe();
         restart(host, away);

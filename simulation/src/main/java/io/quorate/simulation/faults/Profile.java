@@ -111,18 +111,21 @@ public enum Profile {
       }
       often(0.8, 300, this::crash);
       often(0.2, 1_500, () -> new Fault.PowerLoss(loss(), away()));
-      often(0.4, 500, () -> new Fault.Isolate(who(), way(), apart()));
+      often(0.4, 500, () -> new Fault.Isolate(affected(), way(), apart()));
       often(0.3, 500, () -> new Fault.Split(side(), way(), apart()));
       often(0.3, 500, this::partial);
       often(0.3, 500, this::slowLink);
       often(0.2, 500, () -> new Fault.Weather(weather(), length(300)));
-      often(0.4, 500, () -> new Fault.Pause(who(), draw.chance(0.5) ? length(50) : length(1_500)));
-      often(0.3, 500, () -> new Fault.Stall(who(), length(1_000)));
+      often(
+          0.4,
+          500,
+          () -> new Fault.Pause(affected(), draw.chance(0.5) ? length(50) : length(1_500)));
+      often(0.3, 500, () -> new Fault.Stall(affected(), length(1_000)));
       // Leases depend on bounded clock drift.
-      often(hasLeases ? 0 : 0.3, 500, () -> new Fault.ClockJump(who(), length(500)));
-      often(0.3, 700, () -> new Fault.SlowDisk(who(), length(10), length(500)));
-      often(0.2, 1_500, () -> new Fault.FullDisk(who(), length(300)));
-      often(0.2, 1_500, () -> new Fault.FailingDisk(who(), draw.below(20), away()));
+      often(hasLeases ? 0 : 0.3, 500, () -> new Fault.ClockJump(affected(), length(500)));
+      often(0.3, 700, () -> new Fault.SlowDisk(affected(), length(10), length(500)));
+      often(0.2, 1_500, () -> new Fault.FullDisk(affected(), length(300)));
+      often(0.2, 1_500, () -> new Fault.FailingDisk(affected(), draw.below(20), away()));
       often(0.3, 500, () -> new Fault.Transfer(draw.below(nodes)));
       if (hasLeases && draw.chance(0.7)) {
         strainLeases();
@@ -130,30 +133,33 @@ public enum Profile {
       if (!losePermanently()) {
         isolateLastLeader();
       }
-      often(0.3, 700, () -> new Fault.FailingRead(who(), (int) draw.magnitude(1, 5_000), away()));
-      often(0.3, 1_000, () -> new Fault.HangingDisk(who(), length(2_000)));
-      often(0.3, 1_000, () -> new Fault.HangingStorage(who(), length(2_000)));
-      often(0.2, 3_000, () -> new Fault.HangingDisk(who(), length(6_000)));
+      often(
+          0.3,
+          700,
+          () -> new Fault.FailingRead(affected(), (int) draw.magnitude(1, 5_000), away()));
+      often(0.3, 1_000, () -> new Fault.HangingDisk(affected(), length(2_000)));
+      often(0.3, 1_000, () -> new Fault.HangingStorage(affected(), length(2_000)));
+      often(0.2, 3_000, () -> new Fault.HangingDisk(affected(), length(6_000)));
       often(0.2, 1_000, this::narrowLink);
       often(
           0.2,
           2_000,
-          () -> new Fault.CrowdedDisk(who(), draw.between(1 << 20, 4 << 20), length(3_000)));
+          () -> new Fault.CrowdedDisk(affected(), draw.between(1 << 20, 4 << 20), length(3_000)));
       faults.sort(Comparator.comparingLong(Planned::time));
       return List.copyOf(faults);
     }
 
     private void drawNode(int node) {
-      var who = new Who.Numbered(node);
+      var affected = new Who.Numbered(node);
       if (draw.chance(0.3)) {
-        add(from, new Fault.ClockDrift(who, draw.between(-MAX_DRIFT_PPM, MAX_DRIFT_PPM)));
+        add(from, new Fault.ClockDrift(affected, draw.between(-MAX_DRIFT_PPM, MAX_DRIFT_PPM)));
       }
       if (draw.chance(0.3)) {
         strikes(
             from,
             () ->
                 new Fault.FragileCatchUp(
-                    who, draw.magnitude(0.3, 1), draw.chance(0.7) ? 10 : 50, away()));
+                    affected, draw.magnitude(0.3, 1), draw.chance(0.7) ? 10 : 50, away()));
       }
     }
 
@@ -183,12 +189,12 @@ public enum Profile {
     private boolean losePermanently() {
       boolean any = false;
       for (int node : lost) {
-        var who = new Who.Numbered(node);
+        var affected = new Who.Numbered(node);
         if (draw.chance(0.2)) {
-          strikes(anyTime(), () -> new Fault.BitRot(who, away()));
+          strikes(anyTime(), () -> new Fault.BitRot(affected, away()));
           any = true;
         } else if (draw.chance(0.1)) {
-          strikes(anyTime(), () -> new Fault.Wipe(who, away()));
+          strikes(anyTime(), () -> new Fault.Wipe(affected, away()));
           any = true;
         }
       }
@@ -199,8 +205,8 @@ public enum Profile {
     /// (C16).
     private void isolateLastLeader() {
       if (mayLose >= 1 && draw.chance(0.5)) {
-        var who = new Who.Leader(draw.below(nodes));
-        add(until + 1, new Fault.Isolate(who, Way.BOTH, LEADER_WITHIN));
+        var affected = new Who.Leader(draw.below(nodes));
+        add(until + 1, new Fault.Isolate(affected, Way.BOTH, LEADER_WITHIN));
       }
     }
 
@@ -228,7 +234,7 @@ public enum Profile {
       faults.add(new Planned(time, fault));
     }
 
-    private Who who() {
+    private Who affected() {
       int number = draw.below(nodes);
       return draw.chance(0.3) ? new Who.Leader(number) : new Who.Numbered(number);
     }
@@ -256,7 +262,7 @@ public enum Profile {
     }
 
     private Fault crash() {
-      return new Fault.Crash(who(), draw.chance(0.7) ? draw.below(10) : 0, loss(), away());
+      return new Fault.Crash(affected(), draw.chance(0.7) ? draw.below(10) : 0, loss(), away());
     }
 
     private List<Integer> side() {

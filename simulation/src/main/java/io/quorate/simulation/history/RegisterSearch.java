@@ -24,7 +24,7 @@ import java.util.TreeSet;
 /// after its call or never, and it is omitted unless the next operation shows what the register
 /// held.
 public final class RegisterSearch {
-  public enum Verdict {
+  public enum Finding {
     /// A linearization exists.
     POSSIBLE,
     /// No linearization exists.
@@ -92,7 +92,7 @@ public final class RegisterSearch {
   /// @param ops the operations in the order of their calls
   /// @param most maximum number of operations to check; later ones are ignored
   /// @param steps maximum number of choices
-  public static Verdict search(List<RegisterOp> ops, int most, int steps) {
+  public static Finding search(List<RegisterOp> ops, int most, int steps) {
     return new RegisterSearch(seenOnes(firstOf(ops, most)), steps).search();
   }
 
@@ -138,14 +138,14 @@ public final class RegisterSearch {
     return all;
   }
 
-  private Verdict search() {
+  private Finding search() {
     Set<State> been = new LinkedHashSet<>();
     var path = new ArrayList<Choice>();
     path.add(choice(RegisterOp.NOTHING, false));
     int tried = 0;
     while (!path.isEmpty()) {
       if (firstOpenEnd() == KvHistory.NEVER) {
-        return Verdict.POSSIBLE;
+        return Finding.POSSIBLE;
       }
       var here = path.getLast();
       if (here.next == here.candidates.size()) {
@@ -156,7 +156,7 @@ public final class RegisterSearch {
         continue;
       }
       if (++tried > steps) {
-        return Verdict.UNDECIDED;
+        return Finding.UNDECIDED;
       }
       int number = here.candidates.get(here.next++);
       var op = ops.get(number);
@@ -170,7 +170,7 @@ public final class RegisterSearch {
         undo(number);
       }
     }
-    return Verdict.IMPOSSIBLE;
+    return Finding.IMPOSSIBLE;
   }
 
   private void undo(int number) {

@@ -32,8 +32,8 @@ public final class WatchHistory {
   ///
   /// @param keys null: all
   /// @param previous whether events include previous values
-  public record Subject(@Nullable Keys keys, boolean puts, boolean deletes, boolean previous) {
-    public static final Subject EVERYTHING = new Subject(null, true, true, true);
+  public record Filter(@Nullable Keys keys, boolean puts, boolean deletes, boolean previous) {
+    public static final Filter EVERYTHING = new Filter(null, true, true, true);
 
     private boolean includes(KeyEvent change) {
       return (keys == null || keys.contains(change.key)) && (change.value == null ? deletes : puts);
@@ -42,14 +42,14 @@ public final class WatchHistory {
 
   /// One watch, which may have moved between nodes.
   public final class Watcher {
-    private final Subject subject;
+    private final Filter subject;
     private final List<KeyEvent> shown = new ArrayList<>();
     private long from;
 
     /// The revision up to which the watch is complete, by a progress notification or a later event.
     private long complete;
 
-    private Watcher(Subject subject, long from) {
+    private Watcher(Filter subject, long from) {
       this.subject = subject;
       start(from);
     }
@@ -118,7 +118,7 @@ public final class WatchHistory {
   }
 
   /// The events of a watcher between two revisions.
-  private record Span(Subject subject, long from, long to, List<KeyEvent> shown) {}
+  private record Span(Filter subject, long from, long to, List<KeyEvent> shown) {}
 
   private final List<Watcher> watchers = new ArrayList<>();
   private final List<Span> spans = new ArrayList<>();
@@ -131,7 +131,7 @@ public final class WatchHistory {
 
   private boolean isAnyCompactionPossible;
 
-  public Watcher watch(Subject subject, long from) {
+  public Watcher watch(Filter subject, long from) {
     var watcher = new Watcher(subject, from);
     watchers.add(watcher);
     return watcher;
@@ -161,7 +161,7 @@ public final class WatchHistory {
     watchers.stream().distinct().forEach(Watcher::verifyLater);
     watchers.clear();
     spans.stream()
-        .filter(span -> span.subject.equals(Subject.EVERYTHING))
+        .filter(span -> span.subject.equals(Filter.EVERYTHING))
         .forEach(this::checkAgreement);
     checkPreviousValues();
     spans.forEach(this::verify);

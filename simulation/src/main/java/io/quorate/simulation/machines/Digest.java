@@ -16,8 +16,8 @@ public final class Digest implements Machine<Long, Long> {
   public static final MachineType<Digest, Long, Long> TYPE =
       MachineType.of("digest", Digest::new, Codec.LONG);
 
-  public static final Subject<Digest, Long, Long> SUBJECT =
-      new Subject<>(
+  public static final MachineUnderTest<Digest, Long, Long> SUBJECT =
+      new MachineUnderTest<>(
           TYPE.version(2),
           1,
           (random, _) -> random.nextLong(),

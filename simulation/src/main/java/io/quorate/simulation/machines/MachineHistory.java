@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 
 /// What the copies of a machine have applied, and what their callers were told.
 public final class MachineHistory<M extends Machine<C, A>, C, A extends @Nullable Object> {
-  private final Subject<M, C, A> subject;
+  private final MachineUnderTest<M, C, A> subject;
   private final List<LogEntry> log = new ArrayList<>();
 
   /// The position of each command in the log, by its id.
@@ -29,11 +29,11 @@ public final class MachineHistory<M extends Machine<C, A>, C, A extends @Nullabl
   private final SortedSet<Long> loads = new TreeSet<>();
   private long commands;
 
-  public MachineHistory(Subject<M, C, A> subject) {
+  public MachineHistory(MachineUnderTest<M, C, A> subject) {
     this.subject = subject;
   }
 
-  public Subject<M, C, A> subject() {
+  public MachineUnderTest<M, C, A> subject() {
     return subject;
   }
 

@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 public final class Recorded<M extends Machine<C, A>, C, A extends @Nullable Object>
     implements Machine<byte[], Long>, AutoCloseable {
   private final MachineHistory<M, C, A> history;
-  private final Subject<M, C, A> subject;
+  private final MachineUnderTest<M, C, A> subject;
   private final int highest;
   private final M machine;
   private long position;

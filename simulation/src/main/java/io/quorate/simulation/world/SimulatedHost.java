@@ -366,7 +366,7 @@ public final class SimulatedHost implements SimulatedNetwork.Host, SimulatedDisk
   // Events
 
   @Override
-  public void deliver(long delayNanos, Consumer<Network.Owner> event) {
+  public void deliver(long delayNanos, Consumer<Network.Listener> event) {
     int then = life;
     world
         .timeline()
@@ -375,7 +375,7 @@ public final class SimulatedHost implements SimulatedNetwork.Host, SimulatedDisk
             () -> {
               var running = node;
               if (life == then && running != null) {
-                onLoop(() -> event.accept(running.networkOwner()));
+                onLoop(() -> event.accept(running.networkListener()));
               }
             });
   }

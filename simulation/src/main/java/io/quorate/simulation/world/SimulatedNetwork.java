@@ -51,7 +51,7 @@ public final class SimulatedNetwork {
     long trueTime();
 
     /// Runs an event at the node and schedules a turn, unless the node crashes before.
-    void deliver(long delayNanos, Consumer<Network.Owner> event);
+    void deliver(long delayNanos, Consumer<Network.Listener> event);
   }
 
   /// Observes every sent frame.

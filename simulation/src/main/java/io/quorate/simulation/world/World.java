@@ -254,12 +254,12 @@ public final class World {
   }
 
   private Node<Outcome> makeNode(SimulatedHost host) {
-    var its = flagsOf(host);
+    var hostFlags = flagsOf(host);
     var node =
         new Node<>(
             new NodeSettings(
-                its.self,
-                its.members,
+                hostFlags.self,
+                hostFlags.members,
                 firstEra(),
                 group -> name -> shown(host, group, protocolOf(host, group, name)),
                 "simulated",
@@ -267,7 +267,7 @@ public final class World {
                 settings.limits,
                 settings.journal,
                 settings.snapshotBytes,
-                its.start,
+                hostFlags.start,
                 CATCH_UP_BYTES_PER_SECOND),
             new NodePorts(
                 host.disk(),

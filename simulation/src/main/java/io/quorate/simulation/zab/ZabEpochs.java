@@ -75,18 +75,18 @@ final class ZabEpochs {
     if (!(input instanceof Input.Received(var from, ZabMessage message))) {
       return;
     }
-    var its = receivedBy(member);
+    var ofMember = receivedBy(member);
     switch (message) {
       case ZabMessage.AckEpoch answer when answer.promises() -> {
-        add(its.accepted, answer.epoch(), from);
+        add(ofMember.accepted, answer.epoch(), from);
         if (from.node() == member.node()) {
           checkPromise(member, from, answer.epoch());
         }
       }
-      case ZabMessage.AckLeader answer -> add(its.synchronised, answer.epoch(), from);
-      case ZabMessage.Ack answer -> add(its.synchronised, answer.epoch(), from);
+      case ZabMessage.AckLeader answer -> add(ofMember.synchronised, answer.epoch(), from);
+      case ZabMessage.Ack answer -> add(ofMember.synchronised, answer.epoch(), from);
       case ZabMessage.FromLeader said when said.said() instanceof Said.CommitLeader ->
-          its.established = Math.max(its.established, said.epoch());
+          ofMember.established = Math.max(ofMember.established, said.epoch());
       default -> {}
     }
   }

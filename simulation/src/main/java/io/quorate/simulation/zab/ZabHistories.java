@@ -129,18 +129,18 @@ final class ZabHistories {
   /// epoch's leader.
   private void checkPrefix(Member<ZabFold> member, long epoch) {
     var initialEnd = epochs.initialEnd(epoch);
-    var its = member.memory();
+    var inMemory = member.memory();
     check(
         initialEnd != null
-            && its.holds(initialEnd)
-            && (its.lastIndex() == initialEnd.index() || its.last().term() == epoch),
+            && inMemory.holds(initialEnd)
+            && (inMemory.lastIndex() == initialEnd.index() || inMemory.last().term() == epoch),
         "Z12",
         "node %x follows epoch %d, whose initial history ends at %s, but its own history ends at"
             + " %s",
         member.node(),
         epoch,
         initialEnd,
-        its.last());
+        inMemory.last());
   }
 
   /// Z15: a leader sends only entries of its own history.

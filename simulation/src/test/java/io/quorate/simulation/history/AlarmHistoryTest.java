@@ -11,8 +11,8 @@ import io.quorate.simulation.history.KvAnswer.OfPut;
 import io.quorate.simulation.history.KvRequest.Delete;
 import io.quorate.simulation.history.KvRequest.Keys;
 import io.quorate.simulation.history.KvRequest.Put;
+import io.quorate.simulation.history.WatchHistory.Filter;
 import io.quorate.simulation.history.WatchHistory.KeyEvent;
-import io.quorate.simulation.history.WatchHistory.Subject;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -74,7 +74,7 @@ class AlarmHistoryTest {
   @Test
   void unansweredForbiddenWriteIsDetected() {
     alarms.onListed(FULL, 2);
-    watched.watch(Subject.EVERYTHING, 3).onEvents(List.of(new KeyEvent(3, "a", "1", null)), 3);
+    watched.watch(Filter.EVERYTHING, 3).onEvents(List.of(new KeyEvent(3, "a", "1", null)), 3);
     watched.verify();
     breaks("A1");
   }

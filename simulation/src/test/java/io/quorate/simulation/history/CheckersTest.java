@@ -47,7 +47,7 @@ class CheckersTest {
         if (ops != null) {
           assertThat(RegisterSearch.search(ops, 2_000, 100_000))
               .as("history %d, key %s: %s", i, key, history.calls())
-              .isEqualTo(RegisterSearch.Verdict.POSSIBLE);
+              .isEqualTo(RegisterSearch.Finding.POSSIBLE);
         }
       }
     }
@@ -104,7 +104,7 @@ class CheckersTest {
       boolean truth = AllOrders.explain(ops);
       assertThat(RegisterSearch.search(ops, 2_000, 1_000_000))
           .as("history %d: %s", i, history.calls())
-          .isEqualTo(truth ? RegisterSearch.Verdict.POSSIBLE : RegisterSearch.Verdict.IMPOSSIBLE);
+          .isEqualTo(truth ? RegisterSearch.Finding.POSSIBLE : RegisterSearch.Finding.IMPOSSIBLE);
       possible += truth ? 1 : 0;
       impossible += truth ? 0 : 1;
     }
@@ -123,7 +123,7 @@ class CheckersTest {
       if (ops != null) {
         assertThat(RegisterSearch.search(ops, 1 + draw.below(30), 100_000))
             .as("history %d: %s", i, history.calls())
-            .isEqualTo(RegisterSearch.Verdict.POSSIBLE);
+            .isEqualTo(RegisterSearch.Finding.POSSIBLE);
       }
     }
   }

@@ -115,7 +115,7 @@ class KvHistoryTest {
         .isEqualTo(promise);
   }
 
-  private void hasOrder(String key, RegisterSearch.Verdict verdict) {
+  private void hasOrder(String key, RegisterSearch.Finding verdict) {
     var ops = RegisterOp.on(key, history.calls());
     assertThat(ops).isNotNull();
     if (ops != null) {
@@ -124,7 +124,7 @@ class KvHistoryTest {
   }
 
   private void hasNoOrder(String key) {
-    hasOrder(key, RegisterSearch.Verdict.IMPOSSIBLE);
+    hasOrder(key, RegisterSearch.Finding.IMPOSSIBLE);
   }
 
   @Test
@@ -136,7 +136,7 @@ class KvHistoryTest {
     get(9, 10, "a", 4);
     delete(11, 12, "a", 0, 4);
     isFine();
-    hasOrder("a", RegisterSearch.Verdict.POSSIBLE);
+    hasOrder("a", RegisterSearch.Finding.POSSIBLE);
   }
 
   @Test
@@ -154,7 +154,7 @@ class KvHistoryTest {
     put(3, 7, "a", "v2", 3);
     get(4, 5, "a", 2, found("a", "v1", 2));
     isFine();
-    hasOrder("a", RegisterSearch.Verdict.POSSIBLE);
+    hasOrder("a", RegisterSearch.Finding.POSSIBLE);
   }
 
   @Test
@@ -411,7 +411,7 @@ class KvHistoryTest {
     get(4, 5, "a", 2, found("a", "v1", 2));
     get(6, 7, "a", 3);
     isFine();
-    hasOrder("a", RegisterSearch.Verdict.POSSIBLE);
+    hasOrder("a", RegisterSearch.Finding.POSSIBLE);
   }
 
   @Test
@@ -478,7 +478,7 @@ class KvHistoryTest {
     get(4, 5, "a", 2, found("a", "v0", 2));
     get(6, 7, "a", 3, found("a", "v1", 3));
     isFine();
-    hasOrder("a", RegisterSearch.Verdict.POSSIBLE);
+    hasOrder("a", RegisterSearch.Finding.POSSIBLE);
   }
 
   @Test
@@ -581,7 +581,7 @@ class KvHistoryTest {
     var ops = RegisterOp.on("a", history.calls());
     assertThat(ops).isNotNull();
     if (ops != null) {
-      assertThat(RegisterSearch.search(ops, 2_000, 50)).isEqualTo(RegisterSearch.Verdict.UNDECIDED);
+      assertThat(RegisterSearch.search(ops, 2_000, 50)).isEqualTo(RegisterSearch.Finding.UNDECIDED);
     }
   }
 

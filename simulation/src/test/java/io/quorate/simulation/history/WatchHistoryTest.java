@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
 import io.quorate.simulation.checks.ViolationException;
 import io.quorate.simulation.history.KvRequest.Keys;
+import io.quorate.simulation.history.WatchHistory.Filter;
 import io.quorate.simulation.history.WatchHistory.KeyEvent;
-import io.quorate.simulation.history.WatchHistory.Subject;
 import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 
 /// Checks that WatchHistory detects invalid events and accepts valid ones.
 class WatchHistoryTest {
-  private static final Subject OF_A = new Subject(Keys.one("a"), true, true, false);
+  private static final Filter OF_A = new Filter(Keys.one("a"), true, true, false);
 
   private final WatchHistory history = new WatchHistory();
 
@@ -32,7 +32,7 @@ class WatchHistoryTest {
   @BeforeEach
   void happens() {
     history
-        .watch(Subject.EVERYTHING, 2)
+        .watch(Filter.EVERYTHING, 2)
         .onEvents(
             List.of(
                 shown(2, "a", "1", null),
@@ -84,7 +84,7 @@ class WatchHistoryTest {
     breaks(
         "W1",
         to -> {
-          var watcher = to.watch(Subject.EVERYTHING, 4);
+          var watcher = to.watch(Filter.EVERYTHING, 4);
           watcher.onEvents(List.of(shown(4, "a", "2", "1")), 4);
           watcher.onEvents(List.of(shown(4, "b", null, "1")), 4);
         });
@@ -128,7 +128,7 @@ class WatchHistoryTest {
     breaks(
         "W2",
         to ->
-            to.watch(new Subject(null, false, true, false), 1)
+            to.watch(new Filter(null, false, true, false), 1)
                 .onEvents(List.of(alone(2, "a", "1")), 2));
   }
 
@@ -137,7 +137,7 @@ class WatchHistoryTest {
     breaks("W5", to -> to.watch(OF_A, 4).onEvents(List.of(alone(4, "a", "x")), 4));
     breaks(
         "W5",
-        to -> to.watch(Subject.EVERYTHING, 3).onEvents(List.of(shown(3, "b", "other", null)), 3));
+        to -> to.watch(Filter.EVERYTHING, 3).onEvents(List.of(shown(3, "b", "other", null)), 3));
   }
 
   @Test
@@ -145,7 +145,7 @@ class WatchHistoryTest {
     breaks(
         "W6",
         to ->
-            to.watch(Subject.EVERYTHING, 6)
+            to.watch(Filter.EVERYTHING, 6)
                 .onEvents(List.of(shown(6, "b", "3", "never"), shown(6, "a", "3", null)), 6));
   }
 

@@ -38,7 +38,7 @@ class JudgeIT {
     "DISTANT, etcd, paxos",
     "DISTANT, etcd, zab"
   })
-  void etcdsModelAcceptsAllAnswers(JudgeRun.Subject subject, String traffic, String protocol)
+  void etcdsModelAcceptsAllAnswers(JudgeRun.Layout subject, String traffic, String protocol)
       throws Exception {
     var ran =
         PrivateNetwork.run(

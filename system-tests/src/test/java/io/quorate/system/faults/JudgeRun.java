@@ -35,7 +35,7 @@ final class JudgeRun {
   private static final int PROGRESS = 30;
 
   /// The group that is judged.
-  enum Subject {
+  enum Layout {
     DEFAULT("default"),
     /// `default`, with its nodes in three regions. It meets only faults of the network.
     DISTANT("default"),
@@ -47,11 +47,11 @@ final class JudgeRun {
     private final String group;
     private final String flag;
 
-    Subject(String group) {
+    Layout(String group) {
       this(group, "-group=");
     }
 
-    Subject(String group, String flag) {
+    Layout(String group, String flag) {
       this.group = group;
       this.flag = flag;
     }
@@ -77,16 +77,16 @@ final class JudgeRun {
 
   private final long start = System.nanoTime();
   private final Cluster cluster;
-  private final Subject subject;
+  private final Layout subject;
   private final Random random;
   private final QuorateClient root;
 
-  private JudgeRun(Cluster cluster, Subject subject, String protocol, Random random) {
+  private JudgeRun(Cluster cluster, Layout subject, String protocol, Random random) {
     this.cluster = cluster;
     this.subject = subject;
     this.random = random;
     var options = GroupOptions.NONE.replicas(3);
-    if (subject == Subject.HOME) {
+    if (subject == Layout.HOME) {
       Homes.create(cluster);
       root = Homes.connect(cluster, "root");
       root.auth().addUser(OWNER, Homes.PASSWORD);
@@ -102,7 +102,7 @@ final class JudgeRun {
   /// @param arguments the judge's program, the subject, the traffic, the first protocol, the seed
   ///   and the number of rounds
   public static void main(String[] arguments) {
-    var subject = Subject.valueOf(arguments[1]);
+    var subject = Layout.valueOf(arguments[1]);
     var traffic = arguments[2];
     var protocol = arguments[3];
     var name =
@@ -117,7 +117,7 @@ final class JudgeRun {
             Suite.DEFAULT_TIMEOUT,
             "--protocol=" + protocol,
             "--snapshot-bytes=1048576")) {
-      if (subject == Subject.DISTANT) {
+      if (subject == Layout.DISTANT) {
         PrivateNetwork.spreadOverRegions();
       }
       var run = new JudgeRun(cluster.onPrivateNetwork().startAll(), subject, protocol, random);
@@ -151,7 +151,7 @@ final class JudgeRun {
 
   private void disturb(int rounds) throws Exception {
     var faults = new ArrayList<>(List.of(Fault.values()));
-    faults.removeIf(fault -> subject == Subject.DISTANT && !fault.isOfTheNetwork());
+    faults.removeIf(fault -> subject == Layout.DISTANT && !fault.isOfTheNetwork());
     for (int round = 0; round < rounds; round++) {
       Collections.shuffle(faults, random);
       for (var fault : faults) {
@@ -221,7 +221,7 @@ final class JudgeRun {
 
   private void command(String... arguments) throws Exception {
     var line = cluster.commandLine(arguments);
-    if (subject == Subject.HOME) {
+    if (subject == Layout.HOME) {
       line.add("--user=root:" + Homes.PASSWORD);
     }
     Cluster.run(new ProcessBuilder(line), Duration.ofMinutes(2)).success();

@@ -9,7 +9,7 @@ import io.quorate.base.Bytes;
 import io.quorate.server.net.FreePorts;
 import io.quorate.server.tls.CertificateDirectory;
 import io.quorate.store.zookeeper.wire.Identity;
-import io.quorate.store.zookeeper.wire.Verdict;
+import io.quorate.store.zookeeper.wire.LoginResult;
 import io.quorate.system.Cluster;
 import io.quorate.system.Suite;
 import java.io.ByteArrayOutputStream;
@@ -111,7 +111,7 @@ class TreeSaslIT {
       RawSession.awaitClosed(guessing.socket());
 
       var forging = new RawSession(port);
-      var forged = new Verdict(List.of(Identity.SUPER), Bytes.EMPTY, Verdict.End.NOTHING);
+      var forged = new LoginResult(List.of(Identity.SUPER), Bytes.EMPTY, LoginResult.End.NOTHING);
       forging.socket().getOutputStream().write(forged.encode().toArray());
       RawSession.awaitClosed(forging.socket());
 

@@ -143,13 +143,13 @@ final class BackupExtractCommand extends ReplayCommand {
     var saved = backup.complete();
     return groups.stream()
         .map(each -> {
-          var its = requireNonNull(saved.get(each.name()));
+          var savedGroup = requireNonNull(saved.get(each.name()));
           return new Written(
               each.name(),
               each.store().revision(),
               requireNonNull(revisions.get(each.name())),
-              its.file(),
-              its.snapshot().bytes());
+              savedGroup.file(),
+              savedGroup.snapshot().bytes());
         })
         .toList();
   }

@@ -80,8 +80,8 @@ final class GroupListCommand extends ClusterCommand {
         cells.add(REPLICAS_COLUMN, usage.replicas() == 0 ? "default" : usage.replicas());
       }
       if (!zones.isEmpty()) {
-        var its = zones.get(usage.status().name());
-        cells.add(its == null ? "" : describe(its));
+        var groupZones = zones.get(usage.status().name());
+        cells.add(groupZones == null ? "" : describe(groupZones));
       }
       table.row(cells.toArray());
     }
@@ -166,11 +166,11 @@ final class GroupListCommand extends ClusterCommand {
     if (usage.replicas() > 0) {
       object.addProperty("replicas", usage.replicas());
     }
-    var its = zones.get(group.name());
-    if (its != null) {
-      object.add("zones", Json.array(its.zones(), JsonPrimitive::new));
-      object.add("learnerZones", Json.array(its.learnerZones(), JsonPrimitive::new));
-      object.addProperty("leaderZone", its.leaderZone());
+    var groupZones = zones.get(group.name());
+    if (groupZones != null) {
+      object.add("zones", Json.array(groupZones.zones(), JsonPrimitive::new));
+      object.add("learnerZones", Json.array(groupZones.learnerZones(), JsonPrimitive::new));
+      object.addProperty("leaderZone", groupZones.leaderZone());
     }
     return object;
   }

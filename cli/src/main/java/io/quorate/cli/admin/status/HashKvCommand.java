@@ -46,7 +46,7 @@ public final class HashKvCommand extends ClusterCommand {
 
   record Row(String endpoint, KeyValueHash hash) {}
 
-  enum Verdict {
+  enum Agreement {
     AGREE("all agree"),
     DIFFER(
         "THEY DIFFER: compare their data. Then stop each wrong node, empty its data directory, and"
@@ -57,11 +57,11 @@ public final class HashKvCommand extends ClusterCommand {
 
     final String sentence;
 
-    Verdict(String sentence) {
+    Agreement(String sentence) {
       this.sentence = sentence;
     }
 
-    static Verdict of(List<Row> rows) {
+    static Agreement of(List<Row> rows) {
       if (count(rows, KeyValueHash::revision) != 1
           || count(rows, KeyValueHash::compactRevision) != 1) {
         return INCOMPARABLE;
@@ -81,7 +81,7 @@ public final class HashKvCommand extends ClusterCommand {
     try (var client = cluster.connectToEachNode()) {
       long at = revision > 0 ? revision : newestCommonRevision(client);
       rows = hashes(client, at, problems);
-      if (rows.size() > 1 && Verdict.of(rows) == Verdict.INCOMPARABLE) {
+      if (rows.size() > 1 && Agreement.of(rows) == Agreement.INCOMPARABLE) {
         // For the compacted revision, a node repeats an answer from before the compaction, if it
         // has one. In an idle group, the newest state has the same revision, and is hashed anew.
         var newest = hashes(client, 0, new ArrayList<>());
@@ -91,14 +91,14 @@ public final class HashKvCommand extends ClusterCommand {
         }
       }
     }
-    var verdict = Verdict.of(rows);
+    var verdict = Agreement.of(rows);
     if (output.isJson()) {
       output.json(json(rows, problems, verdict));
     } else {
       print(rows, verdict);
       problems.forEach(output::note);
     }
-    return verdict == Verdict.AGREE && problems.isEmpty() ? 0 : 1;
+    return verdict == Agreement.AGREE && problems.isEmpty() ? 0 : 1;
   }
 
   /// @param at 0 for the newest revision of each node
@@ -132,7 +132,7 @@ public final class HashKvCommand extends ClusterCommand {
     return newest == Long.MAX_VALUE ? 0 : newest;
   }
 
-  private void print(List<Row> rows, Verdict verdict) {
+  private void print(List<Row> rows, Agreement verdict) {
     var table = new Table("ENDPOINT", "NODE", "HASH", "REVISION", "COMPACTED");
     for (var row : rows) {
       var hash = row.hash;
@@ -149,7 +149,7 @@ public final class HashKvCommand extends ClusterCommand {
     }
   }
 
-  private static JsonObject json(List<Row> rows, List<String> problems, Verdict verdict) {
+  private static JsonObject json(List<Row> rows, List<String> problems, Agreement verdict) {
     var object = new JsonObject();
     object.addProperty("verdict", verdict.name().toLowerCase(Locale.ROOT));
     object.add("nodes", Json.array(rows, HashKvCommand::json));

@@ -11,16 +11,16 @@ class HashKvCommandTest {
     return new HashKvCommand.Row("x", new KeyValueHash(1, hash, revision, compacted));
   }
 
-  private static HashKvCommand.Verdict verdict(HashKvCommand.Row... rows) {
-    return HashKvCommand.Verdict.of(List.of(rows));
+  private static HashKvCommand.Agreement verdict(HashKvCommand.Row... rows) {
+    return HashKvCommand.Agreement.of(List.of(rows));
   }
 
   @Test
   void onlyComparableHashesAreCompared() {
-    assertThat(verdict(row(7, 5, -1), row(7, 5, -1))).isEqualTo(HashKvCommand.Verdict.AGREE);
-    assertThat(verdict(row(7, 5, -1), row(8, 5, -1))).isEqualTo(HashKvCommand.Verdict.DIFFER);
-    assertThat(verdict()).isEqualTo(HashKvCommand.Verdict.INCOMPARABLE);
-    assertThat(verdict(row(7, 5, 3), row(8, 5, 4))).isEqualTo(HashKvCommand.Verdict.INCOMPARABLE);
-    assertThat(verdict(row(7, 5, 3), row(7, 6, 3))).isEqualTo(HashKvCommand.Verdict.INCOMPARABLE);
+    assertThat(verdict(row(7, 5, -1), row(7, 5, -1))).isEqualTo(HashKvCommand.Agreement.AGREE);
+    assertThat(verdict(row(7, 5, -1), row(8, 5, -1))).isEqualTo(HashKvCommand.Agreement.DIFFER);
+    assertThat(verdict()).isEqualTo(HashKvCommand.Agreement.INCOMPARABLE);
+    assertThat(verdict(row(7, 5, 3), row(8, 5, 4))).isEqualTo(HashKvCommand.Agreement.INCOMPARABLE);
+    assertThat(verdict(row(7, 5, 3), row(7, 6, 3))).isEqualTo(HashKvCommand.Agreement.INCOMPARABLE);
   }
 }

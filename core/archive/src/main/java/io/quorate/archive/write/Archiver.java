@@ -287,9 +287,9 @@ public final class Archiver {
     public boolean isOwnCluster(ResponseHeader header) {
       long own = identity.id();
       var verdict = identity.observe(header);
-      if (verdict == ClusterIdentity.Verdict.OTHER_ID) {
+      if (verdict == ClusterIdentity.Match.OTHER_ID) {
         refuse("it has the id %x, and the nodes have %x".formatted(own, header.getClusterId()));
-      } else if (verdict == ClusterIdentity.Verdict.OTHER_DISKS) {
+      } else if (verdict == ClusterIdentity.Match.OTHER_DISKS) {
         refuse("the nodes have the same ids, but other data directories");
       } else {
         origin =

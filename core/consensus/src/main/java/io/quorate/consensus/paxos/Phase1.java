@@ -104,11 +104,11 @@ final class Phase1 implements PaxosRole {
       long heartbeat = paxos.self.timing().heartbeatNanos();
       askAgainAt = now + heartbeat;
       for (var voter : paxos.era.voters()) {
-        var its = promiseOf(voter);
+        var promised = promiseOf(voter);
         if (!complete.contains(voter)
             && !voter.equals(paxos.self.id())
-            && now - its.heardAt >= heartbeat / 2 + paxos.self.links().underWayNanos(voter)) {
-          its.isRepeated = true;
+            && now - promised.heardAt >= heartbeat / 2 + paxos.self.links().underWayNanos(voter)) {
+          promised.isRepeated = true;
           prepare(now, voter, out);
         }
       }
@@ -116,28 +116,28 @@ final class Phase1 implements PaxosRole {
   }
 
   void onPromise(long now, ReplicaId from, PaxosMessage.Promise promise, Effects out) {
-    var its = promiseOf(from);
+    var promised = promiseOf(from);
     if (!promise.ballot().equals(ballot)
-        || promise.from() > its.next
-        || promise.next() <= its.next) {
+        || promise.from() > promised.next
+        || promise.next() <= promised.next) {
       return;
     }
     if (promise.compactedUpTo() > Math.max(compactedUpTo, paxos.log.decided())) {
       compactedUpTo = promise.compactedUpTo();
       out.behind(from, compactedUpTo);
     }
-    its.proposals.addAll(promise.proposals());
-    its.next = promise.next();
+    promised.proposals.addAll(promise.proposals());
+    promised.next = promise.next();
     if (promise.next() != PaxosMessage.Promise.END) {
       paxos.election.restartTimer(now);
-      its.heardAt = now;
-      if (its.isRepeated || from.equals(paxos.self.id())) {
+      promised.heardAt = now;
+      if (promised.isRepeated || from.equals(paxos.self.id())) {
         prepare(now, from, out);
       }
       return;
     }
     complete.add(from);
-    for (var proposal : its.proposals) {
+    for (var proposal : promised.proposals) {
       proposals.merge(proposal.entry().index(), proposal, Phase1::higher);
     }
     leadIfPrepared(now, out);

@@ -24,7 +24,7 @@ public final class FoundingGuard {
       "stop the nodes of the other cluster, or take this address out of it with quorate member"
           + " remove if it has a quorum";
 
-  private final Handshake.Subject node;
+  private final Handshake.NodeState node;
   private final Peers peers;
   private final Disk disk;
   private final LongSupplier clock;
@@ -40,7 +40,7 @@ public final class FoundingGuard {
   private @Nullable Long foundedAt;
 
   public FoundingGuard(
-      Handshake.Subject node, Peers peers, Disk disk, LongSupplier clock, Consumer<String> log) {
+      Handshake.NodeState node, Peers peers, Disk disk, LongSupplier clock, Consumer<String> log) {
     this.node = node;
     this.peers = peers;
     this.disk = disk;

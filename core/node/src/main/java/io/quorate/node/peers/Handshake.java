@@ -29,7 +29,7 @@ public final class Handshake {
   private static final int MAX_LOGGED = 64;
 
   /// The state of this node.
-  public interface Subject {
+  public interface NodeState {
     /// The era that the group `default` is in here, or will begin with.
     Era era();
 
@@ -61,9 +61,9 @@ public final class Handshake {
 
   private record PendingWelcome(long frame, long from, Network.Greeting greeting) {}
 
-  private final Subject node;
+  private final NodeState node;
   private final Peers peers;
-  private final PeerDisks disks;
+  private final PeerDiskIds disks;
   private final Admission admission;
   private final Retirement retirement;
   private final String version;
@@ -82,9 +82,9 @@ public final class Handshake {
 
   /// @param version the software version, for people
   public Handshake(
-      Subject node,
+      NodeState node,
       Peers peers,
-      PeerDisks disks,
+      PeerDiskIds disks,
       Admission admission,
       Retirement retirement,
       String version,

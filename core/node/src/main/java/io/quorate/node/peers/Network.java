@@ -46,7 +46,7 @@ public interface Network {
   void drop(long node);
 
   /// Takes the network's events, in the node's loop.
-  interface Owner {
+  interface Listener {
     /// The hello for a new link to a node.
     Bytes hello(long to);
 

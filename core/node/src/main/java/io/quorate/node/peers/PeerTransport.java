@@ -20,17 +20,17 @@ import java.util.zip.CRC32C;
 /// eras of the sending and the receiving replica, the layer, and the content. The last message says
 /// how far the sender's journal is durable. The checksum is needed because some networks corrupt
 /// data that TCP delivers.
-public final class PeerTransport implements Network.Owner {
+public final class PeerTransport implements Network.Listener {
   /// Messages between the replicas of a group.
   public static final int REPLICA_LAYER = 1;
 
   /// Messages between nodes about a group.
   public static final int GROUP_LAYER = 2;
 
-  /// Messages between nodes about themselves, in [PeerDisks#NODE_GROUP].
+  /// Messages between nodes about themselves, in [PeerDiskIds#NODE_GROUP].
   static final int NODE_LAYER = 3;
 
-  /// The segments of calls between nodes, in [PeerDisks#NODE_GROUP].
+  /// The segments of calls between nodes, in [PeerDiskIds#NODE_GROUP].
   public static final int CALL_LAYER = 4;
 
   /// A frame of this size is sent at once, even within a turn. The receiver handles only whole
@@ -40,7 +40,7 @@ public final class PeerTransport implements Network.Owner {
   private static final int HEADER_BYTES = 4;
 
   /// Takes the messages of other nodes.
-  public interface Owner {
+  public interface Listener {
     /// @throws MalformedException if the content is not a message; it is dropped
     void onMessage(int group, int layer, ReplicaId from, ReplicaId to, WireReader content)
         throws MalformedException;
@@ -57,9 +57,9 @@ public final class PeerTransport implements Network.Owner {
 
   private final LongSupplier self;
   private final Network network;
-  private final PeerDisks peerDisks;
+  private final PeerDiskIds peerDisks;
   private final Handshake handshake;
-  private final Owner owner;
+  private final Listener owner;
   private final Consumer<String> log;
   private final Map<Long, WireWriter> frames = new TreeMap<>();
 
@@ -70,9 +70,9 @@ public final class PeerTransport implements Network.Owner {
   public PeerTransport(
       LongSupplier self,
       Network network,
-      PeerDisks peerDisks,
+      PeerDiskIds peerDisks,
       Handshake handshake,
-      Owner owner,
+      Listener owner,
       Consumer<String> log) {
     this.self = self;
     this.network = network;
@@ -153,7 +153,7 @@ public final class PeerTransport implements Network.Owner {
       network.drop(node);
       return;
     }
-    beginMessage(frame, PeerDisks.NODE_GROUP, NODE_LAYER, 0, 0);
+    beginMessage(frame, PeerDiskIds.NODE_GROUP, NODE_LAYER, 0, 0);
     frame.varint(peerDisks.durable());
     endMessage(frame);
     frame.u32At(0, checksum(frame.array(), HEADER_BYTES, frame.length() - HEADER_BYTES));
@@ -198,7 +198,7 @@ public final class PeerTransport implements Network.Owner {
     var sender = new ReplicaId(from, in.count());
     var receiver = new ReplicaId(self.getAsLong(), in.count());
     int layer = in.u8();
-    if (group == PeerDisks.NODE_GROUP && layer == NODE_LAYER) {
+    if (group == PeerDiskIds.NODE_GROUP && layer == NODE_LAYER) {
       peerDisks.onPeerDurable(from, in.count());
     } else {
       owner.onMessage(group, layer, sender, receiver, in);

@@ -7,7 +7,7 @@
 /// | [FailureDetector] | finds the nodes that are down, for the groups that sleep |
 /// | [Peers], [Members], [Roster] | the other nodes, and their addresses |
 /// | [Handshake], [Hello], [Admission] | whom this node welcomes, and who has welcomed it |
-/// | [PeerDisks], [StartHistory] | which data directory belongs to which node |
+/// | [PeerDiskIds], [StartHistory] | which data directory belongs to which node |
 /// | [FoundingGuard] | keeps an empty node from founding a second cluster |
 /// | [Join] | the request of an empty node for its ids |
 @NullMarked

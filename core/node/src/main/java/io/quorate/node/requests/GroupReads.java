@@ -15,7 +15,7 @@ import java.util.function.LongSupplier;
 
 /// Carries the requests for read indexes between a group's nodes: it sends the requests of this
 /// node, and passes all that arrive to the replica.
-public final class GroupReads implements ReadRoute.Owner {
+public final class GroupReads implements ReadRoute.GroupAccess {
   /// Open barriers; further ones of other nodes are dropped, as if the network had lost them.
   private static final int MAX_BARRIERS = 10_000;
 
@@ -26,7 +26,7 @@ public final class GroupReads implements ReadRoute.Owner {
   private record OpenBarrier(ReplicaId from, long number, long decided) {}
 
   /// What the reads need from their group.
-  public interface Owner extends GroupMessage.Sender {
+  public interface GroupAccess extends GroupMessage.Sender {
     Replica<?> replica();
 
     /// The replica has got a request that counts for the load of a leader.
@@ -36,7 +36,7 @@ public final class GroupReads implements ReadRoute.Owner {
   private final int groupNumber;
   private final ReplicaId self;
   private final long incarnation;
-  private final Owner group;
+  private final GroupAccess group;
   private final LeaderTracker leader;
   private final LongSupplier clock;
   private final ReadRoute route;
@@ -53,7 +53,7 @@ public final class GroupReads implements ReadRoute.Owner {
       int groupNumber,
       ReplicaId self,
       long incarnation,
-      Owner group,
+      GroupAccess group,
       LeaderTracker leader,
       LongSupplier clock,
       Distances distances,

@@ -31,7 +31,7 @@ final class ReadRoute implements Barriers.Route {
   private static final int MAX_POLLS = 1_000;
 
   /// The rest of the group.
-  interface Owner extends GroupMessage.Sender {
+  interface GroupAccess extends GroupMessage.Sender {
     Replica<?> replica();
 
     /// Asks the consensus machine of this or another member for a read index.
@@ -62,12 +62,12 @@ final class ReadRoute implements Barriers.Route {
   }
 
   private final ReplicaId self;
-  private final Owner group;
+  private final GroupAccess group;
   private final Distances distances;
   private final TreeMap<Long, Poll> polls = new TreeMap<>();
   private long pausedUntil = Long.MIN_VALUE;
 
-  ReadRoute(ReplicaId self, Owner group, Distances distances) {
+  ReadRoute(ReplicaId self, GroupAccess group, Distances distances) {
     this.self = self;
     this.group = group;
     this.distances = distances;

@@ -36,7 +36,7 @@ class PeerTransportTest {
   private final List<Object> received = new ArrayList<>();
   private byte[] last = {};
   private int drops;
-  private final PeerDisks disks = new PeerDisks();
+  private final PeerDiskIds disks = new PeerDiskIds();
   private final Network network =
       new Network() {
         @Override
@@ -90,7 +90,7 @@ class PeerTransportTest {
               new Retirement(unusedDisk(), line -> {}),
               "test",
               line -> {}),
-          new PeerTransport.Owner() {
+          new PeerTransport.Listener() {
             @Override
             public void onMessage(
                 int group, int layer, ReplicaId from, ReplicaId to, WireReader content)
@@ -181,7 +181,7 @@ class PeerTransportTest {
         .isLessThanOrEqualTo(Network.MAX_FRAME_BYTES);
   }
 
-  private static final class Founder implements Handshake.Subject {
+  private static final class Founder implements Handshake.NodeState {
     @Override
     public Era era() {
       return Era.first("raft", List.of(HERE));

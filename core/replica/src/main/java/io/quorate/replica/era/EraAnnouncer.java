@@ -19,7 +19,7 @@ import java.util.TreeSet;
 ///   a member never does. It may be the only one that knows that the stop-sign is decided.
 public final class EraAnnouncer {
   /// The replica whose era is announced.
-  public interface Subject extends ReplicaMessage.Sender {
+  public interface ReplicaAccess extends ReplicaMessage.Sender {
     Era era();
 
     Status status();
@@ -28,11 +28,11 @@ public final class EraAnnouncer {
     boolean mayAnnounce();
   }
 
-  private final Subject replica;
+  private final ReplicaAccess replica;
   private final Self self;
   private long repeatAt = Long.MIN_VALUE;
 
-  public EraAnnouncer(Subject replica, Self self) {
+  public EraAnnouncer(ReplicaAccess replica, Self self) {
     this.replica = replica;
     this.self = self;
   }

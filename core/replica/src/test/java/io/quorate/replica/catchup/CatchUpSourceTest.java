@@ -27,7 +27,7 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
-class CatchUpSourceTest implements Journal.Owner {
+class CatchUpSourceTest implements Journal.Listener {
   private static final ReplicaId FIRST = new ReplicaId(1, 1);
   private static final ReplicaId SECOND = new ReplicaId(2, 1);
   private static final Era ERA = Era.first("raft", List.of(FIRST, SECOND));

@@ -77,7 +77,7 @@ final class InspectService {
 
   private void addWarnings(Rights rights, InspectStatusResponse.Builder response) {
     if (rights.isRoot()) {
-      served.sessions().room().warning().ifPresent(response::addWarnings);
+      served.sessions().answerBudget().warning().ifPresent(response::addWarnings);
     }
     response.addAllWarnings(warnings.apply(rights));
   }

@@ -308,8 +308,10 @@ public final class GroupRegistry {
   /// Whether a node is known to reach a group. It does if it votes there. With placement, all nodes
   /// run a version that reaches the replicas of others.
   public boolean surelyReaches(long other, int number) {
-    var its = plan.groups().get(number);
-    return its == null || plan.topology().isInUse() || its.confirmed().hasVoterOn(other);
+    var groupPlan = plan.groups().get(number);
+    return groupPlan == null
+        || plan.topology().isInUse()
+        || groupPlan.confirmed().hasVoterOn(other);
   }
 
   /// Whether this node's directory has a group, with or without a replica here.

@@ -54,7 +54,7 @@ public final class ServedGroup {
   private final int maxRequestBytes;
   private final SessionService sessions = new SessionService(this);
   private final LockWaits locks;
-  private final SeniorDisks disks;
+  private final OldestDiskIds disks;
   private final LeaderMoves leaderMoves;
   private final GroupTasks tasks;
   private final RpcMethods rpcs = new RpcMethods();
@@ -83,7 +83,7 @@ public final class ServedGroup {
     this.maxRequestBytes = maxRequestBytes;
     this.locks = locks;
     this.leaderMoves = new LeaderMoves(node, group);
-    this.disks = new SeniorDisks(node);
+    this.disks = new OldestDiskIds(node);
     this.tasks = new GroupTasks(node, group);
     this.quota = new Quota(this, quotaBytes, maxRequestBytes);
     this.leaderless = new LeaderlessStreams(node, group);
@@ -292,7 +292,7 @@ public final class ServedGroup {
       sessions.admit(
           sequence.session(),
           call,
-          () -> sessions.room().admit(caller, sequence, false, call, propose));
+          () -> sessions.answerBudget().admit(caller, sequence, false, call, propose));
     }
   }
 

@@ -44,20 +44,20 @@ public final class SessionService {
               .unary(SessionService::acknowledge));
 
   private final ServedGroup served;
-  private final AnswerRoom room;
+  private final AnswerBudget answerBudget;
 
   SessionService(ServedGroup served) {
     this.served = served;
-    this.room = new AnswerRoom(served);
+    this.answerBudget = new AnswerBudget(served);
   }
 
-  public AnswerRoom room() {
-    return room;
+  public AnswerBudget answerBudget() {
+    return answerBudget;
   }
 
   /// Whether a transaction across groups may begin, whose outcome will be stored here.
   public boolean hasRoom(Caller caller, SessionId.Sequence sequence) {
-    return room.hasRoom(caller, sequence, false);
+    return answerBudget.fits(caller, sequence, false);
   }
 
   /// The command for a request of a session.
@@ -212,7 +212,7 @@ public final class SessionService {
         call,
         () -> {
           if (type == SessionCommands.SETTLE) {
-            room.admit(
+            answerBudget.admit(
                 caller, sequence, true, call, counted -> served.propose(caller, command, counted));
           } else {
             served.propose(caller, command, call);

@@ -312,8 +312,8 @@ final class MembersService {
           .ifPresent(response::addWaiting);
       return;
     }
-    var its = check.plan().of(number);
-    var change = GroupChange.newBuilder().setGroup(name).setEra(its.confirmed().number());
+    var groupPlan = check.plan().of(number);
+    var change = GroupChange.newBuilder().setGroup(name).setEra(groupPlan.confirmed().number());
     var because = reason == null ? "" : reason.describe(check.members());
     if (reason != null) {
       change.setReason(reason.kind().label());
@@ -321,7 +321,7 @@ final class MembersService {
     if (isReached) {
       response.addWaiting(change.setDescription(because));
     } else {
-      var steps = EraFormatter.steps(its, check.plan().placement(number), check.members());
+      var steps = EraFormatter.steps(groupPlan, check.plan().placement(number), check.members());
       response.addGroups(
           change.setDescription(reason == null ? steps : "%s (%s)".formatted(steps, because)));
     }

@@ -107,9 +107,9 @@ final class Steering {
     moving.keySet().removeIf(number -> !leads(number));
     boolean isUnderWay = false;
     for (var group : node.groups()) {
-      var its = plan.groups().get(group.number());
-      if (its != null && group.isLeader()) {
-        isUnderWay |= steer(group, its, placements.apply(group.number()), unconfirmed);
+      var groupPlan = plan.groups().get(group.number());
+      if (groupPlan != null && group.isLeader()) {
+        isUnderWay |= steer(group, groupPlan, placements.apply(group.number()), unconfirmed);
       } else {
         group.replica().setbacks().onEnd(Work.CHANGE);
       }

@@ -139,21 +139,23 @@ final class SwitchService {
   private void await(int number, Target target, boolean isChange, Rpc.Reply reply) {
     BooleanSupplier isOver =
         () -> {
-          var its = planner.plan().groups().get(number);
-          return its == null || !its.target().equals(target) || target.isMetBy(its.confirmed());
+          var groupPlan = planner.plan().groups().get(number);
+          return groupPlan == null
+              || !groupPlan.target().equals(target)
+              || target.isMetBy(groupPlan.confirmed());
         };
     planner.await(isOver, "the switch", reply, () -> answer(number, target, isChange, reply));
   }
 
   private void answer(int number, Target target, boolean isChange, Rpc.Reply reply) {
-    var its = planner.plan().groups().get(number);
-    if (its == null) {
+    var groupPlan = planner.plan().groups().get(number);
+    if (groupPlan == null) {
       reply.fail(Failure.GROUP_NOT_FOUND);
-    } else if (!target.isMetBy(its.confirmed())) {
+    } else if (!target.isMetBy(groupPlan.confirmed())) {
       reply.fail(
           Failure.OVERTAKEN, "quorate: a later switch has replaced this one: see quorate status");
     } else {
-      var era = its.confirmed();
+      var era = groupPlan.confirmed();
       reply.complete(
           SwitchGroupResponse.newBuilder()
               .setHeader(served.header(0))

@@ -14,7 +14,7 @@ import io.quorate.journal.DiskId;
 import io.quorate.journal.Identity;
 import io.quorate.journal.Journal;
 import io.quorate.node.Node;
-import io.quorate.node.peers.PeerDisks;
+import io.quorate.node.peers.PeerDiskIds;
 import io.quorate.node.peers.Retirement;
 import io.quorate.node.settings.Protocols;
 import io.quorate.replica.apply.LogReplay;
@@ -46,8 +46,8 @@ public final class Survivor {
   private static final int PIECE_BYTES = 1 << 20;
 
   /// No group runs, so nothing waits for the journal.
-  private static final Journal.Owner NO_OWNER =
-      new Journal.Owner() {
+  private static final Journal.Listener NO_OWNER =
+      new Journal.Listener() {
         @Override
         public void onNewSegment() {}
 
@@ -63,7 +63,7 @@ public final class Survivor {
   private final WorkQueue work;
   private final Map<Integer, JournalHistory> histories = new TreeMap<>();
   private final Map<Integer, Replayed> groups = new TreeMap<>();
-  private final PeerDisks peerDisks = new PeerDisks();
+  private final PeerDiskIds peerDisks = new PeerDiskIds();
   private int committed;
   private int dropped;
 

@@ -174,13 +174,13 @@ public final class CorruptionCheck {
     if (store.alarms().raised().contains(new Alarm(corrupt, Alarm.CORRUPT))) {
       return;
     }
-    var who =
+    var suspect =
         corrupt == UNKNOWN_MEMBER
             ? "the nodes hold different data"
             : "the data of node %x differ from those of most nodes".formatted(corrupt);
     served.log(
         "%s from revision %s on: the alarm CORRUPT is raised, and writes are refused; what to do: docs/reliability.md"
-            .formatted(who, revision));
+            .formatted(suspect, revision));
     var raise =
         new Request.ChangeAlarm(Request.ChangeAlarm.Action.ACTIVATE, corrupt, Alarm.CORRUPT);
     group.propose(Command.ofNode(Alarms.CHANGE, raise.encode()).encode(), Callback.ignored());

@@ -23,11 +23,11 @@ import io.quorate.store.zookeeper.wire.ConnectRequest;
 import io.quorate.store.zookeeper.wire.ErrorCode;
 import io.quorate.store.zookeeper.wire.Frames;
 import io.quorate.store.zookeeper.wire.Jute;
+import io.quorate.store.zookeeper.wire.LoginResult;
 import io.quorate.store.zookeeper.wire.OpCode;
 import io.quorate.store.zookeeper.wire.Operation;
 import io.quorate.store.zookeeper.wire.Packet;
 import io.quorate.store.zookeeper.wire.Replies;
-import io.quorate.store.zookeeper.wire.Verdict;
 import java.util.List;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
@@ -61,7 +61,7 @@ final class Connection implements StreamRpc.Requests, Watches.Client {
   private final StepTimer timer;
 
   /// Follows the requests in the inbox. No further request is taken until it is handled.
-  private @Nullable Verdict verdict;
+  private @Nullable LoginResult verdict;
 
   /// 0 before the first frame.
   private long session;
@@ -119,8 +119,8 @@ final class Connection implements StreamRpc.Requests, Watches.Client {
   public void onRequest(Bytes message) {
     hasAsked = false;
     try {
-      if (session != 0 && Verdict.isOne(message)) {
-        verdict = Verdict.decode(message);
+      if (session != 0 && LoginResult.isOne(message)) {
+        verdict = LoginResult.decode(message);
       } else {
         takeFrames(message);
       }
@@ -162,7 +162,10 @@ final class Connection implements StreamRpc.Requests, Watches.Client {
     if (isAccepting && outbox.isEmpty()) {
       onAccepted();
     }
-    while (!isClosed && !isStepping && (!inbox.isEmpty() || verdict != null) && outbox.hasRoom()) {
+    while (!isClosed
+        && !isStepping
+        && (!inbox.isEmpty() || verdict != null)
+        && outbox.isWithinBudget()) {
       step();
       flush();
     }
@@ -313,10 +316,10 @@ final class Connection implements StreamRpc.Requests, Watches.Client {
         whenDone(done -> finish(out -> lastFrame.accept(done.revision(), out))));
   }
 
-  private void follow(Verdict next) {
-    if (next.ends() == Verdict.End.NEW_SESSION && hasOpenedSession) {
+  private void follow(LoginResult next) {
+    if (next.ends() == LoginResult.End.NEW_SESSION && hasOpenedSession) {
       closeSession((_, out) -> out.raw(next.reply()));
-    } else if (next.ends() != Verdict.End.NOTHING) {
+    } else if (next.ends() != LoginResult.End.NOTHING) {
       refuse(out -> out.raw(next.reply()), Closing.REFUSED);
     } else {
       served.whenSupported(
@@ -324,7 +327,7 @@ final class Connection implements StreamRpc.Requests, Watches.Client {
     }
   }
 
-  private void accept(Verdict next) {
+  private void accept(LoginResult next) {
     if (!identities.add(next.identities())) {
       close(Closing.TOO_MANY_IDENTITIES);
     } else if (!isClosed) {
@@ -371,7 +374,7 @@ final class Connection implements StreamRpc.Requests, Watches.Client {
   private void read(List<Packet> packets) {
     timer.start(packets, Phase.READING);
     var store = served.store();
-    int room = outbox.roomBytes();
+    int budget = outbox.budgetBytes();
     long maxReplyBytes = store.reads().responseBytes() / REPLY_PART;
     watches.pause();
     store
@@ -383,7 +386,7 @@ final class Connection implements StreamRpc.Requests, Watches.Client {
                 lastZxid,
                 packets,
                 tree.childLists().askedFor(packets),
-                room,
+                budget,
                 maxReplyBytes),
             () -> isClosed,
             result -> {
@@ -392,7 +395,7 @@ final class Connection implements StreamRpc.Requests, Watches.Client {
                 return;
               }
               timer.stop(result.frames().length(), null);
-              if (!outbox.admits(result.frames(), room)) {
+              if (!outbox.admits(result.frames(), budget)) {
                 inbox.putBack(packets);
                 tree.waitingReads().add(this, result.frames().length());
                 watches.resume();

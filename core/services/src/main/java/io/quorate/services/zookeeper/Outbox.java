@@ -15,9 +15,9 @@ import org.jspecify.annotations.Nullable;
 /// limit on, steps are small, and large replies wait: see [WaitingReads].
 final class Outbox {
   /// Above this size, the connection begins no further step.
-  private static final int ROOM_BYTES = 256 << 10;
+  private static final int BUDGET_BYTES = 256 << 10;
 
-  private static final int TIGHT_ROOM_BYTES = 16 << 10;
+  private static final int TIGHT_BUDGET_BYTES = 16 << 10;
 
   /// The most events and pings that wait for one client.
   private static final long MAX_EVENT_BYTES = 16 << 20;
@@ -55,12 +55,12 @@ final class Outbox {
     return length() == 0;
   }
 
-  boolean hasRoom() {
-    return length() < roomBytes();
+  boolean isWithinBudget() {
+    return length() < budgetBytes();
   }
 
-  int roomBytes() {
-    return fits(unread, 0, 0) ? ROOM_BYTES : TIGHT_ROOM_BYTES;
+  int budgetBytes() {
+    return fits(unread, 0, 0) ? BUDGET_BYTES : TIGHT_BUDGET_BYTES;
   }
 
   /// Whether a reply fits into the account. Even the largest one does if the account is nearly
@@ -74,9 +74,9 @@ final class Outbox {
 
   /// Whether the replies of a step may wait for the client.
   ///
-  /// @param roomBytes as at the start of the step
-  boolean admits(Bytes replies, int roomBytes) {
-    return replies.length() <= roomBytes + FEW_BYTES || fits(unread, 0, replies.length());
+  /// @param budgetBytes as at the start of the step
+  boolean admits(Bytes replies, int budgetBytes) {
+    return replies.length() <= budgetBytes + FEW_BYTES || fits(unread, 0, replies.length());
   }
 
   /// Whether the client has read nothing for this time, although frames wait.

@@ -186,9 +186,9 @@ public final class TreeService {
   }
 
   void remove(long session, Connection connection) {
-    var its = requireNonNull(connections.get(session));
-    its.remove(connection);
-    if (its.isEmpty()) {
+    var ofSession = requireNonNull(connections.get(session));
+    ofSession.remove(connection);
+    if (ofSession.isEmpty()) {
       connections.remove(session);
     }
     notified.remove(connection);

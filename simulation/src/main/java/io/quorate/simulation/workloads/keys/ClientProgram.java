@@ -169,7 +169,7 @@ public final class ClientProgram {
   void watch(WatchHistory history) {
     watch(
         history.watch(
-            new WatchHistory.Subject(new KvRequest.Keys("k", "k3"), true, true, false), 1));
+            new WatchHistory.Filter(new KvRequest.Keys("k", "k3"), true, true, false), 1));
   }
 
   private void watch(WatchHistory.Watcher seen) {

@@ -87,15 +87,16 @@ final class ClientTrial {
     long length = (claim.leaseSeconds() + 1) * SECOND;
     var way = draw.pick(List.of(Fault.Way.values()));
     if (hasSpareNode && !victim.equals(world.leader())) {
-      var who = new Fault.Who.Numbered(world.hosts().indexOf(victim));
+      var affected = new Fault.Who.Numbered(world.hosts().indexOf(victim));
       new Faults(world)
           .strike(
               draw.pick(
                   List.<Fault>of(
-                      new Fault.Pause(who, length),
-                      new Fault.Isolate(who, way, length),
-                      new Fault.HangingDisk(who, length),
-                      new Fault.Crash(who, 0, SimulatedDisk.Loss.NOTHING, draw.below(length)))));
+                      new Fault.Pause(affected, length),
+                      new Fault.Isolate(affected, way, length),
+                      new Fault.HangingDisk(affected, length),
+                      new Fault.Crash(
+                          affected, 0, SimulatedDisk.Loss.NOTHING, draw.below(length)))));
     } else {
       client.network().silence(victim, way, length);
     }

@@ -12,8 +12,8 @@ import io.quorate.services.rpc.StreamRpc;
 import io.quorate.simulation.checks.ViolationException;
 import io.quorate.simulation.history.KvRequest.Keys;
 import io.quorate.simulation.history.WatchHistory;
+import io.quorate.simulation.history.WatchHistory.Filter;
 import io.quorate.simulation.history.WatchHistory.KeyEvent;
-import io.quorate.simulation.history.WatchHistory.Subject;
 import io.quorate.simulation.workloads.WatchCall;
 import io.quorate.simulation.world.Caller;
 import io.quorate.simulation.world.Draw;
@@ -64,14 +64,14 @@ final class KvWatchers {
     observe();
   }
 
-  private Subject subject() {
+  private Filter subject() {
     var keys =
         draw.chance(0.4)
             ? Keys.one(draw.pick(List.of("k0", "k1", "s0")))
             : draw.chance(0.5) ? new Keys("k", "k3") : null;
     boolean puts = !draw.chance(0.15);
     boolean deletes = !puts || !draw.chance(0.15);
-    return new Subject(keys, puts, deletes, draw.chance(0.5));
+    return new Filter(keys, puts, deletes, draw.chance(0.5));
   }
 
   /// Adds an observer to every run of every node, which gets all events.
@@ -129,13 +129,13 @@ final class KvWatchers {
     }
 
     void open() {
-      open(creationOf(Subject.EVERYTHING));
+      open(creationOf(Filter.EVERYTHING));
     }
 
     @Override
     protected void take(WatchResponse response) {
       if (response.getCreated()) {
-        seen = history.watch(Subject.EVERYTHING, response.getHeader().getRevision() + 1);
+        seen = history.watch(Filter.EVERYTHING, response.getHeader().getRevision() + 1);
       } else if (seen != null && response.getCanceled()) {
         over = true; // it missed events that a snapshot skipped; the next run gets a new observer
         observed.remove(host.id());
@@ -145,7 +145,7 @@ final class KvWatchers {
     }
   }
 
-  private static WatchCreateRequest.Builder creationOf(Subject subject) {
+  private static WatchCreateRequest.Builder creationOf(Filter subject) {
     var keys = subject.keys();
     var from = keys == null ? ALL : keys.from();
     var to = keys == null ? ALL : keys.to();
@@ -167,11 +167,11 @@ final class KvWatchers {
 
   /// A client that watches through any node.
   private final class Client {
-    private final Subject subject;
+    private final Filter subject;
     private final WatchHistory.Watcher seen;
     private @Nullable Through stream;
 
-    Client(Subject subject, long from) {
+    Client(Filter subject, long from) {
       this.subject = subject;
       this.seen = history.watch(subject, from);
     }

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 
 /// After a failed fsync, Linux marks unwritten pages as clean. The next start can read them, but a
 /// power loss forgets them.
-class FailedForceTest implements SimulatedDisk.Environment, Journal.Owner {
+class FailedForceTest implements SimulatedDisk.Environment, Journal.Listener {
   private static final Journal.Options OPTIONS = new Journal.Options(1 << 16);
 
   private final SimulatedDisk disk = new SimulatedDisk(new Draw(1), this);

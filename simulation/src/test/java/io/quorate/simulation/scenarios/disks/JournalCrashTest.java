@@ -30,7 +30,7 @@ class JournalCrashTest {
   private static final Journal.Options SMALL_SEGMENTS = new Journal.Options(1 << 16);
 
   /// One run of a journal. Appends numbered items and records which of them are durable.
-  private static final class Life implements SimulatedDisk.Environment, Journal.Owner {
+  private static final class Life implements SimulatedDisk.Environment, Journal.Listener {
     final Draw draw;
     final SimulatedDisk disk;
     final ArrayDeque<Runnable> later = new ArrayDeque<>();

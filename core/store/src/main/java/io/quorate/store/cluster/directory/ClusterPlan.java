@@ -72,8 +72,8 @@ public record ClusterPlan(
 
   /// The confirmed era of a group, also before the plan has begun.
   public Era confirmed(GroupEntry entry) {
-    var its = groups.get(entry.number());
-    return its == null ? entry.firstEra() : its.confirmed();
+    var groupPlan = groups.get(entry.number());
+    return groupPlan == null ? entry.firstEra() : groupPlan.confirmed();
   }
 
   /// Returns a directory in which each group has its confirmed era in place of the first. A
@@ -161,9 +161,9 @@ public record ClusterPlan(
               all.putIfAbsent(DEFAULT_GROUP, voters(DEFAULT_GROUP));
               all.keySet()
                   .removeIf(group -> group != DEFAULT_GROUP && directory.replicasOf(group) == 0);
-              groups.forEach((group, its) -> {
+              groups.forEach((group, groupPlan) -> {
                 if (directory.replicasOf(group) > 0) {
-                  all.computeIfAbsent(group, _ -> Placement.of(its.confirmed()).voters());
+                  all.computeIfAbsent(group, _ -> Placement.of(groupPlan.confirmed()).voters());
                 }
               });
             }));
@@ -206,9 +206,9 @@ public record ClusterPlan(
 
   /// Whether the confirmed era of a group has its target and its placement.
   public boolean isReached(int group) {
-    var its = of(group);
-    return its.target().isMetBy(its.confirmed())
-        && Placement.of(its.confirmed()).equals(placement(group));
+    var groupPlan = of(group);
+    return groupPlan.target().isMetBy(groupPlan.confirmed())
+        && Placement.of(groupPlan.confirmed()).equals(placement(group));
   }
 
   /// The nodes that may have votes: the nodes that have the role voter and are not drained.

@@ -358,18 +358,19 @@ public final class Directory implements Subject.Digested {
       failure = remove(replace.node());
     }
     if (failure == null) {
-      var its = new Seat(seat.isLearner(), false, false, name.isEmpty() ? seat.formerName() : name);
-      seat(replace.successor(), replace.peerUrls(), its, level);
+      var successorSeat =
+          new Seat(seat.isLearner(), false, false, name.isEmpty() ? seat.formerName() : name);
+      seat(replace.successor(), replace.peerUrls(), successorSeat, level);
     }
     return failure;
   }
 
   private @Nullable Failure retarget(int group, Target target) {
-    var its = plan.groups().get(group);
-    if (its == null) {
+    var groupPlan = plan.groups().get(group);
+    if (groupPlan == null) {
       return Failure.GROUP_NOT_FOUND;
     }
-    put(plan.withGroups(all -> all.put(group, new GroupPlan(target, its.confirmed()))));
+    put(plan.withGroups(all -> all.put(group, new GroupPlan(target, groupPlan.confirmed()))));
     return null;
   }
 
@@ -377,9 +378,9 @@ public final class Directory implements Subject.Digested {
     put(
         plan.withGroups(all ->
             eras.forEach((group, era) -> {
-              var its = all.get(group);
-              if (its != null && era.number() > its.confirmed().number()) {
-                all.put(group, new GroupPlan(its.target(), era));
+              var groupPlan = all.get(group);
+              if (groupPlan != null && era.number() > groupPlan.confirmed().number()) {
+                all.put(group, new GroupPlan(groupPlan.target(), era));
               }
             })));
     return null;

@@ -118,9 +118,9 @@ public record GroupDirectory(
         || restores.pending().keySet().stream().anyMatch(number -> replicasOf(number) > 0);
   }
 
-  public GroupDirectory withLimits(int number, GroupLimits its) {
+  public GroupDirectory withLimits(int number, GroupLimits numbered) {
     var all = new TreeMap<>(limits);
-    all.put(number, its);
+    all.put(number, numbered);
     all.values().removeIf(GroupLimits.OF_NODE::equals);
     return new GroupDirectory(lastNumber, groups, all, restores);
   }
@@ -186,9 +186,9 @@ public record GroupDirectory(
               out.varint(0);
               out.list(
                   directory.limits.entrySet(),
-                  (its, to) -> {
-                    to.u32(its.getKey());
-                    GroupLimits.CODEC.write(its.getValue(), to);
+                  (numbered, to) -> {
+                    to.u32(numbered.getKey());
+                    GroupLimits.CODEC.write(numbered.getValue(), to);
                   });
               Restores.CODEC.write(directory.restores, out);
             }

@@ -26,9 +26,9 @@ public final class Roles {
     complete.addAll(Placement.of(plan.of(ClusterPlan.DEFAULT_GROUP).confirmed()).members());
     var placements = plan.placements();
     plan.groups()
-        .forEach((group, its) -> {
-          if (group == ClusterPlan.DEFAULT_GROUP || counts.test(its.confirmed())) {
-            add(placements.apply(group), Placement.of(its.confirmed()));
+        .forEach((group, groupRanges) -> {
+          if (group == ClusterPlan.DEFAULT_GROUP || counts.test(groupRanges.confirmed())) {
+            add(placements.apply(group), Placement.of(groupRanges.confirmed()));
           }
         });
     if (!plan.topology().isInUse()) {

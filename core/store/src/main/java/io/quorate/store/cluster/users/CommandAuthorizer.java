@@ -110,8 +110,9 @@ public final class CommandAuthorizer implements Sessions.Owners, Subject.Digeste
 
   /// The user must own the lease's sessions, and be allowed to write its keys (etcd-A13).
   private boolean mayUse(long lease, long user, List<KeyRange> forbidden) {
-    var its = sessions.ofLease(lease);
-    if (!its.isEmpty() && its.stream().allMatch(session -> belongsToAnother(session, user))) {
+    var leaseSessions = sessions.ofLease(lease);
+    if (!leaseSessions.isEmpty()
+        && leaseSessions.stream().allMatch(session -> belongsToAnother(session, user))) {
       return false;
     }
     return forbidden.stream().noneMatch(gap -> context.keys().hasAttached(lease, gap));

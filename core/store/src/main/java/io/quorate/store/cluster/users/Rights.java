@@ -51,7 +51,7 @@ public final class Rights {
       }
     }
     var keys = new TreeMap<Integer, KeySet>();
-    ranges.forEach((group, its) -> keys.put(group, KeySet.joined(its)));
+    ranges.forEach((group, groupRanges) -> keys.put(group, KeySet.joined(groupRanges)));
     return keys;
   }
 

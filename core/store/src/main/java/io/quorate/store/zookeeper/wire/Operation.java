@@ -118,7 +118,7 @@ public sealed interface Operation {
 
   record Authenticate(Bytes scheme, Bytes secret) implements Other {}
 
-  /// A step of SASL. A listener that offers SASL replaces it by a [Verdict].
+  /// A step of SASL. A listener that offers SASL replaces it by a [LoginResult].
   record Sasl() implements Other {}
 
   record WhoAmI() implements Other {}

@@ -105,7 +105,7 @@ final class Founding {
         .handle(
             status -> {
               if (status.getReplicasList().stream()
-                  .anyMatch(its -> its.getFeatureLevel() >= LEVEL)) {
+                  .anyMatch(memberStatus -> memberStatus.getFeatureLevel() >= LEVEL)) {
                 reached.complete(Done.DONE);
               } else {
                 task.sleep(LEVEL_PAUSE).whenEnded(() -> askLevel(task, true, reached));

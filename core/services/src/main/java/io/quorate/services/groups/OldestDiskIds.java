@@ -14,7 +14,7 @@ import java.util.TreeMap;
 ///
 /// A cluster that is restored or founded again can have the node ids of its predecessor, but never
 /// its disks. The oldest members are chosen because a growing cluster keeps them.
-final class SeniorDisks {
+final class OldestDiskIds {
   private static final int MEMBERS = 3;
   private static final long REFRESH_NANOS = 100_000_000;
 
@@ -22,7 +22,7 @@ final class SeniorDisks {
   private Bytes encoded = Bytes.EMPTY;
   private long validUntil = Long.MIN_VALUE;
 
-  SeniorDisks(Node<?> node) {
+  OldestDiskIds(Node<?> node) {
     this.node = node;
   }
 

@@ -2,28 +2,28 @@ package io.quorate.cli.compare;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.cli.compare.Verdict.Reason;
+import io.quorate.cli.compare.ShortAnswer.Reason;
 import io.quorate.simulation.experiment.Partition;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-class VerdictTest {
+class ShortAnswerTest {
   private static final List<Double> LOW = List.of(10.0, 11.0, 12.0, 13.0);
   private static final List<Double> HIGH = List.of(20.0, 21.0, 22.0, 23.0);
 
   @Test
   void strengthOfOneIsTheWeaknessOfTheOther() {
-    var verdicts = Verdict.of(new MadeUp().metric(Measure.PUTS_BUSY, 3, LOW, HIGH).figures());
+    var verdicts = ShortAnswer.of(new MadeUp().metric(Measure.PUTS_BUSY, 3, LOW, HIGH).figures());
 
     assertThat(verdicts)
         .containsExactly(
-            new Verdict(
+            new ShortAnswer(
                 MadeUp.ONE,
                 List.of(),
                 List.of(new Reason("It serves 10 puts/s fewer under load.", 21.5 / 11.5))),
-            new Verdict(
+            new ShortAnswer(
                 MadeUp.OTHER,
                 List.of(new Reason("It serves 10 puts/s more under load.", 21.5 / 11.5)),
                 List.of()));
@@ -38,13 +38,13 @@ class VerdictTest {
             .metric(Measure.PUTS_BUSY, 3, LOW, LOW)
             .metric(Measure.CODE_SIZE, 0, LOW, HIGH)
             .figures();
-    assertThat(Verdict.of(figures))
+    assertThat(ShortAnswer.of(figures))
         .allSatisfy(verdict -> {
           assertThat(verdict.strengths()).isEmpty();
           assertThat(verdict.weaknesses()).isEmpty();
           assertThat(verdict.paragraphs())
               .singleElement()
-              .extracting(Verdict.Paragraph::lead)
+              .extracting(ShortAnswer.Paragraph::lead)
               .asString()
               .endsWith("neither clearly ahead nor clearly behind.");
         });
@@ -59,7 +59,7 @@ class VerdictTest {
             .partition(Partition.STALE_STAR, 5, 10, 3)
             .partition(Partition.CHAIN, 7, 0, 0) // has no majority
             .figures();
-    var verdicts = Verdict.of(figures);
+    var verdicts = ShortAnswer.of(figures);
     assertThat(verdicts.get(0).strengths())
         .extracting(Reason::sentence)
         .containsExactly("It alone kept writing in all 2 partial partitions.");
@@ -76,10 +76,11 @@ class VerdictTest {
         List.of(
             new PartitionFigure(Partition.STALE_STAR, 5, MadeUp.ONE, 1, 1, one, one, one, one),
             new PartitionFigure(Partition.STALE_STAR, 5, MadeUp.OTHER, 1, 0, one, one, one, one));
-    var verdicts = Verdict.of(new Figures(made.setting(), made.protocols(), List.of(), partitions));
+    var verdicts =
+        ShortAnswer.of(new Figures(made.setting(), made.protocols(), List.of(), partitions));
     assertThat(verdicts.get(1).paragraphs())
         .containsExactly(
-            new Verdict.Paragraph(
+            new ShortAnswer.Paragraph(
                 "Avoid %s if this matters to you:".formatted(MadeUp.OTHER),
                 List.of("It stopped writing in 1 of 1 partial partitions.")));
   }

@@ -4,11 +4,11 @@ import java.net.InetAddress;
 import java.net.UnknownHostException;
 
 /// What the commands show for a lock or a copy of this program: host and process.
-final class Owner {
+final class ProcessName {
   /// Looked up once, because finding the name of the host can take seconds.
   static final String THIS = find();
 
-  private Owner() {}
+  private ProcessName() {}
 
   private static String find() {
     String host;

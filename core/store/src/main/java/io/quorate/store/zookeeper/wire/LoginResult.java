@@ -16,7 +16,7 @@ import java.util.List;
 /// @param identities those that the connection gains
 /// @param reply the frames for the client; may be empty
 /// @param ends what ends after the reply
-public record Verdict(List<Identity> identities, Bytes reply, End ends) {
+public record LoginResult(List<Identity> identities, Bytes reply, End ends) {
   private static final int MARK = -1;
 
   public enum End {
@@ -41,12 +41,12 @@ public record Verdict(List<Identity> identities, Bytes reply, End ends) {
     return out.toBytes();
   }
 
-  public static Verdict decode(Bytes message) throws MalformedException {
+  public static LoginResult decode(Bytes message) throws MalformedException {
     var in = new WireReader(message);
     in.u32();
     var identities = in.list(1, Identity.CODEC::read);
     var reply = in.bytes();
     var ends = in.bool() ? End.CONNECTION : End.NOTHING;
-    return new Verdict(identities, reply, in.bool() ? End.NEW_SESSION : ends);
+    return new LoginResult(identities, reply, in.bool() ? End.NEW_SESSION : ends);
   }
 }

@@ -5,11 +5,11 @@ import io.quorate.node.peers.Network;
 
 /// Passes network events to the node on its loop. An exception there ends the node: closing the
 /// link and continuing would hide a broken state.
-final class LoopOwner implements Network.Owner {
+final class LoopListener implements Network.Listener {
   private final NodeLoop loop;
-  private final Network.Owner node;
+  private final Network.Listener node;
 
-  LoopOwner(NodeLoop loop, Network.Owner node) {
+  LoopListener(NodeLoop loop, Network.Listener node) {
     this.loop = loop;
     this.node = node;
   }

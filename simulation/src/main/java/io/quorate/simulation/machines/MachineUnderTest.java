@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 /// @param describe turns an answer or the result of a read into a text, the same for equal values
 /// @param chunkBytes the size of a snapshot's chunks
 /// @param addedMillis by position, what is added to the time that the machine sees. It never falls
-public record Subject<M extends Machine<C, A>, C, A extends @Nullable Object>(
+public record MachineUnderTest<M extends Machine<C, A>, C, A extends @Nullable Object>(
     MachineType<M, C, A> type,
     int firstVersion,
     BiFunction<RandomGenerator, Integer, C> commands,

@@ -19,9 +19,9 @@ import java.util.function.Consumer;
 /// The check comes before the proposal, so that replicas of all versions apply alike. It uses this
 /// node's state, and counts the commands under way with their largest answers.
 ///
-/// Settling has more room than writing. A client whose write was refused may have to settle it
-/// before it can acknowledge later answers.
-public final class AnswerRoom {
+/// Settling has a larger budget than writing. A client whose write was refused may have to settle
+/// it before it can acknowledge later answers.
+public final class AnswerBudget {
   private static final long ONLY_FOR_SETTLING = WriteLimits.MAX_ANSWER_BYTES / 16;
   private static final long WARNING_BYTES = WriteLimits.MAX_ANSWER_BYTES / 4;
   private static final int NAMED_LEASES = 5;
@@ -38,11 +38,11 @@ public final class AnswerRoom {
   private long underWay;
   private long nextLogAt = Long.MIN_VALUE;
 
-  AnswerRoom(ServedGroup served) {
+  AnswerBudget(ServedGroup served) {
     this.served = served;
   }
 
-  /// Continues if there is room for the answer to a command. Otherwise the call fails.
+  /// Continues if the answer to a command fits into the budget. Otherwise the call fails.
   ///
   /// @param then takes the callback for the command. The answer counts until that is called
   void admit(
@@ -51,7 +51,7 @@ public final class AnswerRoom {
       boolean isSettling,
       Callback<Outcome> call,
       Consumer<Callback<Outcome>> then) {
-    if (!hasRoom(caller, sequence, isSettling)) {
+    if (!fits(caller, sequence, isSettling)) {
       call.onResult(new Outcome.Failed(Failure.TOO_MANY_ANSWERS));
       return;
     }
@@ -70,8 +70,8 @@ public final class AnswerRoom {
             }));
   }
 
-  /// A repeated command always has room. So has one that acknowledges as much as it may add.
-  boolean hasRoom(Caller caller, SessionId.Sequence sequence, boolean isSettling) {
+  /// A repeated command always fits. So does one that acknowledges as much as it may add.
+  boolean fits(Caller caller, SessionId.Sequence sequence, boolean isSettling) {
     var sessions = served.store().subject(Sessions.class);
     long user = userOf(caller);
     long free = WriteLimits.MAX_ANSWER_BYTES - sessions.answerBytes() - underWay;
@@ -117,7 +117,7 @@ public final class AnswerRoom {
     }
   }
 
-  /// Names the leases whose sessions take up most, if the answers fill much of the room.
+  /// Names the leases whose sessions take up most, if the answers fill much of the budget.
   public Optional<String> warning() {
     var sessions = served.store().subject(Sessions.class);
     if (sessions.answerBytes() < WARNING_BYTES) {

@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// It also holds the starts of each node, by which an older copy of a data directory is recognized.
 /// [Handshake] decides with these facts.
-public final class PeerDisks {
+public final class PeerDiskIds {
   /// The group number of the node's own journal items.
   public static final int NODE_GROUP = 0;
 
@@ -97,11 +97,11 @@ public final class PeerDisks {
     }
   }
 
-  private static void write(Peer its, WireWriter out) {
-    out.varint(its.incarnation);
-    out.u64(its.random);
-    out.varint(its.durable);
-    out.bool(its.replaces);
+  private static void write(Peer knownPeer, WireWriter out) {
+    out.varint(knownPeer.incarnation);
+    out.u64(knownPeer.random);
+    out.varint(knownPeer.durable);
+    out.bool(knownPeer.replaces);
   }
 
   /// Begins a new life of the node, and makes it durable.
@@ -132,19 +132,19 @@ public final class PeerDisks {
 
   /// The data directory with which a node was met; null if it never was.
   @Nullable DiskId diskOf(long node) {
-    var its = peers.get(node);
-    return its == null ? null : its.disk;
+    var knownPeer = peers.get(node);
+    return knownPeer == null ? null : knownPeer.disk;
   }
 
   /// Whether a node had another disk before.
   boolean isReplaced(long node) {
-    var its = peers.get(node);
-    return its != null && its.replaces;
+    var knownPeer = peers.get(node);
+    return knownPeer != null && knownPeer.replaces;
   }
 
   public Map<Long, DiskId> disks() {
     var disks = new TreeMap<Long, DiskId>();
-    peers.forEach((node, its) -> disks.put(node, its.disk));
+    peers.forEach((node, knownPeer) -> disks.put(node, knownPeer.disk));
     return disks;
   }
 
@@ -171,15 +171,15 @@ public final class PeerDisks {
   /// Describes what a node's data directory lacks if it is an older copy of the one that it had;
   /// null if it is not.
   @Nullable String missingFrom(Hello hello) {
-    var its = peers.get(hello.from());
-    if (its == null || !its.disk.equals(hello.disk())) {
+    var knownPeer = peers.get(hello.from());
+    if (knownPeer == null || !knownPeer.disk.equals(hello.disk())) {
       return null;
     }
     var history = hello.history();
-    if (!history.includes(its.incarnation, its.random)) {
-      return "start " + its.incarnation;
-    } else if (!history.includesFrame(its.incarnation, its.durable)) {
-      return "journal frame " + its.durable;
+    if (!history.includes(knownPeer.incarnation, knownPeer.random)) {
+      return "start " + knownPeer.incarnation;
+    } else if (!history.includesFrame(knownPeer.incarnation, knownPeer.durable)) {
+      return "journal frame " + knownPeer.durable;
     }
     return null;
   }
@@ -198,17 +198,17 @@ public final class PeerDisks {
     boolean replaces = before != null && (before.replaces || !isSame);
     long durable = before != null && isSame ? before.durable : 0;
     long frame = journal().pendingFrame();
-    var its = new Peer(hello.disk(), hello.incarnation(), random, durable, replaces, frame);
-    peers.put(hello.from(), its);
-    save(hello.from(), its);
+    var knownPeer = new Peer(hello.disk(), hello.incarnation(), random, durable, replaces, frame);
+    peers.put(hello.from(), knownPeer);
+    save(hello.from(), knownPeer);
     return frame;
   }
 
-  private void save(long node, Peer its) {
+  private void save(long node, Peer knownPeer) {
     var out = journal().begin(NODE_GROUP, PEER_DISK);
     out.u64(node);
-    DiskId.CODEC.write(its.disk, out);
-    write(its, out);
+    DiskId.CODEC.write(knownPeer.disk, out);
+    write(knownPeer, out);
     journal().end();
     unsaved.remove(node);
   }
@@ -223,9 +223,9 @@ public final class PeerDisks {
 
   /// Another node says that its journal is durable up to a frame.
   void onPeerDurable(long node, long frame) {
-    var its = peers.get(node);
-    if (its != null && frame > its.durable) {
-      peers.put(node, its.withDurable(frame));
+    var knownPeer = peers.get(node);
+    if (knownPeer != null && frame > knownPeer.durable) {
+      peers.put(node, knownPeer.withDurable(frame));
       unsaved.add(node);
     }
   }
@@ -234,9 +234,9 @@ public final class PeerDisks {
   /// older copy after a restart.
   public void saveDurable() {
     for (long node : List.copyOf(unsaved)) {
-      var its = peers.get(node);
-      if (its != null) {
-        save(node, its);
+      var knownPeer = peers.get(node);
+      if (knownPeer != null) {
+        save(node, knownPeer);
       }
     }
   }
@@ -264,12 +264,12 @@ public final class PeerDisks {
     var out = journal().begin(NODE_GROUP, CHECKPOINT);
     out.varint(starts.incarnation());
     out.varint(peers.size());
-    peers.forEach((node, its) -> {
+    peers.forEach((node, knownPeer) -> {
       out.u64(node);
-      DiskId.CODEC.write(its.disk, out);
+      DiskId.CODEC.write(knownPeer.disk, out);
     });
     StartHistory.Start.LIST.write(starts.starts(), out);
-    peers.values().forEach(its -> write(its, out));
+    peers.values().forEach(knownPeer -> write(knownPeer, out));
     unsaved.clear();
     return journal().end();
   }

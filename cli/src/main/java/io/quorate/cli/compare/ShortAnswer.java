@@ -12,7 +12,7 @@ import java.util.stream.Stream;
 ///
 /// @param strengths the greatest come first
 /// @param weaknesses the same
-public record Verdict(String protocol, List<Reason> strengths, List<Reason> weaknesses) {
+public record ShortAnswer(String protocol, List<Reason> strengths, List<Reason> weaknesses) {
   public static final String OTHERWISE = "If none of this matters to you, take raft, the default.";
 
   /// More of them would not be a short answer.
@@ -47,10 +47,10 @@ public record Verdict(String protocol, List<Reason> strengths, List<Reason> weak
   }
 
   /// The verdicts on all protocols.
-  public static List<Verdict> of(Figures figures) {
+  public static List<ShortAnswer> of(Figures figures) {
     return figures.protocols().stream()
         .map(protocol ->
-            new Verdict(
+            new ShortAnswer(
                 protocol, reasons(figures, protocol, true), reasons(figures, protocol, false)))
         .toList();
   }
