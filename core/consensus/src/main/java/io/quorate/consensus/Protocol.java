@@ -18,6 +18,11 @@ public interface Protocol {
     return Long.toString(term);
   }
 
+  /// Whether the option [Era.Options#leaderlessReads] has an effect.
+  default boolean supportsLeaderlessReads() {
+    return false;
+  }
+
   /// Rejects an era whose options the protocol does not support.
   ///
   /// @throws IllegalArgumentException with a message that says why, and what to choose instead

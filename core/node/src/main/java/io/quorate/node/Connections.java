@@ -29,6 +29,7 @@ import io.quorate.node.settings.NodePorts;
 import io.quorate.node.settings.NodeSettings;
 import io.quorate.replica.ports.Outbox;
 import java.util.OptionalLong;
+import java.util.function.BiConsumer;
 
 /// A node's links to other nodes: who they are, whether they are up, and where their messages go.
 final class Connections {
@@ -294,7 +295,9 @@ final class Connections {
     }
   }
 
-  private final class FromPeers implements PeerTransport.Listener, GroupHost.NodeListener {
+  private final class FromPeers implements PeerTransport.Listener {
+    private final BiConsumer<Long, GroupMessage.OfNode> toNode = this::onNodeMessage;
+
     @Override
     public void onMessage(int number, int layer, ReplicaId from, ReplicaId to, WireReader content)
         throws MalformedException {
@@ -309,34 +312,19 @@ final class Connections {
       }
       switch (layer) {
         case PeerTransport.REPLICA_LAYER -> receiver.replica().onMessage(from, content);
-        case PeerTransport.GROUP_LAYER -> receiver.onMessage(from, content, this);
+        case PeerTransport.GROUP_LAYER -> receiver.onMessage(from, content, toNode);
         default -> throw new MalformedException("unknown message layer: " + layer);
       }
     }
 
-    @Override
-    public void onExisting(KnownGroups existing) {
-      node.table().learn(existing);
-    }
-
-    @Override
-    public void onLeading(long other, GroupMessage.Leading report) {
-      node.leaderSpread().onReport(other, report);
-    }
-
-    @Override
-    public void onDiskState(long other, GroupMessage.DiskState state) {
-      node.diskStates().onState(other, state);
-    }
-
-    @Override
-    public void onVerdicts(long other, GroupMessage.Verdicts verdicts) {
-      node.fullDisks().onVerdicts(other, verdicts);
-    }
-
-    @Override
-    public void onLinksMessage(long other, GroupMessage.OfLinks message) {
-      links.onMessage(other, message);
+    private void onNodeMessage(long other, GroupMessage.OfNode message) {
+      switch (message) {
+        case GroupMessage.Existing(var groups) -> node.table().learn(groups);
+        case GroupMessage.Leading report -> node.leaderSpread().onReport(other, report);
+        case GroupMessage.DiskState state -> node.diskStates().onState(other, state);
+        case GroupMessage.Verdicts verdicts -> node.fullDisks().onVerdicts(other, verdicts);
+        case GroupMessage.OfLinks ofLinks -> links.onMessage(other, ofLinks);
+      }
     }
 
     @Override

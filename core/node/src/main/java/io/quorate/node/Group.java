@@ -33,6 +33,7 @@ import io.quorate.replica.ports.SharedBudget;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.OptionalLong;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.LongPredicate;
 import java.util.function.LongSupplier;
@@ -428,7 +429,7 @@ public final class Group<R> {
   // Messages from other nodes
 
   /// @throws MalformedException if the bytes are not a message; then nothing was done
-  void onMessage(ReplicaId from, WireReader in, GroupHost.NodeListener owner)
+  void onMessage(ReplicaId from, WireReader in, BiConsumer<Long, GroupMessage.OfNode> toNode)
       throws MalformedException {
     switch (GroupMessage.CODEC.read(in)) {
       case GroupMessage.Forward(var batch) -> {
@@ -444,7 +445,7 @@ public final class Group<R> {
         }
       }
       case GroupMessage.NotOrdered(var id) -> proposals.onMissing(clock.getAsLong(), id);
-      case GroupMessage.OfLinks message -> owner.onLinksMessage(from.node(), message);
+      case GroupMessage.OfNode message -> toNode.accept(from.node(), message);
       case GroupMessage.AskBarrier(long number) -> reads.onRequest(from, number);
       case GroupMessage.AskTerm(long number) -> reads.onAskTerm(from, number);
       case GroupMessage.Term answer -> reads.onTerm(from, answer);
@@ -456,10 +457,6 @@ public final class Group<R> {
       case GroupMessage.KeepLeaders(long nanos) -> onKeepLeaders(nanos);
       case GroupMessage.Awaiting(long upTo) -> replica.notifyPromptly(from, upTo);
       case GroupMessage.Ping _ -> replica.wake();
-      case GroupMessage.Leading report -> owner.onLeading(from.node(), report);
-      case GroupMessage.Existing(var groups) -> owner.onExisting(groups);
-      case GroupMessage.DiskState state -> owner.onDiskState(from.node(), state);
-      case GroupMessage.Verdicts verdicts -> owner.onVerdicts(from.node(), verdicts);
       case GroupMessage.AskRejoin _ -> {
         if (isLeader()) {
           rejoinListener.accept(from);

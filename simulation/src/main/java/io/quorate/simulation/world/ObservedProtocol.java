@@ -53,6 +53,11 @@ final class ObservedProtocol implements Protocol {
   }
 
   @Override
+  public boolean supportsLeaderlessReads() {
+    return protocol.supportsLeaderlessReads();
+  }
+
+  @Override
   public void requirePossible(Era era) {
     protocol.requirePossible(era);
   }

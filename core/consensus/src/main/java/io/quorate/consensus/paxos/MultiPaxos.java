@@ -42,6 +42,11 @@ public final class MultiPaxos implements Consensus {
         }
 
         @Override
+        public boolean supportsLeaderlessReads() {
+          return true;
+        }
+
+        @Override
         public String describeTerm(long term) {
           return "ballot " + writeTerm(term);
         }

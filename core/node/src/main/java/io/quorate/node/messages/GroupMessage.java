@@ -21,6 +21,9 @@ import java.util.TreeSet;
 /// Messages between nodes about a group of which both have a replica: proposals, read barriers and
 /// lease requests on their way to the leader, hashes to compare, and requests about leaders.
 public sealed interface GroupMessage {
+  /// Concerns the whole node, and only travels in the group `default`.
+  sealed interface OfNode extends GroupMessage {}
+
   /// Asks the leader to order a batch. The batch may be sent again under the same id, and takes
   /// effect once.
   record Forward(Payload.Batch batch) implements GroupMessage {}
@@ -92,10 +95,10 @@ public sealed interface GroupMessage {
   ///
   /// @param load the requests per second that it handles as a leader; -1 from a version before
   ///   0.5.0
-  record Leading(long groups, long load) implements GroupMessage {}
+  record Leading(long groups, long load) implements OfNode {}
 
   /// Tells a node that was down which groups are deleted. Sent in the group `default`.
-  record Existing(KnownGroups groups) implements GroupMessage {}
+  record Existing(KnownGroups groups) implements OfNode {}
 
   /// The state of the sender's disk. Sent in the group `default`.
   ///
@@ -104,7 +107,7 @@ public sealed interface GroupMessage {
   /// @param missingBytes what a full disk lacks of its reserve; 0 from a version before 0.6.0
   /// @param isOutOfService whether the node has stopped following `default`
   record DiskState(boolean isFull, long delayNanos, long missingBytes, boolean isOutOfService)
-      implements GroupMessage {
+      implements OfNode {
     public static final DiskState SOUND = new DiskState(false, 0, 0, false);
   }
 
@@ -116,7 +119,7 @@ public sealed interface GroupMessage {
   /// @param refusing the numbers of the groups that must not grow
   record Verdicts(
       SortedSet<Long> full, SortedMap<Integer, Long> sparing, SortedSet<Integer> refusing)
-      implements GroupMessage {}
+      implements OfNode {}
 
   /// Asks the leader to take the sender out of the group, because its disk cannot hold an image
   /// beside its present state. The plan then adds it again, empty.
@@ -129,7 +132,7 @@ public sealed interface GroupMessage {
   record Awaiting(long upTo) implements GroupMessage {}
 
   /// Messages for `PeerLinks`. Sent in the group `default`.
-  sealed interface OfLinks extends GroupMessage {}
+  sealed interface OfLinks extends OfNode {}
 
   /// Measures the [backlog][Backlogs] of the links.
   ///

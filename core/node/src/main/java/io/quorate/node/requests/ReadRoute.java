@@ -4,9 +4,9 @@ import io.quorate.consensus.Era;
 import io.quorate.consensus.Quorum;
 import io.quorate.consensus.ReplicaId;
 import io.quorate.consensus.Standing;
-import io.quorate.consensus.paxos.MultiPaxos;
 import io.quorate.node.distance.Distances;
 import io.quorate.node.messages.GroupMessage;
+import io.quorate.node.settings.Protocols;
 import io.quorate.replica.Replica;
 import java.util.Map;
 import java.util.TreeMap;
@@ -76,7 +76,8 @@ final class ReadRoute implements Barriers.Route {
   @Override
   public boolean needsLeader() {
     var era = group.replica().era();
-    return !era.options().leaderlessReads() || !era.protocol().equals(MultiPaxos.PROTOCOL.name());
+    return !era.options().leaderlessReads()
+        || !Protocols.named(era.protocol()).supportsLeaderlessReads();
   }
 
   @Override

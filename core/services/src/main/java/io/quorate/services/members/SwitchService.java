@@ -7,7 +7,6 @@ import io.quorate.api.quorate.SwitchGroupResponse;
 import io.quorate.consensus.Era;
 import io.quorate.consensus.Quorum;
 import io.quorate.consensus.ReplicaId;
-import io.quorate.consensus.paxos.MultiPaxos;
 import io.quorate.node.Node;
 import io.quorate.node.settings.Protocols;
 import io.quorate.services.groups.ServedGroup;
@@ -121,7 +120,7 @@ final class SwitchService {
             List.of(),
             options);
     try {
-      if (options.leaderlessReads() && !protocol.equals(MultiPaxos.PROTOCOL)) {
+      if (options.leaderlessReads() && !protocol.supportsLeaderlessReads()) {
         throw new IllegalArgumentException("only Multi-Paxos supports leaderless reads");
       }
       protocol.requireMayBegin(era);
