@@ -24,7 +24,7 @@ public final class GroupHealth {
   /// Adds what a node knows.
   ///
   /// @return the problems of this node
-  public List<String> add(String endpoint, List<GroupStatus> groups) {
+  public List<String> add(List<GroupStatus> groups) {
     var missing = new ArrayList<String>();
     for (var group : groups) {
       newest.merge(group.name(), group, (a, b) -> a.applied() < b.applied() ? b : a);
@@ -35,12 +35,12 @@ public final class GroupHealth {
     leaderless.addAll(missing);
     var problems = new ArrayList<String>();
     if (missing.remove(GroupEntry.DEFAULT)) {
-      problems.add(endpoint + ": knows no leader, and cannot accept writes");
+      problems.add("knows no leader, and cannot accept writes");
     }
     if (!missing.isEmpty()) {
       problems.add(
-          "%s: knows no leader of %s %s, and cannot accept writes there"
-              .formatted(endpoint, missing.size() == 1 ? "group" : "groups", names(missing)));
+          "knows no leader of %s %s, and cannot accept writes there"
+              .formatted(missing.size() == 1 ? "group" : "groups", names(missing)));
     }
     return problems;
   }

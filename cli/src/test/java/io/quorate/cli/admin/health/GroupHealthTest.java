@@ -23,14 +23,14 @@ class GroupHealthTest {
 
   @Test
   void healthyGroupsHaveNoProblems() {
-    assertThat(health.add("a", List.of(group("default", 1, 5), group("big", 2, 5)))).isEmpty();
+    assertThat(health.add(List.of(group("default", 1, 5), group("big", 2, 5)))).isEmpty();
     assertThat(health.leaderless()).isEmpty();
     assertThat(alarms()).isEmpty();
   }
 
   @Test
   void adviceNamesTheGroup() {
-    health.add("a", List.of(group("default", 1, 5, NO_SPACE), group("big", 2, 5, NO_SPACE)));
+    health.add(List.of(group("default", 1, 5, NO_SPACE), group("big", 2, 5, NO_SPACE)));
     assertThat(alarms())
         .containsExactly(
             "alarm NOSPACE of n1 in group big: storage has reached its quota, and writes are"
@@ -46,7 +46,7 @@ class GroupHealthTest {
 
   @Test
   void differingReplicaIsNamedWithItsGroup() {
-    health.add("a", List.of(group("big", 1, 5, new Alarm(2, "CORRUPT"))));
+    health.add(List.of(group("big", 1, 5, new Alarm(2, "CORRUPT"))));
     assertThat(alarms())
         .containsExactly(
             "alarm CORRUPT of n2 in group big: this node holds other data than the majority, and"
@@ -56,7 +56,7 @@ class GroupHealthTest {
 
   @Test
   void replicasWithoutAMajorityAreCompared() {
-    health.add("a", List.of(group("big", 1, 5, new Alarm(0, "CORRUPT"))));
+    health.add(List.of(group("big", 1, 5, new Alarm(0, "CORRUPT"))));
     assertThat(alarms())
         .containsExactly(
             "alarm CORRUPT of n0 in group big: the nodes hold different data (compare them with"
@@ -67,27 +67,27 @@ class GroupHealthTest {
 
   @Test
   void nodeThatLagsDoesNotDecideWhichAlarmsAreRaised() {
-    health.add("a", List.of(group("disarmed", 1, 4, NO_SPACE), group("raised", 1, 4)));
-    health.add("b", List.of(group("disarmed", 1, 5), group("raised", 1, 5, NO_SPACE)));
-    health.add("c", List.of(group("disarmed", 1, 4, NO_SPACE), group("raised", 1, 4)));
+    health.add(List.of(group("disarmed", 1, 4, NO_SPACE), group("raised", 1, 4)));
+    health.add(List.of(group("disarmed", 1, 5), group("raised", 1, 5, NO_SPACE)));
+    health.add(List.of(group("disarmed", 1, 4, NO_SPACE), group("raised", 1, 4)));
     assertThat(health.alarms()).containsExactly(new GroupAlarm("raised", NO_SPACE));
   }
 
   @Test
   void groupsWithoutLeaderAreNamed() {
-    assertThat(health.add("a", List.of(group("default", 0, 5), group("big", 0, 5))))
+    assertThat(health.add(List.of(group("default", 0, 5), group("big", 0, 5))))
         .containsExactly(
-            "a: knows no leader, and cannot accept writes",
-            "a: knows no leader of group big, and cannot accept writes there");
+            "knows no leader, and cannot accept writes",
+            "knows no leader of group big, and cannot accept writes there");
     assertThat(health.leaderless()).containsExactly("big", "default");
   }
 
   @Test
   void manyGroupsWithoutLeaderFillOneLine() {
     var groups = IntStream.range(100, 400).mapToObj(i -> group("g" + i, 0, 5)).toList();
-    assertThat(health.add("a", groups))
+    assertThat(health.add(groups))
         .containsExactly(
-            "a: knows no leader of groups g100, g101, g102, g103, g104, g105, g106, g107, g108,"
+            "knows no leader of groups g100, g101, g102, g103, g104, g105, g106, g107, g108,"
                 + " g109 and 290 more, and cannot accept writes there");
     assertThat(health.leaderless()).hasSize(300);
   }

@@ -81,6 +81,6 @@ class StatusCommandTest {
         "'' | leader"
       })
   void roleRepeatsNoBallotThatTheTermShows(String phase, String shown) {
-    assertThat(StatusCommand.role("leader", phase, "0.2")).isEqualTo(shown);
+    assertThat(StatusText.role("leader", phase, "0.2")).isEqualTo(shown);
   }
 }
