@@ -55,6 +55,7 @@ public sealed interface Programme {
           scene.style(),
           rule.map(each -> List.of(each.kept(), each.broken())).orElse(List.of()),
           LabCluster.DELAY / 1_000,
+          scene == Scene.DISTANCE,
           rule.isPresent() ? 0 : Setups.MAX_MICROS,
           recordings);
     }
@@ -101,6 +102,7 @@ public sealed interface Programme {
           Scene.Style.FULL,
           List.of(),
           0,
+          false,
           0,
           List.of(recording));
     }

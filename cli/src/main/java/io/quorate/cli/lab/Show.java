@@ -14,6 +14,7 @@ import java.util.List;
 /// @param view the protocol to show first, or `all`
 /// @param captions the title of each recording, if they are not the names of their protocols
 /// @param delay the one-way delay between nodes in microseconds; 0 if it varies
+/// @param showsRoundTrips whether each link is labelled with twice that delay
 /// @param limit the length in microseconds to which the run can be extended; 0 if it cannot be
 ///   changed
 public record Show(
@@ -25,6 +26,7 @@ public record Show(
     Scene.Style style,
     List<String> captions,
     long delay,
+    boolean showsRoundTrips,
     long limit,
     List<Recording> recordings) {
 

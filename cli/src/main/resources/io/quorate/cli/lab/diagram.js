@@ -154,6 +154,19 @@ export class Diagram {
     return { node, other, shape, sign, title };
   }
 
+  /**
+   * Writes a text along each link, so that it is upright.
+   * @param {string} text
+   */
+  labelLinks(text) {
+    for (const { node, other, shape } of this.links) {
+      const middle = this.geometry.along(this.place(node), this.place(other), 0.5);
+      const degrees = Math.abs(middle.degrees) > 90 ? middle.degrees + 180 : middle.degrees;
+      const transform = `${moveTo(middle)} rotate(${degrees})`;
+      shape.append(svg('text', { class: 'round-trip', y: 4, transform }, text));
+    }
+  }
+
   /** @param {number} node */
   createNode(node) {
     const { radius } = this.geometry;

@@ -93,7 +93,7 @@ function arrange() {
     layout = wanted;
     const pause = () => player.pause();
     panels = recordings.map((each, position) =>
-      new Panel(each, { delay, size, caption: captions[position] ?? '', pause, ...actions }));
+      new Panel(each, { delay, showsRoundTrips: show.showsRoundTrips, size, caption: captions[position] ?? '', pause, ...actions }));
     fill(element('panels'), { 'data-panels': recordings.length });
     element('panels').replaceChildren(...panels.map((panel) => panel.element));
   }

@@ -23,10 +23,10 @@ const ROOM = {
 export class Panel {
   /**
    * @param {Recording} recording
-   * @param {{delay: number, size: keyof ROOM, caption: string, pause: () => void,
+   * @param {{delay: number, showsRoundTrips: boolean, size: keyof ROOM, caption: string, pause: () => void,
    *   act?: (action: Action) => void}} options the one-way delay, and a title in place of the protocol's
    */
-  constructor(recording, { delay, size, caption, pause, act }) {
+  constructor(recording, { delay, showsRoundTrips, size, caption, pause, act }) {
     this.recording = recording;
     this.delay = delay;
     this.room = ROOM[size];
@@ -45,6 +45,7 @@ export class Panel {
     this.remark = '';
     const geometry = new Geometry(size, recording.nodes.length, delay > 0);
     this.diagram = new Diagram(recording, geometry, (subject) => this.inspect(subject), act);
+    if (showsRoundTrips) this.diagram.labelLinks(`round trip ${(2 * delay) / 1000} ms`);
     this.inspector = new Inspector(act, () => this.closeInspector());
     this.heading = html('h2');
     this.quorums = html('p', { class: 'quorums' });

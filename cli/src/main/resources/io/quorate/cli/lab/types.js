@@ -59,6 +59,7 @@
  * @property {Style} style
  * @property {string[]} captions
  * @property {number} delay
+ * @property {boolean} showsRoundTrips
  * @property {number} limit
  * @property {Recording[]} recordings
  */

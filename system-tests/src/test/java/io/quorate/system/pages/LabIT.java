@@ -268,6 +268,17 @@ class LabIT {
   }
 
   @Test
+  void sceneAcrossRegionsBeginsWithTheRoundTripOfEachLink() throws IOException {
+    assertThat(browser.count(".round-trip")).isZero();
+
+    set("scene", "distance");
+
+    assertThat(browser.count(".round-trip")).isEqualTo(3);
+    assertThat(browser.text(".round-trip")).contains("round trip 20 ms");
+    browser.screenshot("lab-distance");
+  }
+
+  @Test
   void firstSceneShowsDetailsOnlyOnRequest() {
     set("scene", "copies");
     assertThat(visibleControls()).isEqualTo("scene details previous next");
