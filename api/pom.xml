@@ -13,7 +13,8 @@
 
   <properties>
     <maven.compiler.release>17</maven.compiler.release>
-    <errorprone.runs>false</errorprone.runs>
+    <!-- Does not check the code that protoc generates. -->
+    <errorprone.options>-XepExcludedPaths:.*/generated-sources/.*</errorprone.options>
   </properties>
 
   <dependencies>
@@ -61,12 +62,6 @@
             </goals>
           </execution>
         </executions>
-      </plugin>
-      <plugin>
-        <!-- No Error Prone, because nearly all code is generated. -->
-        <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-compiler-plugin</artifactId>
-        <configuration combine.self="override"/>
       </plugin>
     </plugins>
   </build>
