@@ -48,7 +48,7 @@ public final class ClusterOptions {
       paramLabel = "NAME",
       description =
           "The group whose data to use (default: QUORATE_GROUP, else default). See quorate group"
-              + " --help.")
+              + " --help. A command that concerns all groups refuses it.")
   public String group = "";
 
   @Mixin SecurityOptions security = new SecurityOptions();

@@ -13,6 +13,7 @@ import io.quorate.system.Built;
 import io.quorate.system.Cluster;
 import io.quorate.system.Cluster.Ran;
 import io.quorate.system.DebianPrograms;
+import io.quorate.system.Etcd;
 import io.quorate.system.Homes;
 import io.quorate.system.Releases;
 import io.quorate.system.SmallDisk;
@@ -73,6 +74,7 @@ class ContinuousBackupIT {
           .containsPattern("4 +delete +order/2")
           .contains("--group orders --revision 3,")
           .doesNotContain("put");
+      assertRefused(command("extract", archive, archive.resolve("out")), "is inside the archive");
       var file = home.resolve("orders.db");
       command("extract", archive, file, "--group=orders", "--revision=3").success();
       cluster.command("group", "restore", "orders", file.toString(), "--replace").success();
@@ -152,6 +154,13 @@ class ContinuousBackupIT {
   private static void assertRefused(Ran ran, String why) {
     assertThat(ran.err()).contains(why);
     assertThat(ran.exit()).isEqualTo(2);
+  }
+
+  @Test
+  void etcdIsRefusedAtOnce() throws Exception {
+    try (var etcd = new Etcd("archive-etcd")) {
+      assertRefused(command("run", archive, "--endpoints=" + etcd.endpoint()), "an etcd answers");
+    }
   }
 
   @Test

@@ -125,6 +125,11 @@ final class BackupExtractCommand extends ReplayCommand {
           "bump-revision", "from 0 to " + RecoveryService.MAX_BUMP, String.valueOf(bump));
     } else if (out.toString().equals("-")) {
       throw new UsageException("a backup cannot be written to stdout: give a new name as OUT");
+    } else if (out.toAbsolutePath()
+        .normalize()
+        .startsWith(directory.toAbsolutePath().normalize())) {
+      throw new UsageException(
+          "%s is inside the archive: choose an OUT outside %s".formatted(out, directory));
     } else if ((group != null || revision != null)
         && Files.exists(out, LinkOption.NOFOLLOW_LINKS)) {
       throw new UsageException(

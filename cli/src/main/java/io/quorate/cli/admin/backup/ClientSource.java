@@ -11,6 +11,7 @@ import io.quorate.client.QuorateClient;
 import io.quorate.client.QuorateException;
 import io.quorate.client.Snapshot;
 import io.quorate.client.SnapshotSink;
+import io.quorate.server.config.UsageException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.OptionalInt;
@@ -77,12 +78,21 @@ final class ClientSource implements Source {
     switch (e) {
       case QuorateException refused when !wasAnswered && WRONG_LOGIN.contains(refused.code()) ->
           loop.end(refused);
+      case QuorateException refused when !wasAnswered && isEtcd(refused) ->
+          loop.end(
+              new UsageException("--endpoints must name nodes of Quorate, but an etcd answers"));
       case QuorateException refused ->
           loop.after(0, () -> failed.accept(Failures.withoutProgram(Failures.describe(refused))));
       case IOException unwritten ->
           loop.after(0, () -> failed.accept(String.valueOf(unwritten.getMessage())));
       default -> loop.end(e);
     }
+  }
+
+  /// An older node of Quorate lacks the call too, but it may be upgraded soon. It has other words.
+  private static boolean isEtcd(QuorateException failure) {
+    return failure.code().equals("UNIMPLEMENTED")
+        && String.valueOf(failure.getMessage()).contains("unknown service");
   }
 
   private record Sink(BaseWriter writer) implements BackupSink {
