@@ -25,6 +25,8 @@ import java.util.regex.Pattern;
 /// - The native libraries of RocksDB and Netty for this JVM's architecture are copied to files,
 ///   which the launcher names. A process that is started without it unpacks them from the jars. The
 ///   jars lose the libraries of other architectures and systems.
+/// - With the variable `PACKAGE_FOR_GLIBC`, RocksDB's jar keeps no library, which saves 13 MB. Such
+///   a package needs glibc and the launcher.
 /// - picocli's classes get the version of Java 8. The JVM puts no class older than Java 6 into an
 ///   AOT cache.
 /// - Signed jars lose their signatures, because the JVM would parse a digest of each class at every
@@ -49,6 +51,8 @@ final class PrepareJars {
           "aarch64/libnetty_tcnative_linux_aarch_64.so");
 
   private static final boolean IS_ARM = System.getProperty("os.arch").equals("aarch64");
+
+  private static final boolean IS_FOR_GLIBC = System.getenv("PACKAGE_FOR_GLIBC") != null;
 
   /// The time of all entries, so that two builds give equal jars.
   private static final LocalDateTime TIME = LocalDateTime.of(2026, 1, 1, 0, 0);
@@ -75,7 +79,11 @@ final class PrepareJars {
             change(jar, copy, "Class files have the version of Java 8.", upgrade(classes));
           }
         } else if (name.matches("(rocksdbjni|netty-transport-native|netty-tcnative-boringssl).*")) {
-          change(jar, copy, "The libraries of other systems were removed.", copyLibraries(lib));
+          change(
+              jar,
+              copy,
+              "Native libraries that the package does not need were removed.",
+              copyLibraries(lib));
         } else if (isSigned(jar)) {
           change(jar, copy, "The signature was removed.", PrepareJars::withoutSignature);
         } else {
@@ -88,15 +96,15 @@ final class PrepareJars {
   private static Change copyLibraries(Path lib) {
     return (name, content) -> {
       var target = LIBRARIES.get(name);
+      boolean isSpare = IS_FOR_GLIBC && name.startsWith("librocksdbjni");
       if (target != null && target.startsWith(IS_ARM ? "aarch64/" : "x86_64/")) {
         Files.createDirectories(lib.resolve(target).getParent());
         Files.write(lib.resolve(target), content);
-        return content;
+        return isSpare ? null : content;
       }
       boolean isLibrary = name.matches(".*\\.(so|dll|jnilib)");
-      return isLibrary && !name.endsWith(IS_ARM ? "linux-aarch64-musl.so" : "linux64-musl.so")
-          ? null
-          : content;
+      boolean isForMusl = name.endsWith(IS_ARM ? "linux-aarch64-musl.so" : "linux64-musl.so");
+      return isSpare || (isLibrary && !isForMusl) ? null : content;
     };
   }
 

@@ -38,6 +38,14 @@ final class RocksLibrary {
                   + " QUORATE_JAVA_OPTS=-Djava.io.tmpdir=DIRECTORY")
               .formatted(temporary, e),
           e);
+    } catch (RuntimeException e) {
+      // RocksDB has no exception of its own for a jar that lacks the library.
+      throw new DiskException(
+          ("cannot load RocksDB's library (%s): the package of a release needs glibc, the"
+                  + " architecture in its name, and its launcher bin/quorate; for another system,"
+                  + " build a package there with mvn package -Pdist")
+              .formatted(e.getMessage()),
+          e);
     }
     loaded = true;
   }

@@ -27,14 +27,15 @@ class ReleaseIT {
   private static final Path FIRST = PLACE.resolve("first");
 
   /// Also unpacks the package there.
-  private static void release(Path directory) throws Exception {
+  private static void release(Path directory, String... properties) throws Exception {
     var command =
-        List.of(
+        new ProcessBuilder(
             Built.ROOT.resolve("packaging/release").toString(),
             directory.toString(),
             "url=https://example.com/?a&b");
-    assertThat(Cluster.run(new ProcessBuilder(command), Duration.ofMinutes(20)).success())
-        .contains("SHA256SUMS");
+    command.command().addAll(List.of(properties));
+    command.environment().put("GNUPGHOME", PLACE.resolve("keys").toString());
+    assertThat(Cluster.run(command, Duration.ofMinutes(20)).success()).contains("SHA256SUMS");
     shell(directory, "sha256sum -c SHA256SUMS && tar -xzf quorate-*-linux-*.tar.gz");
   }
 
@@ -50,16 +51,77 @@ class ReleaseIT {
   }
 
   @Test
-  void twoBuildsDifferOnlyInTheirCaches() throws Exception {
-    release(PLACE.resolve("second"));
+  void secondBuildDiffersOnlyInItsCachesAndSignatures() throws Exception {
+    var second = PLACE.resolve("second");
+    shell(
+        PLACE,
+        "mkdir -m 700 keys && GNUPGHOME=$PWD/keys gpg --batch --passphrase '' --quick-gen-key"
+            + " signer@example.com");
+    try {
+      release(second, "gpg.key=signer@example.com");
+      shell(
+          second,
+          "for file in $(find . -name '*.asc'); do GNUPGHOME=../keys gpg --verify $file || exit;"
+              + " done");
+    } finally {
+      shell(PLACE, "GNUPGHOME=$PWD/keys gpgconf --kill gpg-agent");
+    }
 
-    assertThat(shell(PLACE, "diff -rq -x '*.aot' -x '*.tar.gz' -x SHA256SUMS first second || true"))
+    assertThat(second.resolve("SHA256SUMS.asc")).isNotEmptyFile();
+    assertThat(second.resolve(FIRST.relativize(staged("quorate-client", ".jar.asc"))))
+        .isNotEmptyFile();
+    assertThat(
+            shell(
+                PLACE,
+                "diff -rq -x '*.aot' -x '*.asc' -x '*.tar.gz' -x SHA256SUMS first second || true"))
         .isEmpty();
+  }
+
+  /// The copy of the checkout does not know the licence of Logback.
+  @Test
+  void unknownLicenceIsRefused() throws Exception {
+    shell(
+        PLACE,
+        ("git clone -q %s strict && cd strict && sed -i 's/|EPL-2.0</</' cli/pom.xml && git -c"
+                + " user.name=test -c user.email=test@example.com commit -qam 'Forget a licence'")
+            .formatted(Built.ROOT));
+
+    var ran =
+        Cluster.run(
+            new ProcessBuilder(PLACE.resolve("strict/packaging/release").toString(), "refused")
+                .directory(PLACE.toFile()),
+            Duration.ofMinutes(20));
+
+    assertThat(ran.exit()).isOne();
+    assertThat(ran.err()).contains("forbidden licenses", "logback");
+    assertThat(PLACE.resolve("refused")).doesNotExist();
+  }
+
+  @Test
+  void nodeWithoutItsNativeLibrarySaysWhatThePackageNeeds(@TempDir Path elsewhere)
+      throws Exception {
+    var ran =
+        Cluster.run(
+            new ProcessBuilder(
+                    System.getProperty("java.home") + "/bin/java",
+                    "-jar",
+                    FIRST
+                        .resolve(
+                            Built.PACKAGE, "lib", "quorate-cli-%s.jar".formatted(Version.QUORATE))
+                        .toString(),
+                    "dev",
+                    "--nodes=1",
+                    "--client-port=" + FreePorts.next())
+                .directory(elsewhere.toFile()));
+
+    assertThat(ran.exit()).isOne();
+    assertThat(ran.out() + ran.err()).contains("needs glibc");
   }
 
   @Test
   void noticesAndTheSbomNameEachLibrary() throws Exception {
     var notices = Files.readString(FIRST.resolve("THIRD-PARTY.txt"));
+    assertThat(notices).contains("Eclipse Public License - v 2.0", "The LevelDB Authors");
     var sbom = Files.readString(FIRST.resolve(Built.PACKAGE + ".cdx.json"));
 
     for (var jar :
