@@ -18,20 +18,20 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// Runs the commands of the guide to a first cluster as one script.
 ///
-/// The script has a network and processes of its own, so the guide's addresses stay as they are,
-/// and nothing outlives it. Each host is a directory, which stand-ins for `ssh` and `scp` reach.
+/// It follows the guide's advice for one host. The script has a network and processes of its own,
+/// so the guide's ports stay as they are, and nothing outlives it.
 @Tag(Suite.MANUAL)
 class FirstClusterIT {
   private static final Pattern COMMANDS = Pattern.compile("```sh\n(.*?)```", Pattern.DOTALL);
+
+  /// The stand-ins for `ssh` and `scp`.
+  private static final Pattern FUNCTIONS = Pattern.compile("(?m)^- `(\\w+\\(\\) .*)`$");
 
   /// The build has made the package, so `mvn` does nothing.
   private static final String PROLOGUE =
       """
       set -e
       ip link set lo up
-      for i in 1 2 3; do ip address add 10.0.0.$i/32 dev lo; mkdir "$HOME/10.0.0.$i"; done
-      ssh() { (cd "$HOME/$1" && shift && sh -c "$*"); }
-      scp() { local to=${!#}; cp "${@:1:$#-1}" "$HOME/${to%:}"; }
       mvn() { :; }
       """;
 
@@ -50,7 +50,15 @@ class FirstClusterIT {
   @Test
   void commandsSecureAClusterAndSurviveTheLossOfAZone(@TempDir Path home) throws Exception {
     assumeTrue(Files.exists(Built.ARCHIVE), "the package is missing: build it with -Pdist");
-    var guide = Files.readString(Built.ROOT.resolve("docs/guides/first-cluster.md"));
+    var guide =
+        Files.readString(Built.ROOT.resolve("docs/guides/first-cluster.md"))
+            .replace("10.0.0.", "127.0.0.");
+    var functions =
+        FUNCTIONS
+            .matcher(guide)
+            .results()
+            .map(line -> line.group(1) + "\n")
+            .collect(Collectors.joining());
     var script =
         COMMANDS
             .matcher(guide)
@@ -58,7 +66,7 @@ class FirstClusterIT {
             .map(block -> block.group(1).equals(DEV) ? DEV_IN_BACKGROUND : block.group(1))
             .map(block -> block.replace(ASKS_FOR_PASSWORD, "echo secret | " + ASKS_FOR_PASSWORD))
             .map(block -> block.contains(STOP) ? CONSOLE_LOGIN + block : block)
-            .collect(Collectors.joining("", PROLOGUE, ""));
+            .collect(Collectors.joining("", PROLOGUE + functions, ""));
     var shell =
         new ProcessBuilder(
             "unshare",
