@@ -83,7 +83,7 @@ function draw() {
 function arrange() {
   if (!show) return;
   const recordings = show.recordings.filter((each) => view === 'all' || each.protocol === view);
-  const { captions, delay } = show;
+  const { captions, delay, showsRoundTrips } = show;
   const size = narrow.matches || recordings.length > 2 ? 'small' : recordings.length > 1 ? 'medium' : 'large';
   const actions = isLive(show) ? { act } : {};
   const style = show.style === 'PLAIN' && wantsDetails ? 'FULL' : show.style;
@@ -93,7 +93,7 @@ function arrange() {
     layout = wanted;
     const pause = () => player.pause();
     panels = recordings.map((each, position) =>
-      new Panel(each, { delay, showsRoundTrips: show.showsRoundTrips, size, caption: captions[position] ?? '', pause, ...actions }));
+      new Panel(each, { delay, showsRoundTrips, size, caption: captions[position] ?? '', pause, ...actions }));
     fill(element('panels'), { 'data-panels': recordings.length });
     element('panels').replaceChildren(...panels.map((panel) => panel.element));
   }
