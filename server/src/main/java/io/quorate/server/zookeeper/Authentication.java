@@ -49,7 +49,7 @@ final class Authentication {
   /// Whole frames that are not passed on yet.
   private Bytes frames = Bytes.EMPTY;
 
-  private @Nullable LoginResult verdict;
+  private @Nullable LoginResult loginResult;
 
   /// Null unless an exchange is under way. A connection has only one.
   private @Nullable SaslExchange exchange;
@@ -63,10 +63,10 @@ final class Authentication {
 
   private boolean hasLoggedIn;
 
-  /// The size of the request for which another thread prepares a verdict; 0 if there is none.
+  /// The size of the request for which another thread prepares a login result; 0 if there is none.
   private int busyBytes;
 
-  /// Whether a verdict ends the connection.
+  /// Whether a login result ends the connection.
   private boolean isRefused;
 
   /// @param sasl null if SASL is off
@@ -78,7 +78,7 @@ final class Authentication {
 
   /// Whether it has passed on all frames, and takes further ones.
   boolean isIdle() {
-    return frames.isEmpty() && verdict == null && busyBytes == 0 && !isRefused;
+    return frames.isEmpty() && loginResult == null && busyBytes == 0 && !isRefused;
   }
 
   int heldBytes() {
@@ -92,9 +92,9 @@ final class Authentication {
 
   /// The next message for the tree; null if none is ready.
   @Nullable Bytes next() throws MalformedException {
-    if (verdict != null) {
-      var message = verdict.encode();
-      verdict = null;
+    if (loginResult != null) {
+      var message = loginResult.encode();
+      loginResult = null;
       return message;
     } else if (frames.isEmpty() || busyBytes > 0 || isRefused) {
       return null;
@@ -142,7 +142,7 @@ final class Authentication {
       parts
           .node()
           .execute(() -> {
-            // A node with an earlier version would close the connection for the verdict.
+            // A node with an earlier version would close the connection for the login result.
             boolean isSupported = parts.knowsIdentities().getAsBoolean();
             client.resume(() -> {
               busyBytes = 0;
@@ -259,7 +259,7 @@ final class Authentication {
   }
 
   private void decide(List<Identity> identities, WireWriter reply, LoginResult.End ends) {
-    verdict = new LoginResult(identities, reply.toBytes(), ends);
+    loginResult = new LoginResult(identities, reply.toBytes(), ends);
     isRefused = ends != LoginResult.End.NOTHING;
   }
 }

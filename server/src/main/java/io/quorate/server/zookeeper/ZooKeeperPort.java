@@ -33,7 +33,7 @@ public final class ZooKeeperPort {
   ///
   /// @param method serves a connection; empty if the node is out of service
   /// @param node runs a task on the node loop
-  /// @param knowsIdentities whether all nodes take a `Verdict`; asked on the node loop
+  /// @param knowsIdentities whether all nodes take a `LoginResult`; asked on the node loop
   /// @param maxRequestBytes the limit of all clients
   /// @param certificatesNameUsers whether `--client-cert-auth` is set
   public record Parts(

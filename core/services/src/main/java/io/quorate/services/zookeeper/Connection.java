@@ -61,7 +61,7 @@ final class Connection implements StreamRpc.Requests, Watches.Client {
   private final StepTimer timer;
 
   /// Follows the requests in the inbox. No further request is taken until it is handled.
-  private @Nullable LoginResult verdict;
+  private @Nullable LoginResult loginResult;
 
   /// 0 before the first frame.
   private long session;
@@ -120,7 +120,7 @@ final class Connection implements StreamRpc.Requests, Watches.Client {
     hasAsked = false;
     try {
       if (session != 0 && LoginResult.isOne(message)) {
-        verdict = LoginResult.decode(message);
+        loginResult = LoginResult.decode(message);
       } else {
         takeFrames(message);
       }
@@ -164,7 +164,7 @@ final class Connection implements StreamRpc.Requests, Watches.Client {
     }
     while (!isClosed
         && !isStepping
-        && (!inbox.isEmpty() || verdict != null)
+        && (!inbox.isEmpty() || loginResult != null)
         && outbox.isWithinBudget()) {
       step();
       flush();
@@ -185,7 +185,7 @@ final class Connection implements StreamRpc.Requests, Watches.Client {
   }
 
   private void askForMore() {
-    if (!hasAsked && !isClosed && verdict == null && inbox.hasRoom()) {
+    if (!hasAsked && !isClosed && loginResult == null && inbox.hasRoom()) {
       hasAsked = true;
       responses.requestNext();
     }
@@ -193,9 +193,9 @@ final class Connection implements StreamRpc.Requests, Watches.Client {
 
   private void step() {
     isStepping = true;
-    if (verdict != null && inbox.isEmpty()) {
-      var next = verdict;
-      verdict = null;
+    if (loginResult != null && inbox.isEmpty()) {
+      var next = loginResult;
+      loginResult = null;
       follow(next);
       return;
     }
@@ -283,8 +283,8 @@ final class Connection implements StreamRpc.Requests, Watches.Client {
   private void onAccepted() {
     isAccepting = false;
     isStepping = false;
-    // Requests may also wait behind the verdict on a certificate.
-    if (!hasOpenedSession && (!inbox.isEmpty() || verdict != null)) {
+    // Requests may also wait behind the login result of a certificate.
+    if (!hasOpenedSession && (!inbox.isEmpty() || loginResult != null)) {
       writesWaitUntil = served.node().now() + EARLY_WRITE_NANOS;
     }
   }

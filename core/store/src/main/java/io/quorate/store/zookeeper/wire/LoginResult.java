@@ -26,7 +26,7 @@ public record LoginResult(List<Identity> identities, Bytes reply, End ends) {
     NEW_SESSION
   }
 
-  /// Whether a message of the stream is a verdict. All others consist of frames.
+  /// Whether a message of the stream is a login result. All others consist of frames.
   public static boolean isOne(Bytes message) {
     return !message.isEmpty() && message.at(0) == MARK;
   }
