@@ -32,7 +32,7 @@ final class CutOver implements AutoCloseable {
 
   /// The pause was lifted while etcd was being stopped, so the group may lack writes.
   static final class Abandoned extends RuntimeException {
-    /// Says which system serves, and what to do.
+    /// The last line for the operator: which system serves, and what to do.
     final String advice;
 
     private Abandoned(String reason, String advice) {
@@ -187,7 +187,7 @@ final class CutOver implements AutoCloseable {
     }
     throw new Abandoned(
         breach,
-        "Quorate does not serve, and releases the addresses of etcd. Start etcd if it is stopped,"
+        "Quorate does not serve, and releases the addresses of etcd, which may still be paused. Start etcd if it is stopped,"
             + " and repeat this command.");
   }
 
