@@ -187,8 +187,8 @@ final class CutOver implements AutoCloseable {
     }
     throw new Abandoned(
         breach,
-        "Quorate does not serve, and releases the addresses of etcd, which may still be paused. Start etcd if it is stopped,"
-            + " and repeat this command.");
+        "Quorate does not serve, and releases the addresses of etcd, which may still be paused."
+            + " Start etcd if it is stopped, and repeat this command.");
   }
 
   private long revision() {
