@@ -24,6 +24,8 @@ import java.util.regex.Pattern;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// Tests the result of `mvn package -Pdist` in an environment that has only a JDK 25.
 class PackageIT {
@@ -249,6 +251,35 @@ class PackageIT {
     assertThat(HOME.resolve("lib/help.jsa")).exists();
     assertThat(Files.readString(log))
         .contains("io.quorate.cli.Main source: shared objects file (top)");
+  }
+
+  /// No command has a cache for this JDK build, and none can record an archive.
+  @ParameterizedTest
+  @ValueSource(strings = {"version", "put", "sim", "lab", "compare", "server"})
+  void readOnlyPackageRunsWithAnotherJdkBuild(String command) throws Exception {
+    var line =
+        new ProcessBuilder(
+            "unshare",
+            "--map-root-user",
+            "--mount",
+            "sh",
+            "-c",
+            "mount --bind -o ro \"$0\" \"$0\" && exec \"$0/bin/quorate\" \"$1\" --help",
+            HOME.toString(),
+            command);
+    line.environment().putAll(javaOfVersion("25.0.998-" + command, ""));
+
+    assertThat(Cluster.run(line).success()).contains("Usage").doesNotContain("shared archive");
+  }
+
+  @Test
+  void pathWithAColonIsRefused() throws Exception {
+    var lib = Files.createDirectories(PLACE.resolve("a:b"));
+
+    var ran = Cluster.run(launch(Map.of("QUORATE_LIB", lib.toString()), "version"));
+
+    assertThat(ran.exit()).isEqualTo(2);
+    assertThat(ran.err()).contains("without a colon");
   }
 
   @Test
