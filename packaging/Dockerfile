@@ -1,4 +1,4 @@
-# A container image with the package that `mvn package -Pdist` creates. No test builds it.
+# A container image with the package of `mvn package -Pdist` or of a release. No test builds it.
 #
 #   docker build -f packaging/Dockerfile -t quorate:0.7.0 cli/target
 #   docker run -p 2379:2379 -v quorate:/data quorate:0.7.0

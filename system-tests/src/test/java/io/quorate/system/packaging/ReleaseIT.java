@@ -17,6 +17,8 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /// `packaging/release` builds the last commit, and its files work without the checkout.
 @Tag(Programs.TAG)
@@ -75,6 +77,25 @@ class ReleaseIT {
                 PLACE,
                 "diff -rq -x '*.aot' -x '*.asc' -x '*.tar.gz' -x SHA256SUMS first second || true"))
         .isEmpty();
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "gpg.key=ABC, url=a, name a new directory first",
+    "missing/../first, url=a, exists",
+    "new, url scm.url=a, unknown property",
+    "new, url=, needs a value"
+  })
+  void wrongArgumentsAreRefusedBeforeTheBuild(String directory, String property, String why)
+      throws Exception {
+    var ran =
+        Cluster.run(
+            new ProcessBuilder(
+                    Built.ROOT.resolve("packaging/release").toString(), directory, property)
+                .directory(PLACE.toFile()));
+
+    assertThat(ran.exit()).isEqualTo(2);
+    assertThat(ran.err()).contains(why);
   }
 
   /// The copy of the checkout does not know the licence of Logback.
