@@ -135,7 +135,7 @@ class ReleaseIT {
                     "--client-port=" + FreePorts.next())
                 .directory(elsewhere.toFile()));
 
-    assertThat(ran.exit()).isOne();
+    assertThat(ran.exit()).isEqualTo(2);
     assertThat(ran.out() + ran.err()).contains("needs glibc");
   }
 
