@@ -19,6 +19,7 @@ import io.quorate.simulation.scenarios.fixtures.ChangeScenario;
 import io.quorate.simulation.scenarios.fixtures.Scenario;
 import io.quorate.simulation.scenarios.fixtures.Variants;
 import io.quorate.simulation.world.Regions;
+import io.quorate.simulation.world.SimulatedNetwork;
 import io.quorate.simulation.world.SimulatedStores;
 import io.quorate.simulation.world.Site;
 import io.quorate.simulation.world.World;
@@ -132,10 +133,12 @@ class FarLeadersTest {
     scenario.until("the third node leads", () -> leads(3, Node.DEFAULT_GROUP));
   }
 
-  /// The far voter always lacks the 400 entries of one round trip.
+  /// The far voter always lacks the 400 entries of one round trip. The links keep the order of
+  /// frames, as TCP does, because a follower of Zab begins again after each reordering.
   @Test
   void busyGroupMovesToItsFarLeaderZone() {
     beginWithThirdSiteAway(400);
+    world.network().begin(new SimulatedNetwork.Conditions(0, 0, 0, 0, 0));
     world
         .timeline()
         .repeat(
