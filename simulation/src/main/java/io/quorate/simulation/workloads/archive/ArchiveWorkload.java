@@ -64,7 +64,7 @@ public final class ArchiveWorkload implements Workload {
     world.whenTurned(this::recordState);
     backup.start(settings);
     var timeline = world.timeline();
-    timeline.repeat(timeline.now(), until, () -> draw.below(6 * SECOND), this::strike);
+    timeline.repeat(timeline.now(), until, () -> draw.below(6 * SECOND), () -> strike(until));
     timeline.repeat(timeline.now(), until, () -> draw.below(SECOND), this::restart);
     timeline.at(until, () -> backup.files.disk().capacity(Long.MAX_VALUE));
   }
@@ -77,7 +77,11 @@ public final class ArchiveWorkload implements Workload {
     }
   }
 
-  private void strike() {
+  /// The last event of a repetition comes after its end, when the backup must be left alone.
+  private void strike(long until) {
+    if (world.timeline().now() >= until) {
+      return;
+    }
     var disk = backup.files.disk();
     if (draw.chance(0.25)) {
       disk.capacity(disk.used() + draw.below(20_000));
