@@ -41,6 +41,9 @@ class FirstClusterIT {
   private static final String DEV_IN_BACKGROUND =
       "quorate dev >dev.log 2>&1 & until grep -qs Ctrl-C dev.log; do sleep 0.2; done\n";
 
+  /// The reader has ended `quorate dev` before this command, so its ports are free.
+  private static final String CERTS = "quorate certs ";
+
   private static final String ASKS_FOR_PASSWORD = "quorate user add root\n";
   private static final String STOP = "kill $(cat prometheus.pid)";
 
@@ -65,6 +68,7 @@ class FirstClusterIT {
             .results()
             .map(block -> block.group(1).equals(DEV) ? DEV_IN_BACKGROUND : block.group(1))
             .map(block -> block.replace(ASKS_FOR_PASSWORD, "echo secret | " + ASKS_FOR_PASSWORD))
+            .map(block -> block.startsWith(CERTS) ? "kill $! && wait $!\n" + block : block)
             .map(block -> block.contains(STOP) ? CONSOLE_LOGIN + block : block)
             .collect(Collectors.joining("", PROLOGUE + functions, ""));
     var shell =
