@@ -237,10 +237,17 @@ class FullDiskIT {
 
       deleteAndCompact(cluster, 1);
 
+      // The node stops when a quarter is dead. That frees a ninth of 150 MiB, beside 24 MiB of
+      // reserve.
+      var disk = Files.getFileStore(cluster.data(1));
       Awaitility.await("the space returns")
           .atMost(PATIENCE)
-          .until(() -> Files.getFileStore(cluster.data(1)).getUsableSpace() > 60 << 20);
+          .until(() -> disk.getUsableSpace() > 36 << 20);
       awaitPut(cluster, 1);
+      cluster.awaitSuccess("defrag");
+      Awaitility.await("the rest returns")
+          .atMost(PATIENCE)
+          .until(() -> disk.getUsableSpace() > 60 << 20);
     }
   }
 
