@@ -206,7 +206,7 @@ class CheckCommandsIT {
     assertThat(shell(".ci/full").success())
         .containsPattern("seeds .* passed, but failed before with the same inputs")
         .endsWith("All 13 parts passed.");
-    assertThat(calls()).as("the seeds are fixed").hasSize(3).isSubsetOf(calls);
+    assertThat(calls()).as("the seeds are fixed").hasSize(4).isSubsetOf(calls);
     assertThat(clone.resolve("target/checks/seeds.previous.log")).exists();
   }
 
@@ -288,9 +288,9 @@ class CheckCommandsIT {
     assertThat(shell("SEED=8 .ci/search --continue judge").err()).contains("has the seed 7");
     assertThat(shell("SEED=08 .ci/search").err()).contains("without leading zeros");
     shell(".ci/search --continue judge").success();
-    assertThat(calls()).hasSize(4).allMatch(call -> call.matches(".*(from[ =]|seed=)7( .*)?"));
+    assertThat(calls()).hasSize(5).allMatch(call -> call.matches(".*(from[ =]|seed=)7( .*)?"));
     shell(".ci/search seeds").success();
-    assertThat(calls()).hasSize(3).allMatch(call -> call.matches(".*from[ =]\\d{13}( .*)?"));
+    assertThat(calls()).hasSize(4).allMatch(call -> call.matches(".*from[ =]\\d{13}( .*)?"));
     assertThat(partsRunBy(".ci/full judge")).as("a search keeps its results apart").isEmpty();
   }
 }
