@@ -43,10 +43,10 @@ class ContinuousBackupIT {
     Directories.recreate(home);
   }
 
+  /// The cluster must be a new one, because a restore refuses the old cluster id.
   private static void restore(Cluster cluster, Path backup) throws Exception {
     for (int node = 1; node <= cluster.size(); node++) {
-      cluster.wipe(node);
-      cluster.restore(node, backup, "--initial-cluster-token=restored").success();
+      cluster.restore(node, backup).success();
     }
     cluster.startAll();
   }
@@ -118,8 +118,8 @@ class ContinuousBackupIT {
   @Tag(Suite.TIMING)
   void lossOfAllHostsCostsAtMostTwoSeconds() throws Exception {
     var acknowledgedAt = new ConcurrentSkipListMap<Long, Long>();
+    long killedAt;
     try (var cluster = Cluster.of(3, "archive-loss").startAll()) {
-      long killedAt;
       try (var client = cluster.connect();
           var backup = new RunningBackup(archive, cluster)) {
         client.groups().create("other", "zab");
@@ -139,6 +139,8 @@ class ContinuousBackupIT {
       }
 
       command("extract", archive, home.resolve("last")).success();
+    }
+    try (var cluster = Cluster.of(3, "archive-loss-restored")) {
       restore(cluster, home.resolve("last"));
 
       try (var client = cluster.connect()) {
@@ -179,6 +181,7 @@ class ContinuousBackupIT {
         backup.awaitMark();
         client.groups().switchProtocol("default", "paxos");
         client.put("after the switch", "");
+        cluster.command("group", "set", "default", "--replicas=2").success();
         cluster.command("member", "drain", "n1").success();
         cluster.command("member", "remove", "n1").success();
         cluster.kill(1);
@@ -196,9 +199,9 @@ class ContinuousBackupIT {
 
   @Test
   void copyOfARunningArchiveIsRestoredWithItsUsers() throws Exception {
+    var login = "--user=root:" + Homes.PASSWORD;
     try (var cluster = Cluster.of(1, "archive-copy").startAll()) {
       Homes.create(cluster, "shop");
-      var login = "--user=root:" + Homes.PASSWORD;
       var denied =
           cluster.command("backup", "run", archive.toString(), "--user=shop:" + Homes.PASSWORD);
       assertThat(denied.exit()).isOne();
@@ -226,6 +229,8 @@ class ContinuousBackupIT {
 
       command("verify", copy).success();
       command("extract", copy, home.resolve("last")).success();
+    }
+    try (var cluster = Cluster.of(1, "archive-copy-restored")) {
       restore(cluster, home.resolve("last"));
 
       assertThat(cluster.command("get", "copied", "--user=shop:" + Homes.PASSWORD).success())
