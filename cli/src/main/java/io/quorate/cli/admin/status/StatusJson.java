@@ -25,7 +25,7 @@ final class StatusJson {
     object.add("members", Json.array(view.placement().changes().nodes(), ChangeReport::json));
     object.add("changes", Json.array(changing.toList(), ChangeReport::json));
     if (!view.placement().groups().isEmpty()) {
-      object.add("placement", new PlacementMap(view.placement(), cluster::covers).json());
+      object.add("placement", view.map().json());
     }
     if (!view.distances().zones().isEmpty()) {
       object.add("distances", view.distances().json());

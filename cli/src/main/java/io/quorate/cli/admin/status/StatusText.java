@@ -67,7 +67,7 @@ record StatusText(View view, ClusterOptions cluster, boolean showsMap) {
     lines.addAll(view.moves().lines());
     ChangeReport.lines(view.placement(), cluster::covers)
         .forEach(line -> lines.add("under way: " + line));
-    var map = new PlacementMap(view.placement(), cluster::covers);
+    var map = view.map();
     if (showsMap || !cluster.coversAll() || !map.isAtRest()) {
       lines.addAll(map.lines(view.groups()::leaderOf));
     }

@@ -52,6 +52,7 @@ final class Survey {
       Map<String, List<String>> nodeWarnings,
       List<String> warnings,
       Placement placement,
+      PlacementMap map,
       Optional<SummaryReport> summary,
       List<TreeStatus> trees,
       MoveReport moves,
@@ -116,6 +117,7 @@ final class Survey {
             new LinkedHashMap<>(),
             new ArrayList<>(),
             placement,
+            new PlacementMap(placement, cluster::covers),
             summary(client, rows, placement),
             trees,
             new MoveReport(
@@ -142,7 +144,7 @@ final class Survey {
         view.groups()
             .describeAlarms(
                 id -> nameOf(id, view.rows()), trees.stream().map(TreeStatus::name).toList()));
-    view.warnings().addAll(new PlacementMap(view.placement(), cluster::covers).warnings());
+    view.warnings().addAll(view.map().warnings());
     view.warnings().addAll(view.moves().warnings());
     view.addProblems(view.moves().problems());
     view.warnings().addAll(waitingGroups(client, rows, placement));
