@@ -33,7 +33,7 @@ import java.util.function.BiConsumer;
 
 /// A node's links to other nodes: who they are, whether they are up, and where their messages go.
 final class Connections {
-  final PeerDiskIds peerDisks = new PeerDiskIds();
+  final PeerDiskIds peerDiskIds = new PeerDiskIds();
   final Admission admission = new Admission();
   final PeerCalls calls = new PeerCalls(new ForCalls());
   final FailureDetector detector;
@@ -62,10 +62,10 @@ final class Connections {
     this.retirement = new Retirement(ports.disk(), ports.log());
     this.handshake =
         new Handshake(
-            subject, peers, peerDisks, admission, retirement, settings.version(), ports.log());
+            subject, peers, peerDiskIds, admission, retirement, settings.version(), ports.log());
     this.transport =
         new PeerTransport(
-            peers::self, ports.network(), peerDisks, handshake, new FromPeers(), ports.log());
+            peers::self, ports.network(), peerDiskIds, handshake, new FromPeers(), ports.log());
   }
 
   /// The node as its groups see it.
@@ -181,7 +181,7 @@ final class Connections {
 
     @Override
     public long incarnation() {
-      return peerDisks.incarnation();
+      return peerDiskIds.incarnation();
     }
 
     @Override
@@ -272,7 +272,7 @@ final class Connections {
 
     @Override
     public long incarnation() {
-      return peerDisks.incarnation();
+      return peerDiskIds.incarnation();
     }
 
     @Override
@@ -348,7 +348,7 @@ final class Connections {
         admission.onUnreachable(other);
       } else if (suspicion == Suspicion.BROKEN) {
         // Late, because a flush would delay the votes for the next leader.
-        node.after(4 * node.timing().electionNanos(), peerDisks::saveDurable);
+        node.after(4 * node.timing().electionNanos(), peerDiskIds::saveDurable);
       }
       detector.onSuspicion(other, suspicion);
       node.leaderSpread().onSuspicion(other, suspicion);

@@ -115,7 +115,7 @@ public final class Node<R> implements Scheduler {
                 connections.admission,
                 connections.guard,
                 connections.retirement,
-                connections.peerDisks,
+                connections.peerDiskIds,
                 this::isReachable),
             () -> end(End.REMOVED));
     this.turns = new NodeTurns(this, connections, startup, timers);
@@ -139,7 +139,7 @@ public final class Node<R> implements Scheduler {
             new Journal.Listener() {
               @Override
               public void onNewSegment() {
-                connections.peerDisks.checkpoint();
+                connections.peerDiskIds.checkpoint();
                 checkpoints.onNewSegment();
               }
 
@@ -149,7 +149,7 @@ public final class Node<R> implements Scheduler {
               }
             });
     journal = opened;
-    connections.peerDisks.begin(identity, opened, ports.random().nextLong());
+    connections.peerDiskIds.begin(identity, opened, ports.random().nextLong());
     var accepted = connections.enrolment.accepted();
     if (accepted == null) {
       groups.openAll(new ReplicaId(id(), 1), settings.firstEra().among(settings.members()));
@@ -163,7 +163,7 @@ public final class Node<R> implements Scheduler {
   private void replay(long frame, int groupNumber, int type, Bytes content)
       throws MalformedException {
     if (groupNumber == PeerDiskIds.NODE_GROUP) {
-      connections.peerDisks.add(frame, type, content);
+      connections.peerDiskIds.add(frame, type, content);
     } else {
       groups.replay(frame, groupNumber, type, content);
     }
@@ -361,16 +361,16 @@ public final class Node<R> implements Scheduler {
   }
 
   public long incarnation() {
-    return connections.peerDisks.incarnation();
+    return connections.peerDiskIds.incarnation();
   }
 
   /// The known disk ids of other nodes.
   public Map<Long, DiskId> disks() {
-    return connections.peerDisks.disks();
+    return connections.peerDiskIds.disks();
   }
 
   public DiskId disk() {
-    return connections.peerDisks.disk();
+    return connections.peerDiskIds.disk();
   }
 
   /// Whether every member supports a feature level. The group `default` reaches a level only when

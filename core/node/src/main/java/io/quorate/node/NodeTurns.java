@@ -77,7 +77,7 @@ final class NodeTurns {
     // Other nodes get a leader's entries while its own disk still writes them.
     connections.transport.flush();
     if (node.journal().pendingBytes() > 0 && !node.journal().isFlushing()) {
-      connections.peerDisks.saveDurable();
+      connections.peerDiskIds.saveDurable();
     }
     node.journal().flush(now, mayFlushInTurn());
     releaseDurable();
@@ -114,7 +114,7 @@ final class NodeTurns {
     if (isNeeded != node.journal().isFrugal()) {
       node.journal().setFrugal(isNeeded);
       if (isNeeded) {
-        connections.peerDisks.checkpointNow();
+        connections.peerDiskIds.checkpointNow();
         groups.all().forEach(each -> each.replica().trimLog());
       }
     }
@@ -153,7 +153,7 @@ final class NodeTurns {
     if (hasNewDurable) {
       hasNewDurable = false;
       connections.handshake.onDurable(node.journal().durable());
-      connections.peerDisks.onDurable();
+      connections.peerDiskIds.onDurable();
       groups.onDurable();
     }
   }

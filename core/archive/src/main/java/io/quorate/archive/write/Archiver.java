@@ -286,10 +286,10 @@ public final class Archiver {
     @Override
     public boolean isOwnCluster(ResponseHeader header) {
       long own = identity.id();
-      var verdict = identity.observe(header);
-      if (verdict == ClusterIdentity.Match.OTHER_ID) {
+      var match = identity.observe(header);
+      if (match == ClusterIdentity.Match.OTHER_ID) {
         refuse("it has the id %x, and the nodes have %x".formatted(own, header.getClusterId()));
-      } else if (verdict == ClusterIdentity.Match.OTHER_DISKS) {
+      } else if (match == ClusterIdentity.Match.OTHER_DISKS) {
         refuse("the nodes have the same ids, but other data directories");
       } else {
         origin =

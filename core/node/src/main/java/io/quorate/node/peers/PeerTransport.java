@@ -57,7 +57,7 @@ public final class PeerTransport implements Network.Listener {
 
   private final LongSupplier self;
   private final Network network;
-  private final PeerDiskIds peerDisks;
+  private final PeerDiskIds peerDiskIds;
   private final Handshake handshake;
   private final Listener owner;
   private final Consumer<String> log;
@@ -70,13 +70,13 @@ public final class PeerTransport implements Network.Listener {
   public PeerTransport(
       LongSupplier self,
       Network network,
-      PeerDiskIds peerDisks,
+      PeerDiskIds peerDiskIds,
       Handshake handshake,
       Listener owner,
       Consumer<String> log) {
     this.self = self;
     this.network = network;
-    this.peerDisks = peerDisks;
+    this.peerDiskIds = peerDiskIds;
     this.handshake = handshake;
     this.owner = owner;
     this.log = log;
@@ -154,7 +154,7 @@ public final class PeerTransport implements Network.Listener {
       return;
     }
     beginMessage(frame, PeerDiskIds.NODE_GROUP, NODE_LAYER, 0, 0);
-    frame.varint(peerDisks.durable());
+    frame.varint(peerDiskIds.durable());
     endMessage(frame);
     frame.u32At(0, checksum(frame.array(), HEADER_BYTES, frame.length() - HEADER_BYTES));
     network.send(node, Bytes.of(frame.array(), 0, frame.length()));
@@ -199,7 +199,7 @@ public final class PeerTransport implements Network.Listener {
     var receiver = new ReplicaId(self.getAsLong(), in.count());
     int layer = in.u8();
     if (group == PeerDiskIds.NODE_GROUP && layer == NODE_LAYER) {
-      peerDisks.onPeerDurable(from, in.count());
+      peerDiskIds.onPeerDurable(from, in.count());
     } else {
       owner.onMessage(group, layer, sender, receiver, in);
     }

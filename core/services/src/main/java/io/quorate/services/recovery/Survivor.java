@@ -63,7 +63,7 @@ public final class Survivor {
   private final WorkQueue work;
   private final Map<Integer, JournalHistory> histories = new TreeMap<>();
   private final Map<Integer, Replayed> groups = new TreeMap<>();
-  private final PeerDiskIds peerDisks = new PeerDiskIds();
+  private final PeerDiskIds peerDiskIds = new PeerDiskIds();
   private int committed;
   private int dropped;
 
@@ -108,7 +108,7 @@ public final class Survivor {
     if (group >= Node.DEFAULT_GROUP) {
       historyOf(group).add(frame, type, content);
     } else {
-      peerDisks.add(frame, type, content);
+      peerDiskIds.add(frame, type, content);
     }
   }
 
@@ -176,7 +176,7 @@ public final class Survivor {
 
   /// The other nodes of the old cluster whose data directories this node knows.
   public List<Retirement.OldNode> otherNodes() {
-    var disks = new TreeMap<>(peerDisks.disks());
+    var disks = new TreeMap<>(peerDiskIds.disks());
     var names = new TreeMap<Long, String>();
     var store = group(Node.DEFAULT_GROUP).store;
     for (var entry : store.directory()) {
