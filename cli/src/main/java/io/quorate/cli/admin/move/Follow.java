@@ -47,7 +47,7 @@ final class Follow {
           }
         }
       } catch (MoveException e) {
-        // Two commands that both copy would overtake each other for ever.
+        // Two commands that both copy would overtake each other endlessly.
         boolean isCutOver = e.is(Failure.OVERTAKEN) && target.state().phase() == Phase.FOLLOWING;
         if (e.isTransient()) {
           notes.say("waiting: " + e.getMessage());
@@ -74,7 +74,7 @@ final class Follow {
   /// The watch begins before the snapshot, so no change lies between them.
   private void copyAndFollow() {
     var source = new Following.Source(etcd.cluster(), etcd.members().urls(), List.of(), 0);
-    long users = new Users(etcd.members()).hash();
+    long users = target.isDefault() ? new Users(etcd.members()).hash() : 0;
     target.change(Phase.COPYING, source);
     notes.say("Copying etcd into the group %s. etcd serves.".formatted(target.group()));
     try (var feeder = new Feeder(etcd, target, etcd.revision(), spoolDirectory)) {
@@ -129,7 +129,7 @@ final class Follow {
     }
   }
 
-  /// Only a snapshot has the hashes of passwords. etcd 3.4 does not tell that a password has
+  /// Only a snapshot has the hashes of passwords. etcd 3.4 does not report that a password has
   /// changed, so each start of this command copies its users.
   private void followUsers() {
     if (!target.isDefault()) {

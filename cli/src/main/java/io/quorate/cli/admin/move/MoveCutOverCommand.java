@@ -26,7 +26,7 @@ import picocli.CommandLine.Option;
     },
     exitCodeList = {
       "0:Quorate serves, or the dry run has found no problem",
-      "1:failed; the last line says which system serves",
+      "1:failed; the last line names the system that serves",
       "2:wrong usage"
     })
 final class MoveCutOverCommand extends MoveStep {

@@ -15,7 +15,7 @@ import java.util.stream.Stream;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/// A command that calls both sides. After a failure, it says which system serves.
+/// A command that calls both sides. After a failure, it names the system that serves.
 abstract class MoveStep extends ClusterCommand {
   @Mixin SourceOptions source = new SourceOptions();
 

@@ -2,7 +2,7 @@ package io.quorate.cli.admin.move;
 
 import io.quorate.store.cluster.directory.GroupEntry;
 
-/// Says which system serves, and what to do next.
+/// Names the system that serves, and the next step.
 final class Serving {
   private Serving() {}
 

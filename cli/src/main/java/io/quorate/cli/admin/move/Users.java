@@ -183,7 +183,7 @@ record Users(Members members) {
                     .build()));
   }
 
-  /// No call tells whether a user has a password, so one that should have none is added again. An
+  /// No call reports whether a user has a password, so one that should have none is added again. An
   /// administrator stays while authentication is on, because this command may be that user.
   private void set(User user, boolean exists) {
     var name = user.name();
