@@ -12,6 +12,7 @@ import io.quorate.bench.load.Generator;
 import io.quorate.bench.load.RangeReads;
 import io.quorate.bench.systems.Contender;
 import java.io.IOException;
+import java.nio.channels.ClosedChannelException;
 import java.time.Duration;
 
 /// A restart of a node after SIGKILL. The times run from the start of the new process.
@@ -49,12 +50,14 @@ record Restart(double getSeconds, double countSeconds) {
     }
   }
 
-  private static boolean answers(Channel channel, Call<RangeRequest, RangeResponse> get) {
+  static boolean answers(Channel channel, Call<RangeRequest, RangeResponse> get) {
     try {
       get.check().accept(KVGrpc.newBlockingStub(channel).range(get.request()));
       return true;
     } catch (StatusRuntimeException e) {
-      if (e.getStatus().getCode() != Status.Code.UNAVAILABLE) {
+      // gRPC reports UNKNOWN if it writes the call to the connection of the killed process.
+      boolean hasLostConnection = e.getCause() instanceof ClosedChannelException;
+      if (e.getStatus().getCode() != Status.Code.UNAVAILABLE && !hasLostConnection) {
         throw e;
       }
       return false;
