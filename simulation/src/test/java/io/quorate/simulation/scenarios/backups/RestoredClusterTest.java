@@ -77,7 +77,8 @@ public class RestoredClusterTest {
     return file.toBytes().toArray();
   }
 
-  private static void take(StoreSnapshot snapshot, WireWriter file) {
+  /// Appends the rest of a measured snapshot to a file, and closes the snapshot.
+  public static void take(StoreSnapshot snapshot, WireWriter file) {
     snapshot.next(chunk -> {
       file.raw(chunk.bytes());
       if (chunk.last()) {

@@ -9,8 +9,10 @@ import io.quorate.api.errors.Failure;
 import io.quorate.api.quorate.ConfigureGroupRequest;
 import io.quorate.api.quorate.ConfigureGroupResponse;
 import io.quorate.api.quorate.GroupSettings;
+import io.quorate.base.WireWriter;
 import io.quorate.consensus.raft.Raft;
 import io.quorate.node.Node;
+import io.quorate.simulation.scenarios.backups.RestoredClusterTest;
 import io.quorate.simulation.scenarios.fixtures.ChangeScenario;
 import io.quorate.simulation.world.SimulatedDisk;
 import io.quorate.simulation.world.Site;
@@ -162,20 +164,22 @@ class ReturningReplicaTest {
       home.host.onLoop(() -> store(home, GROUP_A).snapshot(1, snapshots::add));
     }
     scenario.until("the snapshots are taken", () -> snapshots.size() == 2);
-    long size = measureAndClose(snapshots.getFirst());
+    var file = readAndClose(snapshots.getFirst());
     moveTo(spare);
     write();
     moveTo(home);
     write();
 
-    assertThat(measureAndClose(snapshots.getLast())).isEqualTo(size);
+    assertThat(readAndClose(snapshots.getLast())).isNotEmpty().isEqualTo(file);
     assertReturned();
   }
 
-  private long measureAndClose(StoreSnapshot snapshot) {
-    home.host.onLoop(() -> snapshot.measure(snapshot::close));
+  /// Measuring alone would not read the value files.
+  private byte[] readAndClose(StoreSnapshot snapshot) {
+    var file = new WireWriter();
+    home.host.onLoop(() -> snapshot.measure(() -> RestoredClusterTest.take(snapshot, file)));
     scenario.world.run(SECOND);
-    return snapshot.size();
+    return file.toBytes().toArray();
   }
 
   @Test
