@@ -462,8 +462,7 @@ public final class Replica<R> {
             Math.min(
                 self.timing().electionNanos() / 2 + self.links().backlogNanos(peer.id().node()),
                 lastStep - parts.sleeper.awakeSince());
-        if (peer.silenceNanos() < lately
-            && peer.matched() > Math.max(era().base(), status.decided() - allowedLag(peer.id()))) {
+        if (peer.silenceNanos() < lately && peer.matched() > era().base() && lacksFew(peer)) {
           inStep.add(peer.id());
         }
       }
@@ -474,13 +473,23 @@ public final class Replica<R> {
   /// Whether a peer of this leader answers, and lacks few entries. It gets them while the leader
   /// hands over. Unlike [#membersInStep], this also holds while the group sleeps.
   public boolean hasCaughtUp(Status.Peer peer) {
-    return peer.answers(parts.settings.self())
-        && peer.matched() >= decided() - allowedLag(peer.id());
+    return peer.answers(parts.settings.self()) && lacksFew(peer);
+  }
+
+  /// A peer needs an image if an entry has left the journal before it was sent, however few entries
+  /// it lacks. That takes long, and the image may not fit on its disk.
+  private boolean lacksFew(Status.Peer peer) {
+    long nextToSend = peer.matched() + entriesUnderWay(peer.id()) + 1;
+    return peer.matched() >= decided() - allowedLag(peer.id()) && nextToSend >= parts.index.first();
   }
 
   private long allowedLag(ReplicaId other) {
-    return MAX_LAG
-        + parts.rate.entriesWithin(parts.settings.self().links().roundTripNanos(other.node()));
+    return MAX_LAG + entriesUnderWay(other);
+  }
+
+  /// Estimates the entries of one round trip to a member.
+  private long entriesUnderWay(ReplicaId other) {
+    return parts.rate.entriesWithin(parts.settings.self().links().roundTripNanos(other.node()));
   }
 
   /// Whether the replica follows a leader of an era that names it, and has applied nearly

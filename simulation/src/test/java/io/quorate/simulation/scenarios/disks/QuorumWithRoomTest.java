@@ -22,6 +22,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -350,6 +351,49 @@ class QuorumWithRoomTest {
     scenario.settle();
     scenario.cluster.checkEqual();
     assertThat(scenario.group(full, GROUP_A).replica().id().era()).isGreaterThan(1);
+  }
+
+  /// The replica on the first node lacks only 132 entries, but they have left the other journals.
+  private void missFewLargeEntries(String group, long freeBytes) {
+    fill(group, "stays/", 150);
+    scenario.world.run(3 * SECOND);
+    full.host.crash(SimulatedDisk.Loss.NOTHING);
+    fill(group, "filler/", 130);
+    deleteAndCompact(group, "filler/");
+    scenario.world.run(10 * SECOND);
+    full.host.disk().crowd(freeBytes);
+    full.host.start();
+  }
+
+  @ParameterizedTest
+  @CsvSource({"default, " + Node.DEFAULT_GROUP, "a, " + GROUP_A, "b, " + GROUP_B})
+  @Tag("slow")
+  void replicaThatWaitsForAnImageIsNotInStep(String name, int group) {
+    missFewLargeEntries(name, 2 << 20);
+    scenario.world.run(10 * SECOND);
+    assertThat(warnings(full)).anyMatch(line -> line.contains("no room for a copy"));
+
+    var waiting = scenario.group(full, group).replica().id();
+    var leading = scenario.group(second, group).isLeader() ? second : third;
+    var leader = scenario.group(leading, group).replica();
+    assertThat(leader.membersInStep()).hasSize(2).doesNotContain(waiting);
+    assertThat(leader.status().peers())
+        .filteredOn(peer -> peer.id().equals(waiting))
+        .singleElement()
+        .matches(peer -> !leader.hasCaughtUp(peer), "is no successor of the leader");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"a, " + GROUP_A, "b, " + GROUP_B})
+  @Tag("slow")
+  void replicaThatLacksFewEntriesJoinsAgainToo(String name, int group) {
+    missFewLargeEntries(name, 4 << 20);
+
+    scenario.until("it leaves", () -> !scenario.with(group).contains(full));
+    scenario.until("it votes again", () -> scenario.with(group).contains(full));
+    scenario.settle();
+    scenario.cluster.checkEqual();
+    assertThat(scenario.group(full, group).replica().id().era()).isGreaterThan(1);
   }
 
   @Test
