@@ -1,20 +1,18 @@
 package io.quorate.simulation.scenarios.backups;
 
+import static io.quorate.simulation.scenarios.fixtures.RestoreFixture.KEY;
+import static io.quorate.simulation.scenarios.fixtures.RestoreFixture.put;
+import static io.quorate.simulation.scenarios.fixtures.RestoreFixture.restore;
+import static io.quorate.simulation.scenarios.fixtures.RestoreFixture.snapshot;
 import static io.quorate.simulation.scenarios.fixtures.Scenario.SECOND;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import com.google.protobuf.ByteString;
-import io.quorate.api.PutRequest;
-import io.quorate.api.PutResponse;
 import io.quorate.api.RangeRequest;
 import io.quorate.api.RangeResponse;
 import io.quorate.api.quorate.CreateGroupRequest;
 import io.quorate.api.quorate.CreateGroupResponse;
-import io.quorate.base.Bytes;
 import io.quorate.base.MalformedException;
-import io.quorate.base.WireReader;
-import io.quorate.base.WireWriter;
 import io.quorate.consensus.raft.Raft;
 import io.quorate.node.Node;
 import io.quorate.services.rpc.Rpc;
@@ -25,24 +23,19 @@ import io.quorate.simulation.world.SimulatedHost;
 import io.quorate.simulation.world.World;
 import io.quorate.store.cluster.directory.GroupDirectory;
 import io.quorate.store.cluster.directory.GroupEntry;
-import io.quorate.store.state.snapshot.SnapshotFormat;
-import io.quorate.store.state.snapshot.SnapshotReader;
-import io.quorate.store.state.snapshot.StoreSnapshot;
-import io.quorate.store.storage.engine.Engines;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /// Starts a cluster from the snapshots of two groups.
-public class RestoredClusterTest {
-  private static final ByteString KEY = ByteString.copyFromUtf8("key");
+class RestoredClusterTest {
   private static final String ORDERS = "orders";
 
   private final Scenario scenario = Scenario.ofThree(Raft.PROTOCOL);
   private final World world = scenario.world;
 
   @BeforeEach
-  void restore() throws MalformedException {
+  void restoreBothGroups() throws MalformedException {
     var old = Scenario.ofThree(Raft.PROTOCOL);
     old.begin();
     old.serve();
@@ -66,49 +59,6 @@ public class RestoredClusterTest {
               entry.number(), List.of(new GroupEntry(entry.number(), entry.name(), era)));
       restore(ofDefault, scenario.storage(host, Node.DEFAULT_GROUP), groups);
     }
-  }
-
-  public static byte[] snapshot(Scenario from, int group) {
-    var file = new WireWriter();
-    var leader = from.leader();
-    leader.onLoop(
-        () -> from.store(leader, group).snapshot(7, each -> each.measure(() -> take(each, file))));
-    from.world.run(SECOND);
-    return file.toBytes().toArray();
-  }
-
-  /// Appends the rest of a measured snapshot to a file, and closes the snapshot.
-  public static void take(StoreSnapshot snapshot, WireWriter file) {
-    snapshot.next(chunk -> {
-      file.raw(chunk.bytes());
-      if (chunk.last()) {
-        snapshot.close();
-      } else {
-        take(snapshot, file);
-      }
-    });
-  }
-
-  public static SnapshotReader.Restored restore(byte[] file, Engines engines, GroupDirectory groups)
-      throws MalformedException {
-    var reader = new SnapshotReader(engines, "1");
-    var in = new WireReader(Bytes.of(file));
-    SnapshotReader.checkBeginning(in.u32(), in.u32());
-    for (int length = in.u32(); length != 0; length = in.u32()) {
-      reader.add(in.raw(length));
-    }
-    var trailer = Bytes.of(file).from(file.length - SnapshotFormat.TRAILER);
-    return reader.finish(trailer, 0, false, groups);
-  }
-
-  public static void put(Scenario at, SimulatedHost host, String group, String value) {
-    var request =
-        PutRequest.newBuilder().setKey(KEY).setValue(ByteString.copyFromUtf8(value)).build();
-    var metadata = new Rpc.Metadata(false, null, null, group);
-    var call =
-        PendingCall.of(at, host, "etcdserverpb.KV/Put", metadata, request, PutResponse.parser());
-    at.until(call::isAnswered, 20 * SECOND);
-    assertThat(call.response().getHeader().getRevision()).isPositive();
   }
 
   private String get(SimulatedHost host, String group) {

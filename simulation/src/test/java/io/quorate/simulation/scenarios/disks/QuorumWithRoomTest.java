@@ -346,11 +346,15 @@ class QuorumWithRoomTest {
 
     deleteAndCompact("a", "filler/");
 
-    scenario.until("it leaves", () -> !scenario.with(GROUP_A).contains(full));
-    scenario.until("it votes again", () -> scenario.with(GROUP_A).contains(full));
+    assertThatFullNodeJoinsAgain(GROUP_A);
+  }
+
+  private void assertThatFullNodeJoinsAgain(int group) {
+    scenario.until("it leaves", () -> !scenario.with(group).contains(full));
+    scenario.until("it votes again", () -> scenario.with(group).contains(full));
     scenario.settle();
     scenario.cluster.checkEqual();
-    assertThat(scenario.group(full, GROUP_A).replica().id().era()).isGreaterThan(1);
+    assertThat(scenario.group(full, group).replica().id().era()).isGreaterThan(1);
   }
 
   /// The replica on the first node lacks only 132 entries, but they have left the other journals.
@@ -389,11 +393,7 @@ class QuorumWithRoomTest {
   void replicaThatLacksFewEntriesJoinsAgainToo(String name, int group) {
     missFewLargeEntries(name, 4 << 20);
 
-    scenario.until("it leaves", () -> !scenario.with(group).contains(full));
-    scenario.until("it votes again", () -> scenario.with(group).contains(full));
-    scenario.settle();
-    scenario.cluster.checkEqual();
-    assertThat(scenario.group(full, group).replica().id().era()).isGreaterThan(1);
+    assertThatFullNodeJoinsAgain(group);
   }
 
   @Test

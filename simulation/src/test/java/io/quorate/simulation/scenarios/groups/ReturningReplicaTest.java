@@ -12,8 +12,8 @@ import io.quorate.api.quorate.GroupSettings;
 import io.quorate.base.WireWriter;
 import io.quorate.consensus.raft.Raft;
 import io.quorate.node.Node;
-import io.quorate.simulation.scenarios.backups.RestoredClusterTest;
 import io.quorate.simulation.scenarios.fixtures.ChangeScenario;
+import io.quorate.simulation.scenarios.fixtures.RestoreFixture;
 import io.quorate.simulation.world.SimulatedDisk;
 import io.quorate.simulation.world.Site;
 import io.quorate.store.KvStore;
@@ -177,7 +177,7 @@ class ReturningReplicaTest {
   /// Measuring alone would not read the value files.
   private byte[] readAndClose(StoreSnapshot snapshot) {
     var file = new WireWriter();
-    home.host.onLoop(() -> snapshot.measure(() -> RestoredClusterTest.take(snapshot, file)));
+    home.host.onLoop(() -> snapshot.measure(() -> RestoreFixture.take(snapshot, file)));
     scenario.world.run(SECOND);
     return file.toBytes().toArray();
   }

@@ -13,8 +13,8 @@ import io.quorate.consensus.raft.Raft;
 import io.quorate.node.Node;
 import io.quorate.simulation.checks.Checker;
 import io.quorate.simulation.checks.PeerFrames;
-import io.quorate.simulation.scenarios.backups.RestoredClusterTest;
 import io.quorate.simulation.scenarios.fixtures.ChangeScenario;
+import io.quorate.simulation.scenarios.fixtures.RestoreFixture;
 import io.quorate.simulation.scenarios.fixtures.Scenario;
 import io.quorate.simulation.world.SimulatedDisk.Loss;
 import io.quorate.store.cluster.directory.GroupDirectory;
@@ -36,11 +36,11 @@ class JoiningTest {
     var old = Scenario.ofThree(RAFT);
     old.begin();
     old.serve();
-    RestoredClusterTest.put(old, old.leader(), GroupEntry.DEFAULT, "restored");
-    var snapshot = RestoredClusterTest.snapshot(old, Node.DEFAULT_GROUP);
+    RestoreFixture.put(old, old.leader(), GroupEntry.DEFAULT, "restored");
+    var snapshot = RestoreFixture.snapshot(old, Node.DEFAULT_GROUP);
     var scenario = new ChangeScenario(1, RAFT);
     var founder = scenario.site(1);
-    RestoredClusterTest.restore(
+    RestoreFixture.restore(
         snapshot,
         scenario.cluster.machines.storage(founder.host, Node.DEFAULT_GROUP),
         GroupDirectory.EMPTY);
