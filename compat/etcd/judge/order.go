@@ -5,7 +5,6 @@ import (
 	"slices"
 	"time"
 
-	"github.com/anishathalye/porcupine"
 	"go.etcd.io/etcd/tests/v3/robustness/model"
 	"go.etcd.io/etcd/tests/v3/robustness/report"
 )
@@ -35,7 +34,7 @@ func orderOf(reports []report.ClientReport) order {
 			}
 		}
 		for _, call := range r.KeyValue {
-			for _, put := range putsOf(call.Input.(model.EtcdRequest)) {
+			for _, put := range putsOf(requestOf(call)) {
 				o.senders[put]++
 			}
 		}
@@ -87,26 +86,4 @@ func (o order) transactions() (all []model.EtcdRequest, err error) {
 		all = append(all, model.EtcdRequest{Type: model.Txn, Txn: &model.TxnRequest{OperationsOnSuccess: writes}})
 	}
 	return all, nil
-}
-
-// settle decides the outcome of a failed write where the events show it, so that Porcupine has fewer orders to try. It
-// returns false for a call that has had no effect.
-func (o order) settle(call porcupine.Operation) (porcupine.Operation, bool) {
-	request := call.Input.(model.EtcdRequest)
-	if request.Type != model.Txn || call.Output.(model.MaybeEtcdResponse).Error == "" {
-		return call, true
-	}
-	mayHaveEffect := slices.ContainsFunc(request.Txn.AllOperations(), func(each model.EtcdOperation) bool {
-		return each.Type == model.DeleteOperation
-	})
-	for _, put := range putsOf(request) {
-		seen, isSeen := o.puts[put]
-		if isSeen && o.senders[put] == 1 {
-			call.Output = model.MaybeEtcdResponse{Persisted: true, PersistedRevision: seen.revision}
-			call.Return = max(call.Call+1, seen.at.Nanoseconds())
-			return call, true
-		}
-		mayHaveEffect = mayHaveEffect || isSeen
-	}
-	return call, mayHaveEffect
 }

@@ -98,19 +98,6 @@ func judge(reports []report.ClientReport, load traffic.Traffic, runFailure error
 	return found
 }
 
-func settleAll(reports []report.ClientReport, writes order) []report.ClientReport {
-	settled := slices.Clone(reports)
-	for i, r := range reports {
-		settled[i].KeyValue = nil
-		for _, call := range r.KeyValue {
-			if call, matters := writes.settle(call); matters {
-				settled[i].KeyValue = append(settled[i].KeyValue, call)
-			}
-		}
-	}
-	return settled
-}
-
 type counts struct {
 	all, failed, compactions, watches int
 	oldReads                          []porcupine.Operation
@@ -121,7 +108,7 @@ func count(reports []report.ClientReport) (c counts) {
 		c.all += len(r.KeyValue)
 		c.watches += len(r.Watch)
 		for _, call := range r.KeyValue {
-			request, response := call.Input.(model.EtcdRequest), call.Output.(model.MaybeEtcdResponse)
+			request, response := requestOf(call), responseOf(call)
 			switch {
 			case response.Error != "":
 				c.failed++
