@@ -229,6 +229,12 @@ class SimulationTest {
     checked(1001960);
   }
 
+  @Tag("slow")
+  @Test
+  void journalMayKeepASegmentThatOneFrameHasExtended() {
+    checked(1000513);
+  }
+
   private static Totals runWith(long seeds, Part... parts) {
     var totals = new Totals();
     Sweep.run(0, seeds, seed -> totals.add(checked(seed, parts)));

@@ -167,8 +167,12 @@ public final class FullDiskTrial {
     return !cluster.isFit() ? "a replica is unfit" : !cluster.isCaughtUp() ? "a replica lags" : "";
   }
 
-  private static boolean hasRoom(Site site) {
+  /// A frame that is larger than a segment extends its file, and an idle journal keeps its last
+  /// files. Simulated segments are so small that one frame of a catch-up can take the margin of
+  /// [#FREE_BYTES], so those extensions do not count.
+  private boolean hasRoom(Site site) {
     var node = site.host.node();
-    return node != null && node.diskStates().space().hasRoom();
+    long extensions = site.host.disk().bytesBeyond("journal", world.segmentBytes());
+    return node != null && node.diskStates().space().missingRoomBytes() < extensions;
   }
 }

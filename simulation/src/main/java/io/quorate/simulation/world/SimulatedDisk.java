@@ -194,6 +194,14 @@ public final class SimulatedDisk implements Disk {
         .toList();
   }
 
+  /// The bytes by which the files of a directory exceed a length, summed over those files.
+  public long bytesBeyond(String directory, long length) {
+    return names.entrySet().stream()
+        .filter(file -> file.getKey().startsWith(directory + "/"))
+        .mapToLong(file -> Math.max(0, file.getValue().written.length - length))
+        .sum();
+  }
+
   @Override
   public File open(String name) {
     var inode = names.get(name);

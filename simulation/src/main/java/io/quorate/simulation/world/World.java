@@ -287,6 +287,10 @@ public final class World {
     return timeline;
   }
 
+  public long segmentBytes() {
+    return settings.journal().segmentBytes();
+  }
+
   public SimulatedNetwork network() {
     return network;
   }
