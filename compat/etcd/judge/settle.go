@@ -4,12 +4,11 @@ import (
 	"slices"
 
 	"github.com/anishathalye/porcupine"
+	"go.etcd.io/etcd/api/v3/v3rpc/rpctypes"
 	"go.etcd.io/etcd/server/v3/storage/mvcc"
 	"go.etcd.io/etcd/tests/v3/robustness/model"
 	"go.etcd.io/etcd/tests/v3/robustness/report"
 )
-
-const leaseNotFound = "etcdserver: requested lease not found"
 
 // settleAll decides the outcomes of failed calls where the rest of the history shows them. A failed call may take effect
 // at any later time or never, so each one that stays open multiplies the orders that Porcupine has to try.
@@ -62,7 +61,7 @@ func settleTransaction(call porcupine.Operation, writes order) (porcupine.Operat
 // settleRevocation counts a revocation that has found no lease as done. It cannot be left out, because the client
 // repeats the call, and an earlier attempt may have revoked the lease.
 func settleRevocation(call porcupine.Operation) porcupine.Operation {
-	if responseOf(call).Error == leaseNotFound {
+	if responseOf(call).Error == rpctypes.ErrLeaseNotFound.Error() {
 		call.Output = model.MaybeEtcdResponse{Persisted: true}
 	}
 	return call

@@ -55,7 +55,7 @@ func TestFailedCompactionStaysOnlyIfARefusalMayNeedIt(t *testing.T) {
 
 func TestRevocationIsDoneOnlyIfItHasFoundNoLease(t *testing.T) {
 	request := model.EtcdRequest{Type: model.LeaseRevoke, LeaseRevoke: &model.LeaseRevokeRequest{LeaseID: 7}}
-	notFound := model.MaybeEtcdResponse{Error: leaseNotFound}
+	notFound := model.MaybeEtcdResponse{Error: "etcdserver: requested lease not found"}
 
 	got := settled(
 		porcupine.Operation{Input: request, Output: lost, Call: 10, Return: 20},

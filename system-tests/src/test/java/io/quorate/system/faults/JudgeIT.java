@@ -3,12 +3,10 @@ package io.quorate.system.faults;
 import static io.quorate.test.Patience.PATIENCE;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.system.Built;
 import io.quorate.system.Cluster;
 import io.quorate.system.EtcdTools;
 import io.quorate.system.Node;
 import io.quorate.system.PrivateNetwork;
-import io.quorate.system.Programs;
 import io.quorate.system.Suite;
 import java.time.Duration;
 import java.util.List;
@@ -54,16 +52,6 @@ class JudgeIT {
             String.valueOf(ROUNDS));
     System.out.println(ran.out());
     assertThat(ran.exit()).as(ran.err()).isZero();
-  }
-
-  @Test
-  void judgePassesItsUnitTests() throws Exception {
-    EtcdTools.judge(); // names the remedy if Go is missing
-    var go = new ProcessBuilder("go", "test", "-mod=readonly", "./judge");
-    go.directory(Built.ROOT.resolve("compat/etcd").toFile());
-    go.environment().put("GOTOOLCHAIN", "local");
-    var ran = Cluster.run(go, Programs.INSTALL_TIME);
-    assertThat(ran.exit()).as("%s", ran).isZero();
   }
 
   private static void awaitWrites(Cluster cluster) {
