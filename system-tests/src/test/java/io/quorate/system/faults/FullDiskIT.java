@@ -23,6 +23,7 @@ import java.util.List;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
@@ -80,12 +81,17 @@ class FullDiskIT {
     }
   }
 
-  private void fillWithKeys(Cluster cluster) {
+  /// Puts through one node after the other, because the node whose disk fills first may leave
+  /// service, and stays out of service until the other disks are full too.
+  ///
+  /// @return the node that has refused a put for lack of space
+  private int fillWithKeys(Cluster cluster) {
+    var at = new AtomicInteger();
     Awaitility.await("puts are refused")
         .atMost(PATIENCE.multipliedBy(3))
-        .ignoreException(StatusRuntimeException.class) // a node may leave service for a moment
         .until(() -> {
-          try (var node = Node.at(cluster.endpoint(1))) {
+          at.set(at.get() % cluster.size() + 1);
+          try (var node = Node.at(cluster.endpoint(at.get()))) {
             while (true) {
               putLongKey(node);
             }
@@ -93,6 +99,7 @@ class FullDiskIT {
             return String.valueOf(e.getMessage()).contains(NO_SPACE);
           }
         });
+    return at.get();
   }
 
   private static void deleteAndCompact(Cluster cluster, int at) throws Exception {
@@ -209,9 +216,9 @@ class FullDiskIT {
       for (int node = 1; node <= 3; node++) {
         useSmallDisk(cluster, node);
       }
-      fillWithKeys(cluster.startAll());
+      int inService = fillWithKeys(cluster.startAll());
 
-      deleteAndCompact(cluster, 1);
+      deleteAndCompact(cluster, inService);
 
       awaitFreeDisks();
       for (int node = 1; node <= 3; node++) {
