@@ -28,6 +28,7 @@ import io.quorate.system.Cluster;
 import io.quorate.system.Cluster.Ran;
 import io.quorate.system.EtcdTools;
 import io.quorate.system.Node;
+import io.quorate.system.ProgressLines;
 import io.quorate.system.SharedCluster;
 import io.quorate.system.SmallDisk;
 import java.io.IOException;
@@ -124,14 +125,18 @@ class MaintenanceIT {
     var most = Long.toString(Long.MAX_VALUE);
     var ran = restored.restore(1, file, "--bump-revision=" + most, "--mark-compacted");
     assertThat(ran.exit()).isEqualTo(2);
-    assertThat(ran.err()).hasLineCount(1).contains("--bump-revision " + most + " is too large");
+    assertThat(ProgressLines.removeFrom(ran.err()))
+        .hasLineCount(1)
+        .contains("--bump-revision " + most + " is too large");
     var usual = restored.data(1);
     try (var small = SmallDisk.mount(usual.resolveSibling("too-small"), "1m")) {
       for (var place : List.of(small.directory(), small.directory().resolve("new"))) {
         restored.data(1, place);
         var full = restored.restore(1, file);
         assertThat(full.exit()).isEqualTo(2);
-        assertThat(full.err()).hasLineCount(1).contains("No space left on device");
+        assertThat(ProgressLines.removeFrom(full.err()))
+            .hasLineCount(1)
+            .contains("No space left on device");
       }
       assertThat(small.directory().resolve("restoring")).doesNotExist();
       assertThat(small.directory().resolve("new")).doesNotExist();
