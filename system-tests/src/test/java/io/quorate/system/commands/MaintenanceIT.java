@@ -28,7 +28,7 @@ import io.quorate.system.Cluster;
 import io.quorate.system.Cluster.Ran;
 import io.quorate.system.EtcdTools;
 import io.quorate.system.Node;
-import io.quorate.system.ProgressLines;
+import io.quorate.system.RestoreProgress;
 import io.quorate.system.SharedCluster;
 import io.quorate.system.SmallDisk;
 import java.io.IOException;
@@ -125,7 +125,7 @@ class MaintenanceIT {
     var most = Long.toString(Long.MAX_VALUE);
     var ran = restored.restore(1, file, "--bump-revision=" + most, "--mark-compacted");
     assertThat(ran.exit()).isEqualTo(2);
-    assertThat(ProgressLines.removeFrom(ran.err()))
+    assertThat(RestoreProgress.removeFrom(ran.err()))
         .hasLineCount(1)
         .contains("--bump-revision " + most + " is too large");
     var usual = restored.data(1);
@@ -134,7 +134,7 @@ class MaintenanceIT {
         restored.data(1, place);
         var full = restored.restore(1, file);
         assertThat(full.exit()).isEqualTo(2);
-        assertThat(ProgressLines.removeFrom(full.err()))
+        assertThat(RestoreProgress.removeFrom(full.err()))
             .hasLineCount(1)
             .contains("No space left on device");
       }

@@ -14,7 +14,7 @@ import io.quorate.system.Cluster;
 import io.quorate.system.Etcd;
 import io.quorate.system.EtcdTools;
 import io.quorate.system.Node;
-import io.quorate.system.ProgressLines;
+import io.quorate.system.RestoreProgress;
 import io.quorate.system.SharedCluster;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -109,7 +109,7 @@ class EtcdSnapshotIT {
   private static void refuses(Cluster cluster, Path file, String reason) throws Exception {
     var ran = restore(cluster, file);
     assertThat(ran.exit()).isEqualTo(2);
-    assertThat(ProgressLines.removeFrom(ran.err())).hasLineCount(1).contains(reason);
+    assertThat(RestoreProgress.removeFrom(ran.err())).hasLineCount(1).contains(reason);
     assertThat(cluster.data(1)).doesNotExist();
   }
 
