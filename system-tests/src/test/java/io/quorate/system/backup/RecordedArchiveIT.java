@@ -2,12 +2,8 @@ package io.quorate.system.backup;
 
 import static io.quorate.system.backup.RunningBackup.command;
 import static io.quorate.system.backup.RunningBackup.json;
-import static io.quorate.test.Patience.PATIENCE;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.client.KeyRange;
-import io.quorate.client.Query;
-import io.quorate.client.QuorateClient;
 import io.quorate.system.Cluster;
 import io.quorate.system.Suite;
 import java.io.IOException;
@@ -21,8 +17,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/// Reads the archive of format 1 that `compat/released/write-archive` has recorded with version
-/// 0.7.0.
+/// Reads the first recorded archive of format 1. `ReleasedDataIT` has the archive of each release.
 class RecordedArchiveIT {
   private static final Path RECORDED = Path.of("src/test/resources/archives/format-1");
 
@@ -45,21 +40,7 @@ class RecordedArchiveIT {
     command("extract", RECORDED, home.resolve("last")).success();
     try (var cluster = Cluster.of(1, "recorded-archive")) {
       cluster.restore(1, home.resolve("last")).success();
-      try (var client =
-          QuorateClient.builder()
-              .endpoints(cluster.startAll().endpoint(1))
-              .user("root", "secret")
-              .timeout(PATIENCE)
-              .retryFor(PATIENCE)
-              .build()) {
-        assertThat(client.get("color").orElseThrow().value()).hasToString("green");
-        assertThat(client.get("leased").orElseThrow().lease()).isNotZero();
-        assertThat(client.inGroup("orders").get(Query.of(KeyRange.prefix(""))).keyValues())
-            .extracting(each -> each.key().toString())
-            .containsExactly("order/3");
-        assertThat(client.inGroup("copy").get("order/1")).isPresent();
-        assertThat(client.groups().list()).hasSize(3);
-      }
+      RecordedArchive.checkLastMoment(cluster.startAll().endpoint(1));
     }
   }
 

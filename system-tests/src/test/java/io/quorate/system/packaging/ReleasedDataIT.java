@@ -10,9 +10,11 @@ import io.quorate.server.net.FreePorts;
 import io.quorate.system.Built;
 import io.quorate.system.Cluster;
 import io.quorate.system.EtcdTools;
+import io.quorate.system.Follow;
 import io.quorate.system.Node;
 import io.quorate.system.Releases;
 import io.quorate.system.Suite;
+import io.quorate.system.backup.RecordedArchive;
 import io.quorate.system.zookeeper.RecordedLogins;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -344,6 +346,76 @@ class ReleasedDataIT {
         RecordedZones.checkKeys(cluster.endpoint(1));
       }
     }
+  }
+
+  /// The node was killed. The moments before and after the upgrade are in the same generation.
+  @Test
+  @Tag(Suite.DOOR)
+  void archiveIsContinuedAndRestored() throws Exception {
+    for (var packed : files("archived-1-killed.tar.gz")) {
+      var directory = unpack(packed);
+      var archive = directory.resolve("archive").toString();
+      Cluster.run(Cluster.quorate("backup", "verify", archive)).success();
+      try (var cluster = Cluster.of(1, "released/archived")) {
+        var login =
+            List.of("--endpoints=" + start(cluster, directory).getFirst(), "--user=root:secret");
+        try (var backup = new Follow(quorate(login, "backup", "run", archive))) {
+          backup.await("continuing the archive");
+          Cluster.run(quorate(login, "put", "upgraded", "yes")).success();
+          Awaitility.await()
+              .until(() ->
+                  Cluster.run(Cluster.quorate("backup", "changes", archive, "upgraded"))
+                      .out()
+                      .contains("upgraded"));
+          assertThat(backup.lines()).noneMatch(line -> line.contains("gap"));
+        }
+      }
+      var moment = directory.resolve("moment");
+      Cluster.run(Cluster.quorate("backup", "extract", archive, moment.toString())).success();
+      try (var cluster = Cluster.of(1, "released/restored-archive")) {
+        restore(cluster, moment);
+        RecordedArchive.checkLastMoment(cluster.endpoint(1));
+      }
+    }
+  }
+
+  /// The node, its command `move follow` and etcd were killed.
+  @Test
+  @Tag(Suite.DOOR)
+  void groupContinuesToFollowItsEtcdAndReplacesIt() throws Exception {
+    for (var packed : files("following-1-killed.tar.gz")) {
+      var directory = unpack(packed);
+      var net = Files.readString(directory.resolve("net")).strip();
+      var old = new LocalMember("old", "127.86.%s.2".formatted(net), 2379, 2380);
+      var line = new ArrayList<>(List.of(EtcdTools.etcdOfDebian().toString()));
+      line.addAll(old.flags(List.of(old), "etcd-cluster", directory.resolve("etcd")));
+      try (var etcd = new Follow(line);
+          var cluster = Cluster.of(1, "released/following")) {
+        cluster.addFlag(1, "--take-over-client-urls=" + old.clientUrl());
+        var own = List.of("--endpoints=" + launch(cluster, directory).getFirst(), "--timeout=30");
+        etcd.await("ready to serve");
+        cluster.awaitReady(1);
+        Cluster.run(EtcdTools.etcdctl(old.endpoint(), "put", "upgraded", "yes")).success();
+        var expected = describe(old.endpoint());
+        try (var follow = new Follow(quorate(own, "move", "follow", "--from=" + old.endpoint()))) {
+          follow.await("follows etcd");
+          assertThat(follow.lines()).noneMatch(each -> each.contains("Copying"));
+          Cluster.run(quorate(own, "move", "cut-over", "--stop=kill -9 " + etcd.pid())).success();
+        }
+        assertThat(withoutHash(describe(old.endpoint()))).isEqualTo(withoutHash(expected));
+      }
+    }
+  }
+
+  /// etcd and Quorate compute different hashes.
+  private static List<String> withoutHash(String description) {
+    return description.lines().filter(line -> !line.startsWith("hash ")).toList();
+  }
+
+  private static List<String> quorate(List<String> options, String... arguments) {
+    var command = Cluster.quorate(arguments);
+    command.addAll(options);
+    return command;
   }
 
   private static String versionOf(Path archive) {
