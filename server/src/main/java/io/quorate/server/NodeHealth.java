@@ -5,10 +5,14 @@ import io.quorate.node.Node;
 import io.quorate.node.requests.CallFailure;
 import io.quorate.node.requests.Callback;
 import io.quorate.server.http.Health;
+import io.quorate.services.members.Redundancy;
 import io.quorate.services.rpc.RpcError;
 import io.quorate.store.etcd.alarm.Alarm;
 import io.quorate.store.etcd.request.Outcome;
 import java.util.List;
+import java.util.Optional;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /// The health checks of a node. They look at the group `default`, so that a problem of another
@@ -75,6 +79,28 @@ final class NodeHealth implements Health {
     } else {
       result.onResult(null); // the store is open, because this process owns it
     }
+  }
+
+  @Override
+  public void checkRollout(Result result) {
+    checkRedundancy(result, Redundancy::checkRollout);
+  }
+
+  @Override
+  public void checkSize(int nodes, Result result) {
+    checkRedundancy(result, (redundancy, then) -> redundancy.checkSize(nodes, then));
+  }
+
+  private void checkRedundancy(
+      Result result, BiConsumer<Redundancy, Consumer<Optional<String>>> check) {
+    started
+        .groups()
+        .ifPresentOrElse(
+            groups ->
+                check.accept(
+                    groups.members().redundancy(),
+                    obstacle -> result.onResult(obstacle.orElse(null))),
+            () -> result.onResult(started.outOfService()));
   }
 
   private record BarrierCallback(Result result) implements Callback<Long> {

@@ -377,6 +377,16 @@ final class NodeLifecycle {
         clients);
   }
 
+  /// See [Server#awaitTurnToStop].
+  CountDownLatch requestTurnToStop() {
+    var turn = new CountDownLatch(started.isInService() ? 1 : 0);
+    started
+        .groups()
+        .map(groups -> groups.members().redundancy())
+        .ifPresent(each -> parts.loop.submit(() -> each.awaitTurnToStop(turn::countDown)));
+    return turn;
+  }
+
   /// See [Server#stop]. Only the first call has an effect.
   void end(boolean handsOver) throws InterruptedException {
     shutdown.run(started.isInService(), handsOver);

@@ -166,7 +166,8 @@ final class Parts {
         config.storage().snapshotBytes(),
         new NodeSettings.Start(
             config.cluster().existing(),
-            mayHaveGrown(config) ? SOLE_FOUNDER_MILLIS * MILLISECOND : 0),
+            mayHaveGrown(config) ? SOLE_FOUNDER_MILLIS * MILLISECOND : 0,
+            config.cluster().autoJoin()),
         config.storage().catchUpRate());
   }
 

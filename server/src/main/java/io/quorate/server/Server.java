@@ -107,6 +107,16 @@ public final class Server {
     return life.listeners().ports();
   }
 
+  /// Waits until the cluster can lose this node, for at most `--stop-wait`. [#stop] must follow,
+  /// because other nodes now wait for this one to stop.
+  public void awaitTurnToStop() throws InterruptedException {
+    var present = life;
+    if (config.stopWait().isPositive() && !isStopping) {
+      StopWait.await(
+          config, present.requestTurnToStop(), () -> isStopping || !present.equals(life));
+    }
+  }
+
   /// Hands over leadership, waits briefly for running calls, cancels the rest, and closes
   /// everything. Acknowledged writes are durable in any case. A stopped node stays stopped.
   public void stop() throws InterruptedException {

@@ -178,6 +178,16 @@ class FaultsTest {
           }
 
           @Override
+          public void checkRollout(Result result) {
+            result.onResult(null);
+          }
+
+          @Override
+          public void checkSize(int nodes, Result result) {
+            result.onResult(null);
+          }
+
+          @Override
           public void read(boolean linearizable, Result result) {
             nodeLoop.take(() -> result.onResult(null)); // as in a turn
           }

@@ -57,7 +57,7 @@ final class Connections {
     this.links = new PeerLinks(node, ports, detector.intervalNanos());
     this.peers = new Peers(settings.self(), settings.members(), ports.network(), detector::add);
     this.enrolment = new Enrolment(settings, ports, peers, node, onJoined);
-    var subject = new ForHandshake();
+    var subject = new ForHandshake(settings.start().isAutomatic());
     this.guard = new FoundingGuard(subject, peers, ports.disk(), ports.clock(), ports.log());
     this.retirement = new Retirement(ports.disk(), ports.log());
     this.handshake =
@@ -120,6 +120,19 @@ final class Connections {
   }
 
   private final class ForHandshake implements Handshake.NodeState {
+    private final boolean joinsAutomatically;
+
+    ForHandshake(boolean joinsAutomatically) {
+      this.joinsAutomatically = joinsAutomatically;
+    }
+
+    @Override
+    public String replacementOf(String member) {
+      return joinsAutomatically
+          ? "let --auto-join replace %s, which needs no command".formatted(member)
+          : "run quorate member replace " + member;
+    }
+
     @Override
     public Era era() {
       return node.group().replica().era();

@@ -306,6 +306,12 @@ public final class Node<R> implements Scheduler {
         || (connections.detector.isReachable(node) && !connections.peers.isGone(node));
   }
 
+  /// Whether a node is this one, or the link to it has carried a ping. [#isReachable] may also hold
+  /// if only the link from that node is open.
+  public boolean canSendTo(long node) {
+    return node == id() || ports.network().roundTripNanos(node) > 0;
+  }
+
   /// For how long this node has not heard another one that is down; 0 if it is not down. Only a
   /// cluster with several groups or with placement measures that.
   public long downNanos(long node) {

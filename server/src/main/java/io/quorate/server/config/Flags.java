@@ -21,7 +21,12 @@ final class Flags {
   /// Variables with the prefix of flags that are not flags. Variables of the launcher, the other
   /// commands and etcd's images.
   private static final Set<String> NO_FLAGS =
-      Set.of("QUORATE_JAVA_OPTS", "QUORATE_ENDPOINTS", "QUORATE_GROUP", "ETCD_VERSION");
+      Set.of(
+          "QUORATE_JAVA_OPTS",
+          "QUORATE_ENDPOINTS",
+          "QUORATE_DEFAULT_ENDPOINTS",
+          "QUORATE_GROUP",
+          "ETCD_VERSION");
 
   private static final String OURS = "QUORATE_";
   private static final String ETCDS = "ETCD_";

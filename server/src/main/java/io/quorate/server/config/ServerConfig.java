@@ -17,6 +17,7 @@ import java.util.stream.Stream;
 /// @param name the node's name, also in `cluster`
 /// @param etcdDirs where etcd would keep data with the same flags, apart from `dataDir`
 /// @param warmUp duration of the warm-up; zero for none, and empty for `auto`
+/// @param stopWait how long a stop may wait until the cluster can lose the node
 public record ServerConfig(
     String name,
     Path dataDir,
@@ -27,6 +28,7 @@ public record ServerConfig(
     Calls calls,
     Storage storage,
     Optional<Duration> warmUp,
+    Duration stopWait,
     TlsConfig tls,
     Auth auth,
     Gateway gateway,
@@ -219,6 +221,7 @@ public record ServerConfig(
             Calls.of(flags, nodesInProcess),
             Storage.of(flags, nodesInProcess),
             flags.get(ServerFlags.WARM_UP),
+            flags.get(ServerFlags.STOP_WAIT),
             TlsConfig.of(flags),
             Auth.of(flags),
             Gateway.of(flags),

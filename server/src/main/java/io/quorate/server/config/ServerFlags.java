@@ -259,6 +259,12 @@ final class ServerFlags {
           .help(
               "warm-up of the JVM before the start, at most 1m; 0s: none; auto: 1500ms at a restart"
                   + " while all other nodes run");
+  static final Flag<Duration> STOP_WAIT =
+      flag("stop-wait", DURATION)
+          .byDefault("0s")
+          .help(
+              "after SIGTERM, keep serving for at most this time, until the cluster can lose this"
+                  + " node; nodes that get the signal together then stop one at a time");
   static final Flag<Optional<Path>> CERT_FILE =
       flag("cert-file", FILE)
           .help("certificate for https client and metrics URLs, followed by its chain");

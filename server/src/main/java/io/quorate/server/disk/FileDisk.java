@@ -74,7 +74,7 @@ public final class FileDisk implements Disk {
   /// Describes the failure, because the exception's message is often only a file name.
   public static String reason(IOException e) {
     return switch (e) {
-      case AccessDeniedException denied -> "permission denied for " + denied.getFile();
+      case AccessDeniedException denied -> Ownership.describeDenial(Path.of(denied.getFile()));
       case NoSuchFileException missing -> missing.getFile() + " does not exist";
       case NotDirectoryException file -> file.getFile() + " is not a directory";
       case FileAlreadyExistsException taken -> taken.getFile() + " exists and is not a directory";

@@ -33,6 +33,12 @@ public interface Health {
   /// Reads from the store like a client. The result is null or an error message.
   void read(boolean linearizable, Result result);
 
+  /// Checks that the cluster can lose another node, now that this one has started.
+  void checkRollout(Result result);
+
+  /// Checks that the cluster has at least this many nodes, and that each group has all its voters.
+  void checkSize(int nodes, Result result);
+
   /// Receives the result of a check.
   interface Result {
     /// @param error the error message, or null if the check succeeded

@@ -30,16 +30,14 @@ public final class HealthCounts {
     }
   }
 
-  /// Registers a check.
+  /// Lists a check before its first result.
   void known(String page, String name) {
     checks.computeIfAbsent(page, first -> new TreeMap<>()).put(name, new Count());
   }
 
   void check(String page, String name, boolean good) {
-    var count = checks.getOrDefault(page, Map.of()).get(name);
-    if (count == null) {
-      throw new IllegalStateException("unknown check: " + name);
-    }
+    var count =
+        checks.computeIfAbsent(page, _ -> new TreeMap<>()).computeIfAbsent(name, _ -> new Count());
     count.good = good;
     if (good) {
       count.successes++;

@@ -16,14 +16,20 @@ final class ReadyPages {
     void run(Health.Result result);
   }
 
+  // Checks of `/readyz` that run only if the query names them. Earlier versions ignore the names.
+  private static final String ROLLOUT = "rollout";
+  private static final String NODES = "nodes";
+
   private record Finding(String name, @Nullable String error) {}
 
   private final Map<String, Check> alive = new LinkedHashMap<>();
   private final Map<String, Check> ready = new LinkedHashMap<>();
 
+  private final Health health;
   private final HealthCounts counts;
 
   ReadyPages(Health health, HealthCounts counts) {
+    this.health = health;
     this.counts = counts;
     Check undamaged =
         result -> {
@@ -49,11 +55,28 @@ final class ReadyPages {
 
   void addTo(Map<String, HttpPages.Page> pages) {
     add("livez", alive, pages);
+    pages.put("/livez", (query, reader) -> show("livez", alive, query, reader));
     add("readyz", ready, pages);
+    pages.put("/readyz", (query, reader) -> show("readyz", readyChecks(query), query, reader));
   }
 
+  private Map<String, Check> readyChecks(Map<String, List<String>> query) {
+    var checks = new LinkedHashMap<>(ready);
+    if (query.containsKey(ROLLOUT)) {
+      checks.put(ROLLOUT, health::checkRollout);
+    }
+    for (var nodes : query.getOrDefault(NODES, List.of())) {
+      checks.put(
+          NODES,
+          nodes.matches("[0-9]{1,9}")
+              ? result -> health.checkSize(Integer.parseInt(nodes), result)
+              : result -> result.onResult("give a number, as in /readyz?nodes=3"));
+    }
+    return checks;
+  }
+
+  /// Gives each check a page of its own.
   private void add(String page, Map<String, Check> checks, Map<String, HttpPages.Page> pages) {
-    pages.put("/" + page, (query, reader) -> show(page, checks, query, reader));
     checks.forEach((name, check) -> {
       counts.known(page, name);
       pages.put(
@@ -91,6 +114,11 @@ final class ReadyPages {
       return;
     }
     var next = selected.next();
+    if (next.getKey().equals(ROLLOUT) && results.stream().anyMatch(each -> each.error != null)) {
+      // A pass of this check is final, and means nothing while the node has no quorum.
+      runNext(selected, results, reader, done);
+      return;
+    }
     next.getValue()
         .run(error ->
             reader.take(() -> {

@@ -5,6 +5,9 @@ import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.quorate.base.Bytes;
 import io.quorate.node.peers.Network;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -92,6 +95,12 @@ final class Accepted extends ChannelInboundHandlerAdapter implements Network.Gre
       throw new IllegalStateException("the link is not open");
     }
     return context;
+  }
+
+  Optional<InetAddress> source() {
+    return context().channel().remoteAddress() instanceof InetSocketAddress address
+        ? Optional.of(address.getAddress())
+        : Optional.empty();
   }
 
   boolean isReceiving() {

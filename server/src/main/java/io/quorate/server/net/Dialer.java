@@ -16,6 +16,7 @@ import io.quorate.replica.ports.Setbacks;
 import io.quorate.server.config.Endpoint;
 import java.net.ConnectException;
 import java.net.InetSocketAddress;
+import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
@@ -30,6 +31,10 @@ import org.slf4j.LoggerFactory;
 
 /// Maintains the link to another node: connects, sends the hello, and reconnects with increasing
 /// delay when the link breaks. Tries the node's URLs in turn, and all addresses of each.
+///
+/// DNS may answer with a node's former address for some time after the node has moved. So if the
+/// node has opened a link to this one, the source of that link counts as one more address of its
+/// host name. TLS and the hello verify the node there as anywhere else.
 final class Dialer {
   private static final Logger LOG = LoggerFactory.getLogger(Dialer.class);
   private static final long FIRST_DELAY_MILLIS = 5;
@@ -68,6 +73,9 @@ final class Dialer {
 
   private int addressCount = 1;
 
+  /// Whether that address is not from DNS. It may be a proxy's, so a failure there tells nothing.
+  private boolean isGuess;
+
   /// Whether an address of the present URL has refused. Others may have no route, which tells
   /// nothing.
   private boolean isRefused;
@@ -99,13 +107,31 @@ final class Dialer {
                 found -> {
                   if (found.isSuccess()) {
                     unknown.remove(address);
-                    addressCount = found.getNow().size();
-                    addressAt %= addressCount;
-                    connect(address, found.getNow().get(addressAt));
+                    dialOneOf(address, found.getNow());
+                  } else if (sourceAt(address).isPresent()) {
+                    dialOneOf(address, List.of());
                   } else {
                     unknown(address, found.cause());
                   }
                 });
+  }
+
+  private void dialOneOf(Endpoint url, List<InetSocketAddress> resolved) {
+    var all = new ArrayList<>(resolved);
+    sourceAt(url).filter(source -> !resolved.contains(source)).ifPresent(all::add);
+    addressCount = all.size();
+    addressAt %= addressCount;
+    isGuess = addressAt >= resolved.size();
+    connect(url, all.get(addressAt));
+  }
+
+  /// The source of the node's open link to this node, with the port of a URL. Empty if the URL has
+  /// an IP address, which cannot be outdated.
+  private Optional<InetSocketAddress> sourceAt(Endpoint url) {
+    return network
+        .sourceOf(node)
+        .filter(_ -> url.dialAddress().isUnresolved())
+        .map(source -> new InetSocketAddress(source, url.port()));
   }
 
   private void unknown(Endpoint address, Throwable why) {
@@ -142,7 +168,7 @@ final class Dialer {
   }
 
   private void onDialed(ChannelFuture dialing, InetSocketAddress address) {
-    noteTimeout(address, dialing.cause() instanceof ConnectTimeoutException);
+    noteTimeout(address, !isGuess && dialing.cause() instanceof ConnectTimeoutException);
     if (dialing.isSuccess()) {
       refusals = 0;
       current = dialing.channel();
@@ -151,7 +177,7 @@ final class Dialer {
       }
       return;
     }
-    if (!(dialing.cause() instanceof ConnectTimeoutException)) {
+    if (!isGuess && !(dialing.cause() instanceof ConnectTimeoutException)) {
       // The message of the cause repeats the address.
       var why =
           String.valueOf(dialing.cause().getMessage())
@@ -159,7 +185,7 @@ final class Dialer {
               .replaceFirst(": \\S+$", "");
       onFailure("%s at %s".formatted(why, addresses.get(at)));
     }
-    isRefused |= dialing.cause() instanceof ConnectException;
+    isRefused |= !isGuess && dialing.cause() instanceof ConnectException;
     if (addressAt + 1 >= addressCount) {
       refusals = isRefused ? refusals + 1 : 0;
     }

@@ -5,7 +5,6 @@ import io.netty.util.concurrent.EventExecutor;
 import io.netty.util.concurrent.Promise;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
-import java.security.Security;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -17,13 +16,6 @@ import java.util.concurrent.TimeUnit;
 /// A lookup cannot be cancelled. After a timeout the caller gets an error, and a later request for
 /// the same name joins the running lookup.
 final class Lookups extends DefaultNameResolver {
-  static {
-    // By default, the JVM caches failures for 10 s and addresses for 30 s. A node that has just
-    // started or moved would not be found.
-    Security.setProperty("networkaddress.cache.ttl", "0");
-    Security.setProperty("networkaddress.cache.negative.ttl", "0");
-  }
-
   private final long patienceMillis;
 
   /// Running lookups by name. Used on the loop.

@@ -15,6 +15,7 @@ import io.quorate.base.Bytes;
 import io.quorate.node.peers.Network;
 import io.quorate.server.config.Endpoint;
 import io.quorate.server.config.UsageException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
 import java.util.ArrayList;
@@ -180,6 +181,11 @@ public final class NettyNetwork implements Network {
   /// Finds all addresses of a URL, and reports them on the loop.
   Future<List<InetSocketAddress>> lookUp(Endpoint url) {
     return lookups.resolveAll(url.dialAddress());
+  }
+
+  /// The address from which a node has opened its present link to this node.
+  Optional<InetAddress> sourceOf(long node) {
+    return Optional.ofNullable(accepted.get(node)).flatMap(Accepted::source);
   }
 
   Bootstrap bootstrap() {

@@ -13,6 +13,7 @@ import io.quorate.server.config.UsageException;
 import io.quorate.server.disk.Directories;
 import io.quorate.server.disk.DirectoryLock;
 import io.quorate.server.disk.FileDisk;
+import io.quorate.server.disk.Ownership;
 import io.quorate.store.cluster.directory.GroupEntry;
 import io.quorate.store.state.snapshot.SnapshotReader.Restored;
 import io.quorate.store.storage.engine.EngineException;
@@ -79,7 +80,7 @@ public record Restore(ServerConfig config, long bump, boolean markCompacted) {
           status.restoredIn(members.cluster(), requireNonNull(restored.get(group)).revisions()));
       return found;
     } catch (IOException e) {
-      throw new UsageException("cannot write %s: %s".formatted(place, e));
+      throw new UsageException("cannot write %s: %s".formatted(place, FileDisk.reason(e)));
     } catch (DiskException | EngineException e) {
       throw new UsageException(String.valueOf(e.getMessage()));
     }
@@ -112,6 +113,8 @@ public record Restore(ServerConfig config, long bump, boolean markCompacted) {
         // This process has the lock, so only a restore that was killed can have left it.
         Directories.delete(building);
         var restored = filling.fill(building);
+        Ownership.copy(place, building);
+        Ownership.copy(place, place.resolve(DirectoryLock.FILE));
         moveUp(building, place);
         if (!isThere) {
           Directories.force(requireNonNull(place.getParent()));

@@ -5,6 +5,7 @@ import io.quorate.server.disk.Directories;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.regex.Pattern;
 import org.rocksdb.NativeLibraryLoader;
 
 /// Loads RocksDB's native library.
@@ -13,6 +14,12 @@ import org.rocksdb.NativeLibraryLoader;
 /// extracted to a file. RocksDB itself would leave that file behind when the process is killed.
 /// Here it is deleted as soon as it is loaded, because Linux keeps the mapped content.
 final class RocksLibrary {
+  /// The errors of the loaders of glibc and of musl.
+  private static final Pattern MISSING_LIBRARY =
+      Pattern.compile(
+          ": (lib[^\\s/]+): cannot open shared object file|Error loading shared library"
+              + " (lib[^\\s/]+): ");
+
   private static boolean loaded;
 
   private RocksLibrary() {}
@@ -32,6 +39,7 @@ final class RocksLibrary {
     try {
       loadFrom(Files.createTempDirectory(temporary, "quorate-"));
     } catch (IOException | UnsatisfiedLinkError e) {
+      requireSystemLibraries(e);
       throw new DiskException(
           ("cannot load RocksDB's library from the temporary directory %s (%s): it must"
                   + " be writable, with room for 20 MB, and not mounted noexec; name another one by"
@@ -58,7 +66,20 @@ final class RocksLibrary {
       System.loadLibrary("rocksdbjni");
       return true;
     } catch (UnsatisfiedLinkError e) {
+      requireSystemLibraries(e);
       return false;
+    }
+  }
+
+  /// Fails if the loader has found RocksDB's library, but not a library that it needs.
+  static void requireSystemLibraries(Throwable failure) {
+    var missing = MISSING_LIBRARY.matcher(String.valueOf(failure.getMessage()));
+    if (missing.find()) {
+      throw new DiskException(
+          ("RocksDB needs the system library %s, which is missing: install it. For libstdc++, the"
+                  + " package is libstdc++6 on Debian and Ubuntu, and libstdc++ elsewhere")
+              .formatted(missing.group(1) != null ? missing.group(1) : missing.group(2)),
+          failure);
     }
   }
 

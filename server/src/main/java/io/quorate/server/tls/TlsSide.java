@@ -179,6 +179,10 @@ public final class TlsSide {
       }
     } catch (UsageException e) {
       var line = "the earlier TLS files for %s stay in use: %s".formatted(others(), e.getMessage());
+      var credentials = System.getenv("CREDENTIALS_DIRECTORY");
+      if (credentials != null && line.contains(credentials)) {
+        line += ". systemd copies a LoadCredential only when the unit starts, so restart the unit";
+      }
       if (!line.equals(ignored)) {
         LOG.warn("{}", line);
       }

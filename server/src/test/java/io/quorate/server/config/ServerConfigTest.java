@@ -180,6 +180,7 @@ class ServerConfigTest {
               config -> config.storage().journalRetentionBytes(),
               1L << 30),
           Example.of("--warm-up=1m", ServerConfig::warmUp, Optional.of(Duration.ofMinutes(1))),
+          Example.of("--stop-wait=90s", ServerConfig::stopWait, Duration.ofSeconds(90)),
           new Example(
               List.of("--cert-file=c", "--key-file=k"),
               config -> config.tls().client().serving(),

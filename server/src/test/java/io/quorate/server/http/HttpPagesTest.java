@@ -22,6 +22,8 @@ class HttpPagesTest {
     @Nullable String outOfService;
     @Nullable String linearizable;
     @Nullable String local;
+    @Nullable String rollout;
+    int rolloutChecks;
 
     @Override
     public boolean hasLeader() {
@@ -51,6 +53,17 @@ class HttpPagesTest {
     @Override
     public @Nullable String outOfService() {
       return outOfService;
+    }
+
+    @Override
+    public void checkRollout(Result result) {
+      rolloutChecks++;
+      result.onResult(rollout);
+    }
+
+    @Override
+    public void checkSize(int nodes, Result result) {
+      result.onResult(nodes > 3 ? "too small" : null);
     }
 
     @Override
@@ -96,6 +109,19 @@ class HttpPagesTest {
 
   private void isUnhealthy(String url, String reason) {
     says(url, 503, "{\"health\":\"false\",\"reason\":\"%s\"}\n".formatted(reason));
+  }
+
+  @Test
+  void checksOfTheClusterRunOnlyOnRequest() {
+    node.rollout = "n2 is down";
+    says("/readyz", 200, "ok\n");
+    says("/readyz?nodes=3", 200, "ok\n");
+    assertThat(get("/readyz?rollout").body()).endsWith("[-]rollout failed: n2 is down\n");
+    assertThat(get("/readyz?nodes=5").body()).endsWith("[-]nodes failed: too small\n");
+    assertThat(get("/readyz?nodes=three").body()).contains("give a number");
+    node.linearizable = "etcdserver: request timed out";
+    assertThat(get("/readyz?rollout").status().code()).isEqualTo(503);
+    assertThat(node.rolloutChecks).as("not without a quorum").isOne();
   }
 
   // /health

@@ -4,6 +4,7 @@ import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.net.spi.InetAddressResolver;
 import java.net.spi.InetAddressResolverProvider;
+import java.security.Security;
 import java.util.Map;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.ConcurrentHashMap;
@@ -14,6 +15,12 @@ import java.util.stream.Stream;
 /// answers.
 public final class NamesToTest extends InetAddressResolverProvider {
   private static final Map<String, Name> NAMES = new ConcurrentHashMap<>();
+
+  static {
+    // As in the command quorate. The JVM loads this class before it caches its first lookup.
+    Security.setProperty("networkaddress.cache.ttl", "0");
+    Security.setProperty("networkaddress.cache.negative.ttl", "0");
+  }
 
   /// A name.
   ///

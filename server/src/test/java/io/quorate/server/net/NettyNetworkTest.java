@@ -32,6 +32,8 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class NettyNetworkTest {
   private static final long OTHER = 7;
@@ -206,6 +208,32 @@ class NettyNetworkTest {
       other.accept().close();
       other.accept().close();
       assertThat(late.answers()).isEmpty();
+      loop.submit(network::close).get();
+    }
+  }
+
+  /// DNS still has the node's former address, or has cached that the name was missing.
+  @ParameterizedTest
+  @ValueSource(strings = {"127.0.0.2", "none"})
+  void movedNodeIsFoundAtTheSourceOfItsLink(String outdated) throws Exception {
+    var name = NamesToTest.Name.of("moved-from-%s.test".formatted(outdated));
+    name.answers().addAll(Collections.nCopies(1_000, outdated));
+    var moved = InetAddress.ofLiteral("127.0.0.7");
+    try (var other = new ServerSocket(0, 10, moved)) {
+      var network = network(PATIENCE_MILLIS);
+      var own =
+          start(
+              network,
+              List.of(InetSocketAddress.createUnresolved(name.text(), other.getLocalPort())));
+      try (var link = new Socket(own.getAddress(), own.getPort(), moved, 0)) {
+        link.getOutputStream().write(new byte[] {0, 0, 0, 1, 'h'});
+        var greeting = requireNonNull(owner.greetings.poll(PATIENCE_SECONDS, TimeUnit.SECONDS));
+        loop.submit(() -> greeting.accept(OTHER, Bytes.utf8("welcome"))).get();
+        other.setSoTimeout(PATIENCE_MILLIS);
+        try (var back = other.accept()) {
+          assertThat(back.getInputStream().readNBytes(6)).endsWith('h', 'i');
+        }
+      }
       loop.submit(network::close).get();
     }
   }

@@ -69,7 +69,7 @@ public final class SimulatedStores {
   private final Map<Long, Map<Integer, KvStore>> stores = new TreeMap<>();
 
   /// The services of each running node.
-  private final Map<Long, RpcMethods> services = new TreeMap<>();
+  private final Map<Long, ServiceWiring> services = new TreeMap<>();
 
   private final Map<Long, Unread> unread = new TreeMap<>();
 
@@ -276,10 +276,15 @@ public final class SimulatedStores {
 
   /// The services of a running node.
   public RpcMethods services(SimulatedHost host) {
+    return wiring(host).rpcs();
+  }
+
+  /// All parts that serve the clients of a running node.
+  public ServiceWiring wiring(SimulatedHost host) {
     return services.computeIfAbsent(host.id(), id -> serve(host, requireNonNull(host.node())));
   }
 
-  private RpcMethods serve(SimulatedHost host, Node<Outcome> node) {
+  private ServiceWiring serve(SimulatedHost host, Node<Outcome> node) {
     var self = node.members().nodes().get(node.id());
     var settings =
         new ServiceWiring.Settings(
@@ -300,13 +305,12 @@ public final class SimulatedStores {
             line -> slowLog.accept(host, line));
     try {
       return new ServiceWiring(
-              node,
-              requireNonNull(openers.get(host.id())),
-              unread(host),
-              settings,
-              reports,
-              SimulatedAuth.on(host))
-          .rpcs();
+          node,
+          requireNonNull(openers.get(host.id())),
+          unread(host),
+          settings,
+          reports,
+          SimulatedAuth.on(host));
     } catch (DamageException e) {
       throw new DiskException("the data of a group are damaged: " + e.getMessage());
     }

@@ -151,6 +151,21 @@ class ArchitectureTest {
     }
   }
 
+  /// The JVM reads most of its settings only once, so the effect would depend on which class is
+  /// loaded first.
+  @Test
+  void noStaticInitializerChangesASettingOfTheJvm() {
+    var found =
+        MODULES.stream()
+            .flatMap(module -> classesOf(module).stream())
+            .flatMap(type -> type.getStaticInitializer().stream())
+            .flatMap(initializer -> initializer.getMethodCallsFromSelf().stream())
+            .filter(call -> call.getTargetOwner().getPackageName().matches("javax?\\..*"))
+            .filter(call -> call.getName().matches("setProperty|setDefault.*|addProvider"))
+            .map(call -> call.getDescription());
+    assertThat(found).isEmpty();
+  }
+
   @Test
   void packagesOfAModuleFormNoCircle() {
     for (var module : MODULES) {

@@ -5,6 +5,7 @@ import io.quorate.base.MalformedException;
 import io.quorate.base.WireReader;
 import io.quorate.base.WireWriter;
 import java.util.Collections;
+import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
@@ -15,10 +16,20 @@ import org.jspecify.annotations.Nullable;
 /// @param receivedBytes the bytes of images that it has received since its start
 /// @param storedBytes the size of its data, an estimate
 /// @param space null for a version before 0.5.0
+/// @param isStopping whether it has announced its stop; false for a version before 0.8.0
+/// @param missingLinks the members to which it cannot send; empty for a version before 0.8.0
 public record NodeReport(
-    long currentGroups, long receivedBytes, long storedBytes, @Nullable Space space) {
+    long currentGroups,
+    long receivedBytes,
+    long storedBytes,
+    @Nullable Space space,
+    boolean isStopping,
+    List<Long> missingLinks) {
   /// Stands for the report of a node that is up, but cannot be asked.
-  public static final NodeReport NONE = new NodeReport(0, 0, 0, null);
+  public static final NodeReport NONE = new NodeReport(0, 0, 0, null, false, List.of());
+
+  private static final Codec<List<Long>> NODES =
+      Codec.<Long>of((node, out) -> out.u64(node), WireReader::u64).list(Long.BYTES);
 
   /// A node's disk, in bytes.
   ///
@@ -37,7 +48,7 @@ public record NodeReport(
     }
   }
 
-  /// It must end its message, because earlier versions send and read only the first three fields.
+  /// It must end its message, because earlier versions send and read only the first fields.
   static final Codec<NodeReport> CODEC = Codec.of(NodeReport::write, NodeReport::read);
 
   private void write(WireWriter out) {
@@ -50,6 +61,8 @@ public record NodeReport(
       out.varint(space.room);
       write(space.sizes, out);
       write(space.shortages, out);
+      out.bool(isStopping);
+      NODES.write(missingLinks, out);
     }
   }
 
@@ -68,7 +81,9 @@ public record NodeReport(
         in.count(),
         in.remaining() == 0
             ? null
-            : new Space(in.count(), in.count(), in.count(), readBytes(in), readBytes(in)));
+            : new Space(in.count(), in.count(), in.count(), readBytes(in), readBytes(in)),
+        in.remaining() > 0 && in.bool(),
+        in.remaining() == 0 ? List.of() : NODES.read(in));
   }
 
   static SortedMap<Integer, Long> readBytes(WireReader in) throws MalformedException {

@@ -152,7 +152,7 @@ public final class FoundingGuard {
   }
 
   private String cure() {
-    return "run quorate member replace " + peers.ownName();
+    return node.replacementOf(peers.ownName());
   }
 
   private void disown(String reason) {

@@ -57,6 +57,9 @@ public final class Handshake {
 
     /// Another node has welcomed this one.
     void onWelcome(Hello hello);
+
+    /// The advice for the operator of a member that has lost its data.
+    String replacementOf(String member);
   }
 
   private record PendingWelcome(long frame, long from, Network.Greeting greeting) {}
@@ -246,8 +249,8 @@ public final class Handshake {
     if (hello.cluster() != peers.cluster()) {
       var ifLost =
           hello.hasBegun() && !node.hasBegun()
-              ? "if node %x has lost its data, run quorate member replace %s; otherwise "
-                  .formatted(self, peers.ownName())
+              ? "if node %x has lost its data, %s; otherwise "
+                  .formatted(self, node.replacementOf(peers.ownName()))
               : "";
       var reason =
           "cluster ID mismatch: node %x is in cluster %x, but node %x is in cluster %x: %scheck"
@@ -322,7 +325,7 @@ public final class Handshake {
   }
 
   private String cure(long lost) {
-    return "run quorate member replace " + peers.members().label(lost);
+    return node.replacementOf(peers.members().label(lost));
   }
 
   private void logOnce(String line) {

@@ -33,7 +33,12 @@ public record NodeSettings(
   /// @param joins whether it joins a running cluster instead of founding one
   /// @param listenNanos how long a sole founder first waits for hellos, which would show that its
   ///   cluster exists already
-  public record Start(boolean joins, long listenNanos) {
+  /// @param isAutomatic whether the cluster replaces a member without a command of an operator
+  public record Start(boolean joins, long listenNanos, boolean isAutomatic) {
     public static final Start FOUNDER = new Start(false, 0);
+
+    public Start(boolean joins, long listenNanos) {
+      this(joins, listenNanos, false);
+    }
   }
 }

@@ -183,6 +183,11 @@ class PeerTransportTest {
 
   private static final class Founder implements Handshake.NodeState {
     @Override
+    public String replacementOf(String member) {
+      return "run quorate member replace " + member;
+    }
+
+    @Override
     public Era era() {
       return Era.first("raft", List.of(HERE));
     }

@@ -45,6 +45,7 @@ public final class MemberServices {
   private final Planner planner;
   private final Steering steering;
   private final PlacerTask placer;
+  private final Redundancy redundancy;
 
   private ClusterPlan plan = ClusterPlan.NONE;
   private List<NodeEntry> nodes = List.of();
@@ -69,6 +70,7 @@ public final class MemberServices {
     this.planner = new Planner(ofDefault, reports);
     this.steering = new Steering(ofDefault, placement.deadAfterNanos());
     this.placer = new PlacerTask(ofDefault, placement, reports::collect, info);
+    this.redundancy = new Redundancy(node, store, reports, info);
     new PlacementRequests(node, store, planner, placement.zone(), info).begin();
     var joins = new JoinService(node, store, planner, settings.autoJoin());
     ofDefault.offer(MembersService.METHODS, new MembersService(ofDefault, planner, joins, placer));
@@ -115,6 +117,10 @@ public final class MemberServices {
 
   public PlacerTask placer() {
     return placer;
+  }
+
+  public Redundancy redundancy() {
+    return redundancy;
   }
 
   /// The groups of the cluster whose voters that this node reaches are no quorum.

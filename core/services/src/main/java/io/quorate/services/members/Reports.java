@@ -18,6 +18,7 @@ final class Reports {
   private final Node<Outcome> node;
   private final Survey<NodeReport> survey;
   private final Supplier<Collection<ServedGroup>> groups;
+  private boolean isStopping;
 
   Reports(Node<Outcome> node, Supplier<Collection<ServedGroup>> groups) {
     this.node = node;
@@ -43,6 +44,11 @@ final class Reports {
         });
   }
 
+  /// Sets whether the reports of this node say that it is about to stop.
+  void announceStop(boolean isAnnounced) {
+    isStopping = isAnnounced;
+  }
+
   private boolean canReport(long other) {
     return node.group().replica().era().memberOn(other) != null
         && node.supports(other, FeatureLevel.CHANGES.number());
@@ -60,6 +66,9 @@ final class Reports {
     var space =
         new NodeReport.Space(
             disk.totalBytes(), disk.freeBytes(), disk.roomBytes(), sizes, node.table().shortages());
-    return new NodeReport(current, node.table().receivedBytes(), stored, space);
+    var missingLinks =
+        node.members().nodes().keySet().stream().filter(other -> !node.canSendTo(other)).toList();
+    return new NodeReport(
+        current, node.table().receivedBytes(), stored, space, isStopping, missingLinks);
   }
 }

@@ -1,0 +1,182 @@
+package io.quorate.services.members;
+
+import io.quorate.consensus.Era;
+import io.quorate.node.Node;
+import io.quorate.node.messages.NodeReport;
+import io.quorate.store.ClusterView;
+import io.quorate.store.cluster.directory.ClusterPlan;
+import io.quorate.store.cluster.directory.Placement;
+import java.util.Comparator;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.BiPredicate;
+import java.util.function.Consumer;
+
+/// Answers whether the cluster can afford to lose a node, for rolling restarts. See
+/// `docs/decisions/0022-nodes-restart-in-turns.md`.
+///
+/// Each check asks all nodes, and calls back with the obstacle, or with nothing if it has passed.
+/// Only availability depends on these checks, and never safety.
+public final class Redundancy {
+  /// Sorts `quorate-9` before `quorate-10`.
+  private static final Comparator<String> NAME_ORDER =
+      Comparator.comparingInt(String::length).thenComparing(Comparator.naturalOrder());
+
+  /// The pause between two attempts to stop is one to three times this. It is random, so that two
+  /// nodes that want to stop do not keep blocking each other.
+  private static final long STOP_PAUSE_NANOS = 250_000_000;
+
+  /// After another node has returned, a stop waits this long, so that probes and load balancers
+  /// notice that node first.
+  private static final long SETTLE_NANOS = 5_000_000_000L;
+
+  private final Node<?> node;
+  private final ClusterView store;
+  private final Reports reports;
+  private final Consumer<String> info;
+  private boolean hasPassedRolloutCheck;
+  private String lastLogged = "";
+
+  Redundancy(Node<?> node, ClusterView store, Reports reports, Consumer<String> info) {
+    this.node = node;
+    this.store = store;
+    this.reports = reports;
+    this.info = info;
+  }
+
+  /// Checks that a rollout may stop the next node after this one has started. Once that is so, the
+  /// check keeps passing, because a later failure of another node must not take this node out of a
+  /// load balancer.
+  public void checkRollout(Consumer<Optional<String>> then) {
+    if (hasPassedRolloutCheck) {
+      then.accept(Optional.empty());
+      return;
+    }
+    reports.collect(answers -> {
+      var margin = new Margin(eras().values(), answers);
+      var obstacle =
+          findGroup(
+              margin,
+              (_, era) ->
+                  era.voters().stream().anyMatch(voter -> !margin.canLose(era, voter.node())));
+      if (obstacle.isEmpty() && !margin.isInSync(node.id())) {
+        obstacle = Optional.of("this node is still catching up");
+      }
+      hasPassedRolloutCheck |= obstacle.isEmpty();
+      var result = obstacle.filter(_ -> !isLastInRollout(margin, answers));
+      result.ifPresent(why -> logChange("a rollout must wait, because " + why));
+      then.accept(result);
+    });
+  }
+
+  /// One node must pass the check even in a degraded cluster, or a load balancer would have no node
+  /// left. A StatefulSet restarts the lowest name last, so after this node, it stops only nodes
+  /// that the cluster does not count on.
+  private boolean isLastInRollout(Margin margin, SortedMap<Long, NodeReport> answers) {
+    return answers.keySet().stream()
+        .filter(each -> !node.isLearner(each))
+        .min(
+            Comparator.comparing((Long each) -> !margin.isInSync(each))
+                .thenComparing(node.members()::label, NAME_ORDER))
+        .equals(Optional.of(node.id()));
+  }
+
+  /// Checks that the cluster tolerates the failures that a number of nodes promises: it has at
+  /// least that many nodes that may vote, and each group can count on all the voters that it should
+  /// have.
+  public void checkSize(int nodes, Consumer<Optional<String>> then) {
+    reports.collect(answers -> {
+      var margin = new Margin(eras().values(), answers);
+      var voting = answers.keySet().stream().filter(each -> !node.isLearner(each)).toList();
+      var obstacle =
+          findGroup(
+              margin,
+              (group, era) ->
+                  !margin.unreliableVoters(era).isEmpty() || era.voters().size() < votersOf(group));
+      if (obstacle.isEmpty() && voting.size() < nodes) {
+        obstacle =
+            Optional.of(
+                "the cluster of this node has %s of %s nodes: %s"
+                    .formatted(voting.size(), nodes, node.members().labels(voting)));
+      }
+      then.accept(obstacle);
+    });
+  }
+
+  /// The number of voters that a group should have. The plan alone does not show it, because the
+  /// placer needs a moment to use a new node.
+  private int votersOf(int group) {
+    var plan = store.plan();
+    if (!plan.groups().containsKey(group)) {
+      return 0; // no member has changed, so the group has the voters that it began with
+    }
+    int replicas = store.groups().replicasOf(group);
+    int least = replicas == 0 ? ClusterPlan.MIN_DEFAULT_VOTERS : replicas;
+    int possible = Math.min(least, plan.undrainedVoters().size());
+    return replicas == 0 ? Math.max(possible, plan.placement(group).voters().size()) : possible;
+  }
+
+  /// Calls back when all groups can do without this node, and no other node is about to stop.
+  ///
+  /// The node announces its stop before it asks the others. So of two nodes that try at the same
+  /// time, at least one sees the other's announcement, withdraws its own, and tries again.
+  public void awaitTurnToStop(Runnable then) {
+    tryToStop(false, then);
+  }
+
+  private void tryToStop(boolean wasBlocked, Runnable then) {
+    reports.announceStop(true);
+    reports.collect(answers -> {
+      var rival =
+          answers.entrySet().stream()
+              .filter(each -> each.getKey() != node.id() && each.getValue().isStopping())
+              .map(each -> node.members().label(each.getKey()) + " is stopping too")
+              .findFirst();
+      var margin = new Margin(eras().values(), answers);
+      var obstacle = rival.or(() -> findGroup(margin, (_, era) -> !margin.canLose(era, node.id())));
+      if (obstacle.isEmpty() && !wasBlocked) {
+        then.run();
+        return;
+      }
+      reports.announceStop(false);
+      obstacle.ifPresent(why -> logChange("this node keeps running for now, because " + why));
+      long pause =
+          obstacle.isEmpty()
+              ? SETTLE_NANOS
+              : node.random().nextLong(STOP_PAUSE_NANOS, 3 * STOP_PAUSE_NANOS);
+      node.after(pause, () -> tryToStop(obstacle.isPresent(), then));
+    });
+  }
+
+  private SortedMap<Integer, Era> eras() {
+    var eras = new TreeMap<Integer, Era>();
+    eras.put(Node.DEFAULT_GROUP, node.group().replica().era());
+    store.groups().groups().forEach(each -> eras.put(each.number(), store.plan().confirmed(each)));
+    return eras;
+  }
+
+  /// Describes the first group that is at risk.
+  private Optional<String> findGroup(Margin margin, BiPredicate<Integer, Era> isAtRisk) {
+    return eras().entrySet().stream()
+        .filter(each -> isAtRisk.test(each.getKey(), each.getValue()))
+        .findFirst()
+        .map(each -> {
+          var name = store.groups().nameOf(each.getKey());
+          var unreliable = margin.unreliableVoters(each.getValue());
+          return unreliable.isEmpty()
+              ? "group %s has only the voters %s so far"
+                  .formatted(name, node.members().labels(Placement.of(each.getValue()).voters()))
+              : "group %s cannot count on %s (down, behind or not connected)"
+                  .formatted(name, node.members().labels(unreliable));
+        });
+  }
+
+  /// The checks run every few seconds, so only a new obstacle is logged.
+  private void logChange(String line) {
+    if (!line.equals(lastLogged)) {
+      lastLogged = line;
+      info.accept(line);
+    }
+  }
+}

@@ -1,0 +1,44 @@
+package io.quorate.server;
+
+import io.quorate.server.config.Endpoint;
+import io.quorate.server.config.ServerConfig;
+import java.net.InetSocketAddress;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Delays a stop until the cluster can do without the node, for at most `--stop-wait`. The node
+/// keeps serving meanwhile.
+final class StopWait {
+  private static final Logger LOG = LoggerFactory.getLogger(Server.class);
+
+  private StopWait() {}
+
+  /// @param turn counts down when it is this node's turn to stop
+  /// @param hasEnded whether the node has ended for another reason, such as its removal
+  static void await(ServerConfig config, CountDownLatch turn, BooleanSupplier hasEnded)
+      throws InterruptedException {
+    long start = System.nanoTime();
+    while (!turn.await(1, TimeUnit.SECONDS) && !hasEnded.getAsBoolean()) {
+      if (Duration.ofNanos(System.nanoTime() - start).compareTo(config.stopWait()) >= 0) {
+        LOG.warn("--stop-wait is over, so this node stops although a group may lose its quorum");
+        return;
+      } else if (hasLostItsName(config)) {
+        LOG.info("the host name of this node is no longer in DNS, so it does not wait any longer");
+        return;
+      }
+    }
+  }
+
+  /// The names disappear when the whole cluster is deleted, as by `helm uninstall`. The nodes that
+  /// have stopped will not return then.
+  private static boolean hasLostItsName(ServerConfig config) {
+    return config.cluster().nodes().getOrDefault(config.name(), List.of()).stream()
+        .map(url -> Endpoint.parse("initial-advertise-peer-urls", url))
+        .allMatch(url -> new InetSocketAddress(url.host(), url.port()).isUnresolved());
+  }
+}

@@ -1,0 +1,66 @@
+package io.quorate.server.disk;
+
+import static java.nio.file.LinkOption.NOFOLLOW_LINKS;
+
+import io.quorate.journal.DiskException;
+import java.io.Closeable;
+import java.io.IOException;
+import java.nio.file.DirectoryIteratorException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+
+/// A temporary directory that is locked while its process lives. So the next command can tell the
+/// directory of a killed predecessor from that of a running command, and delete it.
+public final class ScratchDirectory implements Closeable {
+  /// The directories of this process. Testing one of its own locks would release that lock.
+  private static final Set<Path> OWN = ConcurrentHashMap.newKeySet();
+
+  private final Path path;
+  private final DirectoryLock lock;
+
+  /// Creates a directory in `parent`, and deletes the abandoned ones with the same prefix there.
+  public ScratchDirectory(Path parent, String prefix) throws IOException {
+    path = Files.createTempDirectory(parent.toRealPath(), prefix, OwnerOnly.DIRECTORY);
+    OWN.add(path);
+    lock = DirectoryLock.take(path);
+    // Until this exists, another command could take the directory for an abandoned one.
+    Files.createDirectory(content(), OwnerOnly.DIRECTORY);
+    try (var others = Files.newDirectoryStream(parent.toRealPath(), prefix + "*")) {
+      others.forEach(this::deleteIfAbandoned);
+    } catch (IOException | DirectoryIteratorException e) {
+      // The parent may be writable but not readable.
+    }
+  }
+
+  private void deleteIfAbandoned(Path other) {
+    try {
+      if (!OWN.contains(other)
+          && Files.isDirectory(other, NOFOLLOW_LINKS)
+          && Files.getOwner(other).equals(Files.getOwner(path))
+          && Files.isDirectory(other.resolve("content"))) {
+        try (var _ = DirectoryLock.take(other)) {
+          Directories.delete(other);
+        }
+      }
+    } catch (IOException | DiskException e) {
+      // Its command is still running, or another command has deleted it.
+    }
+  }
+
+  /// The directory for the caller's files.
+  public Path content() {
+    return path.resolve("content");
+  }
+
+  /// Deletes the directory.
+  @Override
+  public void close() throws IOException {
+    try (lock) {
+      Directories.delete(path);
+    } finally {
+      OWN.remove(path);
+    }
+  }
+}
