@@ -29,6 +29,7 @@ import io.quorate.cli.data.PutCommand;
 import io.quorate.cli.data.TxnCommand;
 import io.quorate.cli.data.WatchCommand;
 import io.quorate.cli.demo.DemoCommand;
+import io.quorate.cli.kubernetes.RolloutCommand;
 import io.quorate.cli.lab.LabCommand;
 import io.quorate.cli.local.DevCommand;
 import io.quorate.cli.options.CommandGroup;
@@ -36,6 +37,7 @@ import io.quorate.cli.options.SecurityOptions;
 import io.quorate.cli.output.Failures;
 import io.quorate.cli.output.Messages;
 import io.quorate.cli.output.Results;
+import io.quorate.cli.process.HeapLimiter;
 import io.quorate.cli.process.Logging;
 import io.quorate.cli.sim.SimCommand;
 import io.quorate.client.QuorateException;
@@ -44,6 +46,7 @@ import io.quorate.server.config.UsageException;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Path;
+import java.security.Security;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashMap;
@@ -101,6 +104,7 @@ public final class Main extends CommandGroup {
     COMMANDS.put("backup", BackupCommand.class);
     COMMANDS.put("move", MoveCommand.class);
     COMMANDS.put("certs", CertsCommand.class);
+    COMMANDS.put("rollout", RolloutCommand.class);
     COMMANDS.put("sim", SimCommand.class);
     COMMANDS.put("lab", LabCommand.class);
     COMMANDS.put("compare", CompareCommand.class);
@@ -118,6 +122,13 @@ public final class Main extends CommandGroup {
 
   public static void main(String[] arguments) {
     Locale.setDefault(Locale.ROOT); // for libraries, which format log lines and messages
+    // The JVM would cache addresses for 30 s and failed lookups for 10 s, and so miss a node that
+    // has just started or moved. It reads these settings only once, at its first lookup.
+    Security.setProperty("networkaddress.cache.ttl", "0");
+    Security.setProperty("networkaddress.cache.negative.ttl", "0");
+    if (Boolean.getBoolean("quorate.limitsHeap")) { // set by the launcher
+      HeapLimiter.start();
+    }
     int exit = run(arguments);
     Logging.stop();
     System.exit(exit);

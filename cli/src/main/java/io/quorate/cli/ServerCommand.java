@@ -116,6 +116,7 @@ final class ServerCommand implements Callable<Integer> {
     var isStopping = new AtomicBoolean();
     var stopping =
         ShutdownHook.install(
+            server::awaitTurnToStop,
             () -> {
               isStopping.set(true);
               LOG.info("stopping");

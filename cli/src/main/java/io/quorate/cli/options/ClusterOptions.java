@@ -31,7 +31,7 @@ public final class ClusterOptions {
       paramLabel = "ADDRESS",
       description =
           "Nodes of the cluster, comma-separated (default: QUORATE_ENDPOINTS or ETCDCTL_ENDPOINTS,"
-              + " else "
+              + " else QUORATE_DEFAULT_ENDPOINTS, else "
               + DEFAULT_ENDPOINT
               + ").")
   List<String> endpoints = List.of();
@@ -94,7 +94,7 @@ public final class ClusterOptions {
     requireNoGroup();
     var addresses = new ArrayList<>(givenEndpoints());
     if (addresses.isEmpty()) {
-      addresses.add(DEFAULT_ENDPOINT);
+      addresses.addAll(defaultEndpoints());
       addresses.addAll(memberAddresses());
     }
     return connect(addresses, GroupEntry.DEFAULT);
@@ -162,6 +162,14 @@ public final class ClusterOptions {
         .orElse(List.of());
   }
 
+  /// Where a command begins if no endpoints are given. Unlike given endpoints, these do not keep
+  /// `quorate status` from asking all members.
+  private static List<String> defaultEndpoints() {
+    var text = System.getenv().getOrDefault("QUORATE_DEFAULT_ENDPOINTS", "");
+    var listed = givenEndpoints(List.of(), Map.of(VARIABLES.getFirst(), text));
+    return listed.isEmpty() ? List.of(DEFAULT_ENDPOINT) : listed;
+  }
+
   /// The error message of a node, prefixed by its endpoint unless it contains it.
   public static String problem(String endpoint, QuorateException failure) {
     var message = String.valueOf(failure.getMessage());
@@ -174,7 +182,7 @@ public final class ClusterOptions {
     var given = givenEndpoints();
     var user = security.user(System.getenv());
     return new Access(
-        given.isEmpty() ? List.of(DEFAULT_ENDPOINT) : given,
+        given.isEmpty() ? defaultEndpoints() : given,
         security.tls(System.getenv()),
         user == null ? List.of() : List.of(new Access.Login(user.name(), user.password())),
         timeout());
@@ -202,7 +210,7 @@ public final class ClusterOptions {
   private ClientBuilder builder(List<String> addresses) {
     Logging.silenceClient();
     return QuorateClient.builder()
-        .endpoints(addresses.isEmpty() ? List.of(DEFAULT_ENDPOINT) : addresses)
+        .endpoints(addresses.isEmpty() ? defaultEndpoints() : addresses)
         .timeout(timeout());
   }
 

@@ -35,9 +35,15 @@ public final class ShutdownHook {
   /// @param isSafe whether the important part of the action is complete; the exit code is then 0
   ///   even if the rest takes longer than five seconds
   public static ShutdownHook install(Action action, BooleanSupplier isSafe) {
+    return install(() -> {}, action, isSafe);
+  }
+
+  /// @param first runs before the action, and before the five seconds begin
+  public static ShutdownHook install(Action first, Action action, BooleanSupplier isSafe) {
     var hook =
         new Thread(
             () -> {
+              run(first);
               var worker = new Thread(() -> run(action), "quorate-stop");
               worker.setDaemon(true);
               worker.start();

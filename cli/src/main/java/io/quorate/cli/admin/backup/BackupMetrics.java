@@ -10,12 +10,14 @@ import io.quorate.archive.write.Archiver;
 import io.quorate.server.config.Endpoint;
 import io.quorate.server.config.UsageException;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.util.concurrent.Executors;
 import java.util.function.Supplier;
 
-/// Serves the metrics of `quorate backup run` at `/metrics`.
+/// Serves the metrics of `quorate backup run` at `/metrics`, and its readiness at `/readyz`.
 final class BackupMetrics {
   private static final double MILLIS = 1_000;
+  private static final long MAX_AGE_MILLIS = 60_000;
 
   private final HttpServer server;
 
@@ -40,7 +42,21 @@ final class BackupMetrics {
 
   void serve(Supplier<Archiver.Status> status) {
     server.createContext("/metrics", exchange -> answer(exchange, status.get()));
+    long startedAt = System.currentTimeMillis();
+    server.createContext("/readyz", exchange -> answerReady(exchange, status.get(), startedAt));
     server.start();
+  }
+
+  /// The marks of an earlier run do not count, because they may be from another cluster.
+  private static void answerReady(HttpExchange exchange, Archiver.Status status, long startedAt)
+      throws IOException {
+    long oldest = Math.max(startedAt, System.currentTimeMillis() - MAX_AGE_MILLIS);
+    boolean isReady = status.markTime() >= oldest;
+    var text = isReady ? "ok\n" : "the archive has no recent moment: see the log\n";
+    try (exchange) {
+      exchange.sendResponseHeaders(isReady ? 200 : 503, text.length());
+      exchange.getResponseBody().write(text.getBytes(StandardCharsets.US_ASCII));
+    }
   }
 
   private static void answer(HttpExchange exchange, Archiver.Status status) throws IOException {

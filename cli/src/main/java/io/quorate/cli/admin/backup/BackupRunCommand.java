@@ -65,7 +65,7 @@ final class BackupRunCommand extends BaseCommand {
   @Option(
       names = "--" + METRICS,
       paramLabel = "URL",
-      description = "Serve /metrics there, such as http://0.0.0.0:2382.")
+      description = "Serve /metrics and /readyz there, such as http://0.0.0.0:2382.")
   String metricsUrl = "";
 
   @Override

@@ -5,20 +5,18 @@ import io.quorate.cli.output.FileErrors;
 import io.quorate.cli.process.ShutdownHook;
 import io.quorate.replica.ports.WorkQueue;
 import io.quorate.server.config.UsageException;
-import io.quorate.server.disk.Directories;
-import io.quorate.server.disk.OwnerOnly;
+import io.quorate.server.disk.ScratchDirectory;
 import io.quorate.server.rocksdb.RocksEngines;
 import io.quorate.services.groups.KvStores;
 import io.quorate.store.storage.StoreLimits;
 import io.quorate.store.storage.StorePorts;
 import io.quorate.store.storage.engine.GroupEngines;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 
 /// The stores of a replay, in a temporary directory.
 final class RocksWorkspace implements Workspace {
-  private final Path directory;
+  private final ScratchDirectory scratch;
   private final RocksEngines engines;
   private final WorkQueue work = new WorkQueue();
   private final KvStores stores;
@@ -29,13 +27,14 @@ final class RocksWorkspace implements Workspace {
   /// @param parent gets the temporary directory
   RocksWorkspace(Path parent) {
     try {
-      directory = Files.createTempDirectory(parent, "quorate-replay-", OwnerOnly.DIRECTORY);
+      scratch = new ScratchDirectory(parent, "quorate-replay-");
     } catch (IOException e) {
       throw new UsageException(
           "cannot create a temporary directory in %s: %s. See --work-dir"
               .formatted(parent, FileErrors.reason(parent.resolve("any"), e)));
     }
     Runtime.getRuntime().addShutdownHook(atExit);
+    var directory = scratch.content();
     engines = new RocksEngines(directory.resolve("store"));
     stores =
         new KvStores(
@@ -57,9 +56,9 @@ final class RocksWorkspace implements Workspace {
 
   private void deleteAtExit() {
     try {
-      Directories.delete(directory);
+      scratch.close();
     } catch (IOException e) {
-      System.err.println("quorate: delete the temporary directory " + directory);
+      System.err.println("quorate: delete the temporary directory " + scratch.content());
     }
   }
 
@@ -67,6 +66,6 @@ final class RocksWorkspace implements Workspace {
   public void close() throws IOException {
     ShutdownHook.remove(atExit);
     engines.close();
-    Directories.delete(directory);
+    scratch.close();
   }
 }

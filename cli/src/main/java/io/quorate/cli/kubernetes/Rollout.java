@@ -1,0 +1,126 @@
+package io.quorate.cli.kubernetes;
+
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/// Follows the rollout of a StatefulSet or a Deployment, and replaces the pods that block it.
+///
+/// A StatefulSet replaces the next pod only when the last one is ready, and a node is ready only
+/// with a quorum. So if most pods fail, the first new pod would wait forever for pods that still
+/// have the old, broken settings.
+final class Rollout {
+  /// The calls of the Kubernetes API.
+  interface Api {
+    /// @param path such as `statefulsets/quorate`
+    Resource workload(String path) throws IOException, InterruptedException;
+
+    List<Resource> pods(String selector) throws IOException, InterruptedException;
+
+    /// Fails if the pod with this name has another uid by now.
+    void deletePod(String name, String uid) throws IOException, InterruptedException;
+  }
+
+  /// A pod keeps crashing with the new settings.
+  static final class FailedException extends Exception {
+    private static final long serialVersionUID = 1;
+
+    FailedException(String message) {
+      super(message);
+    }
+  }
+
+  /// With fewer restarts, the cause may pass by itself, as when Kubernetes updates a secret late.
+  private static final int MAX_RESTARTS = 3;
+
+  private static final Set<String> BACKOFFS = Set.of("CrashLoopBackOff", "ImagePullBackOff");
+
+  private final Api api;
+  private final String path;
+  private final Consumer<String> log;
+
+  /// The uids of the pods that existed at the first step.
+  private final Set<String> earlierPods = new HashSet<>();
+
+  private boolean hasBegun;
+
+  /// @param path as in [Api#workload]
+  Rollout(Api api, String path, Consumer<String> log) {
+    this.api = api;
+    this.path = path;
+    this.log = log;
+  }
+
+  /// Looks at the pods once, and deletes those that need a replacement.
+  ///
+  /// @return what the rollout waits for; empty if it is complete
+  Optional<String> step() throws IOException, InterruptedException, FailedException {
+    var workload = api.workload(path);
+    if (workload.number("status.observedGeneration") < workload.number("metadata.generation")) {
+      return Optional.of("Kubernetes has not seen the change of %s yet".formatted(path));
+    }
+    var selector =
+        workload.at("spec.selector.matchLabels").getAsJsonObject().entrySet().stream()
+            .map(label -> label.getKey() + "=" + label.getValue().getAsString())
+            .collect(Collectors.joining(","));
+    var pods = api.pods(selector);
+    if (!hasBegun) {
+      hasBegun = true;
+      pods.forEach(pod -> earlierPods.add(pod.text("metadata.uid")));
+    }
+    var waiting = new ArrayList<String>();
+    for (var pod : pods) {
+      if (!pod.text("metadata.deletionTimestamp").isEmpty()) {
+        waiting.add(pod.text("metadata.name") + " is stopping");
+      } else if (!isReady(pod)) {
+        waiting.add(handleUnready(pod, workload.text("status.updateRevision")));
+      }
+    }
+    long wanted = workload.number("spec.replicas");
+    long updated = workload.number("status.updatedReplicas");
+    if (updated < wanted || pods.size() != wanted) {
+      waiting.add("%s of %s pods have the new settings".formatted(updated, wanted));
+    }
+    return waiting.isEmpty() ? Optional.empty() : Optional.of(String.join("; ", waiting));
+  }
+
+  private static boolean isReady(Resource pod) {
+    return pod.list("status.conditions").stream()
+        .anyMatch(each -> each.text("type").equals("Ready") && each.text("status").equals("True"));
+  }
+
+  /// @param revision the one that pods should have; empty for a Deployment, which replaces outdated
+  ///   pods itself
+  /// @return the state of the pod, for people
+  private String handleUnready(Resource pod, String revision)
+      throws IOException, InterruptedException, FailedException {
+    var name = pod.text("metadata.name");
+    var uid = pod.text("metadata.uid");
+    var failing =
+        Stream.of("status.initContainerStatuses", "status.containerStatuses")
+            .flatMap(field -> pod.list(field).stream())
+            .filter(container -> !container.text("state.waiting.reason").isEmpty())
+            .findFirst();
+    var reason = failing.map(each -> each.text("state.waiting.reason")).orElse("not ready");
+    boolean isOutdated = !pod.text("metadata.labels.controller-revision-hash").equals(revision);
+    // If a secret or the image was repaired in place, the pod may wait five minutes to notice.
+    boolean mayBeRepaired = earlierPods.contains(uid) && BACKOFFS.contains(reason);
+    if (!revision.isEmpty() && (isOutdated || mayBeRepaired)) {
+      log.accept("Replacing the pod %s: %s.".formatted(name, reason));
+      api.deletePod(name, uid);
+    } else if (failing.isPresent()
+        && !earlierPods.contains(uid)
+        && failing.get().number("restartCount") >= MAX_RESTARTS) {
+      throw new FailedException(
+          "the pod %s keeps crashing: %s"
+              .formatted(name, failing.get().text("lastState.terminated.message").strip()));
+    }
+    return "%s is %s".formatted(name, failing.isPresent() ? "in " + reason : reason);
+  }
+}
