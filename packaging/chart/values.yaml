@@ -3,6 +3,13 @@
 # The number of nodes: 1, or 3 to 64. Change it with helm upgrade, not with kubectl scale. More than 9 turn on placement.
 replicas: 3
 
+# The names of the objects begin with fullnameOverride, or else with RELEASE-nameOverride. Neither can change later.
+nameOverride: ""
+fullnameOverride: ""
+# For all objects. The labels are also on all pods.
+commonLabels: {}
+commonAnnotations: {}
+
 image:
   # The image of packaging/Dockerfile, in a registry of yours.
   repository: quorate
@@ -12,10 +19,11 @@ image:
   # Names of secrets.
   pullSecrets: []
 
-# Further flags of quorate server, such as {protocol: zab, quota-backend-bytes: 8GiB}.
+# Further flags of quorate server, such as {protocol: zab, quota-backend-bytes: 4GiB}.
 flags: {}
 # Further environment variables of the nodes, such as QUORATE_JAVA_OPTS, as in a container's env.
 env: []
+envFrom: []
 
 # Ports at which etcd's clients reach a group without naming it, such as [{port: 2479, group: events}]. They use the
 # same TLS as the client port. Create each group with quorate group create.
@@ -31,23 +39,31 @@ zookeeperSasl:
   # Whether the clients use Kerberos. The secret then needs the key krb5.conf.
   kerberos: false
 
-# The volume of each node. Kubernetes does not allow changes after the installation.
+# The volume of each node. It needs twice the quotas of its groups. The manual explains how to enlarge it later.
 storage:
   size: 10Gi
   # By default, the default class of the cluster.
   className: ""
+  annotations: {}
+
+# The Service for clients. It also takes clusterIP, externalTrafficPolicy, loadBalancerClass, loadBalancerSourceRanges,
+# ipFamilies, ipFamilyPolicy and trafficDistribution.
+service:
+  type: ClusterIP
+  labels: {}
+  annotations: {}
 
 # Each secret has the keys tls.crt, tls.key and ca.crt.
 tls:
   # The certificate that nodes show to clients. Without it, clients connect in plain text.
   serverSecret: ""
-  # The certificate of the chart's jobs. With it, every client needs a certificate from the CA in serverSecret.
+  # The certificate of the chart's jobs, and of kubectl exec. With it, every client needs a certificate from the CA in serverSecret.
   clientSecret: ""
-  # The certificate that nodes show to each other. It cannot be turned on or off after the installation.
+  # The certificate that nodes show to each other. Turning it on later needs a pause: see the manual.
   peerSecret: ""
 
 auth:
-  # A secret with the key "password". The chart's jobs log in with it as root.
+  # A secret with the key "password". The chart's jobs and kubectl exec log in with it as root.
   rootPasswordSecret: ""
 
 backup:
@@ -58,18 +74,50 @@ backup:
   # The number of backups to keep.
   keep: 7
   timeoutSeconds: 3600
+  # Like jobs, for the pods of these backups.
+  pod: {}
 
 # A continuous backup, from which any moment can be restored.
 archive:
-  # A PersistentVolumeClaim. The archive is the directory with the name of the StatefulSet. Without it, there is none.
+  # A PersistentVolumeClaim. Without it, there is no continuous backup.
   claim: ""
+  # The directory in that claim; by default, the name of the StatefulSet. A new or restored cluster needs a new one.
+  directory: ""
   retention: 7d
+  # Like jobs, for the pod of this backup.
+  pod: {}
 
 # Begins a new cluster from a backup. It needs replicas: 1.
 restore:
   claim: ""
   # The name of the backup in that claim, or "latest".
   backup: latest
+
+# Helm reports success only when the cluster has all its voters, and the backups work. It waits up to its --timeout.
+verify:
+  enabled: true
+
+# Lets the jobs repair and verify list the pods of the namespace, and delete the pods of the nodes. Without that, an
+# upgrade cannot repair a release whose pods fail, and Helm waits for the rollout only with --wait.
+rbac:
+  create: true
+
+# The service account of all other pods. They get no token, because they do not call the Kubernetes API.
+serviceAccount:
+  create: false
+  # By default, the name of the StatefulSet if the chart creates the account, and else the namespace's default.
+  name: ""
+  annotations: {}
+
+podDisruptionBudget:
+  enabled: true
+
+# A node that is told to stop first waits until the cluster can lose it, for up to 20 seconds less than this.
+terminationGracePeriodSeconds: 120
+# Overrides for the probes of the nodes, such as {failureThreshold: 600}.
+startupProbe: {}
+livenessProbe: {}
+readinessProbe: {}
 
 shrink:
   # How long an upgrade may take to drain and remove members. A removed node does not join again for twice this time.
@@ -91,9 +139,11 @@ monitoring:
   labels: {}
 
 # The JVM sizes its heap and the caches by the memory limit. Kubernetes also takes that limit as the request.
+# A node needs at least 512Mi.
 resources:
   requests: {cpu: 500m}
   limits: {memory: 2Gi}
+# For the jobs and both backups.
 jobResources:
   requests: {cpu: 100m}
   limits: {memory: 512Mi}
@@ -108,9 +158,22 @@ zones:
   configMap: ""
 # These take the place of zones.spread.
 topologySpreadConstraints: []
+# For the nodes. A podAntiAffinity here takes the place of antiAffinity.
+affinity: {}
+extraInitContainers: []
+extraContainers: []
+extraVolumes: []
+extraVolumeMounts: []
+
+# The values from here to containerSecurityContext apply to all pods.
 nodeSelector: {}
 tolerations: []
 priorityClassName: ""
+runtimeClassName: ""
+schedulerName: ""
+dnsConfig: {}
+hostAliases: []
+podLabels: {}
 podAnnotations: {}
 podSecurityContext:
   runAsNonRoot: true
@@ -119,5 +182,15 @@ podSecurityContext:
   fsGroup: 10001
   fsGroupChangePolicy: OnRootMismatch
   seccompProfile: {type: RuntimeDefault}
+# Overrides for the chart's own settings: a read-only root, no capabilities, and no privilege escalation.
+containerSecurityContext: {}
+
+# Overrides for the pods of the jobs and both backups, such as {podAnnotations: {sidecar.istio.io/inject: "false"}}.
+# It takes the values that apply to all pods, and also resources, affinity, env, envFrom, extraVolumes and
+# extraVolumeMounts. Labels and annotations are added, and the other values are replaced.
+jobs: {}
+
+# Further objects of the release. They may contain templates.
+extraObjects: []
 
 clusterDomain: cluster.local

@@ -1,11 +1,12 @@
 #!/bin/sh
-# check.sh NAME DOMAIN REPLICAS: fails if Kubernetes would restart a pod NAME-N.DOMAIN while another one is down.
+# check.sh NAME DOMAIN REPLICAS [PODS]: fails if Kubernetes would restart a pod NAME-N.DOMAIN while another one is down.
 # A rolling update begins at the highest number, and waits only for the pods that it has passed. So no pod may be down
-# below a ready one. Any other upgrade continues, because it may be the repair.
+# below a ready one, except for the PODS that cannot start and that the upgrade replaces at once. Any other upgrade
+# continues, because it may be the repair.
 set -eu
-name=$1 domain=$2 ordinal=$3
+name=$1 domain=$2 ordinal=$3 repairable=${4:-}
 
-# Asks as the readiness probe does, which needs no TLS and no user. The image may lack curl, but bash can connect.
+# The page needs no TLS and no user. The image may lack curl, but bash can connect.
 is_ready() {
   # shellcheck disable=SC2016
   timeout 5 bash -c 'exec 3<>"/dev/tcp/$0/2381" && printf "GET /readyz HTTP/1.0\r\n\r\n" >&3 && head -n 1 <&3' \
@@ -20,6 +21,8 @@ while [ "$ordinal" -gt 0 ]; do
   ordinal=$((ordinal - 1))
   if is_ready "$name-$ordinal"; then
     ready=${ready:-$name-$ordinal}
+  elif echo " $repairable " | grep -qF " $name-$ordinal "; then
+    echo "$name-$ordinal cannot start, so the upgrade replaces it first."
   elif [ -n "$ready" ]; then
     echo "$name-$ordinal is not ready. The upgrade could restart $ready meanwhile, and lose the quorum." >&2
     echo "Repair $name-$ordinal first. If only this upgrade can repair it, keep the replicas and add --no-hooks." >&2

@@ -1,13 +1,24 @@
 #!/bin/sh
-# restore.sh BACKUP FLAG...: creates the data directory from a backup, unless this pod has data.
+# restore.sh BACKUP SOURCE FLAG...: creates the data directory from a backup, unless this pod has done so before.
+# SOURCE names the claim and the backup. The file DATA.source keeps it, and start.sh reads that file too.
 set -eu
-backup=$1
-shift
+backup=$1 source=$2
+shift 2
+record=$QUORATE_DATA_DIR.source
 
 if [ -e "$QUORATE_DATA_DIR" ]; then
-  echo "$backup is not restored, because this node has data. To restore it, install a new release."
-  exit 0
+  # The chart 0.7.0 kept no record of its restore.
+  [ -e "$record" ] || [ -z "${ADOPTS_DATA:-}" ] || echo "$source" >"$record"
+  if [ "$(cat "$record" 2>/dev/null)" = "$source" ]; then
+    echo "This node has restored $source before."
+    exit 0
+  fi
+  echo "$source cannot be restored, because the volume has other data. To keep these data, clear restore.claim." >&2
+  echo "To restore the backup, install a release with another name." >&2
+  exit 1
 fi
+echo "$source" >"$record"
+sync "$record" "${record%/*}"
 rm -rf "$QUORATE_DATA_DIR.restoring"
 # Clients may have seen later revisions than the backup has. Revisions and fencing tokens must not repeat.
 quorate snapshot restore "$backup" --data-dir "$QUORATE_DATA_DIR.restoring" \

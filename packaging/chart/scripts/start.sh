@@ -3,6 +3,14 @@
 set -eu
 removed=$QUORATE_DATA_DIR/removed
 
+# restore.sh writes this file before it begins.
+if [ -e "$QUORATE_DATA_DIR.source" ] && [ ! -e "$QUORATE_DATA_DIR" ]; then
+  echo "The restore of $(cat "$QUORATE_DATA_DIR.source") has failed, so this node does not begin an empty cluster." >&2
+  echo "Uninstall the release, delete its claims, and restore again." >&2
+  exit 2
+fi
+[ -n "${RESTORES:-}" ] || rm -f "$QUORATE_DATA_DIR.source"
+
 if [ -e "$removed" ]; then
   # While the cluster shrinks, the pod of a removed member still exists for a moment. It must not join again.
   rejoin_at=$(($(stat -c %Y "$removed") + REJOIN_SECONDS))

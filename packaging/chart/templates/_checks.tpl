@@ -57,11 +57,61 @@
 {{- fail (printf "the chart manages --%s itself: remove it from flags" $flag) }}
 {{- end }}
 {{- end }}
-{{- with lookup "apps/v1" "StatefulSet" .Release.Namespace $name }}
+{{- if and (.Values.archive).claim (regexMatch "^\\.|/" ((.Values.archive).directory | default "")) }}
+{{- fail "archive.directory is the name of a directory in the claim: use no slash, and no dot at its beginning" }}
+{{- end }}
+{{- include "quorate.checkChange" . }}
+{{- end }}
+
+{{/* Refuses values that do not fit what is installed. Helm renders the chart before it runs any job. */}}
+{{- define "quorate.checkChange" -}}
+{{- $name := include "quorate.name" . }}
+{{- $namespace := .Release.Namespace }}
+{{- with lookup "apps/v1" "StatefulSet" $namespace $name }}
 {{- $peers := printf "%s://*.%s" (include "quorate.peerScheme" $) (include "quorate.domain" $) }}
 {{- $installed := dig "metadata" "annotations" "quorate.io/peers" $peers . }}
-{{- if ne $installed $peers }}
-{{- fail (printf "the nodes know each other as %s, not as %s: keep tls.peerSecret and clusterDomain, or restore a backup into a new release" $installed $peers) }}
+{{- /* If no pod is ready, these values may be what has broken the release. */}}
+{{- if and (ne $installed $peers) (.status).readyReplicas }}
+{{- fail (printf "the nodes know each other as %s, not as %s, and cannot change that one at a time: keep tls.peerSecret and clusterDomain, or see \"Turn on TLS later\" in docs/operations/kubernetes.md" $installed $peers) }}
+{{- end }}
+
+{{- $claim := first .spec.volumeClaimTemplates }}
+{{- $size := $claim.spec.resources.requests.storage }}
+{{- if ne (include "quorate.bytes" $size) (include "quorate.bytes" $.Values.storage.size) }}
+{{- fail (printf "storage.size is %s, but the StatefulSet has %s, and Kubernetes cannot change that: keep the size, or see \"Enlarge the volumes\" in docs/operations/kubernetes.md" $.Values.storage.size $size) }}
+{{- end }}
+{{- $now := list ($claim.spec.storageClassName | default "") ($claim.metadata.annotations | default dict) }}
+{{- if ne (toJson $now) (list ($.Values.storage.className | default "") ($.Values.storage.annotations | default dict) | toJson) }}
+{{- fail (printf "Kubernetes cannot change storage.className or storage.annotations in a StatefulSet: keep them, or first run kubectl delete statefulset %s --cascade=orphan. The change then applies only to new claims" $name) }}
+{{- end }}
+
+{{- $restores := false }}
+{{- range .spec.template.spec.initContainers }}{{ $restores = or $restores (eq .name "restore") }}{{ end }}
+{{- $statuses := (lookup "v1" "Pod" $namespace (printf "%s-0" $name) | default dict).status | default dict }}
+{{- $hasRestored := false }}
+{{- range $statuses.initContainerStatuses }}
+{{- if eq .name "restore" }}
+{{- /* The second text is that of restore.sh for a volume that has data. */}}
+{{- $hasRestored = or .ready (contains "the volume has other data" (toJson .)) }}
+{{- end }}
+{{- end }}
+{{- if and $restores (not $hasRestored) (not $.Values.restore.claim) }}
+{{- fail (printf "the restore has not succeeded, so clearing restore.claim would begin an empty cluster: see kubectl logs %s-0 --container restore, and upgrade with the right restore.claim and restore.backup" $name) }}
+{{- end }}
+{{- end }}
+
+{{- if .Release.IsUpgrade }}
+{{- range (lookup "apps/v1" "StatefulSet" $namespace "").items }}
+{{- $labels := .metadata.labels | default dict }}
+{{- if and (eq (get $labels "app.kubernetes.io/instance") $.Release.Name) (hasKey (.metadata.annotations | default dict) "quorate.io/peers") (ne .metadata.name $name) (eq .spec.serviceName (printf "%s-nodes" .metadata.name)) (not (lookup "apps/v1" "StatefulSet" $namespace $name)) }}
+{{- fail (printf "the name %s would begin an empty cluster in place of %s: keep nameOverride and fullnameOverride" $name .metadata.name) }}
+{{- end }}
+{{- end }}
+{{- else if .Values.restore.claim }}
+{{- range (lookup "v1" "PersistentVolumeClaim" $namespace "").items }}
+{{- if and (regexMatch (printf "^data-%s-[0-9]+$" $name) .metadata.name) (hasKey (.metadata.labels | default dict) "app.kubernetes.io/instance") }}
+{{- fail (printf "the claim %s of an earlier release still exists, and its data would take the place of the backup: choose another release name, or delete all claims data-%s-N" .metadata.name $name) }}
+{{- end }}
 {{- end }}
 {{- end }}
 {{- end }}

@@ -1,6 +1,7 @@
-{{/* The name of the StatefulSet and of the clients' Service. The default alerts select jobs by the word quorate. */}}
+{{/* The name of the StatefulSet and of the clients' Service. */}}
 {{- define "quorate.name" -}}
-{{- if contains "quorate" .Release.Name }}{{ .Release.Name }}{{ else }}{{ .Release.Name }}-quorate{{ end -}}
+{{- $chart := .Values.nameOverride | default "quorate" }}
+{{- .Values.fullnameOverride | default (contains $chart .Release.Name | ternary .Release.Name (printf "%s-%s" .Release.Name $chart)) }}
 {{- end }}
 
 {{/* The host of the clients' Service. */}}
@@ -69,4 +70,20 @@ app.kubernetes.io/component: node
 {{- if .tls }}tls{{ else }}tcp{{ end }}://0.0.0.0:{{ int .port }}/{{ .group }}
 {{- with .user }}?user={{ urlquery . | replace "+" "%20" }}{{ end }}
 {{- end }}
+{{- end }}
+
+{{/* The metadata of an object. Takes a dict with "root", and optionally "suffix", "labels" and "annotations". */}}
+{{- define "quorate.metadata" -}}
+{{- $values := .root.Values -}}
+name: {{ include "quorate.name" .root }}{{ with .suffix }}-{{ . }}{{ end }}
+namespace: {{ quote .root.Release.Namespace }}
+labels: {{ merge (include "quorate.labels" .root | fromYaml) (.labels | default dict) ($values.commonLabels | default dict) | toJson }}
+{{- with merge (dict) (.annotations | default dict) ($values.commonAnnotations | default dict) }}
+annotations: {{ toJson . }}
+{{- end }}
+{{- end }}
+
+{{/* The service account of the pods that do not call the Kubernetes API; empty for the namespace's default. */}}
+{{- define "quorate.serviceAccount" -}}
+{{- with .Values.serviceAccount }}{{ .name | default (.create | default false | ternary (include "quorate.name" $) "") }}{{ end }}
 {{- end }}

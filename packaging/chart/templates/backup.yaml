@@ -1,9 +1,10 @@
-{{- if .Values.backup.claim -}}
+{{- if .Values.backup.claim }}
+{{- $service := printf "%s://%s:2379" (include "quorate.clientScheme" .) (include "quorate.host" .) }}
+{{- $pod := dict "root" . "logsIn" true "endpoints" $service "claim" .Values.backup.claim "claimPath" "/backups" -}}
 apiVersion: batch/v1
 kind: CronJob
 metadata:
-  name: {{ include "quorate.name" . }}-backup
-  labels: {{- include "quorate.labels" . | nindent 4 }}
+  {{- include "quorate.metadata" (dict "root" . "suffix" "backup") | nindent 2 }}
 spec:
   schedule: {{ quote .Values.backup.schedule }}
   timeZone: Etc/UTC
@@ -13,33 +14,11 @@ spec:
       activeDeadlineSeconds: {{ int .Values.backup.timeoutSeconds }}
       backoffLimit: 3
       template:
-        metadata:
-          labels:
-            {{- include "quorate.instanceLabels" . | nindent 12 }}
-            app.kubernetes.io/component: backup
-        spec:
-          {{- include "quorate.pod" . | nindent 10 }}
-          restartPolicy: Never
-          containers:
-            - name: backup
-              {{- include "quorate.container" (list . "backup") | nindent 14 }}
-              args: [/backups, {{ int .Values.backup.keep | quote }}]
-              env:
-                - name: QUORATE_ENDPOINTS
-                  value: {{ include "quorate.clientScheme" . }}://{{ include "quorate.host" . }}:2379
-                {{- include "quorate.jobEnv" . | trim | nindent 16 }}
-              resources: {{ toJson .Values.jobResources }}
-              volumeMounts:
-                - {name: backups, mountPath: /backups}
-                - {name: tmp, mountPath: /tmp}
-                {{- if .Values.tls.serverSecret }}
-                - {name: tls, mountPath: /tls, readOnly: true}
-                {{- end }}
-          volumes:
-            - name: backups
-              persistentVolumeClaim: {claimName: {{ quote .Values.backup.claim }}}
-            - {name: tmp, emptyDir: {}}
-            {{- if .Values.tls.serverSecret }}
-            {{- include "quorate.jobTlsVolume" . | nindent 12 }}
-            {{- end }}
+        {{- include "quorate.clientPod" (merge (dict "component" "backup" "args" (list "/backups" (int .Values.backup.keep))) $pod) | nindent 8 }}
+{{- if include "quorate.verifies" . }}
+---
+# Finds a wrong claim or login now, and not at the first scheduled backup.
+{{ include "quorate.hookJob" (merge (dict "component" "backup-check" "args" (list "/backups")
+      "hook" "post-install,post-upgrade,post-rollback,test" "weight" 2 "seconds" 180 "retries" 1) $pod) }}
+{{- end }}
 {{- end }}

@@ -1,30 +1,8 @@
-# Stops an upgrade that would restart a pod while another one is down. It runs before members are removed.
-apiVersion: batch/v1
-kind: Job
-metadata:
-  name: {{ include "quorate.name" . }}-check
-  labels: {{- include "quorate.labels" . | nindent 4 }}
-  annotations:
-    helm.sh/hook: pre-upgrade,pre-rollback
-    helm.sh/hook-weight: "-1"
-    helm.sh/hook-delete-policy: before-hook-creation,hook-succeeded
-spec:
-  activeDeadlineSeconds: 240
-  # The pauses between the attempts give a starting pod half a minute.
-  backoffLimit: 2
-  template:
-    metadata:
-      labels:
-        {{- include "quorate.instanceLabels" . | nindent 8 }}
-        app.kubernetes.io/component: check
-    spec:
-      {{- include "quorate.pod" . | nindent 6 }}
-      restartPolicy: Never
-      containers:
-        - name: check
-          {{- include "quorate.container" (list . "check") | nindent 10 }}
-          args:
-            - {{ include "quorate.name" . }}
-            - {{ include "quorate.domain" . }}
-            - {{ quote .Values.replicas }}
-          resources: {{ toJson .Values.jobResources }}
+{{- $arguments := list (include "quorate.name" .) (include "quorate.domain" .) (int .Values.replicas) }}
+{{- $job := dict "root" . "component" "check" "weight" -1 "seconds" 240 "retries" 2 -}}
+# Stops an upgrade that would restart a pod while another one is down. It runs before members are removed. The pauses
+# between its attempts give a starting pod half a minute.
+{{ include "quorate.hookJob" (merge (dict "hook" "pre-upgrade" "args" (append $arguments (include "quorate.repairablePods" .))) $job) }}
+---
+# A rollback uses the job that was rendered for the earlier revision, so that job cannot know which pods fail now.
+{{ include "quorate.hookJob" (merge (dict "hook" "pre-rollback" "args" $arguments) $job) }}

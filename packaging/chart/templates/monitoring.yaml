@@ -1,12 +1,11 @@
 {{- $name := include "quorate.name" . }}
-{{- $labels := merge (include "quorate.labels" . | fromYaml) .Values.monitoring.labels }}
+{{- $labels := .Values.monitoring.labels | default dict }}
 {{- if .Values.monitoring.podMonitor }}
 ---
 apiVersion: monitoring.coreos.com/v1
 kind: PodMonitor
 metadata:
-  name: {{ $name }}
-  labels: {{ toJson $labels }}
+  {{- include "quorate.metadata" (dict "root" . "labels" $labels) | nindent 2 }}
 spec:
   selector:
     matchLabels: {{- include "quorate.nodeLabels" . | nindent 6 }}
@@ -25,8 +24,7 @@ spec:
 apiVersion: monitoring.coreos.com/v1
 kind: PrometheusRule
 metadata:
-  name: {{ $name }}
-  labels: {{ toJson $labels }}
+  {{- include "quorate.metadata" (dict "root" . "labels" $labels) | nindent 2 }}
 spec:
   {{- $job := printf `job="%s/%s"` .Release.Namespace $name }}
   {{- $archive := printf `job="%s/%s-archive"` .Release.Namespace $name }}
@@ -38,8 +36,7 @@ spec:
 apiVersion: v1
 kind: ConfigMap
 metadata:
-  name: {{ $name }}-dashboard
-  labels: {{ merge (dict "grafana_dashboard" "1") $labels | toJson }}
+  {{- include "quorate.metadata" (dict "root" . "suffix" "dashboard" "labels" (merge (dict "grafana_dashboard" "1") $labels)) | nindent 2 }}
 data:
   quorate.json: {{ .Files.Get "monitoring/dashboard.json" | quote }}
 {{- end }}

@@ -1,10 +1,15 @@
+{{- $service := .Values.service | default dict -}}
 # For clients: the nodes that are ready.
 apiVersion: v1
 kind: Service
 metadata:
-  name: {{ include "quorate.name" . }}
-  labels: {{- include "quorate.labels" . | nindent 4 }}
+  {{- include "quorate.metadata" (dict "root" . "labels" $service.labels "annotations" $service.annotations) | nindent 2 }}
 spec:
+  {{- range $field, $value := omit $service "labels" "annotations" }}
+  {{- if $value }}
+  {{ $field }}: {{ toJson $value }}
+  {{- end }}
+  {{- end }}
   selector: {{- include "quorate.nodeLabels" . | nindent 4 }}
   ports:
     - {name: client, port: 2379, targetPort: client}
@@ -19,8 +24,7 @@ spec:
 apiVersion: v1
 kind: Service
 metadata:
-  name: {{ include "quorate.name" . }}-nodes
-  labels: {{- include "quorate.labels" . | nindent 4 }}
+  {{- include "quorate.metadata" (dict "root" . "suffix" "nodes") | nindent 2 }}
 spec:
   clusterIP: None
   publishNotReadyAddresses: true

@@ -1,15 +1,13 @@
 {{- include "quorate.check" . }}
 {{- $name := include "quorate.name" . }}
 {{- $domain := include "quorate.domain" . }}
-{{- $client := include "quorate.clientScheme" . }}
-{{- $peer := include "quorate.peerScheme" . -}}
+{{- $peer := include "quorate.peerScheme" . }}
+{{- $node := dict "root" . "component" "node" }}
+{{- $stopSeconds := .Values.terminationGracePeriodSeconds | default 120 | int -}}
 apiVersion: apps/v1
 kind: StatefulSet
 metadata:
-  name: {{ $name }}
-  labels: {{- include "quorate.labels" . | nindent 4 }}
-  annotations:
-    quorate.io/peers: {{ $peer }}://*.{{ $domain }}
+  {{- include "quorate.metadata" (dict "root" . "annotations" (dict "quorate.io/peers" (printf "%s://*.%s" $peer $domain))) | nindent 2 }}
 spec:
   replicas: {{ .Values.replicas }}
   serviceName: {{ $name }}-nodes
@@ -21,24 +19,17 @@ spec:
     matchLabels: {{- include "quorate.nodeLabels" . | nindent 6 }}
   template:
     metadata:
-      labels: {{- include "quorate.nodeLabels" . | nindent 8 }}
-      {{- with .Values.podAnnotations }}
-      annotations: {{ toJson . }}
-      {{- end }}
+      {{- include "quorate.podMetadata" $node | nindent 6 }}
     spec:
-      {{- include "quorate.pod" . | nindent 6 }}
-      affinity:
-        podAntiAffinity:
-          {{- $labels := include "quorate.nodeLabels" . | fromYaml }}
-          {{- $term := dict "topologyKey" "kubernetes.io/hostname" "labelSelector" (dict "matchLabels" $labels) }}
-          {{- if eq .Values.antiAffinity "required" }}
-          requiredDuringSchedulingIgnoredDuringExecution:
-            - {{ toJson $term }}
-          {{- else }}
-          preferredDuringSchedulingIgnoredDuringExecution:
-            - weight: 100
-              podAffinityTerm: {{ toJson $term }}
-          {{- end }}
+      {{- include "quorate.pod" $node | nindent 6 }}
+      terminationGracePeriodSeconds: {{ $stopSeconds }}
+      {{- $term := dict "topologyKey" "kubernetes.io/hostname" "labelSelector" (dict "matchLabels" (include "quorate.nodeLabels" . | fromYaml)) }}
+      {{- $apart := dict "preferredDuringSchedulingIgnoredDuringExecution" (list (dict "weight" 100 "podAffinityTerm" $term)) }}
+      {{- if eq .Values.antiAffinity "required" }}
+      {{- $apart = dict "requiredDuringSchedulingIgnoredDuringExecution" (list $term) }}
+      {{- end }}
+      {{- $affinity := .Values.affinity | default dict | deepCopy }}
+      affinity: {{ set $affinity "podAntiAffinity" ($affinity.podAntiAffinity | default $apart) | toJson }}
       {{- $spread := include "quorate.zoneSpread" . }}
       {{- if .Values.topologySpreadConstraints }}
       topologySpreadConstraints: {{ toJson .Values.topologySpreadConstraints }}
@@ -50,83 +41,22 @@ spec:
           labelSelector:
             matchLabels: {{- include "quorate.nodeLabels" . | nindent 14 }}
       {{- end }}
-      {{- if .Values.restore.claim }}
+      {{- if or .Values.restore.claim .Values.extraInitContainers }}
       initContainers:
+        {{- range .Values.extraInitContainers }}
+        - {{ toJson . }}
+        {{- end }}
+        {{- if .Values.restore.claim }}
+        {{- $mounts := list (dict "name" "data" "mountPath" "/data") (dict "name" "backups" "mountPath" "/backups" "readOnly" true) }}
         - name: restore
-          {{- include "quorate.container" (list . "restore") | nindent 10 }}
-          args:
-            - {{ printf "/backups/%s" .Values.restore.backup | quote }}
-            - --name={{ $name }}-0
-            - --initial-advertise-peer-urls={{ $peer }}://{{ $name }}-0.{{ $domain }}:2380
-            - --initial-cluster={{ include "quorate.initialCluster" . }}
-            - --initial-cluster-token=$(POD_UID)
-            {{- with .Values.flags.protocol }}
-            - {{ printf "--protocol=%s" . | quote }}
-            {{- end }}
-          env:
-            - name: POD_UID
-              valueFrom: {fieldRef: {fieldPath: metadata.uid}}
-            - {name: QUORATE_DATA_DIR, value: /data/node}
-          resources: {{ toJson .Values.resources }}
-          volumeMounts:
-            - {name: data, mountPath: /data}
-            - {name: tmp, mountPath: /tmp}
-            - {name: backups, mountPath: /backups, readOnly: true}
+          {{- include "quorate.container" (merge (dict "script" "restore" "mounts" $mounts
+                "args" (include "quorate.restoreArgs" . | fromYamlArray) "env" (include "quorate.restoreEnv" .)) $node) | nindent 10 }}
+        {{- end }}
       {{- end }}
       containers:
         - name: quorate
-          {{- include "quorate.container" (list . "start") | nindent 10 }}
-          args:
-            - --name=$(POD_NAME)
-            - --listen-client-urls={{ $client }}://0.0.0.0:2379{{ range .Values.groupPorts }},{{ $client }}://0.0.0.0:{{ int .port }}/{{ .group }}{{ end }}
-            - --listen-peer-urls={{ $peer }}://0.0.0.0:2380
-            - --listen-metrics-urls=http://0.0.0.0:2381
-            - --advertise-client-urls={{ $client }}://$(POD_NAME).{{ $domain }}:2379{{ range .Values.groupPorts }},{{ $client }}://$(POD_NAME).{{ $domain }}:{{ int .port }}/{{ .group }}{{ end }}
-            - --initial-advertise-peer-urls={{ $peer }}://$(POD_NAME).{{ $domain }}:2380
-            - --initial-cluster={{ include "quorate.initialCluster" . }}
-            - --auto-join
-            {{- if .Values.zookeeper }}
-            - {{ printf "--listen-zookeeper-urls=%s" (include "quorate.zookeeperUrls" .) | quote }}
-            {{- end }}
-            {{- if (.Values.zookeeperSasl).secret }}
-            - --zookeeper-jaas-file=/sasl/jaas.conf
-            {{- end }}
-            {{- if (.Values.zookeeperSasl).kerberos }}
-            - --zookeeper-krb5-conf=/sasl/krb5.conf
-            {{- end }}
-            {{- if .Values.tls.serverSecret }}
-            - --cert-file=/tls/server/tls.crt
-            - --key-file=/tls/server/tls.key
-            {{- end }}
-            {{- if .Values.tls.clientSecret }}
-            - --trusted-ca-file=/tls/server/ca.crt
-            - --client-cert-auth
-            {{- end }}
-            {{- if .Values.tls.peerSecret }}
-            - --peer-cert-file=/tls/peer/tls.crt
-            - --peer-key-file=/tls/peer/tls.key
-            - --peer-trusted-ca-file=/tls/peer/ca.crt
-            {{- end }}
-            {{- range $flag, $value := .Values.flags }}
-            {{- /* Helm would print a large number as 8e+09. */}}
-            - {{ printf "--%s=%s" $flag (kindIs "string" $value | ternary $value (toJson $value)) | quote }}
-            {{- end }}
-          env:
-            - name: POD_NAME
-              valueFrom: {fieldRef: {fieldPath: metadata.name}}
-            - {name: QUORATE_DATA_DIR, value: /data/node}
-            - {name: REJOIN_SECONDS, value: {{ mul 2 .Values.shrink.timeoutSeconds | quote }}}
-            # Kubernetes copies this label from the machine. A zone in flags or env overrides it.
-            - name: QUORATE_DEFAULT_ZONE
-              valueFrom: {fieldRef: {fieldPath: "metadata.labels['topology.kubernetes.io/zone']"}}
-            {{- if (.Values.zones).configMap }}
-            - {name: ZONES, value: /zones}
-            - name: MACHINE
-              valueFrom: {fieldRef: {fieldPath: spec.nodeName}}
-            {{- end }}
-            {{- range .Values.env }}
-            - {{ toJson . }}
-            {{- end }}
+          {{- include "quorate.container" (merge (dict "script" "start" "logsIn" true "mounts" (include "quorate.nodeMounts" . | fromYamlArray)
+                "args" (include "quorate.nodeArgs" . | fromYamlArray) "env" (include "quorate.nodeEnv" .)) $node) | nindent 10 }}
           ports:
             - {name: client, containerPort: 2379}
             - {name: peer, containerPort: 2380}
@@ -137,41 +67,16 @@ spec:
             {{- range .Values.zookeeper }}
             - {name: zookeeper-{{ int .port }}, containerPort: {{ int .port }}}
             {{- end }}
-          # Only a node that hangs is restarted. A restart repairs neither a lost quorum nor a damaged file.
-          startupProbe:
-            httpGet: {path: "/livez?exclude=serializable_read", port: metrics}
-            periodSeconds: 2
-            timeoutSeconds: 5
-            failureThreshold: 300
-          livenessProbe:
-            httpGet: {path: "/livez?exclude=serializable_read", port: metrics}
-            periodSeconds: 10
-            timeoutSeconds: 5
-            failureThreshold: 6
-          readinessProbe:
-            httpGet: {path: /readyz, port: metrics}
-            periodSeconds: 2
-            timeoutSeconds: 5
-            failureThreshold: 3
-          resources: {{ toJson .Values.resources }}
-          volumeMounts:
-            - {name: data, mountPath: /data}
-            - {name: tmp, mountPath: /tmp}
-            {{- if .Values.tls.serverSecret }}
-            - {name: server-tls, mountPath: /tls/server, readOnly: true}
-            {{- end }}
-            {{- if .Values.tls.peerSecret }}
-            - {name: peer-tls, mountPath: /tls/peer, readOnly: true}
-            {{- end }}
-            {{- if (.Values.zookeeperSasl).secret }}
-            {{- /* With a subPath, Kubernetes would not update the files. */}}
-            - {name: sasl, mountPath: /sasl, readOnly: true}
-            {{- end }}
-            {{- if (.Values.zones).configMap }}
-            - {name: zones, mountPath: /zones, readOnly: true}
-            {{- end }}
+          # Gives the Service time to stop sending new connections here.
+          lifecycle: {preStop: {exec: {command: [sleep, "2"]}}}
+          {{- range $probe, $default := include "quorate.probes" . | fromYaml }}
+          {{ $probe }}: {{ mergeOverwrite $default (get $.Values $probe | default dict) | toJson }}
+          {{- end }}
+        {{- range .Values.extraContainers }}
+        - {{ toJson . }}
+        {{- end }}
       volumes:
-        - {name: tmp, emptyDir: {}}
+        {{- include "quorate.volumes" (merge (dict "logsIn" true) $node) | nindent 8 }}
         {{- with .Values.tls.serverSecret }}
         - name: server-tls
           secret: {secretName: {{ quote . }}, defaultMode: 0440}
@@ -195,6 +100,9 @@ spec:
   volumeClaimTemplates:
     - metadata:
         name: data
+        {{- with .Values.storage.annotations }}
+        annotations: {{ toJson . }}
+        {{- end }}
       spec:
         accessModes: [ReadWriteOnce]
         {{- with .Values.storage.className }}

@@ -18,7 +18,8 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/// The Helm chart. The logs of its pods are in `target/it/chart` and `target/it/large-chart`.
+/// The templates of the Helm chart, and the runs that need more than the one host of the package
+/// `deployment`. The logs of their pods are in `target/it/large-chart` and `kerberos-chart`.
 @Tag(Programs.TAG)
 @Timeout(2_400)
 class ChartIT {
@@ -39,12 +40,6 @@ class ChartIT {
   }
 
   @Test
-  void clusterKeepsItsDataThroughAllChanges() throws Exception {
-    var ran = PrivateNetwork.run(Duration.ofMinutes(25), ChartRun.class, programs().toString());
-    System.out.println(ran.success());
-  }
-
-  @Test
   void largeClusterPlacesItsGroupsByZones() throws Exception {
     PrivateNetwork.run(Duration.ofMinutes(15), LargeChartRun.class, programs().toString())
         .success();
@@ -59,7 +54,7 @@ class ChartIT {
   void onlyMoreThanNineNodesTurnOnPlacement() throws Exception {
     assertThat(helm("template", "shop", Release.CHART, "--set=replicas=9").success())
         .doesNotContain("shop-quorate-place");
-    assertThat(render("replicas=10", "place.yaml")).contains("hook: post-install");
+    assertThat(render("replicas=10", "place.yaml")).contains("hook\":\"post-install");
   }
 
   @Test
@@ -84,7 +79,7 @@ class ChartIT {
     assertThat(render(port + "zookeeperSasl.secret=logins", "statefulset.yaml"))
         .contains(
             "--zookeeper-jaas-file=/sasl/jaas.conf",
-            "{name: sasl, mountPath: /sasl, readOnly: true}",
+            "{\"mountPath\":\"/sasl\",\"name\":\"sasl\",\"readOnly\":true}",
             "secretName: \"logins\"")
         .doesNotContain("krb5", "subPath");
     assertThat(render(port + "zookeeperSasl=null", "statefulset.yaml")).doesNotContain("sasl");
@@ -104,7 +99,7 @@ class ChartIT {
     assertThat(render(values, "archive.yaml"))
         .contains(
             "type: Recreate",
-            "args: [/archives/shop-quorate, \"36h\"]",
+            "args: [\"/archives/shop-quorate\",\"36h\"]",
             "claimName: \"c\"",
             "/shop-quorate-archive}");
     assertThat(render(values, "monitoring.yaml"))
@@ -130,6 +125,43 @@ class ChartIT {
                     "--set=" + values + ",zookeeper[0].port=2479,zookeeper[0].group=solr")
                 .err())
         .contains("give each group a port of its own");
+  }
+
+  /// The ten pods are those of the nodes, of both backups, and of seven jobs.
+  @Test
+  void sharedValuesReachEveryPod() throws Exception {
+    var values = "--values=src/test/resources/chart/optional-values.yaml";
+    var rendered = helm("template", "shop", Release.CHART, values, "--set=replicas=10").success();
+    var objects = List.of(rendered.split("\n---\n", -1));
+    var pods = objects.stream().filter(object -> object.contains("containers:")).toList();
+    assertThat(pods)
+        .hasSize(10)
+        .allSatisfy(pod ->
+            assertThat(pod)
+                .contains(
+                    "\"tier\":\"data\"",
+                    "prometheus.io/port",
+                    "\"runAsUser\":1234",
+                    "schedulerName: \"other\"",
+                    "imagePullSecrets"));
+    assertThat(pods).filteredOn(pod -> pod.contains("sidecar.istio.io")).hasSize(9);
+    assertThat(pods).filteredOn(pod -> pod.contains("tolerations:")).hasSize(1);
+    assertThat(objects)
+        .filteredOn(object -> !object.contains("shop-extra"))
+        .allMatch(object -> object.contains("\"owner\":\"shop\"") && object.contains("\"team\""));
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "rbac.create=false, Role",
+    "verify.enabled=false, -verify",
+    "image.tag=0.7.0, rollout \"",
+    "podDisruptionBudget.enabled=false, PodDisruptionBudget"
+  })
+  void valueLeavesOutAnObject(String value, String text) throws Exception {
+    assertThat(helm("template", "shop", Release.CHART).success()).contains(text);
+    assertThat(helm("template", "shop", Release.CHART, "--set", value).success())
+        .doesNotContain(text);
   }
 
   @Test
@@ -179,6 +211,9 @@ class ChartIT {
           zones.spread=required,topologySpreadConstraints[0].maxSkew=1 | set only one of them
           replicaCount=5             | replicaCount
           archive.retention=week     | /archive/retention
+          archive.claim=a,archive.directory=../b | use no slash
+          jobs.tolerance=1           | tolerance
+          terminationGracePeriodSeconds=5 | /terminationGracePeriodSeconds
           backup.keep=0              | /backup/keep
           zookeeper[0].port=2379,zookeeper[0].group=a | /zookeeper/0/port
           zookeeper[0].port=2181,zookeeper[0].group=a,zookeeper[0].tls=true | needs tls.serverSecret

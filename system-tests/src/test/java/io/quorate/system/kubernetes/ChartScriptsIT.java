@@ -23,8 +23,8 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/// The decisions of the chart's scripts that delete data or stop pods. [ChartIT] runs them with
-/// real nodes.
+/// The decisions of the chart's scripts that delete data or stop pods. The package `deployment`
+/// runs them with real nodes.
 class ChartScriptsIT {
   private static final Path SCRIPTS = Path.of(Release.CHART, "scripts");
 
@@ -218,8 +218,31 @@ class ChartScriptsIT {
   }
 
   @Test
-  void restoreLeavesExistingDataAlone() throws Exception {
-    assertThat(run("exit 1", "restore.sh", "backup").success()).contains("this node has data");
+  void upgradeContinuesPastAPodThatItReplaces() throws Exception {
+    standIn("bash", "case $3 in q-0.nodes) false;; q-*) echo HTTP/1.1 200 X;; esac");
+    run("", "check.sh", "q", "nodes", "3", "q-0 ").success();
+    assertThat(run("", "check.sh", "q", "nodes", "3", "q-1 ").exit()).isOne();
+  }
+
+  @Test
+  void restoreNeitherOverwritesOtherDataNorPassesThemOff() throws Exception {
+    var ran = run("exit 1", "restore.sh", "backup", "claim/backup");
+    assertThat(ran.exit()).isOne();
+    assertThat(ran.err()).contains("the volume has other data");
+    variables.put("ADOPTS_DATA", "true");
+    run("exit 1", "restore.sh", "backup", "claim/backup").success();
+    assertThat(run("exit 1", "restore.sh", "other", "claim/other").exit()).isOne();
     assertThat(data).exists();
+  }
+
+  @Test
+  void nodeStartsOnlyAfterItsRestoreHasSucceeded() throws Exception {
+    Files.delete(data);
+    assertThat(run("exit 1", "restore.sh", "typo", "claim/typo").exit()).isOne();
+    assertThat(run("", "start.sh").err()).contains("does not begin an empty cluster");
+    run("mkdir \"$5\"", "restore.sh", "backup", "claim/backup").success();
+    variables.put("RESTORES", "true");
+    run("", "start.sh").success();
+    assertThat(run("exit 1", "restore.sh", "backup", "claim/backup").success()).contains("before");
   }
 }

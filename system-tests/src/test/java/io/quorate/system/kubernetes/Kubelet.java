@@ -52,10 +52,6 @@ final class Kubelet {
     machines.put(pod, machine);
   }
 
-  Volumes volumes() {
-    return volumes;
-  }
-
   Pod pod(String name) {
     return pods.values().stream()
         .filter(pod -> pod.resource().name().equals(name))

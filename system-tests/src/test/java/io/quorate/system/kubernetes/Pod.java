@@ -68,19 +68,9 @@ final class Pod {
     return isReady;
   }
 
-  String log() {
-    return process.log();
-  }
-
   void start() throws IOException, InterruptedException {
     Cluster.run(List.of("sh", "-c", CONNECT, "sh", String.valueOf(number))).success();
     thread.start();
-  }
-
-  /// Cuts the pod off from the network, or connects it again.
-  void setConnected(boolean isConnected) throws IOException, InterruptedException {
-    Cluster.run(List.of("ip", "link", "set", "pod" + number, isConnected ? "up" : "down"))
-        .success();
   }
 
   /// Ends the container with SIGTERM, and releases the address.
@@ -143,8 +133,8 @@ final class Pod {
             .formatted(phase, address(), ready ? "True" : "False"));
   }
 
-  /// @param kind such as `livenessProbe`
-  boolean passes(String kind) {
+  /// @param kind such as `readinessProbe`
+  private boolean passes(String kind) {
     if (!container.has(kind)) {
       return true;
     }

@@ -20,11 +20,24 @@ import java.util.stream.IntStream;
 record Release(ControlPlane api, String name, List<String> login) {
   static final String CHART = Built.ROOT.resolve("packaging/chart").toString();
 
+  /// The stand-in for the kubelet gives pods no access to the API, and stops one pod at a time.
+  private static final String FOR_THE_STAND_IN =
+      "--set=rbac.create=false,terminationGracePeriodSeconds=20";
+
   /// Installs or upgrades the release, and waits until it is ready. Earlier values stay.
   Ran tryToSet(String values) throws IOException, InterruptedException {
     return api.run(
         "helm",
-        List.of("upgrade", "--install", "--reuse-values", "--wait", name, CHART, "--set", values));
+        List.of(
+            "upgrade",
+            "--install",
+            "--reuse-values",
+            "--wait",
+            name,
+            CHART,
+            FOR_THE_STAND_IN,
+            "--set",
+            values));
   }
 
   void set(String values) throws IOException, InterruptedException {
@@ -69,14 +82,6 @@ record Release(ControlPlane api, String name, List<String> login) {
           .extracting(each -> each.text("name"))
           .containsExactlyInAnyOrderElementsOf(pods);
     });
-  }
-
-  String memberId(int ordinal) throws IOException, InterruptedException {
-    return json("member", "list").list("members").stream()
-        .filter(each -> each.text("name").equals(pod(ordinal)))
-        .findAny()
-        .orElseThrow()
-        .text("node");
   }
 
   void uninstall() throws IOException, InterruptedException {

@@ -34,7 +34,7 @@ record Volumes(ControlPlane api, Path directory) {
     return found;
   }
 
-  Path ofClaim(String name) throws IOException, InterruptedException {
+  private Path ofClaim(String name) throws IOException, InterruptedException {
     return directory.resolve(await("persistentvolumeclaims/" + name).uid());
   }
 
