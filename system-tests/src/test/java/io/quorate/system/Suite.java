@@ -38,6 +38,9 @@ public final class Suite {
   /// Programs that use ZooKeeper run against a tree: `.ci/release zookeeper`.
   public static final String ZOOKEEPER = "zookeeper";
 
+  /// The chart runs on a real Kubernetes, and the units under systemd: `.ci/release deployment`.
+  public static final String DEPLOYMENT = "deployment";
+
   /// The source of arguments for tests of an API.
   public static final String PROTOCOLS = "io.quorate.system.Suite#protocols";
 

@@ -110,10 +110,10 @@ class CheckCommandsIT {
     assertThat(partsRunBy(".ci/run")).isEqualTo("build lint sources verify doors");
     assertThat(partsRunBy(".ci/full"))
         .isEqualTo("unit mutants seeds manual system faults judge upgrade");
-    assertThat(partsRunBy(".ci/release")).isEqualTo("soak consumers zookeeper");
+    assertThat(partsRunBy(".ci/release")).isEqualTo("soak consumers zookeeper deployment");
     assertThat(calls()).filteredOn(call -> call.endsWith(" package")).hasSize(1);
 
-    assertThat(shell(".ci/release").success()).endsWith("All 16 parts passed.");
+    assertThat(shell(".ci/release").success()).endsWith("All 17 parts passed.");
     assertThat(calls()).isEmpty();
     assertThat(partsRunBy(".ci/full --again judge")).isEqualTo("judge");
   }

@@ -33,7 +33,7 @@ class ScriptsIT {
         "compat/etcd/check",
         "compat/etcd/find",
         "compat/released/build",
-        "compat/released/write-archive",
+        "compat/kubernetes/rig",
         "compat/zookeeper/c/build",
         "packaging/archive",
         "packaging/build",

@@ -32,7 +32,8 @@ class TagsTest {
           Suite.JUDGE,
           Suite.SOAK,
           Programs.TAG,
-          Suite.ZOOKEEPER);
+          Suite.ZOOKEEPER,
+          Suite.DEPLOYMENT);
 
   private static final List<String> OF_THE_SIMULATOR = List.of("sweeps", "mutants");
 
@@ -112,7 +113,7 @@ class TagsTest {
       if (READS_PAGES.matcher(source).find()) {
         assertThat(tagsOf(source))
             .as("%s", file)
-            .containsAnyOf(Suite.SOURCES, Suite.MANUAL, Programs.TAG);
+            .containsAnyOf(Suite.SOURCES, Suite.MANUAL, Programs.TAG, Suite.DEPLOYMENT);
       }
     });
   }

@@ -1,0 +1,35 @@
+package io.quorate.system.deployment;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.system.Built;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.util.regex.Pattern;
+
+/// A page of the manual, whose commands the tests run.
+enum Page {
+  KUBERNETES("docs/operations/kubernetes.md"),
+  SYSTEMD("docs/operations/systemd.md");
+
+  private static final Pattern BLOCK = Pattern.compile("(?s)```sh\n(.*?)```");
+
+  private final String path;
+
+  Page(String path) {
+    this.path = path;
+  }
+
+  /// The one block of commands that contains a text.
+  String block(String text) throws IOException {
+    var blocks =
+        BLOCK
+            .matcher(Files.readString(Built.ROOT.resolve(path)))
+            .results()
+            .map(block -> block.group(1))
+            .filter(block -> block.contains(text))
+            .toList();
+    assertThat(blocks).as("blocks of %s with \"%s\"", path, text).hasSize(1);
+    return blocks.getFirst();
+  }
+}
