@@ -121,27 +121,35 @@ func (run *load) write(running context.Context, writer int) {
 	}
 }
 
-// watch returns the keys of all events up to the mark "end". It opens only one watch, which must not fail.
+// watch returns the keys of all events up to the mark "end". A watch that ends counts as a failed call, and the next
+// one continues after its last event.
 func (run *load) watch(first int64) map[string]bool {
 	keys, last := map[string]bool{}, first-1
-	for response := range run.client.Watch(context.Background(), run.prefix, etcd.WithPrefix(), etcd.WithRev(first)) {
-		if err := response.Err(); err != nil {
-			log.Fatal("the watch has failed: ", err)
-		}
-		for _, event := range response.Events {
-			if event.Kv.ModRevision <= last {
-				run.mutex.Lock()
-				run.counts.UnorderedEvents++
-				run.mutex.Unlock()
+	for {
+		for response := range run.client.Watch(context.Background(), run.prefix, etcd.WithPrefix(), etcd.WithRev(last+1)) {
+			if err := response.Err(); err != nil {
+				log.Print("the watch has failed: ", err)
 			}
-			last = event.Kv.ModRevision
-			keys[string(event.Kv.Key)] = true
+			for _, event := range response.Events {
+				if event.Kv.ModRevision <= last {
+					run.count(&run.counts.UnorderedEvents)
+				}
+				last = event.Kv.ModRevision
+				keys[string(event.Kv.Key)] = true
+			}
+			if keys[run.prefix+"end"] {
+				return keys
+			}
 		}
-		if keys[run.prefix+"end"] {
-			break
-		}
+		run.count(&run.counts.Failed)
+		time.Sleep(time.Second) // lets the cluster elect a leader
 	}
-	return keys
+}
+
+func (run *load) count(counter *int) {
+	run.mutex.Lock()
+	defer run.mutex.Unlock()
+	*counter++
 }
 
 func (run *load) stored() map[string]bool {

@@ -56,14 +56,14 @@ final class Load {
             .formatted(isSecured ? login : "", isSecured ? "https" : "http", namespace.name);
   }
 
-  /// Runs an action under load. No put may fail.
+  /// Runs an action under load. No call may fail.
   void expectNoFailure(String name, Action action) throws Exception {
-    assertThat(failuresDuring(name, action)).as("failed puts: %s", name).isZero();
+    assertThat(failuresDuring(name, action)).as("failed calls: %s", name).isZero();
   }
 
   /// Runs an action under load. No acknowledged put and no event may be lost.
   ///
-  /// @return the number of failed puts
+  /// @return the number of failed calls
   int failuresDuring(String name, Action action) throws Exception {
     namespace.run(
         "kubectl exec load -- sh -c '%s load/%s/ >/tmp/counts 2>/tmp/log & echo $! >/tmp/pid'"
