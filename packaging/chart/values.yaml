@@ -19,7 +19,7 @@ image:
   # Names of secrets.
   pullSecrets: []
 
-# Further flags of quorate server, such as {protocol: zab, quota-backend-bytes: 4GiB}.
+# Further flags of quorate server, such as {protocol: zab, quota-backend-bytes: 4GiB}. null removes a flag.
 flags: {}
 # Further environment variables of the nodes, such as QUORATE_JAVA_OPTS, as in a container's env.
 env: []

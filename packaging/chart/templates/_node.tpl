@@ -35,8 +35,10 @@
 - --peer-trusted-ca-file=/tls/peer/ca.crt
 {{- end }}
 {{- range $flag, $value := .Values.flags }}
+{{- if not (kindIs "invalid" $value) }}
 {{- /* Helm would print a large number as 8e+09. */}}
 - {{ printf "--%s=%s" $flag (kindIs "string" $value | ternary $value (toJson $value)) | quote }}
+{{- end }}
 {{- end }}
 {{- end }}
 

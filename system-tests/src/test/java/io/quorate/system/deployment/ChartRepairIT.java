@@ -31,7 +31,7 @@ class ChartRepairIT {
       assertThat(shop.refused(UPGRADE + "--set image.tag=,image.pullPolicy=IfNotPresent"))
           .contains("keeps crashing", "flag provided but not defined: -typo");
 
-      shop.upgrade("flags.typo=null");
+      shop.follow("flags.typo=null");
       shop.quorate("quorate-0", "put key value");
     }
   }
@@ -56,7 +56,7 @@ class ChartRepairIT {
           () -> {
             shop.run("kubectl delete secret settings; kubectl delete pod quorate-0");
             shop.await(isWaiting("quorate-0", "CreateContainerConfigError"));
-            shop.upgrade("envFrom=null");
+            shop.run(UPGRADE + "--wait --set-json 'envFrom=[]'");
           });
     }
   }

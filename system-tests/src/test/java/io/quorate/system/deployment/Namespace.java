@@ -114,7 +114,8 @@ final class Namespace extends Terminal implements AutoCloseable {
           kubectl get pods -o wide
           for pod in $(kubectl get pods -o name); do kubectl logs --prefix --tail 60 $pod || true; done
           """);
-      attempt("kubectl delete statefulset,deployment,cronjob,job --all --wait=false");
+      // Otherwise the pods would get their usual grace period, and wait for each other.
+      attempt("kubectl delete statefulset,deployment,cronjob,job --all --cascade=orphan");
       attempt("kubectl delete pods --all --grace-period=1");
       run("kubectl delete namespace " + name);
     } catch (InterruptedException e) {
