@@ -4,7 +4,6 @@ import io.quorate.server.config.Endpoint;
 import io.quorate.server.config.ServerConfig;
 import java.net.InetSocketAddress;
 import java.time.Duration;
-import java.util.List;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
@@ -27,18 +26,25 @@ final class StopWait {
       if (Duration.ofNanos(System.nanoTime() - start).compareTo(config.stopWait()) >= 0) {
         LOG.warn("--stop-wait is over, so this node stops although a group may lose its quorum");
         return;
-      } else if (hasLostItsName(config)) {
-        LOG.info("the host name of this node is no longer in DNS, so it does not wait any longer");
+      } else if (config.cluster().nodes().size() > 1 && haveAllLostTheirNames(config)) {
+        LOG.info("the nodes are no longer in DNS, so this node does not wait any longer");
         return;
       }
     }
   }
 
   /// The names disappear when the whole cluster is deleted, as by `helm uninstall`. The nodes that
-  /// have stopped will not return then.
-  private static boolean hasLostItsName(ServerConfig config) {
-    return config.cluster().nodes().getOrDefault(config.name(), List.of()).stream()
-        .map(url -> Endpoint.parse("initial-advertise-peer-urls", url))
-        .allMatch(url -> new InetSocketAddress(url.host(), url.port()).isUnresolved());
+  /// have stopped will not return then. The name of this node counts too, because the others may
+  /// only be restarting. It gets a final dot, so that the entry in a pod's `/etc/hosts` does not
+  /// match.
+  private static boolean haveAllLostTheirNames(ServerConfig config) {
+    return config.cluster().nodes().entrySet().stream()
+        .allMatch(node -> {
+          var suffix = node.getKey().equals(config.name()) ? "." : "";
+          return node.getValue().stream()
+              .map(url -> Endpoint.parse("initial-cluster", url))
+              .allMatch(
+                  url -> new InetSocketAddress(url.host() + suffix, url.port()).isUnresolved());
+        });
   }
 }

@@ -17,7 +17,8 @@ class ChartProceduresIT {
   private static final String UPGRADE = "helm upgrade quorate packaging/chart --reuse-values ";
 
   private static void expectMembers(Namespace shop, String pod, int count) throws Exception {
-    assertThat(shop.quorate(pod, "status").lines().filter(row -> row.startsWith("http")))
+    assertThat(
+            shop.quorate(pod, "status").lines().filter(row -> row.contains(".cluster.local:2379 ")))
         .hasSize(count);
     assertThat(shop.quorate(pod, "get key --group orders")).contains("value");
   }
@@ -30,7 +31,13 @@ class ChartProceduresIT {
       shop.quorate(NODE, "put key value --group orders");
       assertThat(shop.refused(UPGRADE + "--set tls.peerSecret=peer")).contains("Turn on TLS later");
 
-      shop.run("helm uninstall quorate --wait");
+      var log =
+          shop.run(
+              """
+              kubectl logs --follow --selector app.kubernetes.io/component=node &
+              sleep 2; helm uninstall quorate --wait --cascade foreground; wait
+              """);
+      assertThat(log).contains("no longer in DNS").doesNotContain("--stop-wait is over");
       shop.follow("--set tls.serverSecret");
       shop.follow("member update");
       assertThat(shop.quorate(NODE, "member list")).doesNotContain("http://");

@@ -99,8 +99,7 @@ class ChartRepairIT {
       shop.createClaim("archives");
       shop.install("replicas=5,archive.claim=archives");
       shop.quorate("quorate-0", "put key value");
-      shop.run("helm uninstall quorate --wait");
-      shop.await("! kubectl get pods --selector app.kubernetes.io/component=node | grep quorate");
+      shop.run("helm uninstall quorate --wait --cascade foreground");
 
       // Three of five nodes have a quorum, but tolerate no failure.
       shop.refused(INSTALL + "--timeout 60s");
@@ -108,7 +107,9 @@ class ChartRepairIT {
       shop.upgrade("replicas=3");
       assertThat(shop.quorate("quorate-0", "get key")).contains("value");
 
-      shop.run("helm uninstall quorate --wait; kubectl delete pvc data-quorate-{0..4}");
+      shop.run(
+          "helm uninstall quorate --wait --cascade foreground; kubectl delete pvc"
+              + " data-quorate-{0..4}");
       assertThat(shop.refused(INSTALL + "--set replicas=1,archive.claim=archives"))
           .contains("quorate-archive", "cluster");
       shop.upgrade("archive.directory=second");
