@@ -2,8 +2,9 @@ package io.quorate.cli.kubernetes;
 
 import java.io.IOException;
 import java.util.ArrayList;
-import java.util.HashSet;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
@@ -45,8 +46,8 @@ final class Rollout {
   private final String path;
   private final Consumer<String> log;
 
-  /// The uids of the pods that existed at the first step.
-  private final Set<String> earlierPods = new HashSet<>();
+  /// The restarts of each pod that existed at the first step, by its uid. Their cause may be gone.
+  private final Map<String, Long> earlierPods = new HashMap<>();
 
   private boolean hasBegun;
 
@@ -72,7 +73,7 @@ final class Rollout {
     var pods = api.pods(selector);
     if (!hasBegun) {
       hasBegun = true;
-      pods.forEach(pod -> earlierPods.add(pod.text("metadata.uid")));
+      pods.forEach(pod -> earlierPods.put(pod.text("metadata.uid"), restartsOf(pod)));
     }
     var waiting = new ArrayList<String>();
     for (var pod : pods) {
@@ -102,25 +103,36 @@ final class Rollout {
       throws IOException, InterruptedException, FailedException {
     var name = pod.text("metadata.name");
     var uid = pod.text("metadata.uid");
-    var failing =
-        Stream.of("status.initContainerStatuses", "status.containerStatuses")
-            .flatMap(field -> pod.list(field).stream())
-            .filter(container -> !container.text("state.waiting.reason").isEmpty())
-            .findFirst();
-    var reason = failing.map(each -> each.text("state.waiting.reason")).orElse("not ready");
+    var failing = containersOf(pod).filter(container -> !reasonOf(container).isEmpty()).findFirst();
+    var reason = failing.map(Rollout::reasonOf).orElse("not ready");
     boolean isOutdated = !pod.text("metadata.labels.controller-revision-hash").equals(revision);
     // If a secret or the image was repaired in place, the pod may wait five minutes to notice.
-    boolean mayBeRepaired = earlierPods.contains(uid) && BACKOFFS.contains(reason);
+    boolean mayBeRepaired = earlierPods.containsKey(uid) && BACKOFFS.contains(reason);
     if (!revision.isEmpty() && (isOutdated || mayBeRepaired)) {
       log.accept("Replacing the pod %s: %s.".formatted(name, reason));
       api.deletePod(name, uid);
     } else if (failing.isPresent()
-        && !earlierPods.contains(uid)
-        && failing.get().number("restartCount") >= MAX_RESTARTS) {
+        && restartsOf(pod) - earlierPods.getOrDefault(uid, 0L) >= MAX_RESTARTS) {
       throw new FailedException(
           "the pod %s keeps crashing: %s"
               .formatted(name, failing.get().text("lastState.terminated.message").strip()));
     }
     return "%s is %s".formatted(name, failing.isPresent() ? "in " + reason : reason);
+  }
+
+  private static Stream<Resource> containersOf(Resource pod) {
+    return Stream.of("status.initContainerStatuses", "status.containerStatuses")
+        .flatMap(field -> pod.list(field).stream());
+  }
+
+  private static long restartsOf(Resource pod) {
+    return containersOf(pod).mapToLong(container -> container.number("restartCount")).sum();
+  }
+
+  /// Why a container does not run. During a long backoff, Kubernetes may show only its last exit.
+  private static String reasonOf(Resource container) {
+    return container.number("state.terminated.exitCode") == 0
+        ? container.text("state.waiting.reason")
+        : "CrashLoopBackOff";
   }
 }

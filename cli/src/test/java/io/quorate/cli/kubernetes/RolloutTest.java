@@ -90,6 +90,20 @@ class RolloutTest {
     assertThat(deleted).containsExactly("earlier");
   }
 
+  /// A Deployment has no revision, and its pod is often there before the first step.
+  @Test
+  void earlierPodOfADeploymentThatKeepsCrashingFails() throws Exception {
+    status = "observedGeneration: 2, updatedReplicas: 2";
+    addPod("archive", "any", crashing(4));
+    assertThat(rollout.step()).isPresent();
+    pods.clear();
+    addPod(
+        "archive",
+        "any",
+        crashing(7).replace("waiting: {reason: CrashLoopBackOff}", "terminated: {exitCode: 1}"));
+    assertThatThrownBy(rollout::step).hasMessage("the pod archive keeps crashing: wrong flag");
+  }
+
   @Test
   void rolloutIsCompleteWhenAllPodsAreUpdatedAndReady() throws Exception {
     addPod("a", "new", READY);

@@ -152,8 +152,9 @@ class ChartProceduresIT {
   void commandDoesNotGetASmallNodeKilled() throws Exception {
     try (var shop = Namespace.create("small-node")) {
       shop.install("replicas=1,resources.limits.memory=200Mi");
-      assertThat(shop.refused("kubectl exec quorate-0 -- quorate status"))
+      assertThat(shop.refused("kubectl exec quorate-0 -- quorate backup verify /tmp"))
           .contains("MiB are free: run it in another container");
+      shop.attempt("kubectl exec quorate-0 -- quorate status"); // may be refused too
       assertThat(shop.run("kubectl get pod quorate-0 -o 'jsonpath={..restartCount}'"))
           .isEqualTo("0");
     }
