@@ -27,6 +27,7 @@
     <module>core/store</module>
     <module>core/services</module>
     <module>core/archive</module>
+    <module>core/move</module>
     <module>simulation</module>
     <module>server</module>
     <module>java/client</module>

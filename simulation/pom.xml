@@ -63,6 +63,13 @@
     </dependency>
     <dependency>
       <groupId>io.quorate</groupId>
+      <artifactId>quorate-move</artifactId>
+      <version>${project.version}</version>
+      <!-- For its mutants. -->
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.quorate</groupId>
       <artifactId>quorate-client-core</artifactId>
       <version>${project.version}</version>
     </dependency>

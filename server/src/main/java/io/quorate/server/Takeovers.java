@@ -3,6 +3,7 @@ package io.quorate.server;
 import static java.util.Objects.requireNonNull;
 
 import io.netty.util.NetUtil;
+import io.quorate.api.quorate.TakeoverAddress;
 import io.quorate.server.config.Endpoint;
 import io.quorate.server.rpc.ClientPort;
 import io.quorate.services.directory.TakeoverService;
@@ -40,6 +41,9 @@ final class Takeovers {
   /// The pause between two attempts to bind. Writes wait meanwhile.
   private static final long BIND_MILLIS = 10;
 
+  /// etcd holds an address while the stop command runs, so only later failures are logged.
+  private static final int QUIET_FAILURES = 300;
+
   private static final long ANSWER_SECONDS = 10;
 
   /// The URLs of each address, which has at most two schemes.
@@ -63,14 +67,49 @@ final class Takeovers {
 
   /// @param loop runs the calls of the service
   void start(TakeoverService service, Executor loop) {
-    var all = addresses.stream().flatMap(List::stream).flatMap(Takeovers::forEachAddress).toList();
-    loop.execute(() -> service.report(all));
+    loop.execute(() -> service.report(this::states));
     for (var urls : addresses) {
       LOG.info("will listen at {} once quorate move cut-over stops etcd", Addresses.urls(urls));
+      var error = stateOf(urls.getFirst()).getError();
+      if (!error.isEmpty()) {
+        LOG.warn(
+            "cannot bind {} at present: {}. Check --take-over-client-urls",
+            Addresses.urls(urls),
+            error);
+      }
       Thread.ofPlatform()
           .daemon()
           .name("quorate-takeover")
           .start(() -> follow(urls, service, loop));
+    }
+  }
+
+  private List<TakeoverAddress> states() {
+    return addresses.stream()
+        .flatMap(List::stream)
+        .flatMap(url -> {
+          var state = stateOf(url);
+          return forEachAddress(url).map(each -> state.setUrl(each).build());
+        })
+        .toList();
+  }
+
+  /// The trials do not listen, so an etcd that starts meanwhile can still bind the address.
+  private static TakeoverAddress.Builder stateOf(Endpoint url) {
+    var address = (InetSocketAddress) url.bindAddress();
+    var state = TakeoverAddress.newBuilder();
+    try {
+      Claim.requireFree(new InetSocketAddress(address.getAddress(), 0));
+    } catch (IOException e) {
+      return state.setError("this host does not have that address");
+    }
+    try {
+      Claim.requireFree(address);
+      return state;
+    } catch (IOException e) {
+      return String.valueOf(e.getMessage()).contains("Permission denied")
+          ? state.setError("this process may not use that port")
+          : state.setIsInUse(true);
     }
   }
 
@@ -93,7 +132,7 @@ final class Takeovers {
   private void follow(List<Endpoint> urls, TakeoverService service, Executor loop) {
     var group = urls.getFirst().group().orElse(GroupEntry.DEFAULT);
     try {
-      while (!isStopped) {
+      for (int failures = 0; !isStopped; ) {
         var answer = new ArrayBlockingQueue<Optional<Due>>(1);
         loop.execute(() -> service.askIfDue(group, answer::add));
         var due =
@@ -101,10 +140,15 @@ final class Takeovers {
                     answer.poll(ANSWER_SECONDS, TimeUnit.SECONDS), Optional.<Due>empty())
                 .orElse(bound.containsKey(urls) ? Due.UNTIL_UNDONE : Due.NO);
         boolean isDue = due != Due.NO;
+        var error = Optional.<String>empty();
         if (isDue) {
-          bind(urls);
+          error = bind(urls);
         } else {
           release(urls);
+        }
+        failures = error.isPresent() ? Math.min(failures, QUIET_FAILURES) + 1 : 0;
+        if (failures == QUIET_FAILURES) {
+          LOG.warn("cannot take over {} yet: {}", Addresses.urls(urls), error.orElseThrow());
         }
         if (due == Due.FOR_GOOD && bound.containsKey(urls)) {
           return;
@@ -116,9 +160,10 @@ final class Takeovers {
     }
   }
 
-  private void bind(List<Endpoint> urls) throws InterruptedException {
+  /// @return why the address could not be bound
+  private Optional<String> bind(List<Endpoint> urls) throws InterruptedException {
     if (bound.containsKey(urls)) {
-      return;
+      return Optional.empty();
     }
     try {
       Claim.requireFree(urls.getFirst().bindAddress());
@@ -128,11 +173,12 @@ final class Takeovers {
       bound.put(urls, port);
       LOG.info("listening at {} in place of etcd", Addresses.urls(urls));
     } catch (IOException e) {
-      // etcd still holds the address. The cut-over reports that.
+      return Optional.of(String.valueOf(e.getMessage()));
     }
     if (isStopped) {
       release(urls);
     }
+    return Optional.empty();
   }
 
   private void release(List<Endpoint> urls) throws InterruptedException {

@@ -20,6 +20,9 @@ public final class ClusterIdentity {
     /// The cluster was restored or founded again, with the same id.
     OTHER_DISKS,
 
+    /// A group of Quorate continues the history of the etcd that has answered so far.
+    MOVED,
+
     OTHER_ID
   }
 
@@ -44,7 +47,8 @@ public final class ClusterIdentity {
     }
     lastDisks = header.getDisks();
     var named = decode(lastDisks);
-    var verdict = isOtherId ? Match.OTHER_ID : compare(named);
+    var ifOtherId = header.getFormerClusterId() == former ? Match.MOVED : Match.OTHER_ID;
+    var verdict = isOtherId ? ifOtherId : compare(named);
     if (verdict == Match.OTHER_ID || verdict == Match.OTHER_DISKS) {
       disks.clear();
     }

@@ -187,7 +187,12 @@ public final class ServiceWiring {
     registry.open();
     new Reclaimer(node, registry::all).addTo(ofDefault.services().tasks());
     node.onService(_ -> endStreamsIfOut());
-    this.takeovers = new TakeoverService(registry, forwarder);
+    this.takeovers =
+        new TakeoverService(
+            registry,
+            forwarder,
+            settings.services().maxTxnOps(),
+            settings.services().maxRequestBytes());
     this.rpcs = ofAll(auth);
   }
 

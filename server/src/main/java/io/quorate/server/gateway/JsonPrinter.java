@@ -15,6 +15,8 @@ import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.Base64;
 import java.util.HexFormat;
+import java.util.List;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Prints an encoded response as JSON (etcd-J3), in parts.
@@ -26,11 +28,10 @@ import org.jspecify.annotations.Nullable;
 /// elements of a repeated field follow each other.
 final class JsonPrinter {
   /// Clients of etcd that map JSON to classes may refuse a field that they do not know.
-  private static final FieldDescriptor DISKS =
-      ResponseHeader.getDescriptor().findFieldByNumber(ResponseHeader.DISKS_FIELD_NUMBER);
-
-  private static final FieldDescriptor REPLICA_URLS =
-      ResponseHeader.getDescriptor().findFieldByNumber(ResponseHeader.REPLICA_URLS_FIELD_NUMBER);
+  private static final List<FieldDescriptor> OMITTED =
+      Stream.of("disks", "replica_urls", "former_cluster_id")
+          .map(ResponseHeader.getDescriptor()::findFieldByName)
+          .toList();
 
   /// A message that is being printed.
   private static final class Level {
@@ -81,8 +82,7 @@ final class JsonPrinter {
     var field = level.type.findFieldByNumber(isNumber ? reader.numberField() : reader.bytesField());
     boolean isZero = isNumber ? reader.number() == 0 : reader.bytes().length() == 0;
     if (field == null
-        || field.equals(DISKS)
-        || field.equals(REPLICA_URLS)
+        || OMITTED.contains(field)
         || (isZero && !field.hasPresence() && !field.isRepeated())) {
       return;
     }

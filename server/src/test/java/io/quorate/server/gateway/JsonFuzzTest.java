@@ -115,11 +115,12 @@ class JsonFuzzTest {
   }
 
   @Test
-  void printerOmitsTheDisksAndReplicasOfHeaders() throws Exception {
+  void printerOmitsOwnFieldsOfHeaders() throws Exception {
     var header =
         ResponseHeader.newBuilder()
             .setRevision(2)
             .setDisks(ByteString.copyFromUtf8("disk"))
+            .setFormerClusterId(7)
             .addReplicaUrls("http://127.0.0.1:2379");
     var out = Unpooled.buffer();
     new JsonPrinter(ResponseHeader.getDescriptor(), Bytes.of(header.build().toByteArray()))

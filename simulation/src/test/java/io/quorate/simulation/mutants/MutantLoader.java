@@ -15,7 +15,7 @@ final class MutantLoader extends ClassLoader {
   private static final String API = "io.quorate.api.";
 
   private static final List<String> TESTED =
-      List.of("consensus", "journal", "replica", "node", "store", "services");
+      List.of("consensus", "journal", "replica", "node", "store", "services", "move");
 
   private final Path root;
   private final Map<String, byte[]> mutated;

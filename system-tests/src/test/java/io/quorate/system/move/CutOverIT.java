@@ -3,12 +3,19 @@ package io.quorate.system.move;
 import static io.quorate.test.Patience.PATIENCE;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.client.Event;
+import io.quorate.client.KeyRange;
 import io.quorate.client.Put;
+import io.quorate.client.QuorateException;
+import io.quorate.client.Watch;
+import io.quorate.client.WatchListener;
 import io.quorate.system.Follow;
 import java.nio.file.Files;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.TimeUnit;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -157,6 +164,134 @@ class CutOverIT {
     }
   }
 
+  @ParameterizedTest
+  @ValueSource(strings = {"3.4", "3.5", "3.7"})
+  void dryRunFindsWhatClientsWouldMiss(String version) throws Exception {
+    try (var move = new Move("cut-over-clients-" + version, version, 1, "default")) {
+      move.useTls();
+      move.start().follow().close();
+      assertThat(move.run("cut-over", "--dry-run").success().lines())
+          .allMatch(line -> line.startsWith("ok: "));
+      move.startEtcd(
+          1,
+          "--max-txn-ops=129",
+          "--max-request-bytes=2000000",
+          "--quota-backend-bytes=4000000000",
+          version.equals("3.7") ? "--log-level=info" : "--enable-v2");
+      move.cluster.kill(1);
+      move.startNode(1, "--trusted-ca-file=", "--enable-grpc-gateway=false");
+      move.cluster.awaitReady(1);
+      move.awaitEtcd();
+      if (!version.equals("3.7")) {
+        move.putKeyOfV2();
+      }
+
+      var ran = move.run("cut-over", "--dry-run");
+
+      assertThat(ran.exit()).isOne();
+      assertThat(ran.out())
+          .as(ran.err())
+          .contains(
+              "warning: etcd demands a client certificate",
+              "warning: the quota is 4000000000 bytes",
+              "warning: etcd serves its API as JSON",
+              "problem: etcd accepts transactions with more than 128",
+              "problem: etcd accepts requests of more than 1572864");
+      assertThat(ran.out().contains("warning: etcd has keys of the v2 API"))
+          .isEqualTo(!version.equals("3.7"));
+    }
+  }
+
+  @Test
+  void addressOfAnotherHostIsAProblem() throws Exception {
+    try (var move = new Move("cut-over-foreign", "3.7", 1, "default").start()) {
+      move.follow().close();
+      move.cluster.kill(1);
+      move.startNode(1, "--take-over-client-urls=http://192.0.2.77:2379");
+      move.cluster.awaitLog(1, "cannot bind http://192.0.2.77:2379");
+
+      assertThat(move.cutOver().err())
+          .contains("problem: the node n1 cannot bind http://192.0.2.77:2379")
+          .endsWith("etcd serves, and Quorate does not.");
+    }
+  }
+
+  @Test
+  void memberThatIsDownMustBeNamed() throws Exception {
+    try (var move = new Move("cut-over-down", "3.7", 3, "default").start();
+        var _ = move.follow()) {
+      move.killEtcd(3);
+
+      assertThat(move.cutOver().err()).containsPattern("problem: the member e3 .* cannot be seen");
+      assertThat(move.cutOver("--ignore-member=e4").exit()).isEqualTo(2);
+      assertThat(move.cutOver("--ignore-member=e3").success()).startsWith("Quorate serves.");
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"default", "copy"})
+  void javaClientKeepsItsWatchAndItsLock(String group) throws Exception {
+    try (var move = new Move("cut-over-java-" + group, "3.7", 1, group).start();
+        var _ = move.follow();
+        var client = move.connect();
+        var lock = client.lock("mutex").acquire()) {
+      var heard = new LinkedBlockingQueue<String>();
+      var watch = Watch.of(KeyRange.prefix("k")).from(1);
+      client.watch(
+          watch,
+          new WatchListener() {
+            @Override
+            public void onEvents(List<Event> events) {
+              events.forEach(event -> heard.add(event.keyValue().key().toString()));
+            }
+
+            @Override
+            public void onEnd(QuorateException failure) {
+              heard.add("end: " + failure);
+            }
+          });
+      client.put("k1", "before");
+      assertThat(heard.poll(PATIENCE.toSeconds(), TimeUnit.SECONDS)).contains("k1");
+
+      move.cutOver().success();
+
+      client.get("k1");
+      client.put("k2", "after");
+      assertThat(heard.poll(PATIENCE.toSeconds(), TimeUnit.SECONDS)).contains("k2");
+      assertThat(lock.isHeld()).isTrue();
+    }
+  }
+
+  /// The alarm does not stop these changes.
+  @ParameterizedTest
+  @CsvSource({"3.4, user passwd", "3.7, user delete", "3.7, member add"})
+  void changeDuringTheStopCommandKeepsTheGroupClosed(String version, String change)
+      throws Exception {
+    try (var move =
+        new Move("cut-over-" + change.replace(' ', '-'), version, 1, "default").start()) {
+      move.etcdctl("user", "add", "alice:secret").success();
+      move.follow().close();
+      var line =
+          switch (change) {
+            case "user passwd" ->
+                move.etcdctlLine("user", "passwd", "alice", "--interactive=false");
+            case "user delete" -> move.etcdctlLine("user", "delete", "alice");
+            default ->
+                move.etcdctlLine(
+                    "member", "add", "new", "--learner", "--peer-urls=http://127.0.0.2:1");
+          };
+
+      var ran =
+          move.run(
+              "cut-over",
+              "--stop=echo new | %s && sleep 3; %s"
+                  .formatted(String.join(" ", line.command()), move.killCommand()));
+
+      assertThat(ran.exit()).isOne();
+      assertThat(ran.err()).contains("during the cut-over", "Start etcd if it is stopped");
+    }
+  }
+
   @Test
   void etcdThatStaysKeepsQuorateClosedUntilTheUndo() throws Exception {
     try (var move = new Move("cut-over-undo", "3.7", 1, "default").start();
@@ -202,7 +337,7 @@ class CutOverIT {
     }
   }
 
-  /// The stop command waits until the cut-over has seen the write, and then kills etcd.
+  /// The stop command waits until the cut-over has seen the disarmed alarm, and then kills etcd.
   @ParameterizedTest
   @CsvSource({"false, true", "false, false", "true, true"})
   void writeDuringTheStopCommandIsNotLost(boolean isRepeated, boolean succeeds) throws Exception {
@@ -231,7 +366,8 @@ class CutOverIT {
         Files.createFile(go);
 
         assertThat(cutOver.exit()).isOne();
-        assertThat(cutOver.lines()).anyMatch(line -> line.contains("although it was paused at 1"));
+        assertThat(cutOver.lines())
+            .anyMatch(line -> line.contains("the alarms of etcd have changed"));
         assertThat(cutOver.lines().getLast()).contains("Start etcd if it is stopped");
       }
       assertOpensOnlyWithTheLateWrite(move, 1);

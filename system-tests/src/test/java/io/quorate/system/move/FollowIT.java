@@ -11,6 +11,7 @@ import io.quorate.system.Cluster;
 import io.quorate.system.Etcd;
 import io.quorate.system.Node;
 import java.time.Duration;
+import java.util.List;
 import java.util.stream.IntStream;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
@@ -87,6 +88,23 @@ class FollowIT {
         etcd.put("afterwards", "1");
         awaitEqual(move, revision + 1, 71);
       }
+    }
+  }
+
+  /// A member of 3.5 would pass a call on to the others that they cannot apply.
+  @Test
+  void etcdSurvivesItsUpgradeWhileItIsFollowed() throws Exception {
+    try (var move = new Move("follow-upgrade", "3.4", 3, "default").start()) {
+      move.upgradeEtcd(1);
+      move.awaitEtcd();
+
+      try (var _ = move.follow()) {
+        move.etcdctl("put", "a", "1").success();
+        awaitEqual(move, 2, 1);
+        assertThat(move.run("cut-over", "--dry-run").success()).doesNotContain("warning");
+      }
+
+      assertThat(List.of(1, 2, 3)).allMatch(move::runsEtcd);
     }
   }
 

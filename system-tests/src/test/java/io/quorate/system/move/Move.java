@@ -123,13 +123,27 @@ public final class Move implements AutoCloseable {
     cluster.startWith(number, all.toArray(String[]::new));
   }
 
-  public void startEtcd(int number) throws IOException {
+  /// @param more further flags
+  public void startEtcd(int number, String... more) throws IOException {
+    start(program, number, more);
+  }
+
+  /// Restarts a member with etcd 3.5.
+  public void upgradeEtcd(int number) throws IOException {
+    start(EtcdTools.etcd35(), number);
+  }
+
+  public boolean runsEtcd(int number) {
+    return processes.get(number - 1).process().isAlive();
+  }
+
+  private void start(Path etcd, int number, String... more) throws IOException {
     var member = members.get(number - 1);
     var process = processes.get(number - 1);
     process.kill();
-    process.start(
-        List.of(program.toString()),
-        secured(member.flags(members, "etcd", directory.resolve(member.name()))));
+    var flags = secured(member.flags(members, "etcd", directory.resolve(member.name())));
+    flags.addAll(List.of(more));
+    process.start(List.of(etcd.toString()), flags);
     Files.writeString(pidFile(number), String.valueOf(process.process().pid()));
   }
 
@@ -153,8 +167,7 @@ public final class Move implements AutoCloseable {
     return members.stream().map(LocalMember::endpoint).collect(Collectors.joining(","));
   }
 
-  /// A client of the old addresses. It does not outlast the cut-over, because it notices the other
-  /// cluster id.
+  /// A client of the old addresses.
   public QuorateClient connect() {
     return QuorateClient.builder()
         .endpoints(oldEndpoints())
@@ -171,6 +184,14 @@ public final class Move implements AutoCloseable {
             arguments);
     line.command().addAll(1, options);
     return line;
+  }
+
+  /// Needs [#useTls].
+  public void putKeyOfV2() throws IOException, InterruptedException {
+    var curl = new ArrayList<>(List.of("curl", "--fail", "--noproxy", "*", "-XPUT", "-dvalue=1"));
+    options.forEach(option -> curl.addAll(List.of(option.split("=", 2))));
+    curl.add("https://%s/v2/keys/leader".formatted(members.getFirst().endpoint()));
+    Cluster.run(curl).success();
   }
 
   public Ran etcdctl(String... arguments) throws IOException, InterruptedException {

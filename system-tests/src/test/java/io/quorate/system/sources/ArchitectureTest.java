@@ -37,6 +37,7 @@ class ArchitectureTest {
           "store",
           "services",
           "archive",
+          "move",
           "client",
           "simulation",
           "server",
@@ -57,6 +58,7 @@ class ArchitectureTest {
           "store",
           "services",
           "archive",
+          "move",
           "simulation");
 
   /// The parts of the store in order. Each imports only parts above it.

@@ -16,38 +16,49 @@ import java.util.List;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.IntFunction;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/// Follows the steps for kubeadm in `docs/guides/move-from-etcd.md` under a real kube-apiserver,
-/// which is not restarted.
+/// Follows the steps for kubeadm in `docs/guides/move-a-running-etcd.md` under a real
+/// kube-apiserver, which is not restarted.
 @Tag(Programs.TAG)
 class KubernetesMoveIT {
 
+  private static String withPort(Kubeadm machine, int port) {
+    return machine.clientUrl().replaceFirst("\\d+$", String.valueOf(port));
+  }
+
+  private static String initialCluster(List<Kubeadm> machines, IntFunction<String> peerUrl) {
+    return IntStream.rangeClosed(1, machines.size())
+        .mapToObj(number -> machines.get(number - 1).name() + "=" + peerUrl.apply(number))
+        .collect(Collectors.joining(",", "--initial-cluster=", ""));
+  }
+
   /// etcd's flags, with other ports and another directory.
-  private static String[] flagsOfNode(Kubeadm machine, Cluster cluster) throws IOException {
-    var host = machine.clientUrl().replaceFirst(":\\d+$", ":");
+  private static String[] flagsOfNode(List<Kubeadm> machines, int number, Cluster cluster)
+      throws IOException {
+    var machine = machines.get(number - 1);
     var old =
         Stream.of(machine.flags("etcd"))
             .filter(flag -> flag.startsWith("--listen-client-urls="))
             .findFirst()
             .orElseThrow();
-    var peerUrl = host + cluster.peerPort(1);
-    var flags =
-        new ArrayList<>(
-            List.of(
-                "--data-dir=" + cluster.data(1),
-                "--listen-client-urls=" + host + cluster.clientPort(1),
-                "--advertise-client-urls=" + host + cluster.clientPort(1),
-                old.replace("--listen-", "--take-over-"),
-                "--listen-peer-urls=" + peerUrl,
-                "--initial-advertise-peer-urls=" + peerUrl,
-                "--initial-cluster=%s=%s".formatted(machine.name(), peerUrl),
-                "--listen-metrics-urls=http://127.0.0.1:" + FreePorts.next()));
-
-    return machine.flags("etcd", flags.toArray(String[]::new));
+    IntFunction<String> peerUrl = each -> withPort(machines.get(each - 1), cluster.peerPort(each));
+    return machine.flags(
+        "etcd",
+        "--data-dir=" + cluster.data(number),
+        "--listen-client-urls=" + withPort(machine, cluster.clientPort(number)),
+        "--advertise-client-urls=" + withPort(machine, cluster.clientPort(number)),
+        old.replace("--listen-", "--take-over-"),
+        "--listen-peer-urls=" + peerUrl.apply(number),
+        "--initial-advertise-peer-urls=" + peerUrl.apply(number),
+        initialCluster(machines, peerUrl),
+        "--listen-metrics-urls=http://127.0.0.1:" + FreePorts.next());
   }
 
   private static List<String> quorate(Kubeadm machine, Cluster cluster, String... arguments) {
@@ -64,27 +75,42 @@ class KubernetesMoveIT {
   @Timeout(1_800)
   void watchOfKubernetesMissesNoEvent() throws Exception {
     var programs = ApiServer.programs();
-    try (var cluster = Cluster.of(1, "kubernetes-move")) {
+    try (var cluster = Cluster.of(3, "kubernetes-move")) {
       var directory = cluster.data(1).getParent();
-      var machine = new Kubeadm(programs, directory, List.of());
-      var etcd = new NodeProcess(directory.resolve("etcd.log"));
-      etcd.start(List.of(EtcdTools.etcd().toString()), List.of(machine.flags("etcd")));
+      var machines = new ArrayList<Kubeadm>();
+      while (machines.size() < cluster.size()) {
+        machines.add(new Kubeadm(programs, directory, machines));
+      }
+      var machine = machines.getFirst();
+      var from = machines.stream().map(Kubeadm::clientUrl).collect(Collectors.joining(","));
+      var members = new ArrayList<NodeProcess>();
       try (var api = new ApiServer(programs, machine, directory)) {
-        api.start(machine.clientUrl());
-        cluster.startWith(1, flagsOfNode(machine, cluster));
-        cluster.awaitReady(1);
+        var founders = initialCluster(machines, number -> machines.get(number - 1).peerUrl());
+        for (var each : machines) {
+          members.add(new NodeProcess(directory.resolve("etcd-" + each.name() + ".log")));
+          members
+              .getLast()
+              .start(List.of(EtcdTools.etcd().toString()), List.of(each.flags("etcd", founders)));
+        }
+        // As in kubeadm's manifest, the API server calls only the member on its own machine.
+        api.start(machine.clientUrl().replaceFirst("//[^:]+", "//127.0.0.1"));
+        for (int number = 1; number <= cluster.size(); number++) {
+          cluster.startWith(number, flagsOfNode(machines, number, cluster));
+        }
+        for (int number = 1; number <= cluster.size(); number++) {
+          cluster.awaitReady(number);
+        }
         var created = new AtomicInteger();
         var isOver = new AtomicBoolean();
         var load = new FutureTask<>(() -> createUntil(isOver, api, created));
         try (var watch = new Follow(api.command("get", "configmap", "--watch", "--output=name"));
             var follow =
-                new Follow(
-                    quorate(machine, cluster, "move", "follow", "--from=" + machine.clientUrl()))) {
+                new Follow(quorate(machine, cluster, "move", "follow", "--from=" + from))) {
           new Thread(load).start();
           follow.await("follows etcd");
           assertThat(
                   Cluster.run(quorate(machine, cluster, "move", "cut-over", "--dry-run")).success())
-              .contains("the certificates fit")
+              .contains("the member n3", "the certificates fit", "both sides refuse clients")
               .doesNotContain("warning");
 
           Cluster.run(
@@ -93,7 +119,9 @@ class KubernetesMoveIT {
                       cluster,
                       "move",
                       "cut-over",
-                      "--stop=kill -9 " + etcd.process().pid()))
+                      members.stream()
+                          .map(member -> String.valueOf(member.process().pid()))
+                          .collect(Collectors.joining(" ", "--stop=kill -9 ", ""))))
               .success();
 
           int before = created.get();
@@ -108,7 +136,7 @@ class KubernetesMoveIT {
           isOver.set(true);
         }
       } finally {
-        etcd.kill();
+        members.forEach(NodeProcess::kill);
       }
     }
   }

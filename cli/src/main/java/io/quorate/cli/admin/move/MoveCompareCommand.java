@@ -2,6 +2,10 @@ package io.quorate.cli.admin.move;
 
 import io.quorate.cli.output.Failures;
 import io.quorate.cli.output.Json;
+import io.quorate.move.calls.Target;
+import io.quorate.move.copy.Comparison;
+import io.quorate.move.ports.MoveException;
+import io.quorate.move.ports.ProgressLog;
 import io.quorate.store.cluster.following.Following.Phase;
 import picocli.CommandLine.Command;
 
@@ -17,7 +21,7 @@ import picocli.CommandLine.Command;
     exitCodeList = {"0:equal", "1:different, or failed", "2:wrong usage"})
 final class MoveCompareCommand extends MoveStep {
   @Override
-  int run(Target target, Notes notes) {
+  int run(Target target, ProgressLog log) {
     if (target.load().phase() == Phase.OPEN) {
       throw new MoveException("the move is over, so there is nothing to compare");
     }
@@ -25,7 +29,7 @@ final class MoveCompareCommand extends MoveStep {
     try (var etcd = connectToEtcd(target)) {
       var _ = etcd.revision(); // fails if it is another cluster
       var result =
-          Comparison.of(etcd, target, () -> target.load().position().completeRevision(), notes);
+          Comparison.of(etcd, target, () -> target.load().position().completeRevision(), log);
       var json =
           Json.object(
               "group", target.group(), "revision", result.revision(), "equalKeys", result.keys());

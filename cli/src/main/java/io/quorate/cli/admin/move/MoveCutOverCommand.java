@@ -1,10 +1,19 @@
 package io.quorate.cli.admin.move;
 
 import com.google.gson.JsonObject;
+import com.google.gson.JsonPrimitive;
+import io.quorate.cli.admin.move.adapters.ShellCommand;
 import io.quorate.cli.options.Seconds;
 import io.quorate.cli.output.Failures;
 import io.quorate.cli.output.Json;
-import io.quorate.cli.output.Text;
+import io.quorate.move.calls.Serving;
+import io.quorate.move.calls.Target;
+import io.quorate.move.checks.Findings;
+import io.quorate.move.checks.Roster;
+import io.quorate.move.copy.Migration;
+import io.quorate.move.cutover.CutOver;
+import io.quorate.move.ports.MoveException;
+import io.quorate.move.ports.ProgressLog;
 import io.quorate.server.config.UsageException;
 import io.quorate.store.cluster.following.Following.Phase;
 import java.time.Duration;
@@ -20,7 +29,7 @@ import picocli.CommandLine.Option;
       "Lets the group serve in place of the etcd that it follows. Writes fail for a moment, but"
           + " watches, leases and locks continue.",
       "It checks and compares both sides, pauses the writes of etcd with an alarm, copies the rest,"
-          + " and runs the stop command. It opens the group when etcd answers at none of its URLs.",
+          + " and runs the stop command. It opens the group when each member of etcd has stopped.",
       "If it fails before the stop command, etcd serves again. If it fails later or is killed,"
           + " repeat it, or run quorate move undo."
     },
@@ -49,29 +58,32 @@ final class MoveCutOverCommand extends MoveStep {
   double stopTimeout;
 
   @Option(
+      names = "--ignore-member",
+      paramLabel = "NAME|ID",
+      description =
+          "Do not wait for the end of this member of etcd, because it can never serve again. Can be"
+              + " repeated.")
+  List<String> ignoredMembers = List.of();
+
+  @Option(
       names = "--ignore-url",
       paramLabel = "URL",
       description =
-          "Do not check this URL of etcd, because its member can never serve again. Can be"
-              + " repeated.")
+          "Do not check this URL of etcd. If it is the only URL of one member, this is the same as"
+              + " --ignore-member. Can be repeated.")
   List<String> ignoredUrls = List.of();
 
   @Option(names = "--dry-run", description = "Only check and compare. Changes nothing in etcd.")
   boolean isDryRun;
 
   @Override
-  int run(Target target, Notes notes) {
+  int run(Target target, ProgressLog log) {
     if (stopCommand.isBlank() && !isDryRun) {
       throw new UsageException(
           "--stop must name the command that stops etcd for good; or add --dry-run");
     }
     Seconds.check("--stop-timeout", stopTimeout, 0);
-    var settings =
-        new CutOver.Settings(
-            stopCommand,
-            Duration.ofMillis((long) (stopTimeout * 1000)),
-            ignoredUrls,
-            spool.checked());
+    var scratch = spool.checked(log);
     var phase = target.load().phase();
     requireCopy(target);
     if (phase == Phase.OPEN) {
@@ -81,30 +93,26 @@ final class MoveCutOverCommand extends MoveStep {
       throw new MoveException("a dry run is not possible during a cut-over");
     }
     try (var etcd = connectToEtcd(target);
-        var cutOver = new CutOver(etcd, target, settings, notes)) {
+        var cutOver =
+            new CutOver(
+                new Migration(etcd, target, scratch, clock, log),
+                new Roster.Ignored(ignoredMembers, ignoredUrls))) {
       if (isDryRun) {
         return report(cutOver.check(), target);
-      } else if (phase == Phase.STOPPING) {
-        cutOver.resume();
-      } else {
-        begin(cutOver, etcd, target, notes);
       }
-      long millis = cutOver.finish().toMillis();
+      var pause =
+          cutOver.run(
+              new ShellCommand(stopCommand), Duration.ofMillis((long) (stopTimeout * 1000)));
       var json = result(target);
       var line =
           "%s It continues at revision %s"
               .formatted(Serving.describe(target), target.state().position().revision());
-      // Only the process that has begun the pause knows its length.
-      if (phase != Phase.STOPPING) {
-        json.addProperty("pauseMillis", millis);
-        line += ", after a pause of %s ms".formatted(millis);
+      if (pause.isPresent()) {
+        json.addProperty("pauseMillis", pause.get().toMillis());
+        line += ", after a pause of %s ms".formatted(pause.get().toMillis());
       }
       output.result(json, line + ".");
       return 0;
-    } catch (CutOver.Abandoned e) {
-      output.note("quorate: " + e.getMessage());
-      output.note(e.advice);
-      return Failures.EXIT_CODE;
     }
   }
 
@@ -118,25 +126,13 @@ final class MoveCutOverCommand extends MoveStep {
         target.state().position().revision());
   }
 
-  /// After a kill in the pause, etcd first serves again, because the comparison may take minutes.
-  private static void begin(CutOver cutOver, Etcd etcd, Target target, Notes notes) {
-    if (target.state().phase() == Phase.PAUSED || !Pause.all(etcd).isEmpty()) {
-      CutOver.undo(etcd, target);
-      notes.say("The pause of an earlier cut-over has ended, and etcd takes writes again.");
-    }
-    var findings = cutOver.check();
-    findings.lines().forEach(notes::say);
-    if (!findings.problems().isEmpty()) {
-      throw new MoveException(
-          "the cut-over has not begun, because of "
-              + Text.counted(findings.problems().size(), "problem"));
-    }
-    cutOver.pause();
-  }
-
   private int report(Findings findings, Target target) {
     if (output.isJson()) {
-      output.json(findings.json());
+      var json = new JsonObject();
+      json.add("passed", Json.array(findings.passed(), JsonPrimitive::new));
+      json.add("warnings", Json.array(findings.warnings(), JsonPrimitive::new));
+      json.add("problems", Json.array(findings.problems(), JsonPrimitive::new));
+      output.json(json);
     } else {
       findings.lines().forEach(output::line);
     }

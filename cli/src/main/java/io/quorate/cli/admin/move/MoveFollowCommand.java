@@ -1,11 +1,14 @@
 package io.quorate.cli.admin.move;
 
 import io.quorate.api.errors.Failure;
-import io.quorate.api.quorate.CreateGroupRequest;
-import io.quorate.api.quorate.GroupsGrpc;
 import io.quorate.cli.output.Json;
 import io.quorate.cli.process.ShutdownHook;
-import io.quorate.server.config.UsageException;
+import io.quorate.move.calls.Serving;
+import io.quorate.move.calls.Target;
+import io.quorate.move.copy.Follow;
+import io.quorate.move.copy.Migration;
+import io.quorate.move.ports.MoveException;
+import io.quorate.move.ports.ProgressLog;
 import io.quorate.store.cluster.following.Following.Phase;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -27,16 +30,17 @@ final class MoveFollowCommand extends MoveStep {
   @Mixin SpoolOption spool = new SpoolOption();
 
   @Override
-  int run(Target target, Notes notes) {
-    var directory = spool.checked();
+  int run(Target target, ProgressLog log) {
+    var scratch = spool.checked(log);
     boolean exists = load(target);
     if (target.state().phase() != Phase.OPEN) {
       var stopping = ShutdownHook.installForStart();
       try (var etcd = connectToEtcd(target)) {
+        var follow = new Follow(new Migration(etcd, target, scratch, clock, log));
         if (target.state().phase() == Phase.NONE) {
-          prepare(etcd, target, exists);
+          follow.prepare(exists);
         }
-        new Follow(etcd, target, directory, notes).run();
+        follow.run();
       } finally {
         stopping.remove();
       }
@@ -57,29 +61,6 @@ final class MoveFollowCommand extends MoveStep {
         return false;
       }
       throw e;
-    }
-  }
-
-  /// Tries all options before the group is taken for good.
-  private static void prepare(Etcd etcd, Target target, boolean exists) {
-    var _ = etcd.cluster();
-    etcd.requireOneCluster();
-    var _ = new Users(etcd.members()).names();
-    if (etcd.isQuorate()) {
-      throw new UsageException("--from names a node of Quorate, not a member of etcd");
-    }
-    var own = new Users(target.members());
-    if (target.isDefault() && !(own.names().isEmpty() && own.roles().isEmpty())) {
-      throw new MoveException(
-          "this cluster has users or roles, which those of etcd would replace: name a new group"
-              + " with --group");
-    } else if (!exists) {
-      var _ =
-          target
-              .members()
-              .call(
-                  GroupsGrpc.getCreateMethod(),
-                  CreateGroupRequest.newBuilder().setName(target.group()).build());
     }
   }
 }

@@ -1,15 +1,25 @@
 package io.quorate.cli.admin.move;
 
 import io.quorate.api.errors.Failure;
+import io.quorate.cli.admin.move.adapters.GrpcNetwork;
+import io.quorate.cli.admin.move.adapters.SpoolDirectory;
+import io.quorate.cli.admin.move.adapters.SystemClock;
 import io.quorate.cli.options.Access;
 import io.quorate.cli.options.ClusterCommand;
 import io.quorate.cli.output.Failures;
-import io.quorate.cli.output.FileErrors;
+import io.quorate.cli.output.Text;
 import io.quorate.cli.process.Logging;
+import io.quorate.client.ByteSequence;
+import io.quorate.move.calls.Etcd;
+import io.quorate.move.calls.Serving;
+import io.quorate.move.calls.Target;
+import io.quorate.move.ports.Clock;
+import io.quorate.move.ports.MoveException;
+import io.quorate.move.ports.ProgressLog;
+import io.quorate.move.ports.Scratch;
 import io.quorate.server.config.UsageException;
 import io.quorate.store.cluster.directory.GroupEntry;
 import io.quorate.store.cluster.following.Following.Phase;
-import java.io.IOException;
 import java.nio.file.Path;
 import java.util.stream.Stream;
 import picocli.CommandLine.Mixin;
@@ -18,6 +28,8 @@ import picocli.CommandLine.Option;
 /// A command that calls both sides. After a failure, it names the system that serves.
 abstract class MoveStep extends ClusterCommand {
   @Mixin SourceOptions source = new SourceOptions();
+
+  final Clock clock = new SystemClock();
 
   /// The options of the commands that keep data on disk.
   static final class SpoolOption {
@@ -29,20 +41,15 @@ abstract class MoveStep extends ClusterCommand {
                 + " ${DEFAULT-VALUE}).")
     Path directory = Path.of("/var/tmp");
 
-    /// Fails before the work begins if the directory is not usable.
-    Path checked() {
-      try (var _ = Spool.newFile(directory)) {
-        return directory;
-      } catch (IOException e) {
-        throw new UsageException(
-            "cannot use %s: %s; choose another --spool-dir"
-                .formatted(directory, FileErrors.reason(directory, e)));
-      }
+    Scratch checked(ProgressLog log) {
+      var scratch = new SpoolDirectory(directory, log);
+      scratch.check();
+      return scratch;
     }
   }
 
   /// @return the exit code
-  abstract int run(Target target, Notes notes);
+  abstract int run(Target target, ProgressLog log);
 
   @Override
   public final Integer call() {
@@ -57,16 +64,21 @@ abstract class MoveStep extends ClusterCommand {
         group.equals(GroupEntry.DEFAULT)
             ? Stream.concat(given.logins().stream(), source.logins().stream()).toList()
             : given.logins();
-    try (var target =
-        new Target(group, new Access(given.endpoints(), given.tls(), logins, given.timeout()))) {
+    var access = new Access(given.endpoints(), given.tls(), logins, given.timeout());
+    var log =
+        new ProgressLog(clock, output::note, key -> Text.cell(ByteSequence.of(key.toByteArray())));
+    try (var target = new Target(group, GrpcNetwork.settingsOf(access), clock)) {
       try {
-        return run(target, new Notes(output::note));
+        return run(target, log);
       } catch (MoveException e) {
+        if (e.kind() == MoveException.Kind.USAGE) {
+          throw new UsageException(e.getMessage());
+        }
         output.note("quorate: " + e.getMessage() + remedy(e));
         output.note(
             e.is(Failure.GROUP_NOT_FOUND)
                 ? "Quorate does not serve. If quorate move undo has deleted the group, etcd does."
-                : Serving.describe(target));
+                : e.advice().orElse(Serving.describe(target)));
         return Failures.EXIT_CODE;
       }
     }
@@ -80,10 +92,10 @@ abstract class MoveStep extends ClusterCommand {
         Failure.USER_NOT_FOUND)) {
       return ". A move needs the role root on both sides: see --user and --from-user.";
     }
-    if (failure.isTransient() && !failure.isAnswer()) {
+    if (failure.isTransient() && !failure.isAnswer() && failure.getMessage().contains(" at http")) {
       return ". Check that it runs, that this is its client port, and the options for TLS.";
     }
-    return failure.is(Failure.DIVERGED, Failure.PART_OUT_OF_ORDER)
+    return failure.is(Failure.DIVERGED, Failure.PART_OUT_OF_ORDER, Failure.FUTURE_REVISION)
         ? ". Was etcd restored? Follow it with a new group or cluster."
         : "";
   }
@@ -91,7 +103,8 @@ abstract class MoveStep extends ClusterCommand {
   /// The state of the target must be loaded.
   Etcd connectToEtcd(Target target) {
     var followed = target.state().source();
-    return new Etcd(source.access(cluster.access(), followed.endpoints()), followed.cluster());
+    var access = source.access(cluster.access(), followed.endpoints());
+    return new Etcd(GrpcNetwork.settingsOf(access), followed.cluster(), clock);
   }
 
   /// Fails unless the group has a complete copy.

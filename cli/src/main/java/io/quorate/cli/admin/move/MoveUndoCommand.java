@@ -1,9 +1,11 @@
 package io.quorate.cli.admin.move;
 
-import io.quorate.api.quorate.DeleteGroupRequest;
-import io.quorate.api.quorate.GroupsGrpc;
 import io.quorate.cli.output.Failures;
 import io.quorate.cli.output.Json;
+import io.quorate.move.calls.Target;
+import io.quorate.move.cutover.CutOver;
+import io.quorate.move.ports.MoveException;
+import io.quorate.move.ports.ProgressLog;
 import io.quorate.store.cluster.following.Following.Phase;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -22,7 +24,7 @@ final class MoveUndoCommand extends MoveStep {
   boolean keepsCopy;
 
   @Override
-  int run(Target target, Notes notes) {
+  int run(Target target, ProgressLog log) {
     var phase = target.load().phase();
     if (phase == Phase.NONE) {
       throw new MoveException("there is nothing to undo");
@@ -45,12 +47,7 @@ final class MoveUndoCommand extends MoveStep {
     }
     boolean deletes = !keepsCopy && !target.isDefault();
     if (deletes) {
-      var _ =
-          target
-              .members()
-              .call(
-                  GroupsGrpc.getDeleteMethod(),
-                  DeleteGroupRequest.newBuilder().setName(target.group()).build());
+      target.delete();
     }
     output.result(
         Json.object("group", target.group(), "deleted", deletes),

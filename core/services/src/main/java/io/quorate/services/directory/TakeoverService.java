@@ -1,6 +1,7 @@
 package io.quorate.services.directory;
 
 import io.quorate.api.quorate.EtcdMoveGrpc;
+import io.quorate.api.quorate.TakeoverAddress;
 import io.quorate.api.quorate.TakeoversRequest;
 import io.quorate.api.quorate.TakeoversResponse;
 import io.quorate.services.forwarding.Forwarder;
@@ -15,9 +16,10 @@ import io.quorate.store.cluster.following.Following;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 
 /// Tells the process when it may bind the addresses that it takes over from etcd, and tells
-/// `quorate move` which they are.
+/// `quorate move` which they are, and which limits their clients will meet.
 public final class TakeoverService {
   public static final MethodTable<TakeoverService> METHODS =
       MethodTable.of(
@@ -36,21 +38,30 @@ public final class TakeoverService {
 
   private final GroupRegistry groups;
   private final Forwarder forwarder;
-  private List<String> urls = List.of();
+  private final TakeoversResponse limits;
+  private Supplier<List<TakeoverAddress>> addresses = List::of;
 
-  public TakeoverService(GroupRegistry groups, Forwarder forwarder) {
+  public TakeoverService(
+      GroupRegistry groups, Forwarder forwarder, int maxTxnOps, int maxRequestBytes) {
     this.groups = groups;
     this.forwarder = forwarder;
+    this.limits =
+        TakeoversResponse.newBuilder()
+            .setMaxTxnOps(maxTxnOps)
+            .setMaxRequestBytes(maxRequestBytes)
+            .build();
   }
 
-  /// Sets the URLs that the node reports. Called before the first client connects.
-  public void report(List<String> ofProcess) {
-    urls = List.copyOf(ofProcess);
+  /// Sets the source of the addresses that the node reports. Called before the first client
+  /// connects.
+  public void report(Supplier<List<TakeoverAddress>> ofProcess) {
+    addresses = ofProcess;
   }
 
   private void list(Rpc.Metadata metadata, TakeoversRequest request, Rpc.Reply reply) {
-    reply.complete(
-        TakeoversResponse.newBuilder().setHeader(groups.ofDefault().header(0)).addAllUrls(urls));
+    var response = limits.toBuilder().setHeader(groups.ofDefault().header(0));
+    addresses.get().forEach(address -> response.addUrls(address.getUrl()).addAddresses(address));
+    reply.complete(response);
   }
 
   /// Finds out whether the addresses of a group belong to this node now. Before that, an etcd that

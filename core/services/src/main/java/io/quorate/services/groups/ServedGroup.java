@@ -40,6 +40,7 @@ public final class ServedGroup {
   private static final int TERM_TAG = 4 << 3;
   private static final int DISKS_TAG = 14 << 3 | 2;
   private static final int GROUP_TAG = 15 << 3;
+  private static final int FORMER_CLUSTER_TAG = 16 << 3;
   private static final int HEADER_TAG = 1 << 3 | 2;
 
   /// Decided entries that may wait to be applied before new requests are refused (etcd-14).
@@ -198,6 +199,7 @@ public final class ServedGroup {
     field(header, TERM_TAG, term());
     field(header, DISKS_TAG, disks.encoded());
     field(header, GROUP_TAG, shownNumber());
+    field(header, FORMER_CLUSTER_TAG, formerCluster());
     var out = new WireWriter(header.length() + 2);
     out.u8(HEADER_TAG);
     out.varint(header.length());
@@ -207,7 +209,7 @@ public final class ServedGroup {
 
   private static void field(WireWriter out, int tag, long value) {
     if (value != 0) {
-      out.u8(tag);
+      out.varint(tag);
       out.varint(value);
     }
   }
@@ -229,7 +231,13 @@ public final class ServedGroup {
         .setRaftTerm(term())
         .setDisks(ByteString.copyFrom(disks.encoded().asByteBuffer()))
         .setGroup(shownNumber())
+        .setFormerClusterId(formerCluster())
         .build();
+  }
+
+  /// The id of the etcd that the group has followed; 0 if there is none.
+  private long formerCluster() {
+    return store().following().source().cluster();
   }
 
   /// The group's number in headers. The number of the default group is left out, as in etcd.

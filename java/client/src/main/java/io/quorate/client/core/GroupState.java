@@ -96,6 +96,11 @@ public final class GroupState {
     return true;
   }
 
+  /// The history of an etcd continues in a group of Quorate, which may have any number.
+  void forgetNumber() {
+    number = -1;
+  }
+
   /// The upper half of a term counts the changes of members and protocols.
   private static long eraIn(ResponseHeader header) {
     return header.getRaftTerm() >>> Integer.SIZE;

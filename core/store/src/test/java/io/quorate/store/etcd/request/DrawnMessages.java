@@ -11,7 +11,10 @@ import java.util.Random;
 public final class DrawnMessages {
   private static final int MAX_DEPTH = 5;
   private static final List<String> NOT_IN_JSON =
-      List.of("etcdserverpb.ResponseHeader.disks", "etcdserverpb.ResponseHeader.replica_urls");
+      List.of(
+          "etcdserverpb.ResponseHeader.disks",
+          "etcdserverpb.ResponseHeader.former_cluster_id",
+          "etcdserverpb.ResponseHeader.replica_urls");
   private static final long[] EDGES = {
     0, 1, -1, 127, 128, Integer.MAX_VALUE, Integer.MIN_VALUE, Long.MAX_VALUE, Long.MIN_VALUE
   };

@@ -1,0 +1,176 @@
+package io.quorate.move.calls;
+
+import io.grpc.MethodDescriptor;
+import io.quorate.api.AuthGrpc;
+import io.quorate.api.AuthenticateRequest;
+import io.quorate.api.MaintenanceGrpc;
+import io.quorate.api.StatusRequest;
+import io.quorate.api.StatusResponse;
+import io.quorate.api.WatchGrpc;
+import io.quorate.api.WatchResponse;
+import io.quorate.api.connection.Headers;
+import io.quorate.api.errors.Failure;
+import io.quorate.api.quorate.EtcdMoveGrpc;
+import io.quorate.api.quorate.TakeoversRequest;
+import io.quorate.move.ports.Link;
+import io.quorate.move.ports.MoveException;
+import io.quorate.move.ports.Url;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+import java.util.function.Function;
+
+/// The only way to call a member of etcd or Quorate. It logs in whenever the member asks for that,
+/// and keeps calls away from the wrong side, because both sides take turns at the same addresses.
+///
+/// The Java client does not fit here, because a move needs calls at one member, and fields that the
+/// client hides.
+public final class Connection implements AutoCloseable {
+  /// A new token may have expired, or be outdated by a change of users, before its first use.
+  private static final int MAX_LOGINS = 3;
+
+  private final Side side;
+  private final Url url;
+  private final Link link;
+  private final Map<String, String> headers;
+
+  Connection(Side side, Url url, Link link, Map<String, String> headers) {
+    this.side = side;
+    this.url = url;
+    this.link = link;
+    this.headers = headers;
+  }
+
+  public Url url() {
+    return url;
+  }
+
+  public <Q, A> A call(MethodDescriptor<Q, A> method, Q request) {
+    return call(method, request, side.settings.timeout());
+  }
+
+  public <Q, A> A call(MethodDescriptor<Q, A> method, Q request, Duration timeout) {
+    return callAll(method, List.of(request), timeout).getFirst();
+  }
+
+  <Q, A> List<A> callAll(MethodDescriptor<Q, A> method, List<Q> requests) {
+    return callAll(method, requests, side.settings.timeout());
+  }
+
+  private <Q, A> List<A> callAll(
+      MethodDescriptor<Q, A> method, List<Q> requests, Duration timeout) {
+    if (side.isEtcd) {
+      requests.forEach(request -> EtcdCalls.require(method, request));
+    } else if (method.getFullMethodName().startsWith("etcdserverpb.")) {
+      // If the URL led to etcd, the call could change its users. etcd refuses this call.
+      var _ = call(EtcdMoveGrpc.getTakeoversMethod(), TakeoversRequest.getDefaultInstance());
+    }
+    return withLogin(token -> link.call(method, requests, headersWith(token), timeout));
+  }
+
+  /// Begins a streaming call to etcd.
+  ///
+  /// @param onFirst takes the first response, and throws if that is a refusal
+  public <Q, A> Link.Responses<A> open(
+      MethodDescriptor<Q, A> method, Q request, Duration timeout, Consumer<A> onFirst) {
+    EtcdCalls.require(method, request);
+    return withLogin(token -> {
+      var responses = link.open(method, request, headersWith(token));
+      try {
+        var first = responses.next(timeout);
+        if (first == null) {
+          throw MoveException.passing(url + ": no answer in time");
+        }
+        onFirst.accept(first);
+        return responses;
+      } catch (MoveException e) {
+        responses.close();
+        throw e;
+      }
+    });
+  }
+
+  /// Opens a stream without a watch, which ends when the member closes this connection.
+  public Link.Responses<WatchResponse> openIdleStream() {
+    return link.open(WatchGrpc.getWatchMethod(), null, headersWith(""));
+  }
+
+  public StatusResponse status() {
+    return call(MaintenanceGrpc.getStatusMethod(), StatusRequest.getDefaultInstance());
+  }
+
+  public Link.Page get(String path) {
+    EtcdCalls.require("GET " + path, true);
+    return link.get(path, side.settings.timeout());
+  }
+
+  /// Calls without a login.
+  <Q, A> A send(MethodDescriptor<Q, A> method, Q request, String token) {
+    EtcdCalls.require(method, request);
+    return link.call(method, List.of(request), headersWith(token), side.settings.timeout())
+        .getFirst();
+  }
+
+  private Map<String, String> headersWith(String token) {
+    var all = new TreeMap<>(headers);
+    if (!token.isEmpty()) {
+      all.put(Headers.TOKEN, token);
+    }
+    return all;
+  }
+
+  /// @param attempt takes the token
+  private <T> T withLogin(Function<String, T> attempt) {
+    for (int logins = 0; ; logins++) {
+      var token = side.token;
+      try {
+        return attempt.apply(token);
+      } catch (MoveException e) {
+        if (side.isEtcd && e.sign() == MoveException.Sign.QUORATE) {
+          throw new MoveException(
+              url + ": no etcd, but a node of Quorate has this address",
+              MoveException.Kind.TRANSIENT,
+              e.sign(),
+              null);
+        } else if (logins == MAX_LOGINS
+            || side.settings.logins().isEmpty()
+            || !needsLogin(e, token)) {
+          throw e;
+        }
+        side.token = logIn();
+      }
+    }
+  }
+
+  /// Without a token, the name in the client certificate counts as the user.
+  private static boolean needsLogin(MoveException e, String token) {
+    return e.is(
+            Failure.INVALID_TOKEN, Failure.OLD_TOKEN, Failure.USER_EMPTY, Failure.PERMISSION_DENIED)
+        || (token.isEmpty() && e.is(Failure.USER_NOT_FOUND));
+  }
+
+  /// @return the token; empty if authentication is off
+  private String logIn() {
+    for (var logins = side.settings.logins().iterator(); ; ) {
+      var login = logins.next();
+      var request =
+          AuthenticateRequest.newBuilder().setName(login.name()).setPassword(login.password());
+      try {
+        return send(AuthGrpc.getAuthenticateMethod(), request.build(), "").getToken();
+      } catch (MoveException e) {
+        if (e.is(Failure.AUTH_NOT_ENABLED)) {
+          return "";
+        } else if (!e.is(Failure.AUTH_FAILED) || !logins.hasNext()) {
+          throw e;
+        }
+      }
+    }
+  }
+
+  @Override
+  public void close() {
+    link.close();
+  }
+}

@@ -1,0 +1,92 @@
+package io.quorate.move.calls;
+
+import io.quorate.api.AuthGrpc;
+import io.quorate.api.AuthenticateRequest;
+import io.quorate.api.errors.Failure;
+import io.quorate.move.ports.MoveException;
+import io.quorate.store.state.snapshot.SnapshotFormat;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.util.HexFormat;
+import java.util.OptionalLong;
+
+/// Notices changes of etcd's users and roles. Its watches do not report them.
+///
+/// etcd counts each change except `auth enable` in a metric. If a member shows no metrics, the
+/// users and roles are listed. That costs an entry of the Raft log for each, and misses new
+/// passwords.
+public final class EtcdUsers {
+  private static final String REVISION = "etcd_debugging_auth_revision";
+
+  /// @param hash changes when a user or a role does
+  /// @param isListed whether it comes from the list, and so misses new passwords
+  public record State(long hash, boolean isListed) {}
+
+  private EtcdUsers() {}
+
+  /// @param known an earlier hash, which may save a call
+  public static State read(Etcd etcd, long known) {
+    return etcd.atCurrentMember(member -> {
+      var revision = Etcd.metric(member, REVISION);
+      if (revision.isEmpty()) {
+        return new State(hashOfList(member), true);
+      }
+      // `auth disable` is counted, so authentication is still on if the count is the same.
+      boolean isEnabled = hash(true, revision) == known || isEnabled(member);
+      return new State(hash(isEnabled, revision), false);
+    });
+  }
+
+  /// Whether a member has other users than those of an earlier state. It needs no quorum to show a
+  /// change that its metric counts.
+  public static boolean haveChanged(Connection member, State known) {
+    if (known.isListed) {
+      return hashOfList(member) != known.hash;
+    }
+    var revision = Etcd.metric(member, REVISION);
+    return hash(true, revision) != known.hash
+        && (hash(false, revision) != known.hash || isEnabled(member));
+  }
+
+  private static long hash(boolean isEnabled, OptionalLong revision) {
+    return hash(
+        isEnabled
+            + " "
+            + revision.orElseThrow(() -> MoveException.passing("etcd shows no metrics")));
+  }
+
+  private static long hashOfList(Connection member) {
+    var listing = new UserListing(member::call);
+    var all = new StringBuilder().append(isEnabled(member));
+    listing
+        .names()
+        .forEach(user -> all.append("\nuser ").append(user).append(listing.rolesOf(user)));
+    for (var role : listing.roles()) {
+      all.append("\nrole ").append(role);
+      listing
+          .permissionsOf(role)
+          .forEach(each -> all.append(' ').append(HexFormat.of().formatHex(each.toByteArray())));
+    }
+    return hash(all.toString());
+  }
+
+  private static long hash(String facts) {
+    return ByteBuffer.wrap(SnapshotFormat.digest().digest(facts.getBytes(StandardCharsets.UTF_8)))
+        .getLong();
+  }
+
+  /// Tries a login without a name, which fails before it enters the Raft log.
+  public static boolean isEnabled(Connection member) {
+    try {
+      var _ =
+          member.send(
+              AuthGrpc.getAuthenticateMethod(), AuthenticateRequest.getDefaultInstance(), "");
+      return true;
+    } catch (MoveException e) {
+      if (e.is(Failure.AUTH_NOT_ENABLED, Failure.AUTH_FAILED)) {
+        return e.is(Failure.AUTH_FAILED);
+      }
+      throw e;
+    }
+  }
+}

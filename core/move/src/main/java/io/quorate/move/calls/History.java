@@ -1,0 +1,74 @@
+package io.quorate.move.calls;
+
+import io.quorate.base.Codec;
+import io.quorate.store.cluster.following.Position;
+import io.quorate.store.cluster.restore.LoadPart.KeyChange;
+import io.quorate.store.state.snapshot.PartWriter;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Consumer;
+
+/// All changes after one position, up to another.
+public record History(Position from, List<KeyChange> changes, Position to) {
+  public static final Codec<History> CODEC =
+      Codec.of(
+          (history, out) -> {
+            Position.CODEC.write(history.from, out);
+            out.list(history.changes, KeyChange::write);
+            Position.CODEC.write(history.to, out);
+          },
+          in ->
+              new History(
+                  Position.CODEC.read(in), in.list(1, KeyChange::read), Position.CODEC.read(in)));
+
+  /// Cuts changes into pieces that fit into one request.
+  public static final class Cutter {
+    private static final PartWriter.Size SIZE = PartWriter.Size.DEFAULT;
+
+    private final Consumer<History> pieces;
+    private final List<KeyChange> changes = new ArrayList<>();
+    private Position from;
+    private Position to;
+    private long bytes;
+
+    public Cutter(Position from, Consumer<History> pieces) {
+      this.from = from;
+      this.to = from;
+      this.pieces = pieces;
+    }
+
+    /// The position of the last change, or the end of its revision.
+    public Position position() {
+      return to;
+    }
+
+    /// Ignores a change that it has had.
+    public void add(KeyChange change) {
+      var position = Position.of(change.version());
+      if (!position.isAfter(to)) {
+        return;
+      }
+      long size = (long) change.key().length() + change.value().length();
+      if (changes.size() == SIZE.items() || bytes + size > SIZE.bytes()) {
+        flush();
+      }
+      changes.add(change);
+      bytes += size;
+      to = position;
+    }
+
+    /// No change up to this position is missing.
+    public void reach(Position position) {
+      to = position.isAfter(to) ? position : to;
+    }
+
+    public void flush() {
+      if (to.isAfter(from)) {
+        pieces.accept(new History(from, List.copyOf(changes), to));
+      }
+      from = to;
+      changes.clear();
+      bytes = 0;
+    }
+  }
+}

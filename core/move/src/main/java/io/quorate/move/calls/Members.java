@@ -1,0 +1,139 @@
+package io.quorate.move.calls;
+
+import io.grpc.MethodDescriptor;
+import io.quorate.api.errors.Failure;
+import io.quorate.move.ports.Clock;
+import io.quorate.move.ports.MoveException;
+import io.quorate.move.ports.Url;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Function;
+import java.util.stream.Stream;
+
+/// The members of one side. Work goes to the member that has answered last, and to the others if it
+/// fails. So all work must be safe to repeat. Two threads may use this class.
+public final class Members implements AutoCloseable {
+  /// Outlasts an election, and the restart of a member.
+  public static final Duration PATIENCE = Duration.ofSeconds(20);
+
+  /// The pause after all members have failed.
+  private static final Duration PAUSE = Duration.ofMillis(100);
+
+  private final Side side;
+  private final Map<String, String> headers;
+  private final Clock clock;
+  private volatile List<Connection> connections = List.of();
+  private volatile int current;
+  private volatile long lastOutage;
+
+  /// Until then, a failure is more likely a wrong option than a fault, and is reported at once.
+  private volatile boolean hasAnswered;
+
+  /// @param headers the metadata of each call
+  Members(Side side, Map<String, String> headers, Clock clock) {
+    this.side = side;
+    this.headers = headers;
+    this.clock = clock;
+    useAlso(List.of());
+  }
+
+  public Side side() {
+    return side;
+  }
+
+  /// Uses these members after those that the operator has named, in place of those of the last
+  /// call.
+  void useAlso(List<Url> found) {
+    var before = connections;
+    connections =
+        Stream.concat(side.settings.urls().stream(), found.stream())
+            .distinct()
+            .map(url ->
+                before.stream()
+                    .filter(each -> each.url().equals(url))
+                    .findFirst()
+                    .orElseGet(() -> side.connect(url, headers)))
+            .toList();
+    before.stream().filter(each -> !connections.contains(each)).forEach(Connection::close);
+  }
+
+  public List<String> urls() {
+    return connections.stream().map(each -> each.url().toString()).toList();
+  }
+
+  List<Connection> all() {
+    return connections;
+  }
+
+  /// Changes whenever no member has answered.
+  long lastOutage() {
+    return lastOutage;
+  }
+
+  /// The next work begins at another member.
+  public void skip() {
+    current = (current + 1) % connections.size();
+  }
+
+  public <Q, A> A call(MethodDescriptor<Q, A> method, Q request) {
+    return atOne(member -> member.call(method, request));
+  }
+
+  /// Does all of some work at one member.
+  public <T> T atOne(Function<Connection, T> work) {
+    var name = side.isEtcd ? "etcd" : "Quorate";
+    for (long start = clock.nanos(); ; clock.sleep(PAUSE)) {
+      var all = connections;
+      var failures = new ArrayList<MoveException>();
+      for (int first = current; failures.size() < all.size(); ) {
+        int index = (first + failures.size()) % all.size();
+        try {
+          var result = work.apply(all.get(index));
+          current = index;
+          hasAnswered = true;
+          return result;
+        } catch (MoveException e) {
+          if (!e.isTransient() && !refusesLogin(e)) {
+            throw e.at(name);
+          }
+          failures.add(e);
+        }
+      }
+      var worst = mostTelling(failures);
+      if (!worst.isAnswer()) {
+        lastOutage = clock.nanos();
+      }
+      hasAnswered |= worst.isAnswer() && !worst.is(Failure.UNKNOWN_METHOD);
+      if (!worst.isTransient() || !hasAnswered || clock.hasPassed(PATIENCE, start)) {
+        throw worst.at(name);
+      }
+    }
+  }
+
+  /// Another cluster may have got the address of a former member.
+  private static boolean refusesLogin(MoveException e) {
+    return e.is(Failure.AUTH_FAILED, Failure.PERMISSION_DENIED, Failure.USER_EMPTY);
+  }
+
+  /// Prefers an answer to silence, and an answer that may pass to a refused login.
+  private static MoveException mostTelling(List<MoveException> failures) {
+    return Collections.max(
+        failures,
+        Comparator.comparing(MoveException::isAnswer)
+            .thenComparing(each -> each.isTransient() && !isLasting(each)));
+  }
+
+  /// Such a member will not serve the call soon, so its failure says little about the others.
+  private static boolean isLasting(MoveException e) {
+    return e.is(Failure.NOT_FOR_LEARNER, Failure.UNKNOWN_METHOD);
+  }
+
+  @Override
+  public void close() {
+    connections.forEach(Connection::close);
+  }
+}

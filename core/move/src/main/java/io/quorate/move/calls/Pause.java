@@ -1,0 +1,78 @@
+package io.quorate.move.calls;
+
+import io.quorate.api.AlarmMember;
+import io.quorate.api.AlarmRequest;
+import io.quorate.api.AlarmResponse;
+import io.quorate.api.AlarmType;
+import io.quorate.api.MaintenanceGrpc;
+import io.quorate.api.StatusResponse;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+
+/// Stops the writes of etcd with the alarm `CORRUPT`, which also stops the expiry of leases, and
+/// survives restarts.
+///
+/// Each attempt raises the alarm for a member id of its own. So it cannot be taken for a real one,
+/// and an attempt that ends late cannot lift the pause of the next one.
+public record Pause(Etcd etcd, long id) {
+  /// The first half of each id: "quor" in ASCII.
+  private static final long MARK = 0x71756f72L;
+
+  /// The state of etcd during a pause.
+  ///
+  /// @param leases the TTL of each lease, by its id
+  public record Frozen(long revision, Map<Long, Long> leases) {}
+
+  /// @param token that of the move in the phase `PAUSED`
+  public static Pause of(Etcd etcd, long token) {
+    return new Pause(etcd, MARK << Integer.SIZE | Integer.toUnsignedLong((int) token));
+  }
+
+  public static boolean isPause(AlarmMember alarm) {
+    return isPause(alarm.getAlarm(), alarm.getMemberID());
+  }
+
+  static boolean isPause(AlarmType type, long member) {
+    return type == AlarmType.CORRUPT && member >>> Integer.SIZE == MARK;
+  }
+
+  /// Whether a member is paused, and has no other alarm. In 3.4 and 3.5, a change of the alarm
+  /// `NOSPACE` lets writes through again.
+  public static boolean holdsAt(StatusResponse member) {
+    var alarms = Etcd.alarmsIn(member);
+    return !alarms.isEmpty() && alarms.stream().allMatch(Pause::isPause);
+  }
+
+  /// The pauses of all attempts.
+  public static List<Pause> all(Etcd etcd) {
+    return etcd.alarms().stream()
+        .filter(Pause::isPause)
+        .map(alarm -> new Pause(etcd, alarm.getMemberID()))
+        .toList();
+  }
+
+  /// Reads the leases at the member that has applied the alarm, because no member waits for the
+  /// others before it lists them.
+  public Frozen begin() {
+    return etcd.atCurrentMember(member -> {
+      var _ = change(member, AlarmRequest.AlarmAction.ACTIVATE);
+      return new Frozen(etcd.revisionAt(member), EtcdLeases.read(etcd, member, new TreeMap<>()));
+    });
+  }
+
+  public void end() {
+    var _ = etcd.atCurrentMember(member -> change(member, AlarmRequest.AlarmAction.DEACTIVATE));
+  }
+
+  /// @param member has just shown the right cluster id
+  private AlarmResponse change(Connection member, AlarmRequest.AlarmAction action) {
+    return member.call(
+        MaintenanceGrpc.getAlarmMethod(),
+        AlarmRequest.newBuilder()
+            .setAction(action)
+            .setMemberID(id)
+            .setAlarm(AlarmType.CORRUPT)
+            .build());
+  }
+}

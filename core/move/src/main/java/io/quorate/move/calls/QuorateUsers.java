@@ -1,0 +1,181 @@
+package io.quorate.move.calls;
+
+import com.google.protobuf.ByteString;
+import io.grpc.MethodDescriptor;
+import io.quorate.api.AuthDisableRequest;
+import io.quorate.api.AuthEnableRequest;
+import io.quorate.api.AuthGrpc;
+import io.quorate.api.AuthRoleAddRequest;
+import io.quorate.api.AuthRoleDeleteRequest;
+import io.quorate.api.AuthRoleGrantPermissionRequest;
+import io.quorate.api.AuthRoleRevokePermissionRequest;
+import io.quorate.api.AuthStatusRequest;
+import io.quorate.api.AuthUserAddRequest;
+import io.quorate.api.AuthUserChangePasswordRequest;
+import io.quorate.api.AuthUserDeleteRequest;
+import io.quorate.api.AuthUserGrantRoleRequest;
+import io.quorate.api.AuthUserRevokeRoleRequest;
+import io.quorate.api.auth.Permission;
+import io.quorate.api.auth.UserAddOptions;
+import io.quorate.api.errors.Failure;
+import io.quorate.move.ports.Clock;
+import io.quorate.move.ports.MoveException;
+import io.quorate.store.cluster.users.Role;
+import io.quorate.store.cluster.users.User;
+import io.quorate.store.state.snapshot.StoreImport;
+import java.nio.charset.StandardCharsets;
+import java.util.Base64;
+import java.util.TreeSet;
+
+/// Changes the users and roles of Quorate, through etcd's API.
+public record QuorateUsers(Members members, Clock clock) {
+
+  public static boolean isEnabled(Members quorate) {
+    return quorate
+        .call(AuthGrpc.getAuthStatusMethod(), AuthStatusRequest.getDefaultInstance())
+        .getEnabled();
+  }
+
+  private UserListing present() {
+    return new UserListing(members::call);
+  }
+
+  /// Makes the users and roles equal to those of a snapshot. If that is interrupted, a repetition
+  /// completes it.
+  public void set(StoreImport.Users wanted) {
+    if (!wanted.isEnabled() && isEnabled(members)) {
+      change(AuthGrpc.getAuthDisableMethod(), AuthDisableRequest.getDefaultInstance());
+    }
+    var surplusRoles = new TreeSet<>(present().roles());
+    wanted.roles().forEach(role -> set(role, surplusRoles.remove(role.name())));
+    var surplusUsers = new TreeSet<>(present().names());
+    wanted.users().forEach(user -> set(user, surplusUsers.remove(user.name())));
+    surplusUsers.forEach(this::delete);
+    surplusRoles.forEach(role ->
+        change(
+            AuthGrpc.getRoleDeleteMethod(),
+            AuthRoleDeleteRequest.newBuilder().setRole(role).build()));
+    if (wanted.isEnabled()) {
+      change(AuthGrpc.getAuthEnableMethod(), AuthEnableRequest.getDefaultInstance());
+    }
+  }
+
+  private void set(Role role, boolean exists) {
+    if (!exists) {
+      change(
+          AuthGrpc.getRoleAddMethod(),
+          AuthRoleAddRequest.newBuilder().setName(role.name()).build());
+    }
+    if (role.name().equals(User.ROOT)) {
+      return; // it may do everything
+    }
+    var wanted =
+        role.permissions().stream()
+            .map(each ->
+                Permission.newBuilder()
+                    .setPermTypeValue(each.type().number())
+                    .setKey(ByteString.copyFrom(each.key().asByteBuffer()))
+                    .setRangeEnd(ByteString.copyFrom(each.rangeEnd().asByteBuffer()))
+                    .build())
+            .toList();
+    var present = present().permissionsOf(role.name());
+    present.stream()
+        .filter(each -> !wanted.contains(each))
+        .forEach(each ->
+            change(
+                AuthGrpc.getRoleRevokePermissionMethod(),
+                AuthRoleRevokePermissionRequest.newBuilder()
+                    .setRole(role.name())
+                    .setKey(each.getKey())
+                    .setRangeEnd(each.getRangeEnd())
+                    .build()));
+    wanted.stream()
+        .filter(each -> !present.contains(each))
+        .forEach(each ->
+            change(
+                AuthGrpc.getRoleGrantPermissionMethod(),
+                AuthRoleGrantPermissionRequest.newBuilder()
+                    .setName(role.name())
+                    .setPerm(each)
+                    .build()));
+  }
+
+  /// No call reports whether a user has a password, so one that should have none is added again. An
+  /// administrator stays while authentication is on, because this command may be that user.
+  private void set(User user, boolean exists) {
+    var name = user.name();
+    var hash = user.password();
+    if (hash == null) {
+      if (!exists || !user.isRoot() || !isEnabled(members)) {
+        addAgain(name, "");
+      }
+    } else if (!exists || !setPassword(name, hash)) {
+      addAgain(name, "%x%x".formatted(clock.random(), clock.random())); // this call takes no hash
+      var _ = setPassword(name, hash);
+    }
+    present().rolesOf(name).stream()
+        .filter(role -> !user.roles().contains(role))
+        .forEach(role ->
+            change(
+                AuthGrpc.getUserRevokeRoleMethod(),
+                AuthUserRevokeRoleRequest.newBuilder().setName(name).setRole(role).build()));
+    user.roles()
+        .forEach(role ->
+            change(
+                AuthGrpc.getUserGrantRoleMethod(),
+                AuthUserGrantRoleRequest.newBuilder().setUser(name).setRole(role).build()));
+  }
+
+  /// @param password empty for none
+  private void addAgain(String user, String password) {
+    delete(user);
+    change(
+        AuthGrpc.getUserAddMethod(),
+        AuthUserAddRequest.newBuilder()
+            .setName(user)
+            .setPassword(password)
+            .setOptions(UserAddOptions.newBuilder().setNoPassword(password.isEmpty()))
+            .build());
+  }
+
+  /// @return false if the user was added without a password
+  private boolean setPassword(String user, String hash) {
+    var encoded = Base64.getEncoder().encodeToString(hash.getBytes(StandardCharsets.UTF_8));
+    try {
+      change(
+          AuthGrpc.getUserChangePasswordMethod(),
+          AuthUserChangePasswordRequest.newBuilder()
+              .setName(user)
+              .setHashedPassword(encoded)
+              .build());
+      return true;
+    } catch (MoveException e) {
+      if (e.is(Failure.NO_PASSWORD_TO_CHANGE)) {
+        return false;
+      }
+      throw e;
+    }
+  }
+
+  private void delete(String user) {
+    change(
+        AuthGrpc.getUserDeleteMethod(), AuthUserDeleteRequest.newBuilder().setName(user).build());
+  }
+
+  /// A call that is repeated after a lost answer finds its work done.
+  private <Q, A> void change(MethodDescriptor<Q, A> method, Q request) {
+    try {
+      var _ = members.call(method, request);
+    } catch (MoveException e) {
+      if (!e.is(
+          Failure.USER_EXISTS,
+          Failure.ROLE_EXISTS,
+          Failure.USER_NOT_FOUND,
+          Failure.ROLE_NOT_FOUND,
+          Failure.ROLE_NOT_GRANTED,
+          Failure.PERMISSION_NOT_GRANTED)) {
+        throw e;
+      }
+    }
+  }
+}

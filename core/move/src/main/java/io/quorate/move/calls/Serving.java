@@ -1,0 +1,29 @@
+package io.quorate.move.calls;
+
+import io.quorate.store.cluster.directory.GroupEntry;
+
+/// Names the system that serves, and the next step.
+public final class Serving {
+  private Serving() {}
+
+  public static String describe(Target target) {
+    var option = GroupEntry.option(target.group());
+    if (!target.isLoaded()) {
+      return "This command has changed nothing.";
+    }
+    return switch (target.state().phase()) {
+      case NONE -> "Nothing has moved: the group %s follows no etcd.".formatted(target.group());
+      case COPYING ->
+          "etcd serves. The copy is incomplete, and quorate move follow%s continues it."
+              .formatted(option);
+      case FOLLOWING -> "etcd serves, and Quorate does not.";
+      case PAUSED ->
+          "A cut-over has begun: etcd may refuse writes, and Quorate does not serve. If it has ended, repeat it, or run quorate move undo%s."
+              .formatted(option);
+      case STOPPING ->
+          "A cut-over is stopping etcd, and neither side takes writes. If it has ended, repeat it, or run quorate move undo%s and start etcd."
+              .formatted(option);
+      case OPEN -> "Quorate serves. Never start the old etcd again.";
+    };
+  }
+}

@@ -1,0 +1,69 @@
+package io.quorate.move.calls;
+
+import io.quorate.api.MaintenanceGrpc;
+import io.quorate.api.StatusRequest;
+import io.quorate.move.ports.MoveException;
+import io.quorate.move.ports.Network;
+import io.quorate.move.ports.Url;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+
+/// How a command reaches etcd or Quorate. All connections to a side share one token, because a
+/// learner of etcd accepts a token, but no login.
+public final class Side {
+  /// A user with a password.
+  public record Login(String name, String password) {
+    /// Leaves out the password.
+    @Override
+    public String toString() {
+      return name;
+    }
+  }
+
+  /// @param urls the members that the operator has named
+  /// @param logins the users to try, in order
+  /// @param timeout that of a single call
+  public record Settings(Network network, List<Url> urls, List<Login> logins, Duration timeout) {}
+
+  final boolean isEtcd;
+  final Settings settings;
+
+  /// Empty before the first login, and without authentication.
+  volatile String token = "";
+
+  Side(boolean isEtcd, Settings settings) {
+    this.isEtcd = isEtcd;
+    this.settings = settings;
+  }
+
+  public Network network() {
+    return settings.network;
+  }
+
+  public Connection connect(Url url) {
+    return connect(url, new TreeMap<>());
+  }
+
+  /// @param headers the metadata of each call
+  Connection connect(Url url, Map<String, String> headers) {
+    return new Connection(this, url, network().connect(url, url.host(), true), headers);
+  }
+
+  /// Tries whether a client with the TLS settings of this side gets an answer, even if only an
+  /// error. It sends no password.
+  ///
+  /// @return why it gets none
+  public Optional<String> refusal(Url url, String certifiedHost, boolean withCertificate) {
+    var link = network().connect(url, certifiedHost, withCertificate);
+    try (var server = new Connection(this, url, link, new TreeMap<>())) {
+      var _ =
+          server.send(MaintenanceGrpc.getStatusMethod(), StatusRequest.getDefaultInstance(), "");
+      return Optional.empty();
+    } catch (MoveException e) {
+      return e.isAnswer() ? Optional.empty() : Optional.of(e.getMessage());
+    }
+  }
+}

@@ -1,0 +1,115 @@
+package io.quorate.move.checks;
+
+import io.quorate.api.AlarmRequest;
+import io.quorate.api.MaintenanceGrpc;
+import io.quorate.move.calls.Etcd;
+import io.quorate.move.calls.EtcdUsers;
+import io.quorate.move.calls.Pause;
+import io.quorate.move.calls.QuorateUsers;
+import io.quorate.move.calls.Target;
+import io.quorate.move.calls.UserListing;
+import io.quorate.move.copy.Comparison;
+import io.quorate.move.copy.Feeder;
+import io.quorate.move.copy.Migration;
+import io.quorate.move.ports.ProgressLog;
+import java.util.TreeSet;
+
+/// Everything that can be checked before a cut-over. The checks change nothing in etcd.
+public final class Checks {
+  /// More names would make a line unreadable.
+  private static final int MAX_NAMES = 10;
+
+  private final Etcd etcd;
+  private final Target target;
+  private final ProgressLog log;
+  private final Findings findings = new Findings();
+
+  public Checks(Migration migration) {
+    this.etcd = migration.etcd();
+    this.target = migration.target();
+    this.log = migration.log();
+  }
+
+  /// @param roster is filled by this call
+  public Findings run(Roster roster, Feeder feeder) {
+    roster.survey(findings);
+    checkAlarms();
+    if (target.isDefault()) {
+      checkCopiedUsers();
+    } else {
+      checkOwnUsers();
+    }
+    var nodes = Node.askAll(target, findings);
+    var side = etcd.members().side();
+    new AddressCheck(side, target, nodes, findings).run(roster.clientUrls());
+    var voters =
+        roster.watched().stream()
+            .map(Roster.Watched::address)
+            .filter(address -> !address.status().getIsLearner())
+            .toList();
+    new ClientCheck(side, target.members().side(), voters, nodes, findings).run();
+    var comparison = Comparison.of(etcd, target, feeder::catchUp, log);
+    (comparison.difference().isEmpty() ? findings.passed() : findings.problems())
+        .add(comparison.describe());
+    return findings;
+  }
+
+  private void checkAlarms() {
+    for (var alarm : etcd.alarms()) {
+      if (Pause.isPause(alarm)) {
+        findings.problem("an earlier cut-over has paused etcd");
+      } else {
+        findings.problem(
+            "etcd has the alarm %s: mend its cause, and run etcdctl alarm disarm",
+            alarm.getAlarm());
+      }
+    }
+    target
+        .members()
+        .call(MaintenanceGrpc.getAlarmMethod(), AlarmRequest.getDefaultInstance())
+        .getAlarmsList()
+        .forEach(alarm ->
+            findings.problem("the group has the alarm %s: see quorate status", alarm.getAlarm()));
+  }
+
+  private void checkCopiedUsers() {
+    long copied = target.state().source().users();
+    var users = EtcdUsers.read(etcd, copied);
+    if (users.hash() != copied) {
+      findings.problem(
+          "the users or roles of etcd have changed: wait until quorate move follow has copied"
+              + " them");
+    } else if (users.isListed() && !new UserListing(etcd.members()::call).names().isEmpty()) {
+      findings.warn(
+          "etcd shows no metrics at its client URL, so a new password goes unnoticed: if one has"
+              + " changed, start quorate move follow again, which copies them");
+    } else {
+      findings.ok("Quorate has the users and roles of etcd");
+    }
+  }
+
+  /// The users of a running cluster are shared by all groups, so those of etcd are not copied.
+  private void checkOwnUsers() {
+    boolean isOnInEtcd = etcd.atCurrentMember(EtcdUsers::isEnabled);
+    boolean isOnInQuorate = QuorateUsers.isEnabled(target.members());
+    if (isOnInEtcd && !isOnInQuorate) {
+      findings.warn(
+          "authentication is on in etcd, but off in Quorate, so every client can use all keys");
+    } else if (isOnInQuorate && !isOnInEtcd) {
+      findings.warn(
+          "authentication is on in Quorate, but off in etcd: each client needs a certificate that"
+              + " names a user");
+    } else if (isOnInEtcd) {
+      var missing = new TreeSet<>(new UserListing(etcd.members()::call).names());
+      new UserListing(target.members()::call).names().forEach(missing::remove);
+      if (!missing.isEmpty()) {
+        findings.warn(
+            "these users of etcd cannot log in at Quorate until you add them: %s%s",
+            log.display(String.join(", ", missing.stream().limit(MAX_NAMES).toList())),
+            missing.size() > MAX_NAMES ? " and %s more".formatted(missing.size() - MAX_NAMES) : "");
+      }
+      findings.warn(
+          "the passwords and permissions of etcd's users are not compared with those in Quorate");
+    }
+  }
+}

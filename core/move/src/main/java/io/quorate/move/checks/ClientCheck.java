@@ -1,0 +1,201 @@
+package io.quorate.move.checks;
+
+import com.google.protobuf.ByteString;
+import com.google.protobuf.UnknownFieldSet;
+import io.grpc.MethodDescriptor;
+import io.quorate.api.KVGrpc;
+import io.quorate.api.MaintenanceGrpc;
+import io.quorate.api.RangeRequest;
+import io.quorate.api.RequestOp;
+import io.quorate.api.StatusRequest;
+import io.quorate.api.TxnRequest;
+import io.quorate.api.errors.Failure;
+import io.quorate.api.quorate.TakeoversResponse;
+import io.quorate.move.calls.Etcd;
+import io.quorate.move.calls.Side;
+import io.quorate.move.ports.MoveException;
+import io.quorate.move.ports.Url;
+import java.util.Collections;
+import java.util.List;
+
+/// Compares what clients meet at the members of etcd and at the nodes: who is admitted, the limits,
+/// and the APIs. etcd reports few of its flags, so the check tries them with calls that only read.
+///
+/// @param voters one address of each member that serves clients. Their flags may differ
+record ClientCheck(
+    Side etcd, Side quorate, List<OldAddress> voters, List<Node> nodes, Findings findings) {
+  /// On both sides, a message may be this much larger than `--max-request-bytes`.
+  private static final int MESSAGE_OVERHEAD = 512 << 10;
+
+  /// A field that no message of etcd has, so etcd ignores it.
+  private static final int PADDING_FIELD = 1_000;
+
+  void run() {
+    attempt("who is admitted", this::checkAdmission);
+    attempt("the limits of requests", this::checkLimits);
+    attempt("the quota", this::checkQuota);
+    attempt("the APIs in use", this::checkApis);
+  }
+
+  private void attempt(String subject, Runnable check) {
+    try {
+      if (voters.isEmpty() || nodes.isEmpty()) {
+        throw new MoveException("no member or no node was seen");
+      }
+      check.run();
+    } catch (MoveException e) {
+      findings.warn("not compared: %s. %s", subject, e.getMessage());
+    }
+  }
+
+  private void checkAdmission() {
+    boolean etcdAdmits = voters.stream().anyMatch(each -> admitsStrangers(etcd, each.url()));
+    int before = findings.warnings().size();
+    for (var node : nodes) {
+      if (etcdAdmits && !admitsStrangers(quorate, node.url())) {
+        // A URL that is taken over without TLS asks for no certificate.
+        if (node.takeovers().isEmpty() || node.takeovers().stream().allMatch(Url::isTls)) {
+          findings.warn(
+              "etcd admits clients without a certificate, but the node %s refuses them: compare"
+                  + " --trusted-ca-file",
+              node.name());
+        }
+      } else if (!etcdAdmits) {
+        node.urls().stream()
+            .filter(url -> admitsStrangers(quorate, url))
+            .forEach(url ->
+                findings.warn(
+                    "etcd demands a client certificate, but the node %s admits everybody at %s:"
+                        + " give it https URLs, and etcd's --trusted-ca-file and"
+                        + " --client-cert-auth",
+                    node.name(), url));
+      }
+    }
+    if (findings.warnings().size() == before) {
+      findings.ok("both sides %s clients without a certificate", etcdAdmits ? "admit" : "refuse");
+    }
+  }
+
+  /// A server that has just gone down must not count as one that refuses.
+  private static boolean admitsStrangers(Side side, Url url) {
+    if (side.refusal(url, url.host(), false).isEmpty()) {
+      return true;
+    }
+    side.refusal(url, url.host(), true)
+        .ifPresent(error -> {
+          throw new MoveException(error);
+        });
+    return false;
+  }
+
+  private void checkLimits() {
+    if (!nodes.stream().allMatch(Node::reportsAll)) {
+      throw new MoveException("a node of version 0.7.0 does not report them");
+    }
+    var reports = nodes.stream().map(Node::report).toList();
+    int operations = reports.stream().mapToInt(TakeoversResponse::getMaxTxnOps).min().orElseThrow();
+    int bytes =
+        reports.stream().mapToInt(TakeoversResponse::getMaxRequestBytes).min().orElseThrow();
+    int before = findings.problems().size();
+    if (anyAccepts(KVGrpc.getTxnMethod(), transactionOf(operations + 1))) {
+      findings.problem(
+          "etcd accepts transactions with more than %s operations, but Quorate does not: start all"
+              + " nodes with etcd's --max-txn-ops",
+          operations);
+    }
+    if (anyAccepts(MaintenanceGrpc.getStatusMethod(), requestOf(bytes + MESSAGE_OVERHEAD))) {
+      findings.problem(
+          "etcd accepts requests of more than %s bytes, but Quorate does not: start all nodes with"
+              + " etcd's --max-request-bytes",
+          bytes);
+    }
+    if (findings.problems().size() == before) {
+      findings.ok("Quorate accepts requests and transactions as large as etcd does");
+    }
+  }
+
+  /// etcd counts the operations, but never runs them, because a transaction without a condition
+  /// succeeds.
+  private static TxnRequest transactionOf(int operations) {
+    var read =
+        RequestOp.newBuilder().setRequestRange(RangeRequest.newBuilder().setKey(Etcd.FIRST_KEY));
+    return TxnRequest.newBuilder()
+        .addAllFailure(Collections.nCopies(operations, read.build()))
+        .build();
+  }
+
+  private static StatusRequest requestOf(int bytes) {
+    var padding =
+        UnknownFieldSet.Field.newBuilder().addLengthDelimited(ByteString.copyFrom(new byte[bytes]));
+    return StatusRequest.newBuilder()
+        .setUnknownFields(
+            UnknownFieldSet.newBuilder().addField(PADDING_FIELD, padding.build()).build())
+        .build();
+  }
+
+  private <Q> boolean anyAccepts(MethodDescriptor<Q, ?> method, Q request) {
+    for (var member : voters) {
+      try {
+        var _ = member.connection().call(method, request);
+        return true;
+      } catch (MoveException e) {
+        if (!e.is(Failure.TOO_MANY_OPS, Failure.REQUEST_TOO_LARGE)) {
+          throw e;
+        }
+      }
+    }
+    return false;
+  }
+
+  /// The smallest quota counts in etcd, because its member raises the alarm for all.
+  private void checkQuota() {
+    long ofEtcd = voters.stream().mapToLong(ClientCheck::quotaOf).min().orElseThrow();
+    var smaller = nodes.stream().filter(node -> node.quota() > 0 && node.quota() < ofEtcd).toList();
+    smaller.forEach(node ->
+        findings.warn(
+            "the quota is %s bytes in etcd, but only %s at the node %s: give it etcd's"
+                + " --quota-backend-bytes",
+            ofEtcd, node.quota(), node.name()));
+    if (smaller.isEmpty()) {
+      findings.ok("the quota of Quorate is at least that of etcd");
+    }
+  }
+
+  /// Before 3.6, the status lacks the quota. A negative one means no limit.
+  private static long quotaOf(OldAddress member) {
+    long quota = member.status().getDbSizeQuota();
+    if (quota == 0) {
+      quota =
+          Etcd.metric(member.connection(), "etcd_server_quota_backend_bytes")
+              .orElseThrow(() -> new MoveException(member.url() + " shows no metrics"));
+    }
+    return quota < 0 ? Long.MAX_VALUE : quota;
+  }
+
+  /// Quorate has all of etcd's gRPC calls that clients need, but no v2 API.
+  private void checkApis() {
+    int before = findings.warnings().size();
+    for (var member : voters) {
+      var keys = member.connection().get("/v2/keys");
+      if (keys.status() != 404 && (keys.status() != 200 || keys.text().contains("\"nodes\""))) {
+        findings.warn(
+            "etcd %s keys of the v2 API, which Quorate lacks, so they do not move: see %s/v2/keys,"
+                + " and switch their clients to v3 first",
+            keys.status() == 200 ? "has" : "may have", member.url());
+        break;
+      }
+    }
+    if (voters.stream().anyMatch(member -> Node.hasGateway(member.connection()))) {
+      nodes.stream()
+          .filter(node -> !node.hasGateway())
+          .forEach(node ->
+              findings.warn(
+                  "etcd serves its API as JSON, but the node %s does not: remove its"
+                      + " --enable-grpc-gateway=false",
+                  node.name()));
+    }
+    if (findings.warnings().size() == before) {
+      findings.ok("etcd serves no keys through an API that Quorate lacks");
+    }
+  }
+}

@@ -1,0 +1,36 @@
+package io.quorate.move.checks;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Stream;
+
+/// What the checks before a cut-over have found.
+///
+/// @param passed only what was checked. What could not be checked is a warning or a problem
+/// @param problems each forbids the cut-over
+public record Findings(List<String> passed, List<String> warnings, List<String> problems) {
+  public Findings() {
+    this(new ArrayList<>(), new ArrayList<>(), new ArrayList<>());
+  }
+
+  void ok(String format, Object... values) {
+    passed.add(format.formatted(values));
+  }
+
+  void warn(String format, Object... values) {
+    warnings.add(format.formatted(values));
+  }
+
+  void problem(String format, Object... values) {
+    problems.add(format.formatted(values));
+  }
+
+  public List<String> lines() {
+    return Stream.of(
+            passed.stream().map("ok: "::concat),
+            warnings.stream().map("warning: "::concat),
+            problems.stream().map("problem: "::concat))
+        .flatMap(lines -> lines)
+        .toList();
+  }
+}

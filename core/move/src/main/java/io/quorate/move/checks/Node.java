@@ -1,0 +1,92 @@
+package io.quorate.move.checks;
+
+import io.quorate.api.ClusterGrpc;
+import io.quorate.api.Member;
+import io.quorate.api.MemberListRequest;
+import io.quorate.api.quorate.EtcdMoveGrpc;
+import io.quorate.api.quorate.TakeoversRequest;
+import io.quorate.api.quorate.TakeoversResponse;
+import io.quorate.move.calls.Connection;
+import io.quorate.move.calls.Target;
+import io.quorate.move.ports.MoveException;
+import io.quorate.move.ports.Url;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.stream.Stream;
+
+/// What a node of Quorate has said about itself.
+///
+/// @param urls those that it advertises, first those with TLS
+/// @param quota in bytes, for the group of the move
+/// @param hasGateway whether it serves the API as JSON
+record Node(String name, List<Url> urls, TakeoversResponse report, long quota, boolean hasGateway) {
+  /// Asks all nodes. Those that do not answer are left out.
+  static List<Node> askAll(Target target, Findings findings) {
+    var nodes = new ArrayList<Node>();
+    var members =
+        target
+            .members()
+            .call(ClusterGrpc.getMemberListMethod(), MemberListRequest.getDefaultInstance());
+    for (var member : members.getMembersList()) {
+      try {
+        nodes.add(ask(member, target));
+      } catch (MoveException e) {
+        findings.warn(
+            "the node %s of Quorate cannot be checked: %s", member.getName(), e.getMessage());
+      }
+    }
+    return nodes;
+  }
+
+  /// Prefers a URL with TLS, where the certificate of the node can be seen. A node may also
+  /// advertise URLs that it has not taken over yet.
+  private static Node ask(Member member, Target target) {
+    var urls =
+        Url.parseAll(member.getClientURLsList()).stream()
+            .sorted(Comparator.comparing(url -> !url.isTls()))
+            .toList();
+    var failure = new MoveException("it advertises no URL");
+    for (var url : urls) {
+      try (var node = target.members().side().connect(url)) {
+        var report =
+            node.call(EtcdMoveGrpc.getTakeoversMethod(), TakeoversRequest.getDefaultInstance());
+        var own =
+            Stream.concat(Stream.of(url), urls.stream().filter(each -> !isTakenOver(each, report)));
+        return new Node(
+            member.getName(),
+            own.distinct().toList(),
+            report,
+            node.status().getDbSizeQuota(),
+            hasGateway(node));
+      } catch (MoveException e) {
+        failure = url.equals(urls.getFirst()) ? e : failure;
+      }
+    }
+    throw failure;
+  }
+
+  private static boolean isTakenOver(Url url, TakeoversResponse report) {
+    return Url.parseAll(report.getUrlsList()).stream().anyMatch(each -> each.port() == url.port());
+  }
+
+  /// The gateway refuses this request because of its method. Without it, the path is unknown.
+  static boolean hasGateway(Connection server) {
+    return server.get("/v3/maintenance/status").status() != 404;
+  }
+
+  /// The URL at which it has answered.
+  Url url() {
+    return urls.getFirst();
+  }
+
+  /// Its `--take-over-client-urls`.
+  List<Url> takeovers() {
+    return Url.parseAll(report.getUrlsList());
+  }
+
+  /// Version 0.7.0 reports neither its limits nor the state of its addresses.
+  boolean reportsAll() {
+    return report.getMaxTxnOps() > 0;
+  }
+}

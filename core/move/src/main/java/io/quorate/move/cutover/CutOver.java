@@ -1,0 +1,305 @@
+package io.quorate.move.cutover;
+
+import static java.util.Objects.requireNonNull;
+
+import io.quorate.api.errors.Failure;
+import io.quorate.move.calls.Etcd;
+import io.quorate.move.calls.EtcdLeases;
+import io.quorate.move.calls.Pause;
+import io.quorate.move.calls.Target;
+import io.quorate.move.checks.Checks;
+import io.quorate.move.checks.Findings;
+import io.quorate.move.checks.OldAddress;
+import io.quorate.move.checks.Roster;
+import io.quorate.move.copy.Feeder;
+import io.quorate.move.copy.Migration;
+import io.quorate.move.ports.Clock;
+import io.quorate.move.ports.MoveException;
+import io.quorate.move.ports.ProgressLog;
+import io.quorate.move.ports.StopCommand;
+import io.quorate.store.cluster.directory.GroupEntry;
+import io.quorate.store.cluster.following.Following.Phase;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.TreeMap;
+import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
+
+/// Pauses etcd, copies the rest, has etcd stopped, and opens the group. Each phase is stored in the
+/// group before its step begins, so that a repeated command knows what may have happened.
+///
+/// | phase | etcd | next phase | when |
+/// | --- | --- | --- | --- |
+/// | `FOLLOWING` | serves | `PAUSED` | the checks have found no problem |
+/// | `PAUSED` | may refuse writes | `STOPPING` | the group has all data, and each member is paused |
+/// | | | `FOLLOWING` | a failure, a repeated command, or an undo |
+/// | `STOPPING` | is paused or stopped | `OPEN` | the stop command has succeeded, and each member has stopped |
+/// | | | `FOLLOWING` | etcd has changed in the pause, or an undo |
+/// | `OPEN` | stays stopped | none | |
+///
+/// The group serves only in the phase `OPEN`. Any other failure in the phase `STOPPING` leaves the
+/// phase as it is, because some members of etcd may be gone.
+public final class CutOver implements AutoCloseable {
+  /// The pause between two looks at the old addresses. Writes wait meanwhile.
+  private static final Duration LOOK_INTERVAL = Duration.ofMillis(10);
+
+  /// How long a member may need to apply the pause, and a node to bind an old address.
+  private static final Duration LAG = Duration.ofSeconds(3);
+
+  private final Migration migration;
+  private final Etcd etcd;
+  private final Target target;
+  private final Clock clock;
+  private final ProgressLog log;
+  private final Roster roster;
+  private @Nullable Feeder feeder;
+  private long pausedAt;
+
+  public CutOver(Migration migration, Roster.Ignored ignored) {
+    this.migration = migration;
+    this.etcd = migration.etcd();
+    this.target = migration.target();
+    this.clock = migration.clock();
+    this.log = migration.log();
+    this.roster = new Roster(migration, ignored);
+  }
+
+  /// Lets etcd write again. The group leaves the cut-over first, so no command can open it
+  /// afterwards. The pauses are listed before that, so none of a later attempt is lifted.
+  public static void undo(Etcd etcd, Target target) {
+    boolean mustFence = target.state().phase() != Phase.COPYING;
+    List<Pause> pauses;
+    try {
+      pauses = Pause.all(etcd);
+    } finally {
+      // Also if etcd is down, because it needs its ports back.
+      if (mustFence) {
+        target.change(Phase.FOLLOWING);
+      }
+    }
+    pauses.forEach(Pause::end);
+  }
+
+  /// The dry run, and the first step of a cut-over.
+  public Findings check() {
+    feeder = new Feeder(migration, target.revision());
+    try {
+      return new Checks(migration).run(roster, feeder);
+    } catch (MoveException e) {
+      throw e.is(Failure.COMPACTED)
+          ? new MoveException(e.getMessage() + ": run quorate move follow first")
+          : e;
+    }
+  }
+
+  /// Takes the move to the phase `OPEN`.
+  ///
+  /// @param stopTimeout how long a member may still answer after the stop command
+  /// @return the time for which writes have waited; empty if another process has begun the pause
+  public Optional<Duration> run(StopCommand stop, Duration stopTimeout) {
+    boolean isResumed = target.state().phase() == Phase.STOPPING;
+    var guard = isResumed ? resume() : begin();
+    log.say(
+        "Quorate has everything up to revision %s. Stopping etcd; neither side takes writes."
+            .formatted(target.revision()));
+    runStopCommand(stop, guard);
+    awaitEndOfEtcd(guard, stopTimeout);
+    try {
+      target.change(Phase.OPEN);
+    } catch (MoveException e) {
+      log.say("The group may have opened all the same. Repeat this command to find out.");
+      throw e;
+    }
+    var pause = Duration.ofNanos(clock.nanos() - pausedAt);
+    for (var address : addresses()) {
+      if (!await(() -> address.probe() == OldAddress.Holder.QUORATE, LAG)) {
+        log.say(
+            "warning: Quorate does not answer at %s, so the clients of that URL need another one"
+                .formatted(address.url()));
+      }
+    }
+    return isResumed ? Optional.empty() : Optional.of(pause);
+  }
+
+  private List<OldAddress> addresses() {
+    return roster.watched().stream().map(Roster.Watched::address).toList();
+  }
+
+  /// After a kill in the pause, etcd first serves again, because the comparison may take minutes.
+  private PauseGuard begin() {
+    if (target.state().phase() == Phase.PAUSED || !Pause.all(etcd).isEmpty()) {
+      undo(etcd, target);
+      log.say("The pause of an earlier cut-over has ended, and etcd takes writes again.");
+    }
+    var findings = check();
+    findings.lines().forEach(log::say);
+    if (!findings.problems().isEmpty()) {
+      throw new MoveException(
+          "the cut-over has not begun, because of "
+              + ProgressLog.counted(findings.problems().size(), "problem"));
+    }
+    return pause(requireNonNull(feeder));
+  }
+
+  /// Takes the move from `FOLLOWING` to `STOPPING`.
+  private PauseGuard pause(Feeder feeding) {
+    // The same calls follow in the pause, and are then quicker.
+    var _ = etcd.members().atOne(member -> EtcdLeases.read(etcd, member, new TreeMap<>()));
+    var _ = feeding.catchUp();
+    target.change(Phase.PAUSED, target.state().source().withAddresses(roster.encode()));
+    var pause = Pause.of(etcd, target.state().token());
+    log.say(
+        "Pausing the writes of etcd. If this command ends now, repeat it, or run quorate move undo%s."
+            .formatted(GroupEntry.option(target.group())));
+    pausedAt = clock.nanos();
+    PauseGuard guard;
+    try {
+      var frozen = pause.begin();
+      feeding.finish(frozen);
+      roster.watched().forEach(this::requirePaused);
+      guard = new PauseGuard(migration, roster, feeding, frozen.leases().keySet());
+      var breach = guard.checkWithQuorum();
+      if (breach.isPresent()) {
+        throw new MoveException(breach.get());
+      }
+    } catch (MoveException e) {
+      giveUp(pause);
+      throw e;
+    }
+    // If this fails, it may still have taken effect, so etcd stays paused.
+    target.change(Phase.STOPPING);
+    return guard;
+  }
+
+  /// Now is the last time to give up without stopping etcd. A member that has gone down meanwhile
+  /// serves again only after it has caught up.
+  private void requirePaused(Roster.Watched watched) {
+    var address = watched.address();
+    BooleanSupplier isPaused =
+        () ->
+            switch (address.probe()) {
+              case ETCD -> Pause.holdsAt(address.status());
+              case UNKNOWN -> false;
+              case NOBODY, QUORATE, ANOTHER_CLUSTER -> true;
+            };
+    if (!await(isPaused, LAG)) {
+      throw new MoveException(
+          "the member %s does not show the pause: see etcdctl endpoint status at %s"
+              .formatted(watched.member(), address.url()));
+    }
+  }
+
+  /// Needs no answer of Quorate, because only this process could take this attempt further.
+  private void giveUp(Pause pause) {
+    try {
+      pause.end();
+      log.say("The pause has ended, and etcd takes writes again.");
+      target.change(Phase.FOLLOWING);
+    } catch (MoveException e) {
+      log.say("The cut-over could not be taken back completely: " + e.getMessage());
+    }
+  }
+
+  /// Continues the work of a command that has ended in the phase `STOPPING`. Some members of etcd,
+  /// or all, may be gone already.
+  private PauseGuard resume() {
+    roster.restore(target.state().source().addresses());
+    var leases = target.refresh().keySet();
+    feeder = new Feeder(migration, target.revision());
+    var guard = new PauseGuard(migration, roster, feeder, leases);
+    guard.checkEachMember().or(() -> checkIfQuorumIsLeft(guard)).ifPresent(this::abandon);
+    return guard;
+  }
+
+  private Optional<String> checkIfQuorumIsLeft(PauseGuard guard) {
+    try {
+      return guard.checkWithQuorum();
+    } catch (MoveException e) {
+      if (!e.isTransient() && addresses().stream().anyMatch(each -> !each.hasStopped())) {
+        throw e;
+      }
+      return Optional.empty();
+    }
+  }
+
+  private void runStopCommand(StopCommand stop, PauseGuard guard) {
+    var command = stop.start();
+    var exit = OptionalInt.empty();
+    try {
+      while (exit.isEmpty()) {
+        exit = command.await(LOOK_INTERVAL);
+        guard.checkEachMember().ifPresent(this::abandon);
+      }
+    } finally {
+      // Also after a breach, or the command could stop an etcd that was started again.
+      while (exit.isEmpty()) {
+        exit = command.await(LAG);
+      }
+    }
+    if (exit.getAsInt() != 0) {
+      throw new MoveException(
+          "the stop command has ended with the code %s. If etcd is stopped for good all the same, repeat this command with --stop true"
+              .formatted(exit.getAsInt()));
+    }
+  }
+
+  /// All members must be gone in the same round, because one may be started again meanwhile.
+  private void awaitEndOfEtcd(PauseGuard guard, Duration stopTimeout) {
+    long start = clock.nanos();
+    while (true) {
+      guard.checkEachMember().ifPresent(this::abandon);
+      var running =
+          roster.watched().stream().filter(each -> !each.address().hasStopped()).findFirst();
+      if (running.isEmpty()) {
+        return;
+      } else if (clock.hasPassed(stopTimeout, start)) {
+        var member = running.get();
+        throw new MoveException(
+            "etcd may still serve at %s. Stop it there. If it can never serve again, add %s"
+                .formatted(
+                    member.address().lastError(),
+                    member.id() == 0
+                        ? "--ignore-url " + member.address().url()
+                        : "--ignore-member " + Long.toHexString(member.id())));
+      }
+      clock.sleep(LOOK_INTERVAL);
+    }
+  }
+
+  /// The group leaves the cut-over, because a repeated command could not learn of the breach from a
+  /// stopped etcd.
+  private void abandon(String breach) {
+    try {
+      target.change(Phase.FOLLOWING);
+    } catch (MoveException e) {
+      throw new MoveException(
+              "%s, and Quorate could not store that (%s)".formatted(breach, e.getMessage()))
+          .withAdvice(
+              "Quorate does not serve, and may lack writes. Do not repeat this command: run quorate move undo%s, and start etcd."
+                  .formatted(GroupEntry.option(target.group())));
+    }
+    throw new MoveException(breach)
+        .withAdvice(
+            "Quorate does not serve, and releases the addresses of etcd, which may still be paused."
+                + " Start etcd if it is stopped, and repeat this command.");
+  }
+
+  private boolean await(BooleanSupplier condition, Duration time) {
+    for (long start = clock.nanos(); !condition.getAsBoolean(); clock.sleep(LOOK_INTERVAL)) {
+      if (clock.hasPassed(time, start)) {
+        return false;
+      }
+    }
+    return true;
+  }
+
+  @Override
+  public void close() {
+    if (feeder != null) {
+      feeder.close();
+    }
+    roster.close();
+  }
+}

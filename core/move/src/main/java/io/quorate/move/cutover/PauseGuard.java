@@ -1,0 +1,134 @@
+package io.quorate.move.cutover;
+
+import io.quorate.api.StatusResponse;
+import io.quorate.move.calls.Connection;
+import io.quorate.move.calls.Etcd;
+import io.quorate.move.calls.EtcdLeases;
+import io.quorate.move.calls.EtcdUsers;
+import io.quorate.move.calls.Pause;
+import io.quorate.move.calls.Target;
+import io.quorate.move.checks.OldAddress;
+import io.quorate.move.checks.Roster;
+import io.quorate.move.copy.Feeder;
+import io.quorate.move.copy.Migration;
+import io.quorate.move.ports.MoveException;
+import io.quorate.move.ports.Url;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+
+/// Notices if etcd changes while it should be paused. The alarm does not stop changes of users or
+/// members, and an operator may disarm it. A result is called a breach, and is worded for a
+/// message.
+final class PauseGuard {
+  private static final String NEW_USERS =
+      "the users or roles of etcd have changed during the cut-over";
+
+  private final Etcd etcd;
+  private final Target target;
+  private final Roster roster;
+  private final Feeder feeder;
+  private final Set<Long> leases;
+
+  /// How far the member at each address had applied the Raft log when it was last inspected.
+  private final Map<Url, Long> inspected = new LinkedHashMap<>();
+
+  /// Whether the hash of the users comes from their list. See [EtcdUsers].
+  private boolean listsUsers;
+
+  /// @param leases the ids of those that the group has
+  PauseGuard(Migration migration, Roster roster, Feeder feeder, Set<Long> leases) {
+    this.etcd = migration.etcd();
+    this.target = migration.target();
+    this.roster = roster;
+    this.feeder = feeder;
+    this.leases = leases;
+  }
+
+  /// Asks a member that knows all committed changes. Fails if there is none.
+  Optional<String> checkWithQuorum() {
+    if (target.isDefault()) {
+      var users = EtcdUsers.read(etcd, copiedUsers());
+      listsUsers = users.isListed();
+      if (users.hash() != copiedUsers()) {
+        return Optional.of(NEW_USERS);
+      }
+    }
+    return etcd.atCurrentMember(
+        member -> checkStatus(member.status()).or(() -> checkLeasesAndMembers(member)));
+  }
+
+  /// Probes each address, and asks the members that still answer. A member shows its own state also
+  /// without a quorum. Each must have applied the pause before, or it would seem to have left it.
+  Optional<String> checkEachMember() {
+    for (var watched : roster.watched()) {
+      var address = watched.address();
+      if (address.probe() == OldAddress.Holder.ETCD) {
+        var breach = checkStatus(address.status()).or(() -> inspect(address));
+        if (breach.isPresent()) {
+          return breach;
+        }
+      }
+    }
+    return lateWrite(feeder.newest());
+  }
+
+  private Optional<String> checkStatus(StatusResponse status) {
+    var write = lateWrite(status.getHeader().getRevision());
+    if (Pause.holdsAt(status)) {
+      return write;
+    }
+    return Optional.of(
+        "the alarms of etcd have changed during the pause (see etcdctl alarm list)"
+            + write.map(", and "::concat).orElse(""));
+  }
+
+  private Optional<String> lateWrite(long seen) {
+    return seen > target.revision()
+        ? Optional.of(
+            "etcd has written the revision %s, although it was paused at %s"
+                .formatted(seen, target.revision()))
+        : Optional.empty();
+  }
+
+  /// Looks for the changes that make no revision. A learner answers none of these calls, but it
+  /// acknowledges no change either.
+  private Optional<String> inspect(OldAddress address) {
+    var status = address.status();
+    if (status.getIsLearner()
+        || Objects.equals(inspected.get(address.url()), status.getRaftAppliedIndex())) {
+      return Optional.empty();
+    }
+    try {
+      var breach =
+          checkLeasesAndMembers(address.connection()).or(() -> checkUsers(address.connection()));
+      inspected.put(address.url(), status.getRaftAppliedIndex());
+      return breach;
+    } catch (MoveException e) {
+      return Optional.empty(); // The member is being stopped. If not, the next round asks again.
+    }
+  }
+
+  private Optional<String> checkLeasesAndMembers(Connection member) {
+    if (!EtcdLeases.ids(etcd, member).equals(leases)) {
+      return Optional.of("etcd has granted or revoked a lease, although it was paused");
+    }
+    return etcd.memberListAt(member).stream()
+        .filter(each -> !roster.knows(each.getID()))
+        .map(each -> "the member %x has joined etcd during the cut-over".formatted(each.getID()))
+        .findFirst();
+  }
+
+  private Optional<String> checkUsers(Connection member) {
+    return target.isDefault()
+            && EtcdUsers.haveChanged(member, new EtcdUsers.State(copiedUsers(), listsUsers))
+        ? Optional.of(NEW_USERS)
+        : Optional.empty();
+  }
+
+  private long copiedUsers() {
+    return target.state().source().users();
+  }
+}

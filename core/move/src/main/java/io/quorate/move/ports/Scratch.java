@@ -1,0 +1,53 @@
+package io.quorate.move.ports;
+
+import com.google.protobuf.ByteString;
+import io.quorate.base.Bytes;
+import io.quorate.store.cluster.restore.LoadPart.KeyChange;
+import io.quorate.store.state.snapshot.StoreImport;
+import io.quorate.store.storage.mvcc.Meta;
+import java.time.Duration;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/// Disk space for the data that the group has not taken yet. Nothing in it outlasts the command.
+public interface Scratch {
+  /// A queue whose producer runs in the background.
+  interface Spool extends AutoCloseable {
+    /// Takes the oldest item; null if none comes within the time.
+    ///
+    /// @throws MoveException in place of waiting, if the producer has thrown it
+    @Nullable Bytes poll(Duration time);
+
+    /// Returns when the producer has stopped.
+    @Override
+    void close();
+  }
+
+  /// A snapshot in etcd's format.
+  interface Snapshot extends AutoCloseable {
+    /// All of a snapshot except its keys and leases.
+    record Content(Meta.Revisions revisions, StoreImport.Users users) {}
+
+    void append(ByteString piece);
+
+    /// Fails unless the snapshot is complete and has the right checksum.
+    void verify();
+
+    /// Passes on all changes, in the order of their revisions.
+    ///
+    /// @param work names this pass in the progress log
+    Content read(String work, Consumer<KeyChange> changes);
+
+    @Override
+    void close();
+  }
+
+  /// Adds the items that come within a short time. It is called again and again.
+  interface Producer {
+    void produce(Consumer<Bytes> spool);
+  }
+
+  Spool newSpool(Producer producer);
+
+  Snapshot newSnapshot();
+}
