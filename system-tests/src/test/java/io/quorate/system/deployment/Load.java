@@ -15,29 +15,6 @@ final class Load {
     void run() throws Exception;
   }
 
-  private static final String POD =
-      """
-      kubectl create -f - <<END
-      apiVersion: v1
-      kind: Pod
-      metadata: {name: load}
-      spec:
-        enableServiceLinks: false
-        terminationGracePeriodSeconds: 1
-        securityContext: {runAsNonRoot: true, seccompProfile: {type: RuntimeDefault}}
-        volumes: [{name: tls, secret: {secretName: quorate-root, optional: true}}]
-        containers:
-          - name: load
-            image: %s:%s
-            imagePullPolicy: IfNotPresent
-            command: [sleep, infinity]
-            securityContext: {allowPrivilegeEscalation: false, capabilities: {drop: [ALL]}}
-            volumeMounts: [{name: tls, mountPath: /tls}]
-      END
-      kubectl wait --for condition=Ready --timeout %ss pod/load
-      kubectl exec -i load -- sh -c 'cat >/tmp/load && chmod +x /tmp/load' <'%s'
-      """;
-
   private final Namespace namespace;
   private final String command;
 
@@ -47,7 +24,28 @@ final class Load {
     var find = new ProcessBuilder(Built.ROOT.resolve("compat/etcd/find").toString(), "load");
     var program = Cluster.run(find, Programs.INSTALL_TIME).success();
     namespace.run(
-        POD.formatted(Namespace.IMAGE, Version.QUORATE, Terminal.LONG_WAIT.toSeconds(), program));
+        """
+        kubectl create -f - <<END
+        apiVersion: v1
+        kind: Pod
+        metadata: {name: load}
+        spec:
+          enableServiceLinks: false
+          terminationGracePeriodSeconds: 1
+          securityContext: {runAsNonRoot: true, seccompProfile: {type: RuntimeDefault}}
+          volumes: [{name: tls, secret: {secretName: quorate-root, optional: true}}]
+          containers:
+            - name: load
+              image: %s:%s
+              imagePullPolicy: IfNotPresent
+              command: [sleep, infinity]
+              securityContext: {allowPrivilegeEscalation: false, capabilities: {drop: [ALL]}}
+              volumeMounts: [{name: tls, mountPath: /tls}]
+        END
+        kubectl wait --for condition=Ready --timeout %ss pod/load
+        kubectl exec -i load -- sh -c 'cat >/tmp/load && chmod +x /tmp/load' <'%s'
+        """
+            .formatted(Namespace.IMAGE, Version.QUORATE, Terminal.LONG_WAIT.toSeconds(), program));
     var login =
         "ETCDCTL_CACERT=/tls/ca.crt ETCDCTL_CERT=/tls/tls.crt ETCDCTL_KEY=/tls/tls.key"
             + " ETCDCTL_USER=app ETCDCTL_PASSWORD=secret";

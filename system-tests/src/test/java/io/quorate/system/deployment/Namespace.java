@@ -15,29 +15,28 @@ final class Namespace extends Terminal implements AutoCloseable {
   static final String IMAGE =
       Objects.requireNonNullElse(System.getenv("QUORATE_TEST_IMAGE"), "quorate");
 
-  /// Five nodes must fit on two cores, and a busy host needs more than Helm's five minutes.
-  private static final String PRELUDE =
-      """
-      cd '%s'
-      kubectl() { command kubectl --namespace %s "$@"; }
-      helm() {
-        case $1 in
-          install) set -- "$@" --set image.repository=%s,resources.requests.cpu=100m ;;
-        esac
-        case $1 in
-          install | upgrade | rollback | test) set -- "$1" --timeout %ss "${@:2}" ;;
-        esac
-        command helm --namespace %2$s "$@"
-      }
-      quorate() { QUORATE_LIB='%s' packaging/bin/quorate "$@"; }
-      """;
-
   final String name = "quorate-test-" + UUID.randomUUID().toString().substring(0, 8);
 
   private Namespace(String test, List<String> runner) throws IOException, InterruptedException {
     super(test, runner);
     Files.createSymbolicLink(directory.resolve("packaging"), Built.ROOT.resolve("packaging"));
-    remember(PRELUDE.formatted(directory, name, IMAGE, LONG_WAIT.toSeconds(), Built.LIB));
+    // Five nodes must fit on two cores, and a busy host needs more than Helm's five minutes.
+    remember(
+        """
+        cd '%s'
+        kubectl() { command kubectl --namespace %s "$@"; }
+        helm() {
+          case $1 in
+            install) set -- "$@" --set image.repository=%s,resources.requests.cpu=100m ;;
+          esac
+          case $1 in
+            install | upgrade | rollback | test) set -- "$1" --timeout %ss "${@:2}" ;;
+          esac
+          command helm --namespace %2$s "$@"
+        }
+        quorate() { QUORATE_LIB='%s' packaging/bin/quorate "$@"; }
+        """
+            .formatted(directory, name, IMAGE, LONG_WAIT.toSeconds(), Built.LIB));
     run("kubectl create namespace " + name);
     run("kubectl label namespace %s pod-security.kubernetes.io/enforce=restricted".formatted(name));
     await("kubectl get serviceaccount default");
