@@ -79,7 +79,7 @@ class CutOverTest {
     world.steps += 2;
   }
 
-  /// The stop command of the killed process goes on beside the repeated one.
+  /// The stop command of the killed process keeps running beside the repeated one.
   @Test
   void killedCommandIsRepeated() {
     atEachStep((world, step) -> {

@@ -210,7 +210,7 @@ final class World implements Clock, Scratch, StopCommand {
     };
   }
 
-  /// The members that the operator knows of, and so has put into the stop command.
+  /// The members that the operator has put into the stop command.
   List<FakeEtcd.Server> operatorsMembers = List.copyOf(etcd.members);
 
   /// The producer runs once at the start, and then whenever its reader waits.

@@ -19,7 +19,8 @@ public final class OldAddress implements AutoCloseable {
     ETCD,
     QUORATE,
     ANOTHER_CLUSTER,
-    /// Nobody says who it is. A frozen or cut-off etcd may still serve some clients, or return.
+    /// No server has identified itself. A frozen or cut-off etcd may still serve some clients, or
+    /// return.
     UNKNOWN
   }
 

@@ -55,7 +55,7 @@ final class KeyScan {
     }
   }
 
-  /// Goes on after the result of [#peek].
+  /// Continues after the result of [#peek].
   void pass(RangeResponse page) {
     hasMore = page.getMore();
     if (hasMore) {

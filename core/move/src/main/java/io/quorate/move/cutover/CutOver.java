@@ -173,8 +173,8 @@ public final class CutOver implements AutoCloseable {
     return guard;
   }
 
-  /// Now is the last time to give up without stopping etcd. A member that has gone down meanwhile
-  /// serves again only after it has caught up.
+  /// This is the last check that can end the cut-over without stopping etcd. A member that has gone
+  /// down meanwhile serves again only after it has caught up.
   private void requirePaused(Roster.Watched watched) {
     var address = watched.address();
     BooleanSupplier isPaused =

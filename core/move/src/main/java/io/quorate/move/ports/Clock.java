@@ -12,7 +12,7 @@ public interface Clock {
 
   void sleep(Duration time);
 
-  /// A number that nobody can guess.
+  /// An unpredictable number.
   long random();
 
   /// @param start an earlier result of [#nanos]

@@ -24,7 +24,7 @@ public final class MoveException extends RuntimeException {
   /// What a failure shows about the server that was called.
   public enum Sign {
     NONE,
-    /// Nobody listens at its address.
+    /// No process listens at its address.
     REFUSED,
     /// It runs, and has sent a known error.
     ANSWER,

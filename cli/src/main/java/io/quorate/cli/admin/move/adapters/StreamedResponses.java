@@ -10,7 +10,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
 
-/// Takes the responses of a streaming call. The server may send only one that nobody has taken.
+/// Takes the responses of a streaming call. It requests the next one only when the last one was
+/// taken.
 final class StreamedResponses<A> extends ClientCall.Listener<A> implements Link.Responses<A> {
   private final ClientCall<?, A> call;
   private final BiFunction<Status, Metadata, MoveException> toFailure;
