@@ -112,7 +112,7 @@ serviceAccount:
 podDisruptionBudget:
   enabled: true
 
-# A node that is told to stop first waits until the cluster can lose it, for up to 20 seconds less than this.
+# At least 20. A terminating node first waits until the cluster can lose it, for up to 20 seconds less than this.
 terminationGracePeriodSeconds: 120
 # Overrides for the probes of the nodes, such as {failureThreshold: 600}.
 startupProbe: {}

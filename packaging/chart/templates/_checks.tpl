@@ -50,6 +50,9 @@
 {{- if and $sasl.secret (has $flag (list "zookeeper-jaas-file" "zookeeper-krb5-conf")) }}
 {{- fail (printf "zookeeperSasl sets --%s: remove it from flags" $flag) }}
 {{- end }}
+{{- if eq $flag "stop-wait" }}
+{{- fail "the chart derives --stop-wait from terminationGracePeriodSeconds: set that value instead" }}
+{{- end }}
 {{- if hasPrefix "-" $flag }}
 {{- fail (printf "flags has the key %s: leave out the dashes at its beginning" $flag) }}
 {{- end }}

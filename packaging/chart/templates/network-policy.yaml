@@ -1,4 +1,4 @@
-{{- if .Values.networkPolicy.enabled -}}
+{{- if ne (toString .Values.networkPolicy.enabled) "false" -}}
 # With --auto-join and without TLS, anyone who reaches the peer port can become a member.
 apiVersion: networking.k8s.io/v1
 kind: NetworkPolicy

@@ -69,7 +69,7 @@ final class Takeovers {
   void start(TakeoverService service, Executor loop) {
     loop.execute(() -> service.report(this::states));
     for (var urls : addresses) {
-      LOG.info("will listen at {} once quorate move cut-over stops etcd", Addresses.urls(urls));
+      LOG.info("will listen at {} if quorate move cut-over has stopped etcd", Addresses.urls(urls));
       var error = stateOf(urls.getFirst()).getError();
       if (!error.isEmpty()) {
         LOG.warn(

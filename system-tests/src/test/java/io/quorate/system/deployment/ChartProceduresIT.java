@@ -33,10 +33,9 @@ class ChartProceduresIT {
 
       var log =
           shop.run(
-              """
-              kubectl logs --follow --selector app.kubernetes.io/component=node &
-              sleep 2; helm uninstall quorate --wait --cascade foreground; wait
-              """);
+              "kubectl logs --follow --selector app.kubernetes.io/component=node & sleep 2\n"
+                  + shop.manual("--for delete")
+                  + "\nwait");
       assertThat(log).contains("no longer in DNS").doesNotContain("--stop-wait is over");
       shop.follow("--set tls.serverSecret");
       shop.follow("member update");

@@ -99,7 +99,7 @@ class ChartRepairIT {
       shop.createClaim("archives");
       shop.install("replicas=5,archive.claim=archives");
       shop.quorate("quorate-0", "put key value");
-      shop.run("helm uninstall quorate --wait --cascade foreground");
+      shop.follow("--for delete");
 
       // Three of five nodes have a quorum, but tolerate no failure.
       shop.refused(INSTALL + "--timeout 60s");
@@ -107,9 +107,8 @@ class ChartRepairIT {
       shop.upgrade("replicas=3");
       assertThat(shop.quorate("quorate-0", "get key")).contains("value");
 
-      shop.run(
-          "helm uninstall quorate --wait --cascade foreground; kubectl delete pvc"
-              + " data-quorate-{0..4}");
+      shop.follow("--for delete");
+      shop.run("kubectl delete pvc data-quorate-{0..4}");
       assertThat(shop.refused(INSTALL + "--set replicas=1,archive.claim=archives"))
           .contains("quorate-archive", "cluster");
       shop.upgrade("archive.directory=second");

@@ -167,7 +167,7 @@ public final class Redundancy {
           return unreliable.isEmpty()
               ? "group %s has only the voters %s so far"
                   .formatted(name, node.members().labels(Placement.of(each.getValue()).voters()))
-              : "group %s cannot count on %s (down, behind or not connected)"
+              : "group %s cannot count on %s (down, stopping, behind or not connected)"
                   .formatted(name, node.members().labels(unreliable));
         });
   }
