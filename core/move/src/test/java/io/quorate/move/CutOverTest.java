@@ -271,6 +271,16 @@ class CutOverTest {
   }
 
   @Test
+  void ignoredMemberThatAnswersIsPointedOut() {
+    var world = following();
+
+    assertThat(world.cutOver(new Roster.Ignored(List.of("e1"), List.of()))).isEmpty();
+
+    assertThat(world.lines)
+        .anyMatch(line -> line.contains("e1 (a1) of etcd is ignored, although it still answers"));
+  }
+
+  @Test
   void learnerIsAwaitedToo() {
     var world = following();
     world.etcd.addMember().isLearner = true;

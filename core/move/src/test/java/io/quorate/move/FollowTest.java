@@ -119,6 +119,20 @@ class FollowTest {
   }
 
   @Test
+  void pauseThatOutlastsItsCutOverIsReported() {
+    world.follow();
+    world.isStopped = _ -> false;
+    world.cutOver();
+    world.isCutOff = url -> !url.equals(World.NODE);
+    assertThat(world.undo()).isNotEmpty();
+    world.isCutOff = _ -> false;
+
+    assertFollowsThroughout();
+
+    assertThat(world.lines.getLast()).startsWith("etcd refuses writes");
+  }
+
+  @Test
   void lostLoginEndsTheCommand() {
     etcd.hasAuth = true;
     etcd.tokenLife = Duration.ofSeconds(5);

@@ -103,7 +103,9 @@ class ChartRepairIT {
 
       // Three of five nodes have a quorum, but tolerate no failure.
       shop.refused(INSTALL + "--timeout 60s");
-      shop.await("kubectl logs job/quorate-verify | grep 'cannot count on quorate-3, quorate-4'");
+      shop.await(
+          "{ kubectl logs quorate-2; kubectl logs job/quorate-verify; } | grep 'cannot count on"
+              + " quorate-3, quorate-4'");
       shop.upgrade("replicas=3");
       assertThat(shop.quorate("quorate-0", "get key")).contains("value");
 

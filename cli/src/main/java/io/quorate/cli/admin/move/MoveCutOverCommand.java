@@ -6,6 +6,7 @@ import io.quorate.cli.admin.move.adapters.ShellCommand;
 import io.quorate.cli.options.Seconds;
 import io.quorate.cli.output.Failures;
 import io.quorate.cli.output.Json;
+import io.quorate.move.calls.Pause;
 import io.quorate.move.calls.Serving;
 import io.quorate.move.calls.Target;
 import io.quorate.move.checks.Findings;
@@ -98,7 +99,11 @@ final class MoveCutOverCommand extends MoveStep {
                 new Migration(etcd, target, scratch, clock, log),
                 new Roster.Ignored(ignoredMembers, ignoredUrls))) {
       if (isDryRun) {
-        return report(cutOver.check(), target);
+        return report(
+            cutOver.check(),
+            Pause.all(etcd).isEmpty()
+                ? Serving.describe(target)
+                : Serving.describeLeftPause(target));
       }
       var pause =
           cutOver.run(
@@ -126,7 +131,8 @@ final class MoveCutOverCommand extends MoveStep {
         target.state().position().revision());
   }
 
-  private int report(Findings findings, Target target) {
+  /// @param serving which system serves
+  private int report(Findings findings, String serving) {
     if (output.isJson()) {
       var json = new JsonObject();
       json.add("passed", Json.array(findings.passed(), JsonPrimitive::new));
@@ -140,7 +146,7 @@ final class MoveCutOverCommand extends MoveStep {
         (findings.problems().isEmpty()
                 ? "The cut-over can begin. "
                 : "The cut-over would be refused. ")
-            + Serving.describe(target));
+            + serving);
     return findings.problems().isEmpty() ? 0 : Failures.EXIT_CODE;
   }
 }

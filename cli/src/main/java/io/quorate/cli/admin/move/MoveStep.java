@@ -92,7 +92,9 @@ abstract class MoveStep extends ClusterCommand {
         Failure.USER_NOT_FOUND)) {
       return ". A move needs the role root on both sides: see --user and --from-user.";
     }
-    if (failure.isTransient() && !failure.isAnswer() && failure.getMessage().contains(" at http")) {
+    if (failure.isTransient()
+        && !failure.isAnswer()
+        && failure.getMessage().matches("\\w+ at http(?!.*check --from).*")) {
       return ". Check that it runs, that this is its client port, and the options for TLS.";
     }
     return failure.is(Failure.DIVERGED, Failure.PART_OUT_OF_ORDER, Failure.FUTURE_REVISION)

@@ -6,6 +6,12 @@ import io.quorate.store.cluster.directory.GroupEntry;
 public final class Serving {
   private Serving() {}
 
+  /// For a pause that has outlasted its cut-over, as after an undo that could not reach etcd.
+  public static String describeLeftPause(Target target) {
+    return "etcd refuses writes, because an earlier cut-over has paused it: repeat the cut-over, or run quorate move undo --keep-copy%s."
+        .formatted(GroupEntry.option(target.group()));
+  }
+
   public static String describe(Target target) {
     var option = GroupEntry.option(target.group());
     if (!target.isLoaded()) {

@@ -153,9 +153,9 @@ record ClientCheck(
     var smaller = nodes.stream().filter(node -> node.quota() > 0 && node.quota() < ofEtcd).toList();
     smaller.forEach(node ->
         findings.warn(
-            "the quota is %s bytes in etcd, but only %s at the node %s: give it etcd's"
+            "the quota is %s in etcd, but only %s bytes at the node %s: give it etcd's"
                 + " --quota-backend-bytes",
-            ofEtcd, node.quota(), node.name()));
+            ofEtcd == Long.MAX_VALUE ? "unlimited" : ofEtcd + " bytes", node.quota(), node.name()));
     if (smaller.isEmpty()) {
       findings.ok("the quota of Quorate is at least that of etcd");
     }

@@ -12,6 +12,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.stream.Collectors;
 
 /// Accounts for each member of etcd by its id. Either the member was seen at an address, where a
@@ -40,6 +41,7 @@ public final class Roster implements AutoCloseable {
   /// The name of each member, by its id. A member that has never started has an empty name.
   private final Map<Long, String> names = new LinkedHashMap<>();
 
+  private final Set<Long> answering = new TreeSet<>();
   private final List<Watched> watched = new ArrayList<>();
   private final Set<Url> clientUrls = new LinkedHashSet<>();
 
@@ -87,10 +89,6 @@ public final class Roster implements AutoCloseable {
     urls.addAll(migration.etcd().members().urls());
     var all = List.copyOf(urls);
     ignored.urls.forEach(urls::remove);
-    urls.removeIf(url -> {
-      var owners = advertisers(members, url);
-      return !owners.isEmpty() && owners.stream().allMatch(this::isNamed);
-    });
     var errors = new LinkedHashMap<String, String>();
     urls.forEach(url -> look(url).ifPresent(error -> errors.put(url, error)));
     requireKnown(all);
@@ -132,6 +130,7 @@ public final class Roster implements AutoCloseable {
     }
     long id = address.status().getHeader().getMemberId();
     names.putIfAbsent(id, "");
+    answering.add(id);
     watch(address, id);
     return Optional.empty();
   }
@@ -158,7 +157,11 @@ public final class Roster implements AutoCloseable {
       clientUrls.addAll(seenAt);
       clientUrls.addAll(Url.parseAll(advertised));
     } else if (isNamed(id) || isNamedByUrl) {
-      findings.warn("the member %s of etcd is ignored, so it must never serve again", describe(id));
+      advertised.forEach(errors::remove);
+      findings.warn(
+          "the member %s of etcd is ignored%s. Its addresses and its end are not checked, so it"
+              + " must never serve again",
+          describe(id), answering.contains(id) ? ", although it still answers" : "");
     } else {
       var reasons =
           advertised.stream()
@@ -166,8 +169,9 @@ public final class Roster implements AutoCloseable {
                   Objects.requireNonNullElse(errors.remove(url), url + ": another member answers"))
               .collect(Collectors.joining("; "));
       findings.problem(
-          "the member %s of etcd cannot be seen (%s), so it could serve beside Quorate: add its"
-              + " address to --from. If it can never serve again, add --ignore-member %x",
+          "the member %s of etcd cannot be seen (%s), so it could serve beside Quorate: start it,"
+              + " or add its address to --from. If it can never serve again, add --ignore-member"
+              + " %x",
           describe(id), reasons.isEmpty() ? "it has no URL that could be tried" : reasons, id);
     }
   }

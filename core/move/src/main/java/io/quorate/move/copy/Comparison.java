@@ -52,8 +52,11 @@ public record Comparison(long revision, long keys, Optional<String> difference) 
           var difference = describe(at(ofEtcd, first), at(ofQuorate, first), log);
           return new Comparison(revision, keys + first, Optional.of(difference));
         }
-        log.progress("comparing", keys, keys + page.getCount());
+        long total = keys + page.getCount();
         keys += ofQuorate.size();
+        if (page.getMore()) {
+          log.progress("comparing", keys, total);
+        }
         scan.pass(page);
         compactions = 0;
       } catch (MoveException e) {

@@ -3,6 +3,7 @@ package io.quorate.move.copy;
 import io.quorate.api.errors.Failure;
 import io.quorate.move.calls.Etcd;
 import io.quorate.move.calls.EtcdUsers;
+import io.quorate.move.calls.Pause;
 import io.quorate.move.calls.QuorateUsers;
 import io.quorate.move.calls.Serving;
 import io.quorate.move.calls.Target;
@@ -188,6 +189,7 @@ public final class Follow {
       }
       if (clock.hasPassed(lookInterval, looked)) {
         followMembersAndUsers();
+        reportLeftPause();
         looked = clock.nanos();
       }
     }
@@ -198,6 +200,13 @@ public final class Follow {
     log.say(
         "The group %s follows etcd, from revision %s on. It serves no clients before quorate move cut-over%s."
             .formatted(target.group(), revision, GroupEntry.option(target.group())));
+  }
+
+  private void reportLeftPause() {
+    if (!Pause.all(etcd).isEmpty()) {
+      var _ = target.refresh(); // fails if the pause is that of a running cut-over
+      log.say(Serving.describeLeftPause(target));
+    }
   }
 
   /// The group stores the URLs of etcd, because later commands use them by default.

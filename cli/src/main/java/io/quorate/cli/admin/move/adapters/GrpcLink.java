@@ -21,13 +21,12 @@ import io.quorate.move.ports.Link;
 import io.quorate.move.ports.MoveException;
 import io.quorate.move.ports.Url;
 import io.quorate.server.config.UsageException;
-import java.io.IOException;
 import java.net.ConnectException;
-import java.net.HttpURLConnection;
 import java.net.InetSocketAddress;
-import java.net.Proxy;
 import java.net.URI;
-import java.nio.charset.StandardCharsets;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse.BodyHandlers;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -36,8 +35,7 @@ import java.util.Objects;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
-import javax.net.ssl.HttpsURLConnection;
-import javax.net.ssl.SSLSocketFactory;
+import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
 
 /// The connections to one server, for gRPC and for HTTP.
@@ -56,9 +54,7 @@ final class GrpcLink implements Link {
   private final TlsSettings settings;
   private @Nullable SslContext tls;
   private @Nullable ManagedChannel channel;
-
-  /// The JDK reuses an HTTP connection only with the same factory.
-  private @Nullable SSLSocketFactory sockets;
+  private @Nullable HttpClient http;
 
   /// The channels that were replaced, and may still have open calls.
   private final List<ManagedChannel> former = new ArrayList<>();
@@ -99,7 +95,6 @@ final class GrpcLink implements Link {
   private SslContext loadTls() {
     try {
       tls = requireNonNull(settings.load(List.of(url.toString()))).ofJdk();
-      sockets = null;
     } catch (IllegalArgumentException e) {
       if (tls == null) {
         throw new UsageException(String.valueOf(e.getMessage()));
@@ -158,40 +153,34 @@ final class GrpcLink implements Link {
 
   @Override
   public Page get(String path, Duration timeout) {
+    var page = new Url(url.isTls(), url.host(), url.port(), path);
     try {
-      var root = new Url(url.isTls(), url.host(), url.port(), path);
-      var http =
-          (HttpURLConnection) URI.create(root.toString()).toURL().openConnection(Proxy.NO_PROXY);
-      if (http instanceof HttpsURLConnection https) {
-        https.setSSLSocketFactory(sockets());
-        if (settings.skipsVerification()) {
-          https.setHostnameVerifier((_, _) -> true);
-        }
-      }
-      http.setInstanceFollowRedirects(false);
-      http.setConnectTimeout((int) timeout.toMillis());
-      http.setReadTimeout((int) timeout.toMillis());
-      int status = http.getResponseCode();
-      if (status < 0) {
-        throw new IOException("this port serves only gRPC");
-      }
-      try (var body = status < 400 ? http.getInputStream() : http.getErrorStream()) {
-        return new Page(
-            status,
-            body == null
-                ? ""
-                : new String(body.readNBytes(MAX_PAGE_BYTES), StandardCharsets.UTF_8));
-      }
-    } catch (IOException | IllegalArgumentException e) {
-      throw MoveException.passing("%s%s: %s".formatted(url, path, e.getMessage()));
+      var request = HttpRequest.newBuilder(URI.create(page.toString())).timeout(timeout).build();
+      var response =
+          http()
+              .sendAsync(request, BodyHandlers.limiting(BodyHandlers.ofString(), MAX_PAGE_BYTES))
+              .get(timeout.toNanos(), TimeUnit.NANOSECONDS);
+      return new Page(response.statusCode(), response.body());
+    } catch (ExecutionException | TimeoutException | IllegalArgumentException e) {
+      throw MoveException.passing(
+          page + ": " + Objects.requireNonNullElse(e.getMessage(), "no answer in time"));
+    } catch (InterruptedException e) {
+      throw SystemClock.interrupted();
     }
   }
 
-  private synchronized SSLSocketFactory sockets() {
-    if (sockets == null) {
-      sockets = ((JdkSslContext) (tls == null ? loadTls() : tls)).context().getSocketFactory();
+  private synchronized HttpClient http() {
+    if (http == null) {
+      var builder =
+          HttpClient.newBuilder()
+              .version(HttpClient.Version.HTTP_1_1)
+              .proxy(HttpClient.Builder.NO_PROXY);
+      if (url.isTls()) {
+        builder.sslContext(((JdkSslContext) (tls == null ? loadTls() : tls)).context());
+      }
+      http = builder.build();
     }
-    return sockets;
+    return http;
   }
 
   /// If the server may be gone, the next call gets a new channel, because gRPC's pauses between
@@ -213,19 +202,24 @@ final class GrpcLink implements Link {
     }
     reconnect();
     if (cause instanceof ConnectException && !(cause instanceof ConnectTimeoutException)) {
-      return MoveException.refused(url, String.valueOf(cause.getMessage()));
+      return MoveException.refused(
+          url, String.valueOf(cause.getMessage()).replaceFirst("^finishConnect.*?: ", ""));
     } else if (status.getCode() == Status.Code.DEADLINE_EXCEEDED) {
       return MoveException.passing(url + ": no answer in time");
     }
     return cause == null ? failure : MoveException.passing(url + ": " + cause.getMessage());
   }
 
-  /// Calls that are under way continue.
+  /// The gRPC calls that are under way continue.
   private synchronized void reconnect() {
     former.removeIf(ManagedChannel::isTerminated);
     if (channel != null) {
       former.add(channel.shutdown());
       channel = null;
+    }
+    if (http != null) {
+      http.shutdownNow();
+      http = null;
     }
   }
 

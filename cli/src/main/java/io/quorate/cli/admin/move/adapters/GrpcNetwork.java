@@ -44,6 +44,9 @@ public record GrpcNetwork(TlsSettings tls) implements Network {
 
   @Override
   public boolean resolvesTo(String host, String address) {
+    if (host.equals("0.0.0.0")) {
+      return true; // etcd may advertise the address that stands for all addresses of its host
+    }
     try {
       return List.of(InetAddress.getAllByName(host)).contains(InetAddress.getByName(address));
     } catch (UnknownHostException e) {
