@@ -111,11 +111,10 @@ final class Rollout {
     if (!revision.isEmpty() && (isOutdated || mayBeRepaired)) {
       log.accept("Replacing the pod %s: %s.".formatted(name, reason));
       api.deletePod(name, uid);
-    } else if (failing.isPresent()
+    } else if (reason.equals("CrashLoopBackOff")
         && restartsOf(pod) - earlierPods.getOrDefault(uid, 0L) >= MAX_RESTARTS) {
       throw new FailedException(
-          "the pod %s keeps crashing: %s"
-              .formatted(name, failing.get().text("lastState.terminated.message").strip()));
+          "the pod %s keeps crashing: %s".formatted(name, lastWordsOf(failing.orElseThrow())));
     }
     return "%s is %s".formatted(name, failing.isPresent() ? "in " + reason : reason);
   }
@@ -127,6 +126,11 @@ final class Rollout {
 
   private static long restartsOf(Resource pod) {
     return containersOf(pod).mapToLong(container -> container.number("restartCount")).sum();
+  }
+
+  private static String lastWordsOf(Resource container) {
+    var present = container.text("state.terminated.message");
+    return (present.isEmpty() ? container.text("lastState.terminated.message") : present).strip();
   }
 
   /// Why a container does not run. During a long backoff, Kubernetes may show only its last exit.

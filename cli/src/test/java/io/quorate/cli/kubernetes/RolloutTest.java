@@ -100,8 +100,22 @@ class RolloutTest {
     addPod(
         "archive",
         "any",
-        crashing(7).replace("waiting: {reason: CrashLoopBackOff}", "terminated: {exitCode: 1}"));
-    assertThatThrownBy(rollout::step).hasMessage("the pod archive keeps crashing: wrong flag");
+        crashing(7)
+            .replace(
+                "waiting: {reason: CrashLoopBackOff}", "terminated: {exitCode: 1, message: full}"));
+    assertThatThrownBy(rollout::step).hasMessage("the pod archive keeps crashing: full");
+  }
+
+  @Test
+  void podFailsOnlyWhenItsInitContainerHasEnded() throws Exception {
+    rollout.step();
+    var waiting = "containerStatuses: [{state: {waiting: {reason: PodInitializing}}}], ";
+    addPod(
+        "a", "new", waiting + "initContainerStatuses: [{restartCount: 3, state: {running: {}}}]");
+    assertThat(rollout.step()).isPresent();
+    pods.clear();
+    addPod("a", "new", waiting + crashing(3).replace("containerStatuses", "initContainerStatuses"));
+    assertThatThrownBy(rollout::step).hasMessage("the pod a keeps crashing: wrong flag");
   }
 
   @Test

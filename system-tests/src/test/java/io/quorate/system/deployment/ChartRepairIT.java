@@ -31,7 +31,9 @@ class ChartRepairIT {
       assertThat(shop.refused(UPGRADE + "--set image.tag=,image.pullPolicy=IfNotPresent"))
           .contains("keeps crashing", "flag provided but not defined: -typo");
 
-      shop.follow("flags.typo=null");
+      // Helm reuses the values of the last upgrade that has succeeded.
+      shop.run(
+          shop.manual("flags.typo=null").strip() + ",image.tag=,image.pullPolicy=IfNotPresent");
       shop.quorate("quorate-0", "put key value");
     }
   }
@@ -47,7 +49,7 @@ class ChartRepairIT {
           "wrong-flag",
           () -> {
             assertThat(shop.refused(UPGRADE + "--set flags.typo=1")).contains("quorate-2");
-            shop.follow("helm rollback");
+            shop.run("helm rollback quorate");
           });
 
       // The rollout begins at quorate-2, but the cluster cannot lose it before quorate-0 runs.
@@ -56,7 +58,7 @@ class ChartRepairIT {
           () -> {
             shop.run("kubectl delete secret settings; kubectl delete pod quorate-0");
             shop.await(isWaiting("quorate-0", "CreateContainerConfigError"));
-            shop.run(UPGRADE + "--wait --set-json 'envFrom=[]'");
+            shop.run(UPGRADE + "--set-json 'envFrom=[]'");
           });
     }
   }
