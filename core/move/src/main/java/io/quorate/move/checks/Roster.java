@@ -84,7 +84,7 @@ public final class Roster implements AutoCloseable {
   public void survey(Findings findings) {
     var members = migration.etcd().memberList();
     members.forEach(member -> names.put(member.getID(), member.getName()));
-    var urls = new LinkedHashSet<String>();
+    Set<String> urls = new LinkedHashSet<>();
     members.forEach(member -> urls.addAll(member.getClientURLsList()));
     urls.addAll(migration.etcd().members().urls());
     var all = List.copyOf(urls);
