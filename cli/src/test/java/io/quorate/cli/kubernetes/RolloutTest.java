@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 
 /// Which pods a rollout deletes. `ChartRepairIT` runs it on a real Kubernetes.
 class RolloutTest {
-  private static final String READY = "conditions: [{type: Ready, status: True}]";
+  private static final String READY = "conditions: [{type: Ready, status: 'True'}]";
 
   private final List<Resource> pods = new ArrayList<>();
   private final List<String> deleted = new ArrayList<>();
