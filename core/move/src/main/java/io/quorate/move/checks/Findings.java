@@ -2,27 +2,29 @@ package io.quorate.move.checks;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.stream.Stream;
 
 /// What the checks before a cut-over have found.
 ///
 /// @param passed only what was checked. What could not be checked is a warning or a problem
 /// @param problems each forbids the cut-over
+@SuppressWarnings("AnnotateFormatMethod") // the module does not depend on those annotations
 public record Findings(List<String> passed, List<String> warnings, List<String> problems) {
   public Findings() {
     this(new ArrayList<>(), new ArrayList<>(), new ArrayList<>());
   }
 
   void ok(String format, Object... values) {
-    passed.add(format.formatted(values));
+    passed.add(String.format(Locale.ROOT, format, values));
   }
 
   void warn(String format, Object... values) {
-    warnings.add(format.formatted(values));
+    warnings.add(String.format(Locale.ROOT, format, values));
   }
 
   void problem(String format, Object... values) {
-    problems.add(format.formatted(values));
+    problems.add(String.format(Locale.ROOT, format, values));
   }
 
   public List<String> lines() {
