@@ -22,10 +22,10 @@ import io.quorate.store.etcd.request.Outcome;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
+import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
-import java.util.stream.Stream;
 
 /// Assembles the parts of a node that change members and protocols, and passes each change of the
 /// directory on to them.
@@ -70,7 +70,7 @@ public final class MemberServices {
     this.planner = new Planner(ofDefault, reports);
     this.steering = new Steering(ofDefault, placement.deadAfterNanos());
     this.placer = new PlacerTask(ofDefault, placement, reports::collect, info);
-    this.redundancy = new Redundancy(node, store, reports, info);
+    this.redundancy = new Redundancy(node, store, this::confirmedEras, reports, info);
     new PlacementRequests(node, store, planner, placement.zone(), info).begin();
     var joins = new JoinService(node, store, planner, settings.autoJoin());
     ofDefault.offer(MembersService.METHODS, new MembersService(ofDefault, planner, joins, placer));
@@ -125,17 +125,15 @@ public final class MemberServices {
 
   /// The groups of the cluster whose voters that this node reaches are no quorum.
   public long groupsWithoutQuorum() {
-    return confirmedEras().filter(era -> !hasQuorum(era)).count();
+    return confirmedEras().values().stream().filter(era -> !hasQuorum(era)).count();
   }
 
   /// The groups of the cluster with a voter that this node does not reach, or that has stopped
   /// following.
   public long groupsLackingVoter() {
-    long others =
-        store.groups().groups().stream()
-            .filter(entry -> lacksVoter(entry.number(), store.plan().confirmed(entry)))
-            .count();
-    return others + (lacksVoter(Node.DEFAULT_GROUP, node.group().replica().era()) ? 1 : 0);
+    return confirmedEras().entrySet().stream()
+        .filter(group -> lacksVoter(group.getKey(), group.getValue()))
+        .count();
   }
 
   private boolean lacksVoter(int group, Era era) {
@@ -144,10 +142,12 @@ public final class MemberServices {
         .anyMatch(voter -> !node.isReachable(voter) || node.fullDisks().hasStopped(group, voter));
   }
 
-  private Stream<Era> confirmedEras() {
-    return Stream.concat(
-        Stream.of(node.group().replica().era()),
-        store.groups().groups().stream().map(store.plan()::confirmed));
+  /// By the numbers of their groups.
+  private SortedMap<Integer, Era> confirmedEras() {
+    var eras = new TreeMap<Integer, Era>();
+    eras.put(Node.DEFAULT_GROUP, node.group().replica().era());
+    store.groups().groups().forEach(each -> eras.put(each.number(), store.plan().confirmed(each)));
+    return eras;
   }
 
   private boolean hasQuorum(Era era) {

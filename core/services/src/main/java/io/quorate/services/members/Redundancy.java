@@ -9,9 +9,9 @@ import io.quorate.store.cluster.directory.Placement;
 import java.util.Comparator;
 import java.util.Optional;
 import java.util.SortedMap;
-import java.util.TreeMap;
 import java.util.function.BiPredicate;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 
 /// Answers whether the cluster can afford to lose a node, for rolling restarts. See
 /// `docs/decisions/0022-nodes-restart-in-turns.md`.
@@ -33,14 +33,22 @@ public final class Redundancy {
 
   private final Node<?> node;
   private final ClusterView store;
+  private final Supplier<SortedMap<Integer, Era>> eras;
   private final Reports reports;
   private final Consumer<String> info;
   private boolean hasPassedRolloutCheck;
   private String lastLogged = "";
 
-  Redundancy(Node<?> node, ClusterView store, Reports reports, Consumer<String> info) {
+  /// @param eras the confirmed era of each group, by its number
+  Redundancy(
+      Node<?> node,
+      ClusterView store,
+      Supplier<SortedMap<Integer, Era>> eras,
+      Reports reports,
+      Consumer<String> info) {
     this.node = node;
     this.store = store;
+    this.eras = eras;
     this.reports = reports;
     this.info = info;
   }
@@ -54,7 +62,7 @@ public final class Redundancy {
       return;
     }
     reports.collect(answers -> {
-      var margin = new Margin(eras().values(), answers);
+      var margin = new Margin(eras.get().values(), answers);
       var obstacle =
           findGroup(
               margin,
@@ -87,7 +95,7 @@ public final class Redundancy {
   /// have.
   public void checkSize(int nodes, Consumer<Optional<String>> then) {
     reports.collect(answers -> {
-      var margin = new Margin(eras().values(), answers);
+      var margin = new Margin(eras.get().values(), answers);
       var voting = answers.keySet().stream().filter(each -> !node.isLearner(each)).toList();
       var obstacle =
           findGroup(
@@ -133,7 +141,7 @@ public final class Redundancy {
               .filter(each -> each.getKey() != node.id() && each.getValue().isStopping())
               .map(each -> node.members().label(each.getKey()) + " is stopping too")
               .findFirst();
-      var margin = new Margin(eras().values(), answers);
+      var margin = new Margin(eras.get().values(), answers);
       var obstacle = rival.or(() -> findGroup(margin, (_, era) -> !margin.canLose(era, node.id())));
       if (obstacle.isEmpty() && !wasBlocked) {
         then.run();
@@ -149,16 +157,9 @@ public final class Redundancy {
     });
   }
 
-  private SortedMap<Integer, Era> eras() {
-    var eras = new TreeMap<Integer, Era>();
-    eras.put(Node.DEFAULT_GROUP, node.group().replica().era());
-    store.groups().groups().forEach(each -> eras.put(each.number(), store.plan().confirmed(each)));
-    return eras;
-  }
-
   /// Describes the first group that is at risk.
   private Optional<String> findGroup(Margin margin, BiPredicate<Integer, Era> isAtRisk) {
-    return eras().entrySet().stream()
+    return eras.get().entrySet().stream()
         .filter(each -> isAtRisk.test(each.getKey(), each.getValue()))
         .findFirst()
         .map(each -> {
