@@ -1,6 +1,7 @@
 package io.quorate.cli.options;
 
 import io.quorate.client.shell.TlsSettings;
+import io.quorate.move.calls.Side;
 import java.time.Duration;
 import java.util.List;
 
@@ -8,13 +9,4 @@ import java.util.List;
 ///
 /// @param logins the users to try, in order
 public record Access(
-    List<String> endpoints, TlsSettings tls, List<Login> logins, Duration timeout) {
-  /// A user with a password.
-  public record Login(String name, String password) {
-    /// Leaves out the password.
-    @Override
-    public String toString() {
-      return name;
-    }
-  }
-}
+    List<String> endpoints, TlsSettings tls, List<Side.Login> logins, Duration timeout) {}

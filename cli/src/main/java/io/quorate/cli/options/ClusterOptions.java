@@ -6,6 +6,7 @@ import io.quorate.cli.process.Logging;
 import io.quorate.client.ClientBuilder;
 import io.quorate.client.QuorateClient;
 import io.quorate.client.QuorateException;
+import io.quorate.move.calls.Side;
 import io.quorate.server.config.UsageException;
 import io.quorate.store.cluster.directory.GroupEntry;
 import java.time.Duration;
@@ -156,17 +157,21 @@ public final class ClusterOptions {
     var lists = new ArrayList<>(List.of(option));
     VARIABLES.forEach(each -> lists.add(List.of(environment.getOrDefault(each, "").split(","))));
     return lists.stream()
-        .map(list -> list.stream().map(String::strip).filter(each -> !each.isEmpty()).toList())
+        .map(ClusterOptions::withoutBlanks)
         .filter(list -> !list.isEmpty())
         .findFirst()
         .orElse(List.of());
+  }
+
+  private static List<String> withoutBlanks(List<String> endpoints) {
+    return endpoints.stream().map(String::strip).filter(each -> !each.isEmpty()).toList();
   }
 
   /// Where a command begins if no endpoints are given. Unlike given endpoints, these do not keep
   /// `quorate status` from asking all members.
   private static List<String> defaultEndpoints() {
     var text = System.getenv().getOrDefault("QUORATE_DEFAULT_ENDPOINTS", "");
-    var listed = givenEndpoints(List.of(), Map.of(VARIABLES.getFirst(), text));
+    var listed = withoutBlanks(List.of(text.split(",")));
     return listed.isEmpty() ? List.of(DEFAULT_ENDPOINT) : listed;
   }
 
@@ -184,7 +189,7 @@ public final class ClusterOptions {
     return new Access(
         given.isEmpty() ? defaultEndpoints() : given,
         security.tls(System.getenv()),
-        user == null ? List.of() : List.of(new Access.Login(user.name(), user.password())),
+        user == null ? List.of() : List.of(new Side.Login(user.name(), user.password())),
         timeout());
   }
 

@@ -2,6 +2,7 @@ package io.quorate.cli.admin.move;
 
 import io.quorate.cli.options.Access;
 import io.quorate.client.shell.TlsSettings;
+import io.quorate.move.calls.Side;
 import io.quorate.server.config.UsageException;
 import java.nio.file.Path;
 import java.util.List;
@@ -45,17 +46,17 @@ final class SourceOptions {
   String user = "";
 
   /// Empty if no user is named.
-  List<Access.Login> logins() {
+  List<Side.Login> logins() {
     var password = System.getenv(PASSWORD);
     var parts = user.split(":", 2);
     if (user.isEmpty()) {
       return List.of();
     } else if (parts.length == 2) {
-      return List.of(new Access.Login(parts[0], parts[1]));
+      return List.of(new Side.Login(parts[0], parts[1]));
     } else if (password == null) {
       throw new UsageException("the password of %s is missing: set %s".formatted(user, PASSWORD));
     }
-    return List.of(new Access.Login(user, password));
+    return List.of(new Side.Login(user, password));
   }
 
   /// @param ofQuorate gives the defaults

@@ -28,7 +28,7 @@ public record GrpcNetwork(TlsSettings tls) implements Network {
             addresses.stream()
                 .map(each -> each.startsWith("https://") ? each : "http://" + each)
                 .toList()),
-        access.logins().stream().map(each -> new Side.Login(each.name(), each.password())).toList(),
+        access.logins(),
         access.timeout());
   }
 
