@@ -11,7 +11,7 @@ import io.quorate.api.WatchResponse;
 import io.quorate.api.connection.Headers;
 import io.quorate.api.errors.Failure;
 import io.quorate.api.quorate.EtcdMoveGrpc;
-import io.quorate.api.quorate.TakeoversRequest;
+import io.quorate.api.quorate.MoveStateRequest;
 import io.quorate.move.ports.Link;
 import io.quorate.move.ports.MoveException;
 import io.quorate.move.ports.Url;
@@ -65,7 +65,7 @@ public final class Connection implements AutoCloseable {
       requests.forEach(request -> EtcdCalls.require(method, request));
     } else if (method.getFullMethodName().startsWith("etcdserverpb.")) {
       // If the URL led to etcd, the call could change its users. etcd refuses this call.
-      var _ = call(EtcdMoveGrpc.getTakeoversMethod(), TakeoversRequest.getDefaultInstance());
+      var _ = call(EtcdMoveGrpc.getStateMethod(), MoveStateRequest.getDefaultInstance());
     }
     return withLogin(token -> link.call(method, requests, headersWith(token), timeout));
   }
@@ -94,7 +94,7 @@ public final class Connection implements AutoCloseable {
 
   /// Opens a stream without a watch, which ends when the member closes this connection.
   public Link.Responses<WatchResponse> openIdleStream() {
-    return link.open(WatchGrpc.getWatchMethod(), null, headersWith(""));
+    return link.open(WatchGrpc.getWatchMethod(), null, headers);
   }
 
   public StatusResponse status() {
@@ -102,15 +102,14 @@ public final class Connection implements AutoCloseable {
   }
 
   public Link.Page get(String path) {
-    EtcdCalls.require("GET " + path, true);
+    EtcdCalls.require("GET " + path);
     return link.get(path, side.settings.timeout());
   }
 
   /// Calls without a login.
-  <Q, A> A send(MethodDescriptor<Q, A> method, Q request, String token) {
+  <Q, A> A send(MethodDescriptor<Q, A> method, Q request) {
     EtcdCalls.require(method, request);
-    return link.call(method, List.of(request), headersWith(token), side.settings.timeout())
-        .getFirst();
+    return link.call(method, List.of(request), headers, side.settings.timeout()).getFirst();
   }
 
   private Map<String, String> headersWith(String token) {
@@ -158,7 +157,7 @@ public final class Connection implements AutoCloseable {
       var request =
           AuthenticateRequest.newBuilder().setName(login.name()).setPassword(login.password());
       try {
-        return send(AuthGrpc.getAuthenticateMethod(), request.build(), "").getToken();
+        return send(AuthGrpc.getAuthenticateMethod(), request.build()).getToken();
       } catch (MoveException e) {
         if (e.is(Failure.AUTH_NOT_ENABLED)) {
           return "";

@@ -49,11 +49,14 @@ public final class EtcdCalls {
                   && txn.getFailureList().stream().allMatch(RequestOp::hasRequestRange);
           case null, default -> true;
         };
-    require(name, isHarmless);
+    if (!isHarmless) {
+      throw new IllegalStateException("a move must not send this request to etcd: " + name);
+    }
+    require(name);
   }
 
-  static void require(String name, boolean isHarmless) {
-    if (!isHarmless || !(READS.contains(name) || LOGGED.contains(name) || name.equals(PAUSE))) {
+  static void require(String name) {
+    if (!READS.contains(name) && !LOGGED.contains(name) && !name.equals(PAUSE)) {
       throw new IllegalStateException("a move must not send this call to etcd: " + name);
     }
   }

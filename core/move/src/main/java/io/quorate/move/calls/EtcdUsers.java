@@ -79,8 +79,7 @@ public final class EtcdUsers {
   public static boolean isEnabled(Connection member) {
     try {
       var _ =
-          member.send(
-              AuthGrpc.getAuthenticateMethod(), AuthenticateRequest.getDefaultInstance(), "");
+          member.send(AuthGrpc.getAuthenticateMethod(), AuthenticateRequest.getDefaultInstance());
       return true;
     } catch (MoveException e) {
       if (e.is(Failure.AUTH_NOT_ENABLED, Failure.AUTH_FAILED)) {

@@ -59,8 +59,7 @@ public final class Side {
   public Optional<String> refusal(Url url, String certifiedHost, boolean withCertificate) {
     var link = network().connect(url, certifiedHost, withCertificate);
     try (var server = new Connection(this, url, link, new TreeMap<>())) {
-      var _ =
-          server.send(MaintenanceGrpc.getStatusMethod(), StatusRequest.getDefaultInstance(), "");
+      var _ = server.send(MaintenanceGrpc.getStatusMethod(), StatusRequest.getDefaultInstance());
       return Optional.empty();
     } catch (MoveException e) {
       return e.isAnswer() ? Optional.empty() : Optional.of(e.getMessage());

@@ -21,7 +21,7 @@ import java.util.List;
 /// Compares what clients meet at the members of etcd and at the nodes: who is admitted, the limits,
 /// and the APIs. etcd reports few of its flags, so the check tries them with calls that only read.
 ///
-/// @param voters one address of each member that serves clients. Their flags may differ
+/// @param voters the addresses of all members that serve clients, because their flags may differ
 record ClientCheck(
     Side etcd, Side quorate, List<OldAddress> voters, List<Node> nodes, Findings findings) {
   /// On both sides, a message may be this much larger than `--max-request-bytes`.

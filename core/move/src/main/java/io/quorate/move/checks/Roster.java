@@ -91,7 +91,8 @@ public final class Roster implements AutoCloseable {
     ignored.urls.forEach(urls::remove);
     var errors = new LinkedHashMap<String, String>();
     urls.forEach(url -> look(url).ifPresent(error -> errors.put(url, error)));
-    requireKnown(all);
+    requireKnownUrls(all);
+    requireKnownMembers();
     for (long id : names.keySet()) {
       var own =
           members.stream()
@@ -180,13 +181,16 @@ public final class Roster implements AutoCloseable {
     return watched.stream().filter(each -> each.id == id).map(each -> each.address.url()).toList();
   }
 
-  private void requireKnown(List<String> urls) {
+  private void requireKnownUrls(List<String> urls) {
     for (var url : ignored.urls) {
       if (!urls.contains(url)) {
         throw MoveException.usage(
             "--ignore-url must be one of %s, not \"%s\"".formatted(String.join(", ", urls), url));
       }
     }
+  }
+
+  private void requireKnownMembers() {
     for (var word : ignored.members) {
       if (word.isEmpty() || names.keySet().stream().filter(id -> isNamed(id, word)).count() != 1) {
         throw MoveException.usage(
@@ -218,8 +222,8 @@ public final class Roster implements AutoCloseable {
       names.put(id, words[2]);
       Url.parse(words[0]).ifPresent(url -> watch(new OldAddress(url, migration), id));
     }
-    // The URLs that the first command has ignored are not stored.
-    requireKnown(ignored.urls);
+    // The ignored URLs cannot be checked, because the first command has not stored its own.
+    requireKnownMembers();
   }
 
   @Override

@@ -245,11 +245,11 @@ public final class CutOver implements AutoCloseable {
     }
   }
 
-  /// All members must be gone in the same round, because one may be started again meanwhile.
+  /// All members must be gone in the same round, because one may be started again meanwhile. The
+  /// first round is the one that has followed the end of the stop command.
   private void awaitEndOfEtcd(PauseGuard guard, Duration stopTimeout) {
     long start = clock.nanos();
     while (true) {
-      guard.checkEachMember().ifPresent(this::abandon);
       var running =
           roster.watched().stream().filter(each -> !each.address().hasStopped()).findFirst();
       if (running.isEmpty()) {
@@ -265,6 +265,7 @@ public final class CutOver implements AutoCloseable {
                         : "--ignore-member " + Long.toHexString(member.id())));
       }
       clock.sleep(LOOK_INTERVAL);
+      guard.checkEachMember().ifPresent(this::abandon);
     }
   }
 
