@@ -402,14 +402,22 @@ class ReleasedDataIT {
           assertThat(follow.lines()).noneMatch(each -> each.contains("Copying"));
           Cluster.run(quorate(own, "move", "cut-over", "--stop=kill -9 " + etcd.pid())).success();
         }
-        assertThat(withoutHash(describe(old.endpoint()))).isEqualTo(withoutHash(expected));
+        assertThat(comparable(describe(old.endpoint()))).isEqualTo(comparable(expected));
       }
     }
   }
 
-  /// etcd and Quorate compute different hashes.
-  private static List<String> withoutHash(String description) {
-    return description.lines().filter(line -> !line.startsWith("hash ")).toList();
+  /// etcd and Quorate compute different hashes, and etcd lists the keys of a lease in random order.
+  private static List<String> comparable(String description) {
+    return description
+        .lines()
+        .filter(line -> !line.startsWith("hash "))
+        .map(line -> line.startsWith("granted ") ? withSortedKeys(line) : line)
+        .toList();
+  }
+
+  private static String withSortedKeys(String lease) {
+    return Stream.of(lease.split("[\\[,\\]]")).sorted().toList().toString();
   }
 
   private static List<String> quorate(List<String> options, String... arguments) {
