@@ -87,12 +87,16 @@ final class Segments {
   }
 
   /// The newest segment before the current one from which on the completed segments have this size.
-  /// If there is none, the oldest segment.
+  /// If there is none, the oldest segment. The small first segments count as one.
   Segment oldestRecent(long bytes) {
     var newestFirst = inUse.descendingIterator();
     var oldest = newestFirst.next();
-    for (long kept = 0; kept < Math.max(1, bytes) && newestFirst.hasNext(); kept += oldest.end()) {
+    long wanted = Math.max(1, bytes);
+    for (long kept = 0; kept < wanted && newestFirst.hasNext(); kept += oldest.end()) {
       oldest = newestFirst.next();
+      if (sizeOf(oldest.number, capacityBytes) < capacityBytes) {
+        wanted = Math.max(wanted, capacityBytes);
+      }
     }
     return oldest;
   }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.base.Bytes;
 import io.quorate.base.InvariantException;
+import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
@@ -98,6 +99,21 @@ class SegmentsTest {
     assertThat(segments.current().lastFrame()).isEqualTo(5);
     assertThat(segments.oldestRecent(0).number).isEqualTo(1);
     assertThat(segments.roll(nextFrame)).isFalse();
+  }
+
+  /// The segments have 4, 8, 16 and then 20 MiB.
+  @Test
+  void smallFirstSegmentsAreKeptLikeOneOfTheUsualSize() {
+    var young = new Segments(disk, ID, 20 << 20);
+    var oldest = new ArrayList<Long>();
+    for (int number = 1; number <= 5; number++) {
+      var segment = new Segment(number, disk.open(Segment.name(number)), number);
+      segment.add(segment.end(), Math.min(20, 2L << number) << 20);
+      young.found(segment);
+      oldest.add(young.oldestRecent(0).number);
+    }
+
+    assertThat(oldest).containsExactly(1L, 1L, 1L, 2L, 4L);
   }
 
   @Test
