@@ -60,7 +60,8 @@ class GroupMeasureIT {
       assertThat(measure(node, "ann", "shop").success())
           .startsWith("6 keys: 10.5 KiB live, 20.2 KiB of history in 2 old versions")
           .containsPattern("PREFIX\n30.3 KiB +10.1 KiB +20.2 KiB +1 +2  images/logo\n")
-          .containsPattern("largest by keys:\n.*\n.* 3 +0  carts/$")
+          .containsPattern(
+              "largest by keys:\n.*\n.* 3 +0  carts/\n.* 3 +2  \\(in none of these rows\\)$")
           .contains("  odd/\\x1b[2J\\n\n", "  base64:/wA=\n");
     }
   }

@@ -12,6 +12,7 @@ import io.quorate.client.PrefixSizes;
 import io.quorate.client.QuorateException;
 import io.quorate.server.config.UsageException;
 import io.quorate.services.etcd.PrefixService;
+import java.util.Arrays;
 import java.util.List;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -95,35 +96,77 @@ final class GroupMeasureCommand extends ClusterCommand {
     output.line(
         "the whole group: %s in use, %s on disk"
             .formatted(Table.bytes(sizes.sizeInUse()), Table.bytes(sizes.sizeOnDisk())));
-    print("bytes", sizes.byBytes(), sizes.isTree());
-    print(noun + "s", sizes.byKeys(), sizes.isTree());
+    print("bytes", sizes.byBytes(), sizes);
+    print(noun + "s", sizes.byKeys(), sizes);
   }
 
   /// The prefix comes last, so that a long one does not push the numbers aside.
-  private void print(String order, List<PrefixSizes.Size> largest, boolean isTree) {
+  private void print(String order, List<PrefixSizes.Size> largest, PrefixSizes sizes) {
     if (largest.isEmpty()) {
       return;
     }
     var table =
-        new Table("SIZE", "LIVE", "HISTORY", isTree ? "ZNODES" : "KEYS", "OLD VERSIONS", "PREFIX");
+        new Table(
+            "SIZE",
+            "LIVE",
+            "HISTORY",
+            sizes.isTree() ? "ZNODES" : "KEYS",
+            "OLD VERSIONS",
+            "PREFIX");
     for (var size : largest) {
-      table.row(
-          Table.bytes(size.liveBytes() + size.historyBytes()),
-          Table.bytes(size.liveBytes()),
-          Table.bytes(size.historyBytes()),
-          size.keys(),
-          size.oldVersions(),
-          Text.cell(size.prefix()));
+      addRow(table, size, Text.cell(size.prefix()));
+    }
+    var rest = rest(sizes, largest);
+    if (rest.keys() + rest.oldVersions() > 0) {
+      addRow(table, rest, "(in none of these rows)");
     }
     output.line("");
     output.line("largest by %s:".formatted(order));
     output.table(table);
   }
 
+  private static void addRow(Table table, PrefixSizes.Size size, String label) {
+    table.row(
+        Table.bytes(size.liveBytes() + size.historyBytes()),
+        Table.bytes(size.liveBytes()),
+        Table.bytes(size.historyBytes()),
+        size.keys(),
+        size.oldVersions(),
+        label);
+  }
+
+  /// What the rows leave out, such as many small keys without a separator.
+  private PrefixSizes.Size rest(PrefixSizes sizes, List<PrefixSizes.Size> rows) {
+    var rest = sizes.total();
+    for (var row : rows) {
+      if (rows.stream().noneMatch(other -> contains(other, row, sizes))) {
+        rest =
+            new PrefixSizes.Size(
+                rest.prefix(),
+                rest.keys() - row.keys(),
+                rest.liveBytes() - row.liveBytes(),
+                rest.oldVersions() - row.oldVersions(),
+                rest.historyBytes() - row.historyBytes());
+      }
+    }
+    return rest;
+  }
+
+  /// A row without the separator at its end is a whole key, and contains no other row.
+  private boolean contains(PrefixSizes.Size outer, PrefixSizes.Size inner, PrefixSizes sizes) {
+    var start = outer.prefix().toByteArray();
+    byte end = sizes.isTree() ? (byte) '/' : TypedText.bytes(separator).toByteArray()[0];
+    return start.length > 0
+        && start[start.length - 1] == end
+        && Arrays.mismatch(start, inner.prefix().toByteArray()) == start.length;
+  }
+
   private JsonObject summary(PrefixSizes sizes) {
     var object = Json.object("group", name, "isTree", sizes.isTree(), "total", json(sizes.total()));
     object.add("byBytes", Json.array(sizes.byBytes(), GroupMeasureCommand::json));
     object.add("byKeys", Json.array(sizes.byKeys(), GroupMeasureCommand::json));
+    object.add("restByBytes", json(rest(sizes, sizes.byBytes())));
+    object.add("restByKeys", json(rest(sizes, sizes.byKeys())));
     object.addProperty("sizeInUse", sizes.sizeInUse());
     object.addProperty("sizeOnDisk", sizes.sizeOnDisk());
     return object;

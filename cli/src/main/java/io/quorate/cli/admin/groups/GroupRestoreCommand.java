@@ -7,6 +7,8 @@ import io.quorate.cli.options.ClusterCommand;
 import io.quorate.cli.options.ProtocolNames;
 import io.quorate.cli.output.Failures;
 import io.quorate.cli.output.Json;
+import io.quorate.cli.output.Text;
+import io.quorate.client.ByteSequence;
 import io.quorate.client.GroupRestore;
 import io.quorate.client.QuorateClient;
 import io.quorate.client.QuorateException;
@@ -64,6 +66,13 @@ final class GroupRestoreCommand extends ClusterCommand {
   boolean replaces;
 
   @Option(
+      names = "--keep-permissions",
+      description =
+          "With --replace, grant the roles their permissions of the old group in the new one."
+              + " Otherwise they lose them.")
+  boolean keepsPermissions;
+
+  @Option(
       names = "--zookeeper-log-dir",
       paramLabel = "DIR",
       description = "ZooKeeper's dataLogDir, if it differs from its dataDir.")
@@ -86,6 +95,9 @@ final class GroupRestoreCommand extends ClusterCommand {
       throw new UsageException(
           "the group default holds the users and members: restore into another group, or create a"
               + " new cluster with quorate snapshot restore");
+    }
+    if (keepsPermissions && !replaces) {
+      throw new UsageException("--keep-permissions needs --replace");
     }
     revisions.check();
     var chosen = protocol.isBlank() ? "" : ProtocolNames.parse(protocol);
@@ -110,13 +122,35 @@ final class GroupRestoreCommand extends ClusterCommand {
       } else if (exists && !replaces) {
         output.note("To replace the group %s with the snapshot, add --replace.".formatted(name));
       }
+      var permissions = replaces && exists ? new RolePermissions(client, name) : null;
       long revision =
           upload(content, client.groups().beginRestore(name, chosen, options, replaces));
       output.result(
           Json.object("group", name, "revision", revision),
           "restored group %s at revision %s".formatted(name, revision));
+      if (permissions != null && !permissions.roles().isEmpty()) {
+        keepOrReport(permissions);
+      }
       settings.explain(client, name, output);
       return 0;
+    }
+  }
+
+  private void keepOrReport(RolePermissions permissions) {
+    var roles = Text.cell(ByteSequence.of(String.join(", ", permissions.roles())));
+    var loss =
+        "These roles have lost their permissions in the group %s: %s. Grant them again with quorate role grant-permission --group %s."
+            .formatted(name, roles, name);
+    if (!keepsPermissions) {
+      output.note(loss);
+      return;
+    }
+    try {
+      permissions.grantAgain();
+      output.note("These roles have their permissions again: %s.".formatted(roles));
+    } catch (QuorateException e) {
+      output.note(loss);
+      throw e;
     }
   }
 

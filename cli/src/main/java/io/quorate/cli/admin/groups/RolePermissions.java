@@ -1,0 +1,37 @@
+package io.quorate.cli.admin.groups;
+
+import io.quorate.client.Auth;
+import io.quorate.client.Permission;
+import io.quorate.client.QuorateClient;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+
+/// The permissions that roles have in a group. They belong to the group and not to its name, so a
+/// group that replaces it has none.
+final class RolePermissions {
+  private final Auth auth;
+  private final Map<String, List<Permission>> byRole = new TreeMap<>();
+
+  RolePermissions(QuorateClient client, String group) {
+    auth = client.inGroup(group).auth();
+    for (var role : auth.roles()) {
+      var permissions = role.equals("root") ? List.<Permission>of() : auth.permissionsOf(role);
+      if (!permissions.isEmpty()) {
+        byRole.put(role, permissions);
+      }
+    }
+  }
+
+  /// The roles that have any.
+  Set<String> roles() {
+    return byRole.keySet();
+  }
+
+  /// Grants them in the group that has the name now.
+  void grantAgain() {
+    byRole.forEach((role, permissions) ->
+        permissions.forEach(each -> auth.grantPermission(role, each.access(), each.range())));
+  }
+}
