@@ -7,11 +7,16 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Base64;
 import java.util.Optional;
+import java.util.regex.MatchResult;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /// Formats keys and values for display.
 public final class Text {
   private static final String BASE64 = "base64:";
+
+  private static final Pattern ESCAPE = Pattern.compile("\\\\(?:[nrt]|x[0-9a-f]{2}|u[0-9a-f]{4})");
 
   private Text() {}
 
@@ -37,6 +42,30 @@ public final class Text {
   /// Like [#plain], but with control characters escaped, so that it fits on one line.
   public static String cell(ByteSequence bytes) {
     return escaped(plain(bytes));
+  }
+
+  /// The bytes that [#cell] prints like this; empty if there are none.
+  public static Optional<ByteSequence> ofCell(String text) {
+    try {
+      var bytes =
+          text.startsWith(BASE64)
+              ? ByteSequence.of(Base64.getDecoder().decode(text.substring(BASE64.length())))
+              : ByteSequence.of(ESCAPE.matcher(text).replaceAll(Text::unescaped));
+      return Optional.of(bytes).filter(each -> cell(each).equals(text));
+    } catch (IllegalArgumentException e) {
+      return Optional.empty();
+    }
+  }
+
+  private static String unescaped(MatchResult escape) {
+    var code = escape.group().substring(1);
+    return switch (code) {
+      case "n" -> "\n";
+      case "r" -> "\r";
+      case "t" -> "\t";
+      default ->
+          Matcher.quoteReplacement(Character.toString(Integer.parseInt(code.substring(1), 16)));
+    };
   }
 
   /// Escapes control characters, except the ends of lines.

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.quorate.cli.data.LeaseId;
 import io.quorate.client.ByteSequence;
 import io.quorate.client.KeyValue;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class TextTest {
@@ -42,5 +43,18 @@ class TextTest {
 
     assertThat(Text.cell(ByteSequence.of(key)))
         .isEqualTo(String.join("\\", "a", "u202e", "u2028", "u2066b"));
+  }
+
+  @Test
+  void printedCellLeadsBackToItsBytes() {
+    for (var bytes :
+        List.of(
+            ByteSequence.of(new byte[] {-1, 0}),
+            ByteSequence.of("a\n\t\0$1\u202e"),
+            ByteSequence.of("C:\\dir"))) {
+      assertThat(Text.ofCell(Text.cell(bytes))).contains(bytes);
+    }
+    assertThat(Text.ofCell("base64:dGV4dA==")).as("text is printed as it is").isEmpty();
+    assertThat(Text.ofCell("base64:!")).isEmpty();
   }
 }

@@ -8,12 +8,14 @@
 /// | mark | a time, with the entries that have arrived since the previous mark |
 /// | chain | log files that follow each other without a gap |
 /// | generation | a base, and the log files that follow it in its chain |
+/// | moment | a state that can be restored. A `MomentId` names it |
 ///
 /// | package | task | begin reading at |
 /// | --- | --- | --- |
 /// | `format` | the files, and what can be restored from them | `Catalog` |
-/// | `write` | `quorate backup run` | `Archiver` |
-/// | `replay` | `quorate backup extract`, `verify` and `changes` | `Replay`, `Causes` |
+/// | `write` | `quorate backup run` | `BackupRun`, `Archiver` |
+/// | `upload` | the copy in a bucket | `Upload` |
+/// | `replay` | `quorate backup extract`, `verify` and `changes` | `Moments`, `Replay`, `Causes` |
 @NullMarked
 package io.quorate.archive;
 

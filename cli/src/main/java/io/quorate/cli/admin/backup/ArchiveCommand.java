@@ -2,49 +2,84 @@ package io.quorate.cli.admin.backup;
 
 import io.quorate.archive.format.Archive;
 import io.quorate.archive.format.ArchiveException;
-import io.quorate.archive.format.Catalog;
+import io.quorate.archive.format.Archives;
 import io.quorate.cli.options.BaseCommand;
 import io.quorate.cli.output.Output;
+import io.quorate.cli.output.Table;
 import io.quorate.journal.DiskException;
+import io.quorate.server.config.FilePath;
 import io.quorate.server.config.UsageException;
 import io.quorate.store.storage.engine.EngineException;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Clock;
+import java.time.Duration;
 import java.time.ZoneId;
+/// A command that reads an archive, and needs no cluster.
+import java.util.List;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
-/// A command that reads an archive, and needs no cluster.
 abstract class ArchiveCommand extends BaseCommand {
+  private static final long PROGRESS_NANOS = Duration.ofSeconds(2).toNanos();
+
   @Mixin Output output = new Output();
+  @Mixin ArchiveChoice choice = new ArchiveChoice();
+  @Mixin PassphraseOption passphrase = new PassphraseOption();
 
   @Parameters(
       index = "0",
       paramLabel = "DIR",
-      description = "The directory of quorate backup run, or a copy of it.")
-  Path directory = Path.of("");
+      description =
+          "The directory of quorate backup run, a copy of it, or its upload as"
+              + " rclone:REMOTE:BUCKET/PATH.")
+  String location = "";
 
+  private long progressShownAt = System.nanoTime();
+
+  /// @param archives is not empty
   /// @return the exit code
-  abstract int run(Archive archive, Catalog catalog) throws IOException;
+  abstract int run(List<Archive> archives) throws IOException;
+
+  /// The parent of temporary directories.
+  Path workDirectory() {
+    return Path.of(System.getProperty("java.io.tmpdir"));
+  }
+
+  boolean isInBucket() {
+    return location.startsWith(Rclone.SCHEME);
+  }
 
   @Override
-  public final Integer call() throws IOException {
-    var archive = ArchiveDirectory.archiveIn(directory);
-    if (!Files.isDirectory(directory)
-        || archive.files().list().keySet().stream().noneMatch(ArchiveDirectory::isArchiveFile)) {
-      throw new UsageException(
-          "%s holds no archive: name the directory of quorate backup run".formatted(directory));
-    }
+  public Integer call() throws IOException {
     try {
-      return run(archive, Catalog.read(archive));
+      if (!isInBucket()) {
+        return run(ArchiveDirectory.archivesIn(FilePath.parse(location)));
+      }
+      try (var files =
+          new BucketReader(new Rclone(location, passphrase.value()), workDirectory())) {
+        var archives = Archives.in(files, new ZstdCompression());
+        if (archives.isEmpty()) {
+          throw new UsageException(
+              "%s holds no archive that this passphrase decrypts: check the path and the passphrase"
+                  .formatted(location));
+        }
+        return run(archives);
+      }
     } catch (ArchiveException e) {
-      throw new IOException(e.getMessage(), e);
+      throw explained(e);
     } catch (EngineException | DiskException e) {
       throw new IOException(
           "the replay has failed: %s. See --work-dir".formatted(e.getMessage()), e);
     }
+  }
+
+  /// @throws UsageException if the operator has to choose
+  static IOException explained(ArchiveException failure) {
+    if (failure.needsChoice()) {
+      throw new UsageException(String.valueOf(failure.getMessage()));
+    }
+    return new IOException(failure.getMessage(), failure);
   }
 
   long moment(String flag, String text) {
@@ -53,5 +88,14 @@ abstract class ArchiveCommand extends BaseCommand {
 
   void warn(String line) {
     output.note("Warning: " + line + ".");
+  }
+
+  /// Prints nothing for a small archive.
+  void showProgress(String what, long done, long total) {
+    if (System.nanoTime() - progressShownAt >= PROGRESS_NANOS) {
+      progressShownAt = System.nanoTime();
+      output.note(
+          "%s: %s of %s".formatted(what, Table.bytes(done), Table.bytes(Math.max(done, total))));
+    }
   }
 }

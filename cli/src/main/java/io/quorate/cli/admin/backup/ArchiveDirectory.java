@@ -2,10 +2,11 @@ package io.quorate.cli.admin.backup;
 
 import io.quorate.archive.format.Archive;
 import io.quorate.archive.format.ArchiveFiles;
-import io.quorate.archive.format.FileKind;
+import io.quorate.archive.format.Archives;
 import io.quorate.base.Bytes;
 import io.quorate.cli.output.FileErrors;
 import io.quorate.cli.output.Output;
+import io.quorate.server.config.UsageException;
 import io.quorate.server.disk.Directories;
 import io.quorate.server.disk.OwnerOnly;
 import java.io.BufferedInputStream;
@@ -22,10 +23,9 @@ import java.util.List;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.stream.Stream;
 
 /// The files of an archive in a directory. Each error names its file.
-public record ArchiveDirectory(Path root) implements ArchiveFiles {
+record ArchiveDirectory(Path root) implements ArchiveFiles {
   private static final long FULL_BYTES = 32 << 20;
   private static final int BUFFER_BYTES = 1 << 16;
 
@@ -36,13 +36,22 @@ public record ArchiveDirectory(Path root) implements ArchiveFiles {
     T run() throws IOException;
   }
 
-  public static Archive archiveIn(Path root) {
-    return new Archive(new ArchiveDirectory(root), new ZstdCompression());
-  }
-
-  /// Whether a file belongs to an archive.
-  static boolean isArchiveFile(String name) {
-    return Stream.of(FileKind.values()).anyMatch(kind -> kind.matches(name));
+  /// @throws UsageException if there is none
+  static List<Archive> archivesIn(Path root) throws IOException {
+    List<Archive> archives =
+        Files.isDirectory(root)
+            ? Archives.in(new ArchiveDirectory(root), new ZstdCompression())
+            : List.of();
+    if (archives.isEmpty()) {
+      throw new UsageException(
+          "%s holds no archive: name the directory of quorate backup run%s"
+              .formatted(
+                  root,
+                  root.toString().contains(":")
+                      ? ". The name of a bucket begins with " + Rclone.SCHEME
+                      : ""));
+    }
+    return archives;
   }
 
   private static <T> T explained(String verb, Path file, Operation<T> operation)
@@ -86,18 +95,28 @@ public record ArchiveDirectory(Path root) implements ArchiveFiles {
   }
 
   @Override
+  public boolean has(String name) {
+    return Files.exists(root.resolve(name));
+  }
+
+  @Override
   public InputStream read(String name, long offset) throws IOException {
     var file = root.resolve(name);
-    return explained(
-        "read",
-        file,
-        () -> {
-          if (Files.exists(file) && !Files.isRegularFile(file)) {
-            throw new IOException("it is not a regular file");
-          }
-          return new BufferedInputStream(
-              Channels.newInputStream(FileChannel.open(file).position(offset)), BUFFER_BYTES);
-        });
+    try {
+      return explained("read", file, () -> open(file, offset));
+    } catch (IOException e) {
+      throw e.getCause() instanceof NoSuchFileException
+          ? new UnreadableException("it does not exist any more")
+          : e;
+    }
+  }
+
+  private static InputStream open(Path file, long offset) throws IOException {
+    if (Files.exists(file) && !Files.isRegularFile(file)) {
+      throw new IOException("it is not a regular file");
+    }
+    return new BufferedInputStream(
+        Channels.newInputStream(FileChannel.open(file).position(offset)), BUFFER_BYTES);
   }
 
   @Override

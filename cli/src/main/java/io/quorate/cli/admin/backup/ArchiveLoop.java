@@ -23,6 +23,11 @@ final class ArchiveLoop implements Loop {
     return System.currentTimeMillis();
   }
 
+  @Override
+  public long elapsed() {
+    return Math.floorDiv(System.nanoTime(), 1_000_000);
+  }
+
   /// Any thread may call this.
   @Override
   public void after(long millis, Runnable action) {

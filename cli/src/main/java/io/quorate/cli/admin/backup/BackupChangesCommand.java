@@ -4,9 +4,9 @@ import io.quorate.archive.format.Archive;
 import io.quorate.archive.format.Catalog;
 import io.quorate.archive.replay.Changes;
 import io.quorate.archive.replay.Changes.Change;
-import io.quorate.archive.replay.Extraction;
 import io.quorate.base.Bytes;
 import io.quorate.cli.options.RangeFlags;
+import io.quorate.cli.options.TypedText;
 import io.quorate.cli.output.Failures;
 import io.quorate.cli.output.Json;
 import io.quorate.cli.output.Text;
@@ -15,6 +15,7 @@ import io.quorate.server.config.UsageException;
 import io.quorate.store.cluster.directory.GroupEntry;
 import io.quorate.store.storage.mvcc.KeyRange;
 import java.io.IOException;
+import java.util.List;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -27,23 +28,27 @@ import picocli.CommandLine.Parameters;
     name = "changes",
     description = {
       "Lists the archived puts and deletes of a key or a range, oldest first. Needs no cluster.",
-      "The time is when the change reached the archive, usually within a second. The last line has"
-          + " the options with which quorate backup extract takes the state just before the last"
-          + " listed delete, or else before the last put."
+      "The time is when the change reached the archive, usually within a second. STATE BEFORE is"
+          + " the id with which quorate backup extract --moment takes the group just before the"
+          + " change. The last line has the options for the last listed delete, or else for the"
+          + " last put."
     },
     exitCodeList = {
       "0:listed",
       "1:the archive cannot be read, or has damaged files",
-      "2:wrong usage"
+      "2:wrong usage, or there are several archives"
     })
 final class BackupChangesCommand extends ReplayCommand {
   /// The table counts further changes of one revision. JSON has all of them.
   private static final int ROWS_OF_A_REVISION = 10;
 
   /// The rows are printed while the replay runs, so the columns have fixed widths.
-  private static final String ROW = "%-24s  %12s  %-6s  %s";
+  private static final String ROW = "%-24s  %-48s  %12s  %-6s  %s";
 
-  @Parameters(index = "1", paramLabel = "KEY")
+  @Parameters(
+      index = "1",
+      paramLabel = "KEY",
+      description = "The key as it is, or as this command prints it, such as base64:/wA=.")
   String key = "";
 
   @Parameters(index = "2", arity = "0..1", paramLabel = "RANGE_END", description = RangeFlags.END)
@@ -77,21 +82,21 @@ final class BackupChangesCommand extends ReplayCommand {
   private long ofRevision;
 
   @Override
-  int run(Archive archive, Catalog catalog) throws IOException {
-    var range = flags.range(key, end);
-    var keys =
-        KeyRange.of(Bytes.of(range.key().toByteArray()), Bytes.of(range.end().toByteArray()));
+  int run(List<Archive> archives) throws IOException {
+    // A key may also look like the printed form of another one, so both are searched.
+    var keys = List.of(range(key, end), range(unprinted(key), end == null ? null : unprinted(end)));
     var query =
         new Changes.Query(
             group,
             keys,
             since == null ? 0 : moment("since", since),
-            until == null ? Extraction.LATEST : moment("until", until));
+            until == null ? Long.MAX_VALUE : moment("until", until));
     if (query.since() > query.until()) {
       throw new UsageException("--since is later than --until: exchange them");
     }
-    catalog.problems().forEach(this::warn);
-    Changes.find(ports(archive), catalog, query, this::print);
+    var catalog = Catalog.read(choice.one(archives));
+    catalog.problemTexts().forEach(this::warn);
+    Changes.find(ports(), catalog, query, this::print);
     if (!output.isJson()) {
       endRevision();
       var chosen = lastDelete == null ? last : lastDelete;
@@ -102,7 +107,20 @@ final class BackupChangesCommand extends ReplayCommand {
               : advice(chosen));
     }
     // The search has left out what a damaged or missing file hides.
-    return catalog.problems().isEmpty() ? 0 : Failures.EXIT_CODE;
+    if (catalog.problems().isEmpty() && !hasSkippedDamage()) {
+      return 0;
+    }
+    output.note("quorate: changes may be missing from this list, because the archive is damaged");
+    return Failures.EXIT_CODE;
+  }
+
+  private static String unprinted(String typed) {
+    return Text.ofCell(typed).map(bytes -> TypedText.decode(bytes.toByteArray())).orElse(typed);
+  }
+
+  private KeyRange range(String first, @Nullable String rangeEnd) {
+    var range = flags.range(first, rangeEnd);
+    return KeyRange.of(Bytes.of(range.key().toByteArray()), Bytes.of(range.end().toByteArray()));
   }
 
   private void print(Change change) {
@@ -123,6 +141,10 @@ final class BackupChangesCommand extends ReplayCommand {
               Archive.time(change.time()),
               "before",
               Archive.time(change.before()),
+              "momentBefore",
+              change.allBefore().toString(),
+              "groupMomentBefore",
+              change.groupBefore().toString(),
               "revision",
               change.revision(),
               "type",
@@ -137,8 +159,11 @@ final class BackupChangesCommand extends ReplayCommand {
   private void printRow(Change change, String changed) {
     boolean isOfGroup = change.kind() == Changes.Kind.GROUP_DELETED;
     if (last == null) {
-      output.line(String.format(Locale.ROOT, ROW, "TIME", "REVISION", "CHANGE", "KEY"));
-    } else if (last.revision() != change.revision() || isOfGroup) {
+      output.line(
+          String.format(Locale.ROOT, ROW, "TIME", "STATE BEFORE", "REVISION", "CHANGE", "KEY"));
+    } else if (last.revision() != change.revision()
+        || last.groupBefore().group() != change.groupBefore().group()
+        || isOfGroup) {
       endRevision();
     }
     last = change;
@@ -150,6 +175,7 @@ final class BackupChangesCommand extends ReplayCommand {
               Locale.ROOT,
               ROW,
               Archive.time(change.time()),
+              change.groupBefore(),
               change.revision(),
               kind,
               isOfGroup ? "(the whole group)" : changed));
@@ -165,17 +191,20 @@ final class BackupChangesCommand extends ReplayCommand {
               "",
               "",
               "",
+              "",
               "(and %s more in this revision)".formatted(ofRevision - ROWS_OF_A_REVISION)));
     }
     ofRevision = 0;
   }
 
   private String advice(Change change) {
-    var forAll = "--at " + Archive.time(change.before());
-    return change.kind() == Changes.Kind.GROUP_DELETED
-        ? "To extract the state before the group was deleted: --group %s %s"
-            .formatted(group, forAll)
-        : "To extract the state before revision %s: --group %s --revision %s, or for all groups %s"
-            .formatted(change.revision(), group, change.revision() - 1, forAll);
+    return "To extract the state before %s: --group %s --moment %s, or for all groups --moment %s"
+        .formatted(
+            change.kind() == Changes.Kind.GROUP_DELETED
+                ? "the group was deleted"
+                : "revision " + change.revision(),
+            group,
+            change.groupBefore(),
+            change.allBefore());
   }
 }

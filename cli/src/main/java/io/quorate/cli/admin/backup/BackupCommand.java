@@ -8,6 +8,7 @@ import picocli.CommandLine.Command;
     description = "Archives all writes continuously, and restores any moment from the archive.",
     subcommands = {
       BackupRunCommand.class,
+      BackupBaseCommand.class,
       BackupListCommand.class,
       BackupChangesCommand.class,
       BackupExtractCommand.class,

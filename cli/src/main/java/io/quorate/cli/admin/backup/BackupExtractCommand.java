@@ -1,15 +1,20 @@
 package io.quorate.cli.admin.backup;
 
 import static java.util.Objects.requireNonNull;
+import static java.util.Objects.requireNonNullElse;
 
 import com.google.gson.JsonArray;
 import io.quorate.archive.format.Archive;
+import io.quorate.archive.format.ArchiveException;
 import io.quorate.archive.format.Catalog;
+import io.quorate.archive.format.MomentId;
 import io.quorate.archive.replay.Extraction;
+import io.quorate.archive.replay.Moments;
 import io.quorate.cli.admin.snapshots.BackupDownload;
 import io.quorate.cli.admin.snapshots.SnapshotDownload;
 import io.quorate.cli.output.Json;
 import io.quorate.cli.output.Table;
+import io.quorate.cli.output.Text;
 import io.quorate.client.Snapshot;
 import io.quorate.client.SnapshotSink;
 import io.quorate.server.config.UsageException;
@@ -24,6 +29,9 @@ import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Locale;
+import java.util.Objects;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -36,21 +44,32 @@ import picocli.CommandLine.Parameters;
       "Writes the state of one moment as an ordinary backup. Needs no cluster.",
       "OUT becomes a directory with a snapshot of each group, for quorate snapshot restore. With"
           + " --group, it becomes one file, which quorate group restore also takes.",
-      "Without --at or --revision, it takes the last moment."
+      "Without --moment, --at or --revision, it takes the last moment. If a time or a revision fits"
+          + " several moments, it lists their ids and writes nothing."
     },
     exitCodeList = {
       "0:written",
       "1:the moment cannot be restored; stderr names one that can",
-      "2:wrong usage, or OUT exists"
+      "2:wrong usage, OUT exists, or several moments or archives fit",
+      "3:written, but a damaged or missing file had to be skipped"
     })
 final class BackupExtractCommand extends ReplayCommand {
   private static final long USUAL_BUMP = 1_000_000_000;
+  private static final int SKIPPED_DAMAGE = 3;
 
   @Parameters(
       index = "1",
       paramLabel = "OUT",
       description = "The new directory, or with --group the new file.")
   Path out = Path.of("");
+
+  @Option(
+      names = "--moment",
+      paramLabel = "ID",
+      description =
+          "Take the moment with this id, as quorate backup changes and list print it. The id of one"
+              + " group's moment gives a file.")
+  @Nullable String momentId;
 
   @Option(
       names = "--at",
@@ -87,37 +106,87 @@ final class BackupExtractCommand extends ReplayCommand {
   }
 
   @Override
-  int run(Archive archive, Catalog catalog) throws IOException {
-    check();
-    long time = at == null ? Extraction.LATEST : moment("at", at);
-    var only = group == null && revision != null ? GroupEntry.DEFAULT : group;
-    if (only == null) {
+  int run(List<Archive> archives) throws IOException {
+    var id = momentId == null ? null : parse(momentId);
+    boolean isOneGroup = group != null || revision != null || (id != null && !id.hasAllGroups());
+    check(isOneGroup);
+    var time = at == null ? null : moment("at", at);
+    var catalog = Catalog.read(id == null ? choice.one(archives) : archiveOf(id, archives));
+    if (isOneGroup) {
+      try (var file = new SnapshotDownload(out, output);
+          var extraction = extract(catalog, id, time)) {
+        continueAbove(archives, catalog, extraction);
+        print(catalog, extraction, List.of(writeOne(extraction, file)));
+      }
+    } else {
       try (var backup = new BackupDownload(out, output);
-          var extraction = Extraction.at(ports(archive), catalog, time, null)) {
+          var extraction = extract(catalog, id, time)) {
+        continueAbove(archives, catalog, extraction);
         print(catalog, extraction, writeAll(extraction, backup));
       }
-      return 0;
     }
-    try (var file = new SnapshotDownload(out, output);
-        var extraction =
-            revision == null
-                ? Extraction.at(ports(archive), catalog, time, only)
-                : Extraction.atRevision(ports(archive), catalog, only, revision)) {
-      var chosen = extraction.replay().named().getFirst();
-      var sink = new Sink(file);
-      long newRevision = extraction.write(chosen, bump, sink);
-      ClusterSnapshot.forceEntry(file.complete());
-      print(
-          catalog,
-          extraction,
-          List.of(new Written(only, chosen.store().revision(), newRevision, out, sink.bytes)));
+    if (hasSkippedDamage()) {
+      output.note("The result is written, but the archive is damaged: see quorate backup verify.");
+      return SKIPPED_DAMAGE;
     }
     return 0;
   }
 
-  private void check() {
-    if (at != null && revision != null) {
-      throw new UsageException("--at and --revision exclude each other: use one of them");
+  /// An id that was copied from a sentence may have its punctuation.
+  private static MomentId parse(String typed) {
+    return MomentId.parse(typed.strip().toLowerCase(Locale.ROOT).replaceFirst("[.,]$", ""))
+        .orElseThrow(() ->
+            UsageException.mustBe(
+                "moment",
+                "an id that quorate backup changes or list has printed, such as"
+                    + " 614c8ce891af7455-3fa9c2:1.7.18. A time belongs in --at",
+                typed));
+  }
+
+  /// An archive of 0.7.0 has the suffix 0 until a later version continues it.
+  private Archive archiveOf(MomentId id, List<Archive> archives) throws IOException {
+    return choice.matching(archives).stream()
+        .filter(each ->
+            each.id().equals(id.archive())
+                || (id.archive().suffix() == 0 && each.prefix().isEmpty()))
+        .findFirst()
+        .orElseThrow(() ->
+            new ArchiveException(
+                "the moment belongs to the archive %s, which is not among those in %s: see quorate backup list"
+                    .formatted(id.archive(), location)));
+  }
+
+  private Extraction extract(Catalog catalog, @Nullable MomentId id, @Nullable Long time)
+      throws IOException {
+    if (revision != null) {
+      return Extraction.atRevision(
+          ports(), catalog, requireNonNullElse(group, GroupEntry.DEFAULT), revision);
+    } else if (time != null) {
+      return Extraction.at(ports(), catalog, time, group);
+    }
+    return Extraction.of(ports(), catalog, id == null ? new Moments(catalog).latest() : id, group);
+  }
+
+  private void continueAbove(List<Archive> archives, Catalog own, Extraction extraction)
+      throws IOException {
+    for (var other : archives) {
+      if (bump > 0 && !other.equals(own.archive())) {
+        extraction.continueAbove(Catalog.read(other));
+      }
+    }
+  }
+
+  private Written writeOne(Extraction extraction, SnapshotDownload file) throws IOException {
+    var chosen = extraction.replay().named().getFirst();
+    var sink = new Sink(file);
+    long newRevision = extraction.write(chosen, bump, sink);
+    ClusterSnapshot.forceEntry(file.complete());
+    return new Written(chosen.name(), chosen.store().revision(), newRevision, out, sink.bytes);
+  }
+
+  private void check(boolean isOneGroup) {
+    if (Stream.of(momentId, at, revision).filter(Objects::nonNull).count() > 1) {
+      throw new UsageException("--moment, --at and --revision exclude each other: use one of them");
     } else if (revision != null && revision < 1) {
       throw UsageException.mustBe("revision", "at least 1", revision.toString());
     } else if (bump < 0 || bump > RecoveryService.MAX_BUMP) {
@@ -125,15 +194,15 @@ final class BackupExtractCommand extends ReplayCommand {
           "bump-revision", "from 0 to " + RecoveryService.MAX_BUMP, String.valueOf(bump));
     } else if (out.toString().equals("-")) {
       throw new UsageException("a backup cannot be written to stdout: give a new name as OUT");
+    } else if (out.toString().startsWith(Rclone.SCHEME)) {
+      throw new UsageException("OUT must be a local name, and DIR comes before it");
     } else if (out.toAbsolutePath()
         .normalize()
-        .startsWith(directory.toAbsolutePath().normalize())) {
+        .startsWith(Path.of(location).toAbsolutePath().normalize())) {
       throw new UsageException(
-          "%s is inside the archive: choose an OUT outside %s".formatted(out, directory));
-    } else if ((group != null || revision != null)
-        && Files.exists(out, LinkOption.NOFOLLOW_LINKS)) {
-      throw new UsageException(
-          "%s exists: with --group or --revision, OUT is a new file".formatted(out));
+          "%s is inside the archive: choose an OUT outside %s".formatted(out, location));
+    } else if (isOneGroup && Files.exists(out, LinkOption.NOFOLLOW_LINKS)) {
+      throw new UsageException("%s exists: for one group, OUT is a new file".formatted(out));
     }
   }
 
@@ -160,8 +229,9 @@ final class BackupExtractCommand extends ReplayCommand {
   }
 
   private void print(Catalog catalog, Extraction extraction, List<Written> written) {
-    catalog.problems().forEach(this::warn);
-    var time = Archive.time(extraction.replay().time());
+    catalog.problemTexts().forEach(this::warn);
+    var time = Archive.time(extraction.time());
+    var cluster = Text.id(extraction.id().archive().cluster());
     var table = new Table("GROUP", "REVISION", "CONTINUES AT", "FILE", "SIZE");
     var groups = new JsonArray();
     for (var each : written) {
@@ -180,18 +250,34 @@ final class BackupExtractCommand extends ReplayCommand {
               each.bytes));
     }
     if (output.isJson()) {
-      output.json(Json.object("time", time, "groups", groups));
+      output.json(
+          Json.object(
+              "cluster",
+              cluster,
+              "moment",
+              extraction.id().toString(),
+              "time",
+              time,
+              "groups",
+              groups));
       return;
     }
     output.table(table);
     var name = written.getFirst().group;
     output.line(
-        "Extracted the moment %s. Restore it with quorate %s."
+        "Extracted the moment %s of cluster %s. Its id is %s."
+            .formatted(time, cluster, extraction.id()));
+    if (bump > 0) {
+      output.line(
+          "If an earlier restore has served clients that no archive here has recorded, extract"
+              + " again with a larger --bump-revision, or their fencing tokens repeat.");
+    }
+    output.line(
+        "Restore it with quorate %s."
             .formatted(
-                time,
                 name.equals(GroupEntry.DEFAULT)
                     ? "snapshot restore " + out
-                    : "group restore %s %s --replace".formatted(name, out)));
+                    : "group restore %s %s --replace --keep-permissions".formatted(name, out)));
   }
 
   private static final class Sink implements Extraction.Sink {

@@ -1,24 +1,35 @@
 package io.quorate.cli.admin.backup;
 
+import static java.util.Objects.requireNonNullElse;
+
 import io.quorate.archive.format.ArchiveException;
+import io.quorate.archive.format.ArchiveId;
+import io.quorate.archive.format.Archives;
+import io.quorate.archive.upload.Bucket;
 import io.quorate.archive.write.Archiver;
+import io.quorate.archive.write.BackupRun;
 import io.quorate.cli.options.BaseCommand;
 import io.quorate.cli.options.ClusterOptions;
 import io.quorate.cli.output.FileErrors;
 import io.quorate.cli.process.Logging;
 import io.quorate.cli.process.ShutdownHook;
 import io.quorate.server.config.UsageException;
-import io.quorate.server.disk.DirectoryLock;
 import io.quorate.server.disk.ExclusiveFile;
 import io.quorate.server.disk.OwnerOnly;
 import io.quorate.server.restore.ClusterSnapshot;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.security.SecureRandom;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -30,13 +41,14 @@ import picocli.CommandLine.Parameters;
     description = {
       "Keeps an archive of all groups up to date, until it is stopped. Each second, it writes a"
           + " moment that can be restored.",
-      "It creates DIR if necessary, and continues an archive that is there. It needs the role root."
-          + " While the cluster or the disk fails, it logs why and keeps trying."
+      "It creates DIR if necessary, and continues the cluster's archive if it is there. It leaves"
+          + " the archives of other clusters alone. It needs the role root. While the cluster, the"
+          + " disk or the upload fails, it logs why and keeps trying."
     },
     exitCodeList = {
       "0:stopped by a signal",
       "1:the login has failed, or DIR cannot be read",
-      "2:wrong usage, or DIR is in use or belongs to another cluster"
+      "2:wrong usage, the archive is in use, or another cluster has begun to answer"
     })
 final class BackupRunCommand extends BaseCommand {
   private static final String METRICS = "listen-metrics-url";
@@ -68,30 +80,62 @@ final class BackupRunCommand extends BaseCommand {
       description = "Serve /metrics and /readyz there, such as http://0.0.0.0:2382.")
   String metricsUrl = "";
 
+  @Option(
+      names = "--upload",
+      paramLabel = "rclone:REMOTE:BUCKET/PATH",
+      description = "Keep an encrypted copy of the archive there. It needs the program rclone.")
+  String upload = "";
+
+  @Option(
+      names = "--upload-retention",
+      paramLabel = "DURATION",
+      description = "How long each moment stays restorable from that copy (default: --retention).")
+  @Nullable String uploadRetention;
+
+  @Mixin PassphraseOption passphrase = new PassphraseOption();
+
+  /// A lock ends when its file is collected, so they stay here until the process ends.
+  private final List<ExclusiveFile> locks = new ArrayList<>();
+
   @Override
   public Integer call() throws Exception {
     var settings =
         new Archiver.Settings(
             TypedTime.duration("retention", retention, Duration.ZERO).toMillis(),
             TypedTime.duration("base-interval", baseInterval, MIN_BASE_INTERVAL).toMillis(),
-            Archiver.Limits.DEFAULT);
-    var archive = ArchiveDirectory.archiveIn(directory);
+            upload.isBlank() ? Archiver.Limits.DEFAULT : Archiver.Limits.UPLOADED);
+    var keptInBucket =
+        TypedTime.duration(
+            "upload-retention", requireNonNullElse(uploadRetention, retention), Duration.ZERO);
+    var bucket = bucket();
     var starting = ShutdownHook.installForStart();
-    try (var client = cluster.connectFollowingMembers();
-        var _ = lock()) {
-      var metrics = metricsUrl.isBlank() ? null : new BackupMetrics(METRICS, metricsUrl);
-      Logging.configure("info", "text");
+    try (var client = cluster.connectFollowingMembers()) {
+      prepareDirectory();
       var loop = new ArchiveLoop();
-      var archiver = new Archiver(archive, new ClientSource(client, loop), loop, settings);
-      var stopping = ShutdownHook.install(() -> loop.await(archiver::stop));
+      var run =
+          new BackupRun(
+              new ArchiveDirectory(directory),
+              new ZstdCompression(),
+              this::lock,
+              new ClientSource(client, loop),
+              loop,
+              settings,
+              1 + new SecureRandom().nextInt(ArchiveId.MAX_SUFFIX));
+      var uploader =
+          bucket == null ? null : new Uploader(bucket, keptInBucket.toMillis(), run::status, loop);
+      if (!metricsUrl.isBlank()) {
+        new BackupMetrics(loop, run::status, uploader).serve(METRICS, metricsUrl);
+      }
+      Logging.configure("info", "text");
+      var stopping = ShutdownHook.install(() -> stop(run, uploader, loop));
       starting.remove();
-      loop.after(0, archiver::start);
-      if (metrics != null) {
-        metrics.serve(archiver::status);
+      loop.after(0, run::start);
+      if (uploader != null) {
+        uploader.start();
       }
       var why = loop.awaitEnd();
       stopping.remove();
-      throw why;
+      throw why instanceof UncheckedIOException failure ? failure.getCause() : why;
     } catch (ArchiveException e) {
       throw new UsageException(String.valueOf(e.getMessage()));
     } finally {
@@ -99,25 +143,57 @@ final class BackupRunCommand extends BaseCommand {
     }
   }
 
-  /// Keeps a second command out. The retention deletes files, so the directory must not be anybody
-  /// else's.
-  private ExclusiveFile lock() throws IOException {
+  private static void stop(BackupRun run, @Nullable Uploader uploader, ArchiveLoop loop)
+      throws InterruptedException {
+    loop.await(run::stop);
+    if (uploader != null) {
+      uploader.finish();
+    }
+  }
+
+  private @Nullable Bucket bucket() throws IOException {
+    if (directory.toString().startsWith(Rclone.SCHEME)) {
+      throw new UsageException("DIR must be a local directory: name the bucket in --upload");
+    } else if (upload.isBlank() && (uploadRetention != null || passphrase.file != null)) {
+      throw new UsageException(
+          "--upload-retention and --passphrase-file need --upload. The files in DIR are not"
+              + " encrypted");
+    } else if (!upload.isBlank() && !upload.startsWith(Rclone.SCHEME)) {
+      throw UsageException.mustBe("upload", "rclone:REMOTE:BUCKET/PATH", upload);
+    }
+    return upload.isBlank() ? null : new Rclone(upload, passphrase.value());
+  }
+
+  /// A directory with other files is probably the wrong one.
+  private void prepareDirectory() throws IOException {
     try {
       if (Files.notExists(directory)) {
         Files.createDirectories(directory, OwnerOnly.DIRECTORY);
         ClusterSnapshot.forceEntry(directory);
       }
-      var names = new TreeSet<>(new ArchiveDirectory(directory).list().keySet());
-      names.removeAll(Set.of(DirectoryLock.FILE, "lost+found"));
-      if (!names.isEmpty() && names.stream().noneMatch(ArchiveDirectory::isArchiveFile)) {
-        throw new UsageException(
-            "%s holds no archive, but other files such as %s: choose a new or empty directory"
-                .formatted(directory, names.first()));
-      }
-      return ExclusiveFile.take(directory.resolve(DirectoryLock.FILE), directory);
     } catch (FileSystemException e) {
-      throw new IOException(
-          "cannot use %s: %s".formatted(directory, FileErrors.reason(directory, e)), e);
+      throw unusable(e);
     }
+    var names = new TreeSet<>(new ArchiveDirectory(directory).list().keySet());
+    names.removeAll(Set.of(BackupRun.OLD_LOCK, "lost+found"));
+    names.removeIf(name -> name.matches("[0-9a-f]+" + Pattern.quote(BackupRun.LOCK_SUFFIX)));
+    if (!names.isEmpty() && names.stream().noneMatch(Archives::isOwnFile)) {
+      throw new UsageException(
+          "%s holds no archive, but other files such as %s: choose a new or empty directory"
+              .formatted(directory, names.first()));
+    }
+  }
+
+  private void lock(String name) throws IOException {
+    try {
+      locks.add(ExclusiveFile.take(directory.resolve(name), directory));
+    } catch (FileSystemException e) {
+      throw unusable(e);
+    }
+  }
+
+  private IOException unusable(FileSystemException why) {
+    return new IOException(
+        "cannot use %s: %s".formatted(directory, FileErrors.reason(directory, why)), why);
   }
 }

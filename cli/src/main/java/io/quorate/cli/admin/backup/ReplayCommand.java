@@ -1,58 +1,73 @@
 package io.quorate.cli.admin.backup;
 
-import io.quorate.archive.format.Archive;
 import io.quorate.archive.replay.Progress;
 import io.quorate.archive.replay.Replay;
-import io.quorate.cli.output.Table;
 import io.quorate.services.peers.Step;
+/// A command that replays an archive.
 import java.nio.file.Path;
-import java.time.Duration;
+import java.util.HashSet;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
-/// A command that replays an archive.
 abstract class ReplayCommand extends ArchiveCommand {
-  private static final long PROGRESS_NANOS = Duration.ofSeconds(2).toNanos();
-
   @Option(
       names = "--work-dir",
       paramLabel = "DIR",
       description =
           "Where the replay keeps a temporary copy of the data (default: beside OUT if there is"
               + " one, else the system's temporary directory).")
-  @Nullable Path workDirectory;
+  @Nullable Path givenWorkDirectory;
+
+  private final Set<String> warnings = new HashSet<>();
+  private boolean hasSkippedDamage;
 
   Path usualWorkDirectory() {
-    return Path.of(System.getProperty("java.io.tmpdir"));
+    return super.workDirectory();
   }
 
-  Replay.Ports ports(Archive archive) {
-    var parent = workDirectory == null ? usualWorkDirectory() : workDirectory;
-    return new Replay.Ports(archive, () -> new RocksWorkspace(parent), new ProgressLines());
+  @Override
+  final Path workDirectory() {
+    return givenWorkDirectory == null ? usualWorkDirectory() : givenWorkDirectory;
   }
 
-  /// Prints nothing for a small archive.
+  Replay.Ports ports() {
+    return new Replay.Ports(() -> new RocksWorkspace(workDirectory()), new ProgressLines());
+  }
+
+  boolean hasSkippedDamage() {
+    return hasSkippedDamage;
+  }
+
+  /// The catalog and a replay may find the same damage.
+  @Override
+  final void warn(String line) {
+    if (warnings.add(line)) {
+      super.warn(line);
+    }
+  }
+
   private final class ProgressLines implements Progress {
-    private long shown = System.nanoTime();
-
     @Override
     public void onProgress(Step step, long done, long total) {
-      if (System.nanoTime() - shown >= PROGRESS_NANOS) {
-        shown = System.nanoTime();
-        var what =
-            switch (step) {
-              case BASE -> "reading the base";
-              case LOG -> "replaying the log";
-              case SNAPSHOT -> "writing a snapshot";
-            };
-        output.note(
-            "%s: %s of %s".formatted(what, Table.bytes(done), Table.bytes(Math.max(done, total))));
-      }
+      var what =
+          switch (step) {
+            case BASE -> "reading the base";
+            case LOG -> "replaying the log";
+            case SNAPSHOT -> "writing a snapshot";
+          };
+      showProgress(what, done, total);
     }
 
     @Override
     public void warn(String line) {
       ReplayCommand.this.warn(line);
+    }
+
+    @Override
+    public void onDamage(String line) {
+      hasSkippedDamage = true;
+      warn(line);
     }
   }
 }

@@ -5,15 +5,52 @@ import io.quorate.base.WireReader;
 import io.quorate.base.WireWriter;
 import java.time.Instant;
 import java.time.ZoneOffset;
+/// The files of one archive, among those of a directory or a bucket.
+///
+/// @param prefix the beginning of its files' names; empty if 0.7.0 has begun the archive
 import java.time.format.DateTimeFormatter;
 import java.util.Locale;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.TreeMap;
 
-/// The files of one archive.
-public record Archive(ArchiveFiles files, Compression compression) {
+public record Archive(ArchiveId id, String prefix, ReadableFiles files, Compression compression) {
   private static final int VERSION = 1;
+  private static final int DIGITS = 10;
   private static final DateTimeFormatter TIME =
       DateTimeFormatter.ofPattern("uuuu-MM-dd'T'HH:mm:ss.SSS'Z'", Locale.ROOT)
           .withZone(ZoneOffset.UTC);
+
+  /// An archive whose files are named after its id.
+  public Archive(ArchiveId id, ReadableFiles files, Compression compression) {
+    this(id, id + "-", files, compression);
+  }
+
+  public String name(FileKind kind, long number) {
+    var digits = Long.toString(number);
+    return prefix + "0".repeat(Math.max(0, DIGITS - digits.length())) + digits + kind.suffix();
+  }
+
+  /// The sizes of this archive's files of one kind, by their numbers.
+  ///
+  /// @param listing the result of [ReadableFiles#list]
+  public NavigableMap<Long, Long> among(Map<String, Long> listing, FileKind kind) {
+    var sizes = new TreeMap<Long, Long>();
+    int end = prefix.length() + DIGITS;
+    listing.forEach((name, size) -> {
+      if (name.length() == end + kind.suffix().length()
+          && name.startsWith(prefix)
+          && name.endsWith(kind.suffix())
+          && name.substring(prefix.length(), end).chars().allMatch(Archive::isDigit)) {
+        sizes.put(Long.parseLong(name, prefix.length(), end, 10), size);
+      }
+    });
+    return sizes;
+  }
+
+  private static boolean isDigit(int each) {
+    return each >= '0' && each <= '9';
+  }
 
   /// Formats milliseconds since 1970 as all messages show them, and as `--at` takes them.
   public static String time(long millis) {

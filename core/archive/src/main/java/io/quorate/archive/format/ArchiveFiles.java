@@ -3,18 +3,21 @@ package io.quorate.archive.format;
 import io.quorate.base.Bytes;
 import java.io.Closeable;
 import java.io.IOException;
-import java.io.InputStream;
-import java.util.SortedMap;
 
-/// Port to the directory of an archive. Different threads may use different files.
-public interface ArchiveFiles {
-  /// The sizes of the files by their names.
-  SortedMap<String, Long> list() throws IOException;
-
-  InputStream read(String name, long offset) throws IOException;
+/// Port to the directory in which a command writes an archive. Different threads may use different
+/// files.
+public interface ArchiveFiles extends ReadableFiles {
+  boolean has(String name);
 
   /// Creates or empties a file that only its owner may read. Its name is durable afterwards.
   Output create(String name) throws IOException;
+
+  /// Creates an empty file, unless it exists.
+  default void touch(String name) throws IOException {
+    if (!has(name)) {
+      create(name).close();
+    }
+  }
 
   /// Makes the content of a file durable that another process has written.
   void force(String name) throws IOException;

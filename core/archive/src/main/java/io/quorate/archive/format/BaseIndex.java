@@ -52,7 +52,7 @@ public record BaseIndex(long cluster, long time, List<Part> parts) {
     return out.toBytes();
   }
 
-  static BaseIndex read(Archive archive, String name, long size)
+  public static BaseIndex read(Archive archive, String name, long size)
       throws IOException, DamagedFileException {
     long end = size - Long.BYTES;
     try (var last = archive.files().read(name, Math.max(0, end))) {
@@ -64,6 +64,8 @@ public record BaseIndex(long cluster, long time, List<Part> parts) {
       try (var frames = new Frames(archive, name, offset, end)) {
         return frames.next(CODEC);
       }
+    } catch (ReadableFiles.UnreadableException e) {
+      throw new DamagedFileException(name, String.valueOf(e.getMessage()));
     }
   }
 }

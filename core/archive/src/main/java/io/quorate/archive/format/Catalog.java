@@ -4,70 +4,118 @@ import io.quorate.base.Bytes;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
-/// What can be restored from an archive, as far as the beginnings and ends of its files tell. Only
-/// a replay finds damage in between.
+/// What can be restored from an archive.
 ///
 /// @param generations oldest first
 /// @param stretches oldest first
-/// @param problems a sentence for each damaged or missing file
+/// @param heads those of the log files, by their numbers
 /// @param lastNumber the highest number of a log file or a base; 0 if there is none
+
 public record Catalog(
-    List<Generation> generations, List<Stretch> stretches, List<String> problems, long lastNumber) {
+    Archive archive,
+    List<Generation> generations,
+    List<Stretch> stretches,
+    NavigableMap<Long, FileHead> heads,
+    List<Problem> problems,
+    long lastNumber) {
+  private static final int ATTEMPTS = 3;
+
+  /// Reads only the beginnings and ends of the files, so it misses damage in between.
   public static Catalog read(Archive archive) throws IOException {
-    var files = archive.files().list();
-    var logs = FileKind.LOG.among(files);
-    var bases = FileKind.BASE.among(files);
-    var scan = new LogScan(archive, logs);
-    var problems = new ArrayList<>(scan.problems);
-    for (long named : scan.bases) {
+    return read(archive, null);
+  }
+
+  /// Also checks the checksums of all frames.
+  ///
+  /// @param onChecked takes the size of each checked frame
+  public static Catalog check(Archive archive, LongConsumer onChecked) throws IOException {
+    return read(archive, onChecked);
+  }
+
+  /// Files may seem to be missing if a running command deletes a generation meanwhile.
+  private static Catalog read(Archive archive, @Nullable LongConsumer onChecked)
+      throws IOException {
+    var listing = archive.files().list();
+    for (int attempt = 1; ; attempt++) {
+      var catalog = read(archive, listing, onChecked);
+      if (catalog.problems.isEmpty() || attempt == ATTEMPTS) {
+        return catalog;
+      }
+      var before = listing;
+      listing = archive.files().list();
+      if (listing.keySet().containsAll(before.keySet())) {
+        return catalog;
+      }
+    }
+  }
+
+  private static Catalog read(
+      Archive archive, Map<String, Long> listing, @Nullable LongConsumer onChecked)
+      throws IOException {
+    var logs = archive.among(listing, FileKind.LOG);
+    var bases = archive.among(listing, FileKind.BASE);
+    var scan = new LogScan(archive, logs, FileHead.readIndex(archive, listing), onChecked);
+    var problems = scan.problems;
+    var unfinished = archive.among(listing, FileKind.PART);
+    for (var head : scan.heads.values()) {
+      long named = head.newestBase();
       // The retention has deleted the bases before the first log file.
-      if (named >= logs.firstKey() && !bases.containsKey(named)) {
-        problems.add(FileKind.BASE.name(named) + " is missing");
+      if (named >= logs.firstKey() && !bases.containsKey(named) && !unfinished.containsKey(named)) {
+        problems.add(new Problem(named, archive.name(FileKind.BASE, named) + " is missing"));
       }
     }
     var generations = new ArrayList<Generation>();
     for (var base : bases.entrySet()) {
       long number = base.getKey();
       if (number > scan.lastNumber || logs.floorKey(number) == null) {
-        problems.add(FileKind.LOG.name(number) + " is missing");
+        problems.add(new Problem(number, archive.name(FileKind.LOG, number) + " is missing"));
       }
       try {
-        generations.add(generation(archive, number, base.getValue(), scan.stretches));
+        var generation = generation(archive, number, base.getValue(), scan.stretches);
+        if (onChecked != null) {
+          Frames.check(archive, generation.baseName(), base.getValue() - Long.BYTES, onChecked);
+        }
+        generations.add(generation);
       } catch (DamagedFileException e) {
-        problems.add(e.getMessage());
+        problems.add(new Problem(number, String.valueOf(e.getMessage())));
       }
     }
+    var expiring = archive.among(listing, FileKind.EXPIRING);
+    problems.removeIf(each -> expiring.higherKey(each.file()) != null);
     return new Catalog(
+        archive,
         generations,
         scan.stretches,
-        problems,
+        scan.heads,
+        List.copyOf(problems),
         Math.max(scan.lastNumber, bases.isEmpty() ? 0 : bases.lastKey()));
   }
 
   private static Generation generation(
       Archive archive, long number, long bytes, List<Stretch> stretches)
       throws IOException, DamagedFileException {
-    var name = FileKind.BASE.name(number);
+    var name = archive.name(FileKind.BASE, number);
     var base = BaseIndex.read(archive, name, bytes);
     var log =
         stretches.stream()
             .filter(each -> each.files().containsKey(number))
             .findFirst()
             .orElse(null);
-    if (log != null && log.lastHead().origin().cluster() != base.cluster()) {
+    if (log != null && log.origin().cluster() != base.cluster()) {
       throw new DamagedFileException(name, "it belongs to another cluster than its log");
     }
-    return new Generation(number, base, bytes, log);
+    return new Generation(archive, number, base, bytes, log);
   }
 
   /// The stretch that a command can continue; null if the newest files are damaged or missing.
   public @Nullable Stretch open() {
     var last = stretches.isEmpty() ? null : stretches.getLast();
-    return last != null && last.damage() == null && last.lastHead().number() == lastNumber
-        ? last
-        : null;
+    return last != null && last.damage() == null && last.end().file() == lastNumber ? last : null;
   }
 
   /// Whether a generation reaches the end of the archive.
@@ -79,10 +127,28 @@ public record Catalog(
   /// The cluster that was archived last; null if no file tells.
   public LogHead.@Nullable Origin origin() {
     if (!stretches.isEmpty()) {
-      return stretches.getLast().lastHead().origin();
+      return stretches.getLast().origin();
     }
     return generations.isEmpty()
         ? null
         : new LogHead.Origin(generations.getLast().base().cluster(), Bytes.EMPTY);
+  }
+
+  public List<String> problemTexts() {
+    return problems.stream().map(Problem::text).toList();
+  }
+
+  /// The files in which the clock has stepped, oldest first.
+  public List<Stretch.File> steps() {
+    return stretches.stream()
+        .flatMap(each -> each.files().values().stream())
+        .filter(Stretch.File::hasStep)
+        .toList();
+  }
+
+  /// Whether a running command has deleted a generation since this catalog was read.
+  public boolean hasExpired(Generation generation) throws IOException {
+    var bases = archive.among(archive.files().list(), FileKind.BASE);
+    return !bases.isEmpty() && bases.firstKey() > generation.number();
   }
 }

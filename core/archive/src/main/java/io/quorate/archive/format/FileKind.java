@@ -1,18 +1,28 @@
 package io.quorate.archive.format;
 
-import java.util.Map;
-import java.util.NavigableMap;
-import java.util.TreeMap;
-
-/// The kinds of files in an archive. A name consists of a number and the suffix of the kind.
+/// The kinds of files in an archive. A name consists of the archive's prefix, a number and the
+/// suffix of the kind.
 public enum FileKind {
   LOG(".log"),
   /// Has the number of the log file with which its generation begins.
   BASE(".base"),
-  /// A base that is being saved.
-  PART(".base.part");
+  /// A base that is being saved or uploaded.
+  PART(".base.part"),
+  /// The [FileHead]s of an uploaded archive. Its number is 0.
+  INDEX(".index"),
 
-  private static final int DIGITS = 10;
+  // Only the names of the following files matter.
+
+  /// The generations before this number are being deleted.
+  EXPIRING(".expiring"),
+  /// The last command in the directory has written this archive. Its number is 0.
+  CURRENT(".current"),
+  /// An operator asks for a new base. Its number is 0.
+  WANTED(".wanted"),
+  /// The last verification has passed, up to the log file with this number.
+  VERIFIED(".verified"),
+  /// The last verification has failed. Its number is 0.
+  FAILED(".failed");
 
   private final String suffix;
 
@@ -20,27 +30,7 @@ public enum FileKind {
     this.suffix = suffix;
   }
 
-  public String name(long number) {
-    var digits = Long.toString(number);
-    return "0".repeat(Math.max(0, DIGITS - digits.length())) + digits + suffix;
-  }
-
-  public boolean matches(String name) {
-    return name.length() == DIGITS + suffix.length()
-        && name.endsWith(suffix)
-        && name.chars().limit(DIGITS).allMatch(each -> each >= '0' && each <= '9');
-  }
-
-  /// The sizes of the files of this kind, by their numbers.
-  ///
-  /// @param files the result of [ArchiveFiles#list]
-  public NavigableMap<Long, Long> among(Map<String, Long> files) {
-    var sizes = new TreeMap<Long, Long>();
-    files.forEach((name, size) -> {
-      if (matches(name)) {
-        sizes.put(Long.parseLong(name, 0, DIGITS, 10), size);
-      }
-    });
-    return sizes;
+  String suffix() {
+    return suffix;
   }
 }

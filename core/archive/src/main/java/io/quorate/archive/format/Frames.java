@@ -8,6 +8,7 @@ import java.io.Closeable;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
+import java.util.function.LongConsumer;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
@@ -17,23 +18,23 @@ import org.jspecify.annotations.Nullable;
 public final class Frames implements Closeable {
   private static final int MAGIC = 0x51_41_52_46;
   private static final int HEADER = 20;
-  private static final int SEARCH_BYTES = 1 << 20;
+  private static final int STEP_BYTES = 1 << 20;
 
   private record Header(int packed, int unpacked, int checksum) {}
 
   private final Archive archive;
   private final String name;
   private final long end;
-  private final InputStream in;
+  private @Nullable InputStream in;
   private long position;
+  private boolean isUnreadable;
 
   /// @param end the offset at which the last frame ends
-  public Frames(Archive archive, String name, long from, long end) throws IOException {
+  public Frames(Archive archive, String name, long from, long end) {
     this.archive = archive;
     this.name = name;
     this.position = from;
     this.end = end;
-    this.in = archive.files().read(name, from);
   }
 
   public static Bytes encode(Bytes content, Compression compression) {
@@ -65,11 +66,8 @@ public final class Frames implements Closeable {
 
   /// The content of the next frame.
   public Bytes next() throws IOException, DamagedFileException {
-    var header = headerOf(Bytes.of(in.readNBytes(HEADER)));
-    if (header == null || header.packed > end - position - HEADER) {
-      throw invalid();
-    }
-    var packed = Bytes.of(in.readNBytes(header.packed));
+    var header = nextHeader();
+    var packed = take(header.packed);
     if (packed.length() < header.packed || checksum(packed) != header.checksum) {
       throw invalid();
     }
@@ -87,6 +85,52 @@ public final class Frames implements Closeable {
       return codec.decode(next());
     } catch (MalformedException e) {
       throw new DamagedFileException(name, e.getMessage());
+    }
+  }
+
+  /// Checks the next frame without unpacking it.
+  public void skip() throws IOException, DamagedFileException {
+    var header = nextHeader();
+    var checksum = new CRC32C();
+    for (int left = header.packed; left > 0; left -= STEP_BYTES) {
+      checksum.update(take(Math.min(left, STEP_BYTES)).asByteBuffer());
+    }
+    if ((int) checksum.getValue() != header.checksum) {
+      throw invalid();
+    }
+    position += HEADER + header.packed;
+  }
+
+  /// Checks the frames of a file up to an offset.
+  static void check(Archive archive, String name, long end, LongConsumer onChecked)
+      throws IOException, DamagedFileException {
+    try (var frames = new Frames(archive, name, 0, end)) {
+      while (frames.hasNext()) {
+        long before = frames.position;
+        frames.skip();
+        onChecked.accept(frames.position - before);
+      }
+    }
+  }
+
+  private Header nextHeader() throws IOException, DamagedFileException {
+    var header = headerOf(take(HEADER));
+    if (header == null || header.packed > end - position - HEADER) {
+      throw invalid();
+    }
+    return header;
+  }
+
+  /// The next bytes, or fewer at the end of the file.
+  private Bytes take(int length) throws IOException, DamagedFileException {
+    try {
+      if (in == null) {
+        in = archive.files().read(name, position);
+      }
+      return Bytes.of(in.readNBytes(length));
+    } catch (ReadableFiles.UnreadableException e) {
+      isUnreadable = true;
+      throw new DamagedFileException(name, String.valueOf(e.getMessage()));
     }
   }
 
@@ -108,6 +152,9 @@ public final class Frames implements Closeable {
   /// Whether the invalid frame that [#next] has met is the torn end of the file. Each frame of a
   /// log is durable before the next one is written, so a frame that has a successor is damaged.
   boolean isAtTornEnd() throws IOException {
+    if (isUnreadable) {
+      return false;
+    }
     long from = position + 1;
     try (var first = archive.files().read(name, position)) {
       var header = headerOf(Bytes.of(first.readNBytes(HEADER)));
@@ -115,9 +162,9 @@ public final class Frames implements Closeable {
         return position + HEADER + header.packed >= end;
       }
     }
-    for (; from < end; from += SEARCH_BYTES) {
+    for (; from < end; from += STEP_BYTES) {
       try (var rest = archive.files().read(name, from)) {
-        var bytes = Bytes.of(rest.readNBytes((int) Math.min(SEARCH_BYTES + HEADER, end - from)));
+        var bytes = Bytes.of(rest.readNBytes((int) Math.min(STEP_BYTES + HEADER, end - from)));
         for (int at = 0; at < bytes.length(); at++) {
           if (headerOf(bytes.from(at)) != null) {
             return false;
@@ -130,6 +177,8 @@ public final class Frames implements Closeable {
 
   @Override
   public void close() throws IOException {
-    in.close();
+    if (in != null) {
+      in.close();
+    }
   }
 }

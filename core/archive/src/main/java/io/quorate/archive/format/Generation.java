@@ -2,21 +2,44 @@ package io.quorate.archive.format;
 
 import java.util.NavigableMap;
 import java.util.TreeMap;
-import org.jspecify.annotations.Nullable;
-
 /// A base, and the log that follows it.
 ///
 /// @param number the number of the base, and of its first log file
 /// @param log the stretch with that log file; null if the file is missing or damaged
-public record Generation(long number, BaseIndex base, long baseBytes, @Nullable Stretch log) {
-  /// The first moment that can be restored from it.
+import org.jspecify.annotations.Nullable;
+
+public record Generation(
+    Archive archive, long number, BaseIndex base, long baseBytes, @Nullable Stretch log) {
+  /// The time of the first moment that can be restored from it.
   public long from() {
     return base.time();
   }
 
-  /// The last such moment. It includes the log of later generations in the same stretch.
+  /// The time of the last such moment. It includes the log of later generations in the stretch.
   public long until() {
-    return log == null ? from() : Math.max(from(), log.until());
+    if (log == null) {
+      return from();
+    }
+    boolean hasStep = files().values().stream().anyMatch(Stretch.File::hasStep);
+    return hasStep ? log.until() : Math.max(from(), log.until());
+  }
+
+  public MomentId first() {
+    return at(new LogPoint(number, 0));
+  }
+
+  public MomentId last() {
+    return log == null ? first() : at(log.end());
+  }
+
+  /// The moment at a point of its log.
+  public MomentId at(LogPoint point) {
+    return new MomentId(new ArchiveId(base.cluster(), archive.id().suffix()), number, point, 0, 0);
+  }
+
+  /// Whether a log file of that number can be replayed on this base.
+  public boolean reaches(long file) {
+    return file >= number && file <= last().point().file();
   }
 
   /// Its log files, including those of later generations in the same stretch.
@@ -25,6 +48,6 @@ public record Generation(long number, BaseIndex base, long baseBytes, @Nullable 
   }
 
   public String baseName() {
-    return FileKind.BASE.name(number);
+    return archive.name(FileKind.BASE, number);
   }
 }

@@ -10,7 +10,8 @@ import io.quorate.base.Codec;
 /// @param previousLength the valid bytes of the previous file. A torn frame may follow them
 /// @param newestBase the number of the newest complete base, so that its loss is noticed; 0 if
 ///   there is none
-/// @param time the time of the last mark before this file
+/// @param time the time of the last mark before this file. After a step of the clock, it is what
+///   the new clock would have shown
 /// @param positions those before the first mark of this file
 public record LogHead(
     Origin origin,

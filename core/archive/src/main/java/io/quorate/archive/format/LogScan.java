@@ -1,55 +1,78 @@
 package io.quorate.archive.format;
 
 import static java.util.Objects.requireNonNull;
+/// Divides the log files of an archive into stretches. It reads the head of each file, and the
+/// marks of the last file of each stretch.
 
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.NavigableMap;
-import java.util.NavigableSet;
+import java.util.Set;
 import java.util.TreeMap;
-import java.util.TreeSet;
+import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
-/// Divides the log files of an archive into stretches. It reads the head of each file, and the
-/// marks of the last file of each stretch.
 final class LogScan {
   final List<Stretch> stretches = new ArrayList<>();
-
-  /// The damaged and missing files.
-  final List<String> problems = new ArrayList<>();
-
-  /// The bases that the heads name.
-  final NavigableSet<Long> bases = new TreeSet<>();
+  final NavigableMap<Long, FileHead> heads = new TreeMap<>();
+  final Set<Problem> problems = new LinkedHashSet<>();
 
   /// The highest number of a file, unless that file has nothing but a torn head.
   long lastNumber;
 
   private final Archive archive;
   private final NavigableMap<Long, Long> sizes;
+  private final @Nullable LongConsumer onChecked;
 
   /// The files of the present stretch, without the one of [#head].
   private NavigableMap<Long, Stretch.File> files = new TreeMap<>();
 
-  private @Nullable LogHead head;
+  private @Nullable FileHead head;
+
+  /// The groups of the last head that was read from its file.
+  private Positions groups = new Positions(0);
+
+  /// See [Positions#endedRevision].
+  private long endedRevision;
 
   /// @param sizes those of the log files, by their numbers
-  LogScan(Archive archive, NavigableMap<Long, Long> sizes) throws IOException {
+  /// @param indexed heads that need not be read
+  /// @param onChecked see [Catalog#check]; null to skip the checksums within the files
+  LogScan(
+      Archive archive,
+      NavigableMap<Long, Long> sizes,
+      Map<Long, FileHead> indexed,
+      @Nullable LongConsumer onChecked)
+      throws IOException {
     this.archive = archive;
     this.sizes = sizes;
+    this.onChecked = onChecked;
     for (long number : sizes.keySet()) {
       if (lastNumber != 0 && number != lastNumber + 1) {
-        onDamage(missing(lastNumber + 1, number - 1));
+        onDamage(lastNumber + 1, missing(lastNumber + 1, number - 1));
       }
-      add(number);
+      var known = indexed.get(number);
+      if (known == null) {
+        add(number);
+      } else {
+        follow(known);
+        lastNumber = number;
+      }
     }
     endStretch(null);
   }
 
-  private static String missing(long first, long last) {
+  private String name(long number) {
+    return archive.name(FileKind.LOG, number);
+  }
+
+  private String missing(long first, long last) {
     return first == last
-        ? FileKind.LOG.name(first) + " is missing"
-        : "%s to %s are missing".formatted(FileKind.LOG.name(first), FileKind.LOG.name(last));
+        ? name(first) + " is missing"
+        : "%s to %s are missing".formatted(name(first), name(last));
   }
 
   private long sizeOf(long number) {
@@ -57,79 +80,124 @@ final class LogScan {
   }
 
   private void add(long number) throws IOException {
-    var name = FileKind.LOG.name(number);
-    try (var frames = new Frames(archive, name, 0, sizeOf(number))) {
+    try (var frames = new Frames(archive, name(number), 0, sizeOf(number))) {
       try {
         var next = frames.next(LogHead.CODEC);
         if (next.number() != number) {
           throw new DamagedFileException(
-              name, "it has the content of " + FileKind.LOG.name(next.number()));
+              name(number), "it has the content of " + name(next.number()));
         }
-        follow(next);
+        findEndedGroups(next.positions());
+        follow(FileHead.of(next, frames.position()));
       } catch (DamagedFileException e) {
         if (number == sizes.lastKey() && frames.position() == 0 && frames.isAtTornEnd()) {
           return;
         }
-        onDamage(String.valueOf(e.getMessage()));
+        onDamage(number, String.valueOf(e.getMessage()));
       }
     }
     lastNumber = number;
   }
 
-  private void follow(LogHead next) throws IOException {
+  /// The heads of 0.7.0 forget a group that has ended, so only the marks have its last revision.
+  private void findEndedGroups(Positions next) throws IOException {
+    int created = next.lastGroup() - groups.lastGroup();
+    if (head != null
+        && !next.knowsEndedGroups()
+        && next.groups().size() < groups.groups().size() + created) {
+      var _ = readMarks(head);
+    }
+    groups = next;
+  }
+
+  private void follow(FileHead next) throws IOException {
     var previous = head;
     if (previous != null) {
-      long size = sizeOf(previous.number());
-      if (next.origin().cluster() != previous.origin().cluster()) {
+      long number = previous.number();
+      if (next.cluster() != previous.cluster()) {
         onDamage(
-            FileKind.LOG.name(next.number())
-                + " and the file before it belong to different clusters");
-      } else if (size < next.previousLength()) {
+            next.number(),
+            name(next.number()) + " and the file before it belong to different clusters");
+      } else if (sizeOf(number) < next.previousLength()) {
         onDamage(
+            number,
             "%s is damaged: it has only %s of its %s bytes"
-                .formatted(FileKind.LOG.name(previous.number()), size, next.previousLength()));
+                .formatted(name(number), sizeOf(number), next.previousLength()));
       } else if (next.chain() != previous.chain()) {
         endStretch(null);
       } else {
-        files.put(previous.number(), new Stretch.File(previous.time(), next.previousLength()));
+        append(new Stretch.File(previous, next.time(), next.previousLength()));
       }
     }
     head = next;
-    bases.add(next.newestBase());
+    heads.put(next.number(), next);
   }
 
-  private void onDamage(String what) throws IOException {
+  private void append(Stretch.File file) throws IOException {
+    long number = file.head().number();
+    try {
+      if (onChecked != null) {
+        Frames.check(archive, name(number), file.length(), onChecked);
+      }
+      files.put(number, file);
+    } catch (DamagedFileException e) {
+      onDamage(number, String.valueOf(e.getMessage()));
+    }
+  }
+
+  private void onDamage(long number, String what) throws IOException {
     endStretch(what);
-    problems.add(what);
+    problems.add(new Problem(number, what));
   }
 
   /// @param damage why the next file cannot follow; null if none is expected
   private void endStretch(@Nullable String damage) throws IOException {
-    var last = head;
-    if (last == null) {
-      return;
-    }
-    head = null;
     var why = damage;
-    long until = last.time();
-    try (var frames =
-        new Frames(archive, FileKind.LOG.name(last.number()), 0, sizeOf(last.number()))) {
+    while (head != null) {
+      var marks = readMarks(head);
+      if (marks.damage != null) {
+        why = marks.damage;
+        problems.add(new Problem(head.number(), why));
+      }
+      if (marks.head == null) {
+        head = files.isEmpty() ? null : files.pollLastEntry().getValue().head();
+      } else {
+        var positions = marks.head.positions();
+        positions.raiseEndedRevision(endedRevision);
+        files.put(head.number(), new Stretch.File(head, marks.until, marks.length));
+        var end = new LogPoint(head.number(), marks.count);
+        stretches.add(new Stretch(files, marks.head.origin(), end, positions, why));
+        files = new TreeMap<>();
+        head = null;
+      }
+    }
+  }
+
+  /// The valid part of a file.
+  ///
+  /// @param head has the positions after the marks; null if it is damaged
+  /// @param damage null if the file is intact, or only its end is torn
+  private record Marks(
+      @Nullable LogHead head, int count, long until, long length, @Nullable String damage) {}
+
+  private Marks readMarks(FileHead file) throws IOException {
+    try (var frames = new Frames(archive, name(file.number()), 0, sizeOf(file.number()))) {
+      LogHead whole = null;
+      int count = 0;
+      long until = file.time();
+      String damage = null;
       try {
-        frames.next();
-        while (frames.hasNext()) {
+        whole = frames.next(LogHead.CODEC);
+        for (; frames.hasNext(); count++) {
           var mark = frames.next(Mark.CODEC);
-          last.positions().add(mark);
+          whole.positions().add(mark);
+          endedRevision = Math.max(endedRevision, whole.positions().endedRevision());
           until = mark.time();
         }
       } catch (DamagedFileException e) {
-        if (!frames.isAtTornEnd()) {
-          why = e.getMessage();
-          problems.add(why);
-        }
+        damage = whole != null && frames.isAtTornEnd() ? null : e.getMessage();
       }
-      files.put(last.number(), new Stretch.File(last.time(), frames.position()));
+      return new Marks(whole, count, until, frames.position(), damage);
     }
-    stretches.add(new Stretch(files, last, until, last.positions(), why));
-    files = new TreeMap<>();
   }
 }

@@ -3,22 +3,34 @@ package io.quorate.archive.format;
 import java.io.Closeable;
 import java.io.IOException;
 import java.util.Iterator;
-import java.util.Map;
+import java.util.NavigableMap;
 import org.jspecify.annotations.Nullable;
 
-/// Reads the marks of a generation in their order, across its log files.
+/// Reads the marks of some log files in their order.
+
 public final class MarkReader implements Closeable {
   private final Archive archive;
-  private final Iterator<Map.Entry<Long, Stretch.File>> files;
+  private final Iterator<Stretch.File> files;
+  private final LogPoint until;
   private @Nullable Frames frames;
-  private String name = "";
+  private LogPoint point;
+  private Positions positions = new Positions(0);
+  private long time;
 
   /// The size of the files before the present one.
   private long earlierBytes;
 
-  public MarkReader(Archive archive, Generation generation) {
+  /// Reads from the beginning of a file up to a point, or to the end of the files.
+  public MarkReader(
+      Archive archive, NavigableMap<Long, Stretch.File> stretch, long first, LogPoint until) {
+    var wanted = stretch.subMap(first, true, Math.max(first, until.file()), true);
     this.archive = archive;
-    this.files = generation.files().entrySet().iterator();
+    this.files = wanted.values().iterator();
+    this.until = until;
+    this.point = new LogPoint(first, 0);
+    archive
+        .files()
+        .willRead(wanted.keySet().stream().map(each -> archive.name(FileKind.LOG, each)).toList());
   }
 
   /// Null at the end.
@@ -30,16 +42,40 @@ public final class MarkReader implements Closeable {
       earlierBytes = position();
       close();
       var file = files.next();
-      name = FileKind.LOG.name(file.getKey());
-      frames = new Frames(archive, name, 0, file.getValue().length());
-      frames.next(); // the head
+      frames =
+          new Frames(archive, archive.name(FileKind.LOG, file.head().number()), 0, file.length());
+      positions = frames.next(LogHead.CODEC).positions();
+      point = new LogPoint(file.head().number(), 0);
+      time = file.head().time();
     }
-    return frames.next(Mark.CODEC);
+    if (!point.isBefore(until)) {
+      return null;
+    }
+    var mark = frames.next(Mark.CODEC);
+    point = new LogPoint(point.file(), point.marks() + 1);
+    positions.add(mark);
+    time = mark.time();
+    return mark;
   }
 
-  /// The name of the file with the last mark.
+  /// The point after the last mark.
+  public LogPoint point() {
+    return point;
+  }
+
+  /// The positions at that point.
+  public Positions positions() {
+    return positions;
+  }
+
+  /// The time of that point.
+  public long time() {
+    return time;
+  }
+
+  /// The name of the file with that point.
   public String file() {
-    return name;
+    return archive.name(FileKind.LOG, point.file());
   }
 
   /// The number of bytes that were read.

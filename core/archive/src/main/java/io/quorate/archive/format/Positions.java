@@ -8,12 +8,17 @@ import java.util.TreeMap;
 
 /// How far the marks of a chain have got in each group that has not ended.
 public final class Positions {
+  /// No group has this number. In a head, its entry stands for all groups that have ended.
+  private static final int ENDED = 0;
+
   private final NavigableMap<Integer, Position> groups = new TreeMap<>();
 
   /// The highest revision that is known of each group. Its last position may have none.
   private final Map<Integer, Long> revisions = new TreeMap<>();
 
   private int lastGroup;
+  private long endedRevision;
+  private boolean knowsEndedGroups = true;
 
   /// @param lastGroup later groups are read from their first entry
   public Positions(int lastGroup) {
@@ -28,8 +33,11 @@ public final class Positions {
       groups.put(chunk.group(), chunk.end());
       revisions.merge(chunk.group(), chunk.end().revision(), Math::max);
     }
-    mark.ended().forEach(groups::remove);
-    mark.ended().forEach(revisions::remove);
+    for (int ended : mark.ended()) {
+      endedRevision = Math.max(endedRevision, highestRevision(ended));
+      groups.remove(ended);
+      revisions.remove(ended);
+    }
   }
 
   /// By the number of the group.
@@ -41,6 +49,22 @@ public final class Positions {
     return revisions.getOrDefault(group, 0L);
   }
 
+  /// The highest revision of any group that has ended.
+  public long endedRevision() {
+    return endedRevision;
+  }
+
+  /// @param revision the highest one of the groups that have ended before these positions
+  public void raiseEndedRevision(long revision) {
+    endedRevision = Math.max(endedRevision, revision);
+    knowsEndedGroups = true;
+  }
+
+  /// False for the head of a file that 0.7.0 has written.
+  boolean knowsEndedGroups() {
+    return knowsEndedGroups;
+  }
+
   /// See [Mark#lastGroup].
   public int lastGroup() {
     return lastGroup;
@@ -50,8 +74,10 @@ public final class Positions {
       Codec.of(
           (positions, out) -> {
             out.u32(positions.lastGroup);
+            var all = new TreeMap<>(positions.groups);
+            all.put(ENDED, new Position(0, 0, positions.endedRevision));
             out.list(
-                positions.groups.entrySet(),
+                all.entrySet(),
                 (group, to) -> {
                   to.u32(group.getKey());
                   Position.CODEC.write(group.getValue(), to);
@@ -65,6 +91,9 @@ public final class Positions {
               positions.groups.put(group, Position.CODEC.read(in));
               positions.revisions.put(group, in.count());
             }
+            var ended = positions.groups.remove(ENDED);
+            positions.knowsEndedGroups = ended != null;
+            positions.endedRevision = ended == null ? 0 : ended.revision();
             return positions;
           });
 }

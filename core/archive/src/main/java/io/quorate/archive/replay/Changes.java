@@ -1,10 +1,14 @@
 package io.quorate.archive.replay;
 
+import static java.util.Objects.requireNonNull;
+
 import io.quorate.archive.format.Archive;
 import io.quorate.archive.format.ArchiveException;
 import io.quorate.archive.format.Catalog;
 import io.quorate.archive.format.DamagedFileException;
 import io.quorate.archive.format.Generation;
+import io.quorate.archive.format.LogPoint;
+import io.quorate.archive.format.MomentId;
 import io.quorate.base.Bytes;
 import io.quorate.store.etcd.watch.Event;
 import io.quorate.store.etcd.watch.History;
@@ -16,6 +20,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /// Finds the archived changes of some keys, by a replay of their group. The log alone does not tell
 /// them, because a transaction may fail, and a delete names a range or a lease.
@@ -28,12 +33,25 @@ public final class Changes implements Replay.Observer {
   }
 
   /// @param time the time of the first mark that has the change
-  /// @param before the last moment that lacks it
-  public record Change(long time, long before, long revision, Kind kind, Bytes key) {}
+  /// @param before the time of the last mark that lacks it
+  /// @param allBefore the moment of that mark
+  /// @param groupBefore the state of the group just before the change
+  public record Change(
+      long time,
+      long before,
+      MomentId allBefore,
+      MomentId groupBefore,
+      long revision,
+      Kind kind,
+      Bytes key) {}
 
   /// @param since the earliest time of a change, in milliseconds since 1970
   /// @param until the latest such time
-  public record Query(String group, KeyRange keys, long since, long until) {}
+  public record Query(String group, List<KeyRange> keys, long since, long until) {
+    boolean has(Bytes key) {
+      return keys.stream().anyMatch(each -> each.contains(key));
+    }
+  }
 
   private final Query query;
   private final Consumer<Change> receiver;
@@ -44,7 +62,10 @@ public final class Changes implements Replay.Observer {
   /// The first revision of that entry whose changes only the history has; 0 if there is none.
   private long unlistedFrom;
 
+  private boolean hasReplayed;
   private boolean hasGroup;
+  private @Nullable Generation generation;
+  private @Nullable Replay replay;
 
   private Changes(Query query, Consumer<Change> receiver) {
     this.query = query;
@@ -58,83 +79,135 @@ public final class Changes implements Replay.Observer {
       Replay.Ports ports, Catalog catalog, Query query, Consumer<Change> receiver)
       throws IOException {
     var changes = new Changes(query, receiver);
-    var generations = new Moments(catalog).all();
-    long start =
-        generations.stream()
-            .mapToLong(Generation::from)
-            .filter(from -> from < query.since)
-            .max()
-            .orElse(0);
+    var moments = new Moments(catalog);
     long covered = 0;
-    for (var generation : generations) {
-      if (generation.from() >= Math.max(start, covered) && generation.from() <= query.until) {
-        if (covered != 0) {
-          ports
-              .progress()
-              .warn(
-                  "the changes between %s and %s are not in the archive"
-                      .formatted(Archive.time(covered), Archive.time(generation.from())));
-        }
-        covered = changes.replay(ports, generation);
+    for (var beginning : moments.beginnings()) {
+      var files =
+          beginning.files().values().stream()
+              .filter(file -> file.mayOverlap(query.since, query.until))
+              .map(file -> file.head().number())
+              .toList();
+      if (covered != 0 && covered <= query.until && beginning.from() >= query.since) {
+        warnOfGap(ports, covered, beginning);
+      }
+      covered = beginning.until();
+      if (!files.isEmpty()) {
+        var ofStretch = moments.all().stream().filter(each -> beginning.reaches(each.number()));
+        changes.search(ports, catalog, ofStretch.toList(), files.getFirst(), files.getLast());
       }
     }
-    if (covered != 0 && !changes.hasGroup) {
+    if (changes.hasReplayed && !changes.hasGroup) {
       throw new ArchiveException(
           "the archive has no group %s in that time: check its name".formatted(query.group));
     }
   }
 
-  /// @return the time up to which it has got
-  private long replay(Replay.Ports ports, Generation generation) throws IOException {
-    try (var replay = new Replay(ports, generation, query.group, this)) {
-      try {
-        replay.installBase();
-        replay.advance(query.until);
-      } catch (DamagedFileException e) {
-        ports.progress().warn(String.valueOf(e.getMessage()));
+  private static void warnOfGap(Replay.Ports ports, long covered, Generation next) {
+    ports
+        .progress()
+        .warn(
+            "the changes between %s and %s are not in the archive"
+                .formatted(Archive.time(covered), Archive.time(next.from())));
+  }
+
+  /// Replays some log files of a stretch. After damage, it continues with the next generation.
+  private void search(
+      Replay.Ports ports, Catalog catalog, List<Generation> generations, long first, long last)
+      throws IOException {
+    long next =
+        generations.stream()
+            .filter(each -> each.number() < first && each.from() < query.since)
+            .mapToLong(Generation::number)
+            .max()
+            .orElse(0);
+    for (var each : generations) {
+      if (each.number() >= next && each.number() <= last) {
+        next = replay(ports, catalog, each, new LogPoint(last, Integer.MAX_VALUE)) + 1;
       }
-      return replay.time();
     }
   }
 
+  /// @return the number of the log file up to which it has got
+  private long replay(Replay.Ports ports, Catalog catalog, Generation from, LogPoint until)
+      throws IOException {
+    try (var opened = new Replay(ports, from, new Selection(query.group, 0), this)) {
+      generation = from;
+      replay = opened;
+      try {
+        opened.installBase();
+        hasReplayed = true;
+        opened.advance(until, () -> false);
+      } catch (DamagedFileException e) {
+        if (catalog.hasExpired(from)) {
+          ports
+              .progress()
+              .warn("the retention has deleted generation %s meanwhile".formatted(from.number()));
+        } else {
+          ports.progress().onDamage(String.valueOf(e.getMessage()));
+        }
+      }
+      return opened.point().file();
+    }
+  }
+
+  /// The keys that a restore loads are no changes.
   @Override
-  public void onOpened(ReplayedGroup group) {
+  public void onNamed(ReplayedGroup group) {
     hasGroup = true;
     group.store().observe(new Writes());
   }
 
   @Override
   public void afterEntry(ReplayedGroup group, Replay.Arrival arrival) {
-    events.forEach(event -> pass(event, arrival));
+    events.forEach(event -> pass(group, event, arrival));
     events.clear();
     if (unlistedFrom != 0) {
-      Function<History, Boolean> read = history -> passAll(history, arrival);
+      Function<History, Boolean> read = history -> passAll(group, history, arrival);
       group.work().<Boolean>result(then -> group.store().reads().history(unlistedFrom, read, then));
       unlistedFrom = 0;
     }
   }
 
-  private boolean passAll(History history, Replay.Arrival arrival) {
+  private boolean passAll(ReplayedGroup group, History history, Replay.Arrival arrival) {
     while (history.next()) {
-      if (query.keys.contains(history.key())) {
-        pass(history.event(false), arrival);
+      if (query.has(history.key())) {
+        pass(group, history.event(false), arrival);
       }
     }
     return true;
   }
 
-  private void pass(Event event, Replay.Arrival arrival) {
-    pass(arrival, event.revision(), event.isDelete() ? Kind.DELETE : Kind.PUT, event.key());
+  private void pass(ReplayedGroup group, Event event, Replay.Arrival arrival) {
+    long before = group.revisionBefore(event.revision()).orElse(event.revision() - 1);
+    var kind = event.isDelete() ? Kind.DELETE : Kind.PUT;
+    pass(group, arrival, before, event.revision(), kind, event.key());
   }
 
   @Override
   public void onDeleted(ReplayedGroup group, Replay.Arrival arrival) {
-    pass(arrival, group.store().revision(), Kind.GROUP_DELETED, Bytes.EMPTY);
+    long revision = group.store().revision();
+    pass(group, arrival, revision, revision, Kind.GROUP_DELETED, Bytes.EMPTY);
   }
 
-  private void pass(Replay.Arrival arrival, long revision, Kind kind, Bytes key) {
-    if (arrival.time() >= query.since) {
-      receiver.accept(new Change(arrival.time(), arrival.before(), revision, kind, key));
+  private void pass(
+      ReplayedGroup group,
+      Replay.Arrival arrival,
+      long before,
+      long revision,
+      Kind kind,
+      Bytes key) {
+    if (arrival.time() >= query.since && arrival.time() <= query.until) {
+      var from = requireNonNull(generation);
+      var ofGroup = from.at(requireNonNull(replay).point()).ofGroup(group.number(), before);
+      receiver.accept(
+          new Change(
+              arrival.time(),
+              arrival.before(),
+              from.at(arrival.pointBefore()),
+              ofGroup,
+              revision,
+              kind,
+              key));
     }
   }
 
@@ -151,14 +224,14 @@ public final class Changes implements Replay.Observer {
 
     @Override
     public void onWrite(WriteEvent write) {
-      if (unlistedFrom != 0 || !write.mayChange(query.keys)) {
+      if (unlistedFrom != 0 || query.keys.stream().noneMatch(write::mayChange)) {
         return;
       } else if (!write.isComplete()) {
         unlistedFrom = write.revision();
         return;
       }
       for (int i = 0; i < write.size(); i++) {
-        if (query.keys.contains(write.key(i))) {
+        if (query.has(write.key(i))) {
           events.add(write.event(i, false));
         }
       }

@@ -1,13 +1,14 @@
 package io.quorate.archive.replay;
 
-import static java.util.Objects.requireNonNull;
-
 import io.quorate.archive.format.Archive;
 import io.quorate.archive.format.ArchiveException;
 import io.quorate.archive.format.BaseIndex;
 import io.quorate.archive.format.Catalog;
 import io.quorate.archive.format.DamagedFileException;
+import io.quorate.archive.format.FileKind;
 import io.quorate.archive.format.Generation;
+import io.quorate.archive.format.LogPoint;
+import io.quorate.archive.format.MomentId;
 import io.quorate.store.etcd.command.Command;
 import io.quorate.store.etcd.command.GroupKind;
 import io.quorate.store.etcd.commit.SurvivingDecisions;
@@ -18,6 +19,7 @@ import io.quorate.store.storage.mvcc.Meta;
 import java.io.Closeable;
 import java.io.IOException;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /// The state of one moment, which becomes an ordinary backup.
@@ -27,11 +29,8 @@ public final class Extraction implements Closeable {
     void take(StoreSnapshot.Chunk chunk) throws IOException;
   }
 
-  /// Stands for the last moment of the archive.
-  public static final long LATEST = Long.MAX_VALUE;
-
   /// An idle group is asked only every few seconds, so a smaller lag is usual.
-  private static final long USUAL_LAG_MILLIS = 15_000;
+  static final long USUAL_LAG_MILLIS = 15_000;
 
   /// The next mark usually follows within this time.
   private static final long USUAL_WAIT_MILLIS = 3_000;
@@ -40,126 +39,151 @@ public final class Extraction implements Closeable {
   private final Catalog catalog;
   private final Generation generation;
   private final Replay replay;
+  private MomentId id;
   private boolean hasEndedTransactions;
 
-  private Extraction(Replay.Ports ports, Catalog catalog, Generation generation, Replay replay) {
+  /// See [#continueAbove].
+  private long othersRevision;
+
+  /// @param id its revision ends the selected group, unless it is 0
+  private Extraction(
+      Replay.Ports ports, Catalog catalog, Generation generation, MomentId id, Selection selection)
+      throws IOException {
     this.ports = ports;
     this.catalog = catalog;
     this.generation = generation;
-    this.replay = replay;
-  }
-
-  /// Replays up to the last mark at or before a time.
-  ///
-  /// @param group null for all groups
-  /// @throws ArchiveException if the moment cannot be restored
-  public static Extraction at(
-      Replay.Ports ports, Catalog catalog, long time, @Nullable String group) throws IOException {
-    var moments = new Moments(catalog);
-    DamagedFileException damage = null;
-    var candidates = time == LATEST ? moments.latest() : moments.covering(time);
-    for (var generation : candidates) {
-      var replay = new Replay(ports, generation, group, Replay.Observer.NONE);
-      try {
-        replay.installBase();
-      } catch (DamagedFileException e) {
-        replay.close();
-        damage = e;
-        ports.progress().warn(String.valueOf(e.getMessage()));
-        continue;
-      }
-      var extraction = advance(new Extraction(ports, catalog, generation, replay), time);
-      if (replay.named().isEmpty()) {
-        replay.close();
-        throw new ArchiveException(
-            "there was no group %s at %s: check its name, or choose another moment"
-                .formatted(group, Archive.time(replay.time())));
-      }
-      extraction.warnOfLag(time);
-      return extraction;
-    }
-    throw moments.without(candidates, String.valueOf(requireNonNull(damage).getMessage()));
-  }
-
-  /// Closes the extraction if it fails.
-  private static Extraction advance(Extraction extraction, long until) throws IOException {
-    try {
-      extraction.replay.advance(until);
-      return extraction;
-    } catch (DamagedFileException e) {
-      extraction.close();
-      throw Moments.endingAt(String.valueOf(e.getMessage()), extraction.replay.time());
-    }
-  }
-
-  /// Replays one group up to a revision. If groups with the same name have followed each other, it
-  /// takes the newest generation in which one has that revision.
-  ///
-  /// @throws ArchiveException if the revision cannot be restored
-  public static Extraction atRevision(
-      Replay.Ports ports, Catalog catalog, String group, long revision) throws IOException {
+    this.id = id;
     var ending =
         new Replay.Observer() {
           @Override
           public void onOpened(ReplayedGroup opened) {
-            if (opened.store().revision() <= revision) {
-              opened.endAt(revision);
+            if (id.revision() != 0) {
+              opened.endAt(id.revision());
             }
           }
         };
-    long until = LATEST;
-    for (var generation : new Moments(catalog).all().reversed()) {
-      long first = generation.base().partOf(group).map(BaseIndex.Part::revision).orElse(0L);
-      if (first > revision) {
-        continue;
-      }
-      var replay = new Replay(ports, generation, group, ending);
-      var extraction = new Extraction(ports, catalog, generation, replay);
-      try {
-        replay.installBase();
-      } catch (DamagedFileException e) {
-        replay.close();
-        ports.progress().warn(String.valueOf(e.getMessage()));
-        continue;
-      }
-      if (advance(extraction, until).replay.hasEnded()) {
-        return extraction.requireRevision(revision);
-      }
-      replay.close();
-      until = generation.from();
-    }
-    throw new ArchiveException(
-        "the archive does not have revision %s of group %s: see quorate backup list and quorate backup changes"
-            .formatted(revision, group));
+    this.replay = new Replay(ports, generation, selection, ending);
   }
 
-  private Extraction requireRevision(long revision) throws IOException {
-    var group =
-        replay.all().values().stream().filter(ReplayedGroup::hasEnded).findFirst().orElseThrow();
-    long reached = group.store().revision();
-    if (!replay.named().contains(group)) {
-      close();
+  /// Replays up to a moment. It begins with the newest base that gives the same state as the one
+  /// that the id names.
+  ///
+  /// @param group null for the groups of the id
+  /// @throws ArchiveException if the moment cannot be restored
+  public static Extraction of(
+      Replay.Ports ports, Catalog catalog, MomentId id, @Nullable String group) throws IOException {
+    var moments = new Moments(catalog);
+    var why = moments.lacks(id);
+    var candidates = moments.leadingTo(id);
+    for (var generation : candidates) {
+      if (generation.number() > id.base() && hasPassed(generation, group, id.revision())) {
+        continue;
+      }
+      var extraction =
+          new Extraction(ports, catalog, generation, id, new Selection(group, id.group()));
+      boolean isComplete = false;
+      try {
+        extraction.replay.installBase();
+        isComplete = extraction.reaches(group);
+      } catch (DamagedFileException e) {
+        why = String.valueOf(e.getMessage());
+        ports.progress().onDamage(why);
+      } finally {
+        if (!isComplete) {
+          extraction.close();
+        }
+      }
+      if (isComplete) {
+        extraction.reportDoubts();
+        return extraction;
+      }
+    }
+    throw moments.before(candidates.getLast().first().point(), why);
+  }
+
+  /// Whether the index of a base tells that it is too new, which saves reading the base.
+  private static boolean hasPassed(Generation generation, @Nullable String group, long revision) {
+    return group != null
+        && revision != 0
+        && generation.base().partOf(group).filter(part -> part.revision() > revision).isPresent();
+  }
+
+  /// @return false if the base is too new for the moment
+  private boolean reaches(@Nullable String group) throws IOException {
+    boolean isOwnBase = generation.number() <= id.base();
+    try {
+      // An older base may need later marks for a revision that the id's own base has.
+      replay.advance(
+          id.hasAllGroups() || generation.number() >= id.base() ? id.point() : LogPoint.END,
+          () -> false);
+    } catch (DamagedFileException e) {
+      throw Moments.endingAt(
+          String.valueOf(e.getMessage()), generation.at(replay.point()), replay.time());
+    }
+    boolean fits = id.hasAllGroups() ? !replay.isBaseAhead() : hasRevision();
+    if (!fits && !isOwnBase) {
+      return false;
+    } else if (id.hasAllGroups() && replay.point().isBefore(id.point())) {
+      throw Moments.endingAt(
+          new Moments(catalog).lacks(id), generation.at(replay.point()), replay.time());
+    } else if (replay.named().isEmpty()) {
       throw new ArchiveException(
-          "group %s had revision %s only while it was being restored: choose a later one"
-              .formatted(group.name(), revision));
-    } else if (reached != revision) {
-      close();
+          "there was no %s at %s: check %s"
+              .formatted(
+                  group == null ? "such group" : "group " + group,
+                  Archive.time(replay.time()),
+                  id.hasAllGroups()
+                      ? "its name, or choose another moment"
+                      : "the id of the moment, and leave out --group"));
+    } else if (!id.hasAllGroups()) {
+      requireRevision();
+    }
+    return true;
+  }
+
+  private boolean hasRevision() {
+    return replay.named().stream().anyMatch(each -> each.store().revision() == id.revision());
+  }
+
+  private void requireRevision() {
+    var group = replay.named().getFirst();
+    long reached = group.store().revision();
+    var before = group.revisionBefore(reached);
+    if (reached > id.revision() && before.isPresent() && before.getAsLong() < id.revision()) {
       throw new ArchiveException(
           "group %s went from revision %s to %s in one step: choose one of these"
-              .formatted(group.name(), group.revisionBefore(), reached));
+              .formatted(group.name(), before.getAsLong(), reached));
+    } else if (reached != id.revision()) {
+      throw new ArchiveException(
+          "the archive does not have revision %s of group %s, which has revision %s there: see quorate backup changes"
+              .formatted(id.revision(), group.name(), reached));
     }
-    return this;
   }
 
-  private void warnOfLag(long asked) {
-    if (asked != LATEST && asked - replay.time() > USUAL_WAIT_MILLIS) {
-      ports
-          .progress()
-          .warn(
-              "the archive has no moment between %s and the given time. The writes of that pause are part of the next moment"
-                  .formatted(Archive.time(replay.time())));
+  /// Replays one group up to a revision.
+  ///
+  /// @throws ArchiveException unless exactly one group of that name has had the revision
+  public static Extraction atRevision(
+      Replay.Ports ports, Catalog catalog, String group, long revision) throws IOException {
+    var revisions = new Revisions(ports, catalog, group, revision);
+    var candidates = revisions.candidates();
+    if (candidates.size() != 1 || !revisions.keepsItsGroup(candidates.getFirst())) {
+      return of(ports, catalog, revisions.find(), group);
     }
-    if (replay.lagMillis() > USUAL_LAG_MILLIS) {
+    // Only one group can fit, so no search is needed.
+    var extraction = of(ports, catalog, candidates.getFirst().last().ofGroup(0, revision), group);
+    int number = extraction.replay.named().getFirst().number();
+    extraction.id = extraction.generation.at(extraction.replay.point()).ofGroup(number, revision);
+    return extraction;
+  }
+
+  private void reportDoubts() {
+    // The replay has done without a newer base, which is missing or damaged.
+    catalog.problems().stream()
+        .filter(each -> each.file() > generation.number() && each.file() <= replay.point().file())
+        .filter(each -> each.text().startsWith(catalog.archive().name(FileKind.BASE, each.file())))
+        .forEach(each -> ports.progress().onDamage(each.text()));
+    if (replay.lagMillis() > USUAL_LAG_MILLIS && id.hasAllGroups()) {
       ports
           .progress()
           .warn(
@@ -168,7 +192,7 @@ public final class Extraction implements Closeable {
                   + Archive.time(replay.time() - replay.lagMillis()));
     }
     for (var group : replay.named()) {
-      if (replay.time() - replay.timeOf(group) > USUAL_WAIT_MILLIS) {
+      if (replay.time() - replay.timeOf(group) > USUAL_WAIT_MILLIS && id.hasAllGroups()) {
         ports
             .progress()
             .warn(
@@ -176,6 +200,62 @@ public final class Extraction implements Closeable {
                     .formatted(group.name(), Archive.time(replay.timeOf(group))));
       }
     }
+  }
+
+  /// Replays up to the last mark at or before a time.
+  ///
+  /// @param group null for all groups
+  /// @throws ArchiveException unless exactly one moment has that time, and can be restored
+  public static Extraction at(
+      Replay.Ports ports, Catalog catalog, long time, @Nullable String group) throws IOException {
+    var extraction = of(ports, catalog, new Moments(catalog).at(time), group);
+    if (time - extraction.time() > USUAL_WAIT_MILLIS) {
+      ports
+          .progress()
+          .warn(
+              "the archive has no moment between %s and the given time. The writes of that pause are part of the next moment"
+                  .formatted(Archive.time(extraction.time())));
+    }
+    if (!catalog.steps().isEmpty()) {
+      ports
+          .progress()
+          .warn(
+              "the clock of the backup's host has stepped, so the times on one side of that step"
+                  + " are wrong. See quorate backup list");
+    }
+    return extraction;
+  }
+
+  /// The id of the extracted moment.
+  public MomentId id() {
+    return id;
+  }
+
+  /// When the moment reached the archive.
+  public long time() {
+    return id.hasAllGroups() && generation.number() > id.base() ? replay.markTime() : replay.time();
+  }
+
+  /// Makes a bump also pass all revisions of another archive, because its cluster may have been
+  /// restored from this one.
+  public void continueAbove(Catalog other) {
+    for (var stretch : other.stretches()) {
+      var positions = stretch.positions();
+      othersRevision = Math.max(othersRevision, positions.endedRevision());
+      for (int group : positions.groups().keySet()) {
+        othersRevision = Math.max(othersRevision, positions.highestRevision(group));
+      }
+    }
+    othersRevision = Math.max(othersRevision, highestInBases(other, _ -> true));
+  }
+
+  private static long highestInBases(Catalog catalog, Predicate<String> isCounted) {
+    return catalog.generations().stream()
+        .flatMap(each -> each.base().parts().stream())
+        .filter(part -> isCounted.test(part.group()))
+        .mapToLong(BaseIndex.Part::revision)
+        .max()
+        .orElse(0);
   }
 
   public Replay replay() {
@@ -214,12 +294,14 @@ public final class Extraction implements Closeable {
     return newest;
   }
 
-  /// Any group that was created after the moment may have replaced this one.
+  /// Any group that has ended, or was created after the moment, may have had the name of this one.
   private long highestRevision(ReplayedGroup group) {
-    long highest = group.store().revision();
+    long highest = Math.max(group.store().revision(), othersRevision);
+    highest = Math.max(highest, highestInBases(catalog, group.name()::equals));
     for (var stretch : catalog.stretches()) {
       var positions = stretch.positions();
       highest = Math.max(highest, positions.highestRevision(group.number()));
+      highest = Math.max(highest, positions.endedRevision());
       for (int later : positions.groups().tailMap(replay.lastGroup(), false).keySet()) {
         highest = Math.max(highest, positions.highestRevision(later));
       }

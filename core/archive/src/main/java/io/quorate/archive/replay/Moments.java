@@ -3,11 +3,24 @@ package io.quorate.archive.replay;
 import io.quorate.archive.format.Archive;
 import io.quorate.archive.format.ArchiveException;
 import io.quorate.archive.format.Catalog;
+import io.quorate.archive.format.DamagedFileException;
 import io.quorate.archive.format.Generation;
+import io.quorate.archive.format.LogPoint;
+import io.quorate.archive.format.MarkReader;
+import io.quorate.archive.format.MomentId;
+import io.quorate.archive.format.Stretch;
+/// Finds the id of a moment, or says why there is none or more than one.
+import java.io.IOException;
+import java.util.ArrayList;
 import java.util.List;
 
-/// Chooses the generations from which a moment can be restored, or says why there is none.
 public final class Moments {
+  /// A moment that a time leads to.
+  ///
+  /// @param time when its mark was written
+  /// @param next when the following mark was written
+  private record Found(MomentId id, long time, long next) {}
+
   private final Catalog catalog;
 
   public Moments(Catalog catalog) {
@@ -28,60 +41,170 @@ public final class Moments {
   }
 
   private String problems() {
-    return String.join("; ", catalog.problems());
+    return String.join("; ", catalog.problemTexts());
   }
 
-  /// Those with the last mark, newest first. The operator has to name an earlier moment than that
-  /// if files are damaged, because it loses writes that another copy of the files may have.
-  List<Generation> latest() {
+  /// The oldest generation of each stretch, and each generation without a log. Together they reach
+  /// all moments.
+  List<Generation> beginnings() {
+    var beginnings = new ArrayList<Generation>();
+    for (var each : all()) {
+      if (beginnings.isEmpty() || !beginnings.getLast().reaches(each.number())) {
+        beginnings.add(each);
+      }
+    }
+    return beginnings;
+  }
+
+  /// The last mark. The operator has to name an earlier moment than that if files are damaged,
+  /// because it loses writes that another copy of the files may have.
+  public MomentId latest() {
     var newest = all().getLast();
-    if (!catalog.isCurrent(newest) && !catalog.problems().isEmpty()) {
-      throw endingAt(problems(), newest.until());
+    // The files of 0.7.0 have the same names in each cluster, so a copy may mix them.
+    if (all().stream().anyMatch(each -> each.base().cluster() != newest.base().cluster())) {
+      throw ArchiveException.ofChoice(
+          "the files belong to several clusters",
+          beginnings().stream()
+              .map(each -> choice(each.last(), "the last moment, at " + Archive.time(each.until())))
+              .toList());
+    } else if (!catalog.isCurrent(newest) && !catalog.problems().isEmpty()) {
+      throw endingAt(problems(), newest.last(), newest.until());
     }
-    return covering(newest.until());
+    return newest.last();
   }
 
-  /// Those with a moment, newest first.
-  List<Generation> covering(long time) {
-    var covering =
-        all().reversed().stream()
-            .filter(each -> each.from() <= time && time <= each.until())
-            .toList();
-    if (!covering.isEmpty()) {
-      return covering;
+  static String choice(MomentId id, String description) {
+    return "--moment %s  %s".formatted(id, description);
+  }
+
+  /// The last mark up to a time.
+  ///
+  /// @throws ArchiveException if there is none, or if the clock has passed that time repeatedly
+  public MomentId at(long time) throws IOException {
+    var found = new ArrayList<Found>();
+    for (var generation : beginnings()) {
+      find(generation, time, found);
     }
-    var before = all().reversed().stream().filter(each -> each.from() <= time).findFirst();
-    var after = all().stream().filter(each -> each.from() > time).findFirst();
+    if (found.size() > 1) {
+      throw ArchiveException.ofChoice(
+          "the clock of the backup's host has stepped, and has passed %s more than once"
+              .formatted(Archive.time(time)),
+          found.stream()
+              .map(each ->
+                  choice(
+                      each.id,
+                      "marked at %s, followed by a mark at %s"
+                          .formatted(Archive.time(each.time), Archive.time(each.next))))
+              .toList());
+    }
+    return found.stream().findFirst().orElseThrow(() -> lacking(time)).id;
+  }
+
+  private void find(Generation generation, long time, List<Found> found) throws IOException {
+    int earlier = found.size();
+    // The base may have writes from after the first marks of its log.
+    boolean isBeforeBase = time < generation.from();
+    for (var file : generation.files().values()) {
+      if (file.mayOverlap(time, time)) {
+        isBeforeBase = findInFile(generation, file, time, isBeforeBase, found);
+      }
+      isBeforeBase &= file.until() >= file.head().time();
+    }
+    if (found.size() == earlier && time == generation.from()) {
+      found.add(new Found(generation.first(), time, time));
+    }
+  }
+
+  /// @return whether later marks with that time are still before the base
+  private boolean findInFile(
+      Generation generation, Stretch.File file, long time, boolean wasBeforeBase, List<Found> found)
+      throws IOException {
+    long number = file.head().number();
+    var previous = new Found(generation.at(new LogPoint(number, 0)), file.head().time(), 0);
+    boolean isBeforeBase = wasBeforeBase;
+    var wholeFile = new LogPoint(number, Integer.MAX_VALUE);
+    try (var marks = new MarkReader(catalog.archive(), generation.files(), number, wholeFile)) {
+      for (var mark = marks.next(); mark != null; mark = marks.next()) {
+        if (!isBeforeBase && previous.time <= time && time < mark.time()) {
+          found.add(new Found(previous.id, previous.time, mark.time()));
+        }
+        isBeforeBase &= mark.time() >= previous.time;
+        previous = new Found(generation.at(marks.point()), mark.time(), 0);
+      }
+    } catch (DamagedFileException e) {
+      if (time < previous.time || time > file.until()) {
+        return isBeforeBase;
+      }
+      throw endingAt(String.valueOf(e.getMessage()), previous.id, previous.time);
+    }
+    if (!isBeforeBase && previous.time == time && previous.id.equals(generation.last())) {
+      found.add(new Found(previous.id, time, time));
+    }
+    return isBeforeBase;
+  }
+
+  private ArchiveException lacking(long time) {
     var what =
         "the archive does not have "
             + Archive.time(time)
             + (catalog.problems().isEmpty() ? "" : " (%s)".formatted(problems()));
-    if (before.isEmpty()) {
-      throw new ArchiveException(
-          "%s. It begins at %s".formatted(what, Archive.time(after.orElseThrow().from())));
+    for (var step : catalog.steps().reversed()) {
+      if (step.head().time() <= time && time < step.until()) {
+        return new ArchiveException(
+            "%s, because the clock of the backup's host has stepped from %s to %s. Find the id of the moment with quorate backup changes or quorate backup list"
+                .formatted(what, Archive.time(step.head().time()), Archive.time(step.until())));
+      }
     }
-    throw endingAt(
+    var before = all().reversed().stream().filter(each -> each.until() <= time).findFirst();
+    var after = all().stream().filter(each -> each.from() > time).findFirst();
+    if (before.isEmpty()) {
+      return new ArchiveException(
+          "%s. It begins at %s".formatted(what, Archive.time(all().getFirst().from())));
+    }
+    return endingAt(
         after
             .map(next ->
                 "%s, which is in a gap that ends at %s".formatted(what, Archive.time(next.from())))
             .orElse(what),
+        before.get().last(),
         before.get().until());
   }
 
-  /// The error if the bases of these generations are damaged.
-  ArchiveException without(List<Generation> damaged, String why) {
-    return all().stream()
-        .filter(each -> each.number() < damaged.getLast().number())
-        .map(Generation::until)
-        .max(Long::compare)
-        .map(until -> endingAt(why, until))
-        .orElseGet(() ->
-            new ArchiveException(why + ". No earlier base is left: use another copy of that file"));
+  /// The generations whose bases may lead to a moment, newest first.
+  ///
+  /// @throws ArchiveException if there is none
+  List<Generation> leadingTo(MomentId id) {
+    var leading =
+        all().reversed().stream()
+            .filter(each -> each.base().cluster() == id.archive().cluster())
+            .filter(each ->
+                each.reaches(id.point().file()) && !each.last().point().isBefore(id.point()))
+            .toList();
+    if (leading.isEmpty()) {
+      throw before(id.point(), lacks(id));
+    }
+    return leading;
   }
 
-  static ArchiveException endingAt(String why, long last) {
+  String lacks(MomentId id) {
+    return "the archive does not have the moment %s%s"
+        .formatted(id, catalog.problems().isEmpty() ? "" : " (%s)".formatted(problems()));
+  }
+
+  /// An error that names the last moment before a point, from a generation that does not reach it.
+  ArchiveException before(LogPoint point, String why) {
+    return all().reversed().stream()
+        .filter(each -> each.last().point().isBefore(point))
+        .findFirst()
+        .map(each -> endingAt(why, each.last(), each.until()))
+        .orElseGet(() ->
+            new ArchiveException(
+                why + ". No earlier moment is left: see quorate backup list, or use another copy"));
+  }
+
+  static ArchiveException endingAt(String why, MomentId last, long time) {
     return new ArchiveException(
-        "%s. The last moment before that which can be restored is --at %s"
-            .formatted(why, Archive.time(last)));
+        "%s. The last moment before that which can be restored is --at %s, or exactly --moment %s"
+            .formatted(why, Archive.time(time), last));
   }
 }

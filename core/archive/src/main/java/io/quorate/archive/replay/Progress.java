@@ -16,4 +16,7 @@ public interface Progress {
 
   /// Something that the operator should know, although the work continues.
   void warn(String line);
+
+  /// The work continues without a damaged or missing file, so the command must not report success.
+  void onDamage(String line);
 }

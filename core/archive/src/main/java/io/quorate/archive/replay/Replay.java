@@ -1,12 +1,15 @@
 package io.quorate.archive.replay;
 
-import io.quorate.archive.format.Archive;
+import static java.util.Objects.requireNonNull;
+
 import io.quorate.archive.format.ArchiveException;
 import io.quorate.archive.format.DamagedFileException;
 import io.quorate.archive.format.Frames;
 import io.quorate.archive.format.Generation;
+import io.quorate.archive.format.LogPoint;
 import io.quorate.archive.format.Mark;
 import io.quorate.archive.format.MarkReader;
+import io.quorate.archive.format.Position;
 import io.quorate.archive.format.Stretch;
 import io.quorate.base.FeatureLevel;
 import io.quorate.base.MalformedException;
@@ -26,6 +29,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.TreeMap;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /// Installs the base of a generation, and applies its marks in their order.
@@ -37,6 +41,9 @@ public final class Replay implements Closeable {
     /// The group has the state of the base, or is new.
     default void onOpened(ReplayedGroup group) {}
 
+    /// Clients can use the group from now on. A group that is being restored has no name yet.
+    default void onNamed(ReplayedGroup group) {}
+
     default void afterEntry(ReplayedGroup group, Arrival arrival) {}
 
     default void onDeleted(ReplayedGroup group, Arrival arrival) {}
@@ -44,8 +51,9 @@ public final class Replay implements Closeable {
 
   /// The mark that has brought an entry.
   ///
-  /// @param before the previous moment that can be restored
-  record Arrival(long time, long before, String file) {}
+  /// @param before the time of the previous moment that can be restored
+  /// @param pointBefore the point of that moment
+  record Arrival(long time, long before, LogPoint pointBefore, String file) {}
 
   /// An entry that is read, but not applied yet.
   ///
@@ -53,17 +61,16 @@ public final class Replay implements Closeable {
   private record Waiting(Entry entry, long revision, Arrival arrival) {}
 
   /// What the replays of an archive have in common.
-  public record Ports(Archive archive, Workspace.Factory workspaces, Progress progress) {}
+  public record Ports(Workspace.Factory workspaces, Progress progress) {}
 
   private static final String EMPTY = "1";
   private static final String INSTALLED = "2";
 
   private final Ports ports;
   private final Generation generation;
-  private final @Nullable String only;
+  private final Selection selection;
   private final Observer observer;
   private final Workspace workspace;
-  private final MarkReader marks;
 
   /// By their numbers. A deleted group stays until it has [ended][Mark#ended].
   private final NavigableMap<Integer, ReplayedGroup> groups = new TreeMap<>();
@@ -73,17 +80,21 @@ public final class Replay implements Closeable {
   /// The directory that [#groups] follows.
   private GroupDirectory directory = GroupDirectory.EMPTY;
 
+  private @Nullable MarkReader marks;
+
+  /// The point of the mark that is being applied, or else of the last one.
+  private LogPoint point;
+
   private long time;
   private long lagMillis;
 
-  /// @param only the name of the group to replay, beside `default`; null for all groups
-  Replay(Ports ports, Generation generation, @Nullable String only, Observer observer)
+  Replay(Ports ports, Generation generation, Selection selection, Observer observer)
       throws IOException {
     this.ports = ports;
     this.generation = generation;
-    this.only = only;
+    this.selection = selection;
     this.observer = observer;
-    this.marks = new MarkReader(ports.archive, generation);
+    this.point = generation.first().point();
     this.time = generation.from();
     this.workspace = ports.workspaces.open();
   }
@@ -95,18 +106,26 @@ public final class Replay implements Closeable {
     try {
       directory = install(Node.DEFAULT_GROUP, GroupEntry.DEFAULT, null).store().groups();
       for (var entry : directory.groups()) {
-        if (isWanted(entry.name())) {
+        if (selection.has(entry.number(), entry.name())) {
           install(entry.number(), entry.name(), entry.firstEra());
         }
       }
+      groups.values().forEach(this::name);
       directory.restores().pending().values().forEach(begun -> begin(begun.group()));
     } catch (MalformedException e) {
       throw new DamagedFileException(generation.baseName(), e.getMessage());
     }
   }
 
-  private boolean isWanted(String name) {
-    return only == null || only.equals(name);
+  private boolean isWanted(ReplayedGroup group) {
+    return selection.has(group.number(), group.name());
+  }
+
+  private void name(ReplayedGroup group) {
+    group.onNamed();
+    if (isWanted(group)) {
+      observer.onNamed(group);
+    }
   }
 
   private ReplayedGroup install(int number, String name, @Nullable Era first)
@@ -118,7 +137,8 @@ public final class Replay implements Closeable {
             .orElseThrow(() -> new MalformedException("it lacks the group " + name));
     var store = workspace.stores().open(number, EMPTY, DiskRoom.UNLIMITED);
     var installation = new SnapshotInstallation(store, INSTALLED);
-    try (var frames = new Frames(ports.archive, generation.baseName(), part.from(), part.end())) {
+    try (var frames =
+        new Frames(generation.archive(), generation.baseName(), part.from(), part.end())) {
       while (frames.hasNext()) {
         installation.add(frames.next());
         ports.progress.onProgress(Progress.Step.BASE, frames.position(), generation.baseBytes());
@@ -130,7 +150,7 @@ public final class Replay implements Closeable {
 
   private ReplayedGroup add(ReplayedGroup group) {
     groups.put(group.number(), group);
-    if (isWanted(group.name())) {
+    if (isWanted(group)) {
       observer.onOpened(group);
     }
     return group;
@@ -138,7 +158,7 @@ public final class Replay implements Closeable {
 
   /// Opens a group whose log begins after the base.
   private void begin(GroupEntry entry) {
-    if (isWanted(entry.name())) {
+    if (selection.has(entry.number(), entry.name())) {
       var store = workspace.stores().open(entry.number(), EMPTY, DiskRoom.UNLIMITED);
       add(
           new ReplayedGroup(
@@ -148,38 +168,58 @@ public final class Replay implements Closeable {
 
   // The log
 
-  /// Applies the marks up to a time, or until a group has [ended][ReplayedGroup#endAt]. It may be
+  /// Applies the marks up to a point, or until a group has [ended][ReplayedGroup#endAt]. It may be
   /// called once.
-  void advance(long until) throws IOException, DamagedFileException {
+  ///
+  /// @param isDone is asked before each mark
+  void advance(LogPoint until, BooleanSupplier isDone) throws IOException, DamagedFileException {
     long bytes =
         generation.files().values().stream()
-            .filter(file -> file.time() <= until)
+            .filter(file -> file.head().number() <= until.file())
             .mapToLong(Stretch.File::length)
             .sum();
     var causes = new Causes(groups);
-    while (!hasEnded() && time < until) {
-      var mark = marks.next();
-      if (mark == null || mark.time() > until) {
+    var reader =
+        new MarkReader(generation.archive(), generation.files(), generation.number(), until);
+    marks = reader;
+    boolean isBeforeBase = true;
+    while (!hasEnded() && !isDone.getAsBoolean()) {
+      long previous = reader.time();
+      var mark = reader.next();
+      var before = point;
+      point = reader.point();
+      if (mark == null) {
         return;
       }
       // The marks that were written while the base was opened count as the time of the base.
-      var arrival = new Arrival(Math.max(mark.time(), generation.from()), time, marks.file());
-      for (var chunk : mark.chunks()) {
-        queue(chunk, arrival);
-      }
-      applyWaiting(causes);
-      if (!mark.ended().isEmpty() && !hasEnded()) {
-        mark.ended().forEach(this::drop);
-        applyWaiting(causes);
-      }
+      isBeforeBase &= previous <= mark.time() && mark.time() < generation.from();
+      var arrival = new Arrival(isBeforeBase ? time : mark.time(), time, before, reader.file());
       time = arrival.time;
       lagMillis = mark.lagMillis();
-      ports.progress.onProgress(Progress.Step.LOG, marks.position(), bytes);
+      try {
+        apply(mark, arrival, causes);
+      } catch (DamagedFileException e) {
+        point = before;
+        time = arrival.before;
+        throw e;
+      }
+      ports.progress.onProgress(Progress.Step.LOG, reader.position(), bytes);
+    }
+  }
+
+  private void apply(Mark mark, Arrival arrival, Causes causes) throws DamagedFileException {
+    for (var chunk : mark.chunks()) {
+      queue(chunk, arrival);
+    }
+    applyWaiting(causes);
+    if (!mark.ended().isEmpty() && !hasEnded()) {
+      mark.ended().forEach(this::drop);
+      applyWaiting(causes);
     }
   }
 
   boolean hasEnded() {
-    return only != null && groups.values().stream().anyMatch(ReplayedGroup::hasEnded);
+    return !hasAllGroups() && groups.values().stream().anyMatch(ReplayedGroup::hasEnded);
   }
 
   private void queue(Mark.Chunk chunk, Arrival arrival) throws DamagedFileException {
@@ -244,7 +284,7 @@ public final class Replay implements Closeable {
           next.arrival.file,
           "entry %s of group %s follows entry %s".formatted(index, group.name(), group.applied()));
     } else if (index > group.applied()) {
-      if (!causes.allow(group, next.entry, only == null)) {
+      if (!causes.allow(group, next.entry, hasAllGroups())) {
         return false;
       }
       group.apply(next.entry);
@@ -264,7 +304,7 @@ public final class Replay implements Closeable {
   }
 
   private void afterEntry(ReplayedGroup group, Arrival arrival) {
-    if (isWanted(group.name())) {
+    if (isWanted(group)) {
       observer.afterEntry(group, arrival);
     }
     var now = group.store().groups();
@@ -277,6 +317,9 @@ public final class Replay implements Closeable {
       groups.values().stream()
           .filter(each -> before.exists(each.number()) && !now.exists(each.number()))
           .forEach(each -> observer.onDeleted(each, arrival));
+      groups.values().stream()
+          .filter(each -> !before.exists(each.number()) && now.exists(each.number()))
+          .forEach(this::name);
     }
   }
 
@@ -287,6 +330,25 @@ public final class Replay implements Closeable {
     return time;
   }
 
+  LogPoint point() {
+    return point;
+  }
+
+  /// The time of the last mark, even if the base is newer.
+  long markTime() {
+    return marks == null || generation.log() == null ? time : marks.time();
+  }
+
+  /// Whether the base has entries that the marks so far lack. The state then has writes of later
+  /// moments.
+  boolean isBaseAhead() {
+    var logged = requireNonNull(marks).positions().groups();
+    return groups.values().stream()
+        .anyMatch(each ->
+            each.applied() > logged.getOrDefault(each.number(), Position.START).index()
+                && (each.number() == Node.DEFAULT_GROUP || logged.containsKey(each.number())));
+  }
+
   /// See [Mark#lagMillis].
   long lagMillis() {
     return lagMillis;
@@ -295,7 +357,7 @@ public final class Replay implements Closeable {
   /// The groups that were asked for and have a name now, in the order of their numbers.
   public List<ReplayedGroup> named() {
     return groups.values().stream()
-        .filter(each -> directory.exists(each.number()) && isWanted(each.name()))
+        .filter(each -> directory.exists(each.number()) && isWanted(each))
         .toList();
   }
 
@@ -305,7 +367,7 @@ public final class Replay implements Closeable {
   }
 
   boolean hasAllGroups() {
-    return only == null;
+    return selection.equals(Selection.ALL);
   }
 
   /// The highest number that a group has had so far.
@@ -322,7 +384,9 @@ public final class Replay implements Closeable {
   @Override
   public void close() throws IOException {
     try (workspace) {
-      marks.close();
+      if (marks != null) {
+        marks.close();
+      }
     }
   }
 }

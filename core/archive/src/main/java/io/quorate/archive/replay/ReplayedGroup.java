@@ -11,6 +11,9 @@ import io.quorate.replica.ports.WorkQueue;
 import io.quorate.store.KvStore;
 import io.quorate.store.etcd.command.Command;
 import java.util.List;
+import java.util.NavigableSet;
+import java.util.OptionalLong;
+import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /// The state of one group in a replay.
@@ -25,7 +28,10 @@ public final class ReplayedGroup {
   private Era era;
 
   private long lastRevision = Long.MAX_VALUE;
-  private long revisionBefore;
+  private boolean isNamed;
+
+  /// The revisions before the commands of the last entry.
+  private final NavigableSet<Long> commandStarts = new TreeSet<>();
 
   /// @param first the era of a store that has applied nothing; null for `default`, whose base
   ///   follows an entry
@@ -56,26 +62,34 @@ public final class ReplayedGroup {
     return tail.applied().index();
   }
 
-  /// Drops all commands after the one that reaches a revision.
+  /// Its restore has finished, or it has needed none.
+  void onNamed() {
+    isNamed = true;
+  }
+
+  /// Drops all commands after the one that reaches a revision, but none of the group's restore.
   void endAt(long revision) {
     lastRevision = revision;
   }
 
   boolean hasEnded() {
-    return store.revision() >= lastRevision;
+    return isNamed && store.revision() >= lastRevision;
   }
 
-  /// The revision before the last command. One command of a tree may write several.
-  long revisionBefore() {
-    return revisionBefore;
+  /// The revision before the command of the last entry that has written a revision. One command of
+  /// a tree may write several. Empty if no command of that entry has written it.
+  OptionalLong revisionBefore(long written) {
+    var start = commandStarts.lower(written);
+    return start == null ? OptionalLong.empty() : OptionalLong.of(start);
   }
 
   private boolean dropsNextCommand() {
-    revisionBefore = hasEnded() ? revisionBefore : store.revision();
+    commandStarts.add(store.revision());
     return hasEnded();
   }
 
   void apply(Entry entry) {
+    commandStarts.clear();
     work.await(done -> tail.run(List.of(entry), era, done));
     if (entry.payload() instanceof Payload.StopSign(var next) && next.number() > era.number()) {
       era = next;
@@ -87,10 +101,11 @@ public final class ReplayedGroup {
     work.await(done -> tail.append(command.encode(), done));
   }
 
-  /// Lets the store finish its work in the background.
-  public void settle() {
+  /// A hash of its whole state, after the store has finished its work in the background.
+  public long hash() {
     store.flush();
     work.drain();
+    return store.digest();
   }
 
   WorkQueue work() {

@@ -1,39 +1,167 @@
 package io.quorate.archive.replay;
 
+import static java.util.Objects.requireNonNull;
+/// Replays generations of an archive, and compares the result with the next base.
+
 import io.quorate.archive.format.Catalog;
 import io.quorate.archive.format.DamagedFileException;
+import io.quorate.archive.format.Generation;
+import io.quorate.archive.format.LogPoint;
+import io.quorate.archive.format.MomentId;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.LongPredicate;
+import org.jspecify.annotations.Nullable;
 
-/// The result of a replay of all generations of an archive.
-///
-/// @param intervals what can be restored, oldest first
-/// @param problems a sentence for each damaged or missing file
-public record Verification(List<Interval> intervals, List<String> problems) {
+public final class Verification {
   /// The marks that were applied to one base, with the revisions that the cluster had there.
-  public record Interval(long generation, long from, long until) {}
+  ///
+  /// @param lagMillis that of the last mark
+  /// @param compared the number of groups whose whole state has matched that in the next base
+  public record Interval(
+      long generation, long from, long until, MomentId last, long lagMillis, int compared) {}
+
+  /// @param intervals what can be restored, oldest first
+  /// @param problems a sentence for each damaged or missing file
+  public record Result(List<Interval> intervals, List<String> problems) {}
+
+  /// The state of a group in a base.
+  private record Recorded(long applied, long hash) {}
+
+  private final Replay.Ports ports;
+  private final Catalog catalog;
+  private final List<Interval> intervals = new ArrayList<>();
+  private final Set<String> problems = new LinkedHashSet<>();
+
+  /// The oldest intact base so far; null if there is none.
+  private @Nullable Generation next;
+
+  /// Its groups by their numbers.
+  private Map<Integer, Recorded> recorded = new TreeMap<>();
+
+  private Verification(Replay.Ports ports, Catalog catalog) {
+    this.ports = ports;
+    this.catalog = catalog;
+  }
 
   /// It begins with the newest generation. So an older one can also cover the log of a damaged
   /// base.
-  public static Verification of(Replay.Ports ports, Catalog catalog) throws IOException {
-    var intervals = new ArrayList<Interval>();
-    var problems = new LinkedHashSet<>(catalog.problems());
-    long until = Extraction.LATEST;
-    for (var generation : new Moments(catalog).all().reversed()) {
-      try (var replay = new Replay(ports, generation, null, Replay.Observer.NONE)) {
-        replay.installBase();
+  ///
+  /// @param isWanted takes the number of a generation
+  public static Result of(Replay.Ports ports, Catalog catalog, LongPredicate isWanted)
+      throws IOException {
+    var verification = new Verification(ports, catalog);
+    var all = new Moments(catalog).all();
+    for (var problem : catalog.problems()) {
+      var owner = all.reversed().stream().filter(each -> each.number() <= problem.file());
+      if (isWanted.test(owner.findFirst().map(Generation::number).orElse(problem.file()))) {
+        verification.problems.add(problem.text());
+      }
+    }
+    for (int i = all.size() - 1; i >= 0; i--) {
+      var own = all.get(i);
+      if (isWanted.test(own.number())) {
+        verification.verify(own, true);
+      } else if (i > 0 && isWanted.test(all.get(i - 1).number())) {
+        verification.verify(own, false);
+      }
+    }
+    return new Result(verification.intervals, List.copyOf(verification.problems));
+  }
+
+  /// @param replaysLog false if only the base is needed, for the generation before it
+  private void verify(Generation generation, boolean replaysLog) throws IOException {
+    var successor = next != null && generation.reaches(next.number()) ? next : null;
+    var comparison = new Comparison(successor, successor == null ? new TreeMap<>() : recorded);
+    try (var replay = new Replay(ports, generation, Selection.ALL, comparison)) {
+      replay.installBase();
+      next = generation;
+      recorded = comparison.ofOwnBase;
+      comparison.isInBase = false;
+      if (replaysLog) {
+        var end = successor == null ? LogPoint.END : successor.first().point();
         try {
-          replay.advance(until);
+          // The log reaches the state of a base some marks after the base's first file has begun.
+          replay.advance(
+              LogPoint.END, () -> !replay.point().isBefore(end) && comparison.expected.isEmpty());
         } finally {
-          intervals.addFirst(new Interval(generation.number(), generation.from(), replay.time()));
-          until = generation.from();
+          intervals.addFirst(
+              new Interval(
+                  generation.number(),
+                  generation.from(),
+                  replay.time(),
+                  generation.at(replay.point()),
+                  replay.lagMillis(),
+                  comparison.matches));
         }
-      } catch (DamagedFileException e) {
+      }
+    } catch (DamagedFileException e) {
+      if (catalog.hasExpired(generation)) {
+        intervals.removeIf(each -> each.generation() == generation.number());
+        ports
+            .progress()
+            .warn(
+                "the retention has deleted generation %s meanwhile".formatted(generation.number()));
+      } else {
         problems.add(e.getMessage());
       }
     }
-    return new Verification(intervals, List.copyOf(problems));
+  }
+
+  private final class Comparison implements Replay.Observer {
+    private final @Nullable Generation successor;
+
+    /// The groups of the next base that the replay has not reached yet.
+    private final Map<Integer, Recorded> expected;
+
+    private final Map<Integer, Recorded> ofOwnBase = new TreeMap<>();
+    private boolean isInBase = true;
+    private int matches;
+
+    Comparison(@Nullable Generation successor, Map<Integer, Recorded> expected) {
+      this.successor = successor;
+      this.expected = new TreeMap<>(expected);
+    }
+
+    @Override
+    public void onOpened(ReplayedGroup group) {
+      // A replay cannot stop within an entry.
+      if (isInBase && group.store().durableState().appliedCommands() == 0) {
+        ofOwnBase.put(group.number(), new Recorded(group.applied(), group.hash()));
+      }
+      compare(group);
+    }
+
+    @Override
+    public void afterEntry(ReplayedGroup group, Replay.Arrival arrival) {
+      compare(group);
+    }
+
+    @Override
+    public void onDeleted(ReplayedGroup group, Replay.Arrival arrival) {
+      expected.remove(group.number());
+    }
+
+    private void compare(ReplayedGroup group) {
+      var state = expected.get(group.number());
+      if (state == null || group.applied() < state.applied) {
+        return;
+      }
+      expected.remove(group.number());
+      if (group.applied() > state.applied || (isInBase && !ofOwnBase.containsKey(group.number()))) {
+        return; // The next base came from a replica that lagged.
+      } else if (group.hash() == state.hash) {
+        matches++;
+      } else {
+        problems.add(
+            "the replay of group %s has another state after entry %s than the cluster had in %s"
+                .formatted(group.name(), state.applied, requireNonNull(successor).baseName()));
+      }
+    }
   }
 }

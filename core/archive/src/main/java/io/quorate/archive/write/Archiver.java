@@ -1,22 +1,29 @@
 package io.quorate.archive.write;
 
 import static java.util.Objects.requireNonNull;
+/// Keeps an archive up to date: writes a mark in each second, saves a new base when one is due, and
+/// deletes old generations. All generations of a chain share its log files, so the old generation
+/// continues while a new base is saved.
 
 import com.google.protobuf.ByteString;
 import io.quorate.api.ResponseHeader;
 import io.quorate.api.connection.ClusterIdentity;
+import io.quorate.archive.format.Ages;
 import io.quorate.archive.format.Archive;
+import io.quorate.archive.format.ArchiveFiles;
+import io.quorate.archive.format.Archives;
 import io.quorate.archive.format.Catalog;
 import io.quorate.archive.format.FileKind;
 import io.quorate.archive.format.Generation;
 import io.quorate.archive.format.LogHead;
+import io.quorate.archive.format.Problem;
+import io.quorate.archive.format.Stretch;
 import io.quorate.base.Bytes;
 import java.io.IOException;
+import java.util.Map;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// Keeps an archive up to date: writes a mark in each second, saves a new base when one is due, and
-/// deletes old generations. All generations of a chain share its log files, so the old generation
-/// continues while a new base is saved.
 public final class Archiver {
   /// @param retentionMillis each moment of this time stays restorable
   /// @param baseMillis the longest time between two bases
@@ -27,14 +34,15 @@ public final class Archiver {
   /// @param minLogBytes a log that has outgrown its base causes a new base only from this size on
   public record Limits(long markMillis, long fileMillis, long fileBytes, long minLogBytes) {
     public static final Limits DEFAULT = new Limits(1_000, 60_000, 64 << 20, 256 << 20);
-  }
 
-  /// The figures for the metrics. Times are milliseconds since 1970, and 0 if there is none.
-  ///
-  /// @param markTime all groups can be restored as they were at this time
-  /// @param baseTime the time of the newest base
-  /// @param bytes the size of the archive
-  public record Status(long markTime, long baseTime, long bytes, long gaps, long failures) {}
+    /// The newest log file is uploaded again whenever it has grown, so it should stay small.
+    public static final Limits UPLOADED = new Limits(1_000, 60_000, 8 << 20, 256 << 20);
+
+    /// The time between two listings of the directory.
+    long listMillis() {
+      return fileMillis / 6;
+    }
+  }
 
   /// The pause after a base has failed. It doubles, because each attempt pauses the writes briefly.
   private static final long FIRST_PAUSE_MILLIS = 1_000;
@@ -43,75 +51,139 @@ public final class Archiver {
   private static final long WARNING_MILLIS = 10_000;
 
   private final Archive archive;
+  private final ArchiveFiles files;
   private final Source source;
   private final Loop loop;
   private final Settings settings;
+  private final Consumer<String> onOtherCluster;
+  private final WallClock clock;
+  private final Ages ages;
   private final LogWriter log;
   private final Generations generations;
+  private final Inspection inspection;
   private final ClusterIdentity identity = new ClusterIdentity();
   private LogHead.@Nullable Origin origin;
   private LogReaders readers;
 
-  /// Whether the present chain has a complete base.
-  private boolean hasBase;
+  /// See [Status.End#firstBase]; 0 while no intact base leads to the newest mark.
+  private long firstBase;
 
   private @Nullable BaseWriter saving;
+  private boolean isBaseWanted;
   private boolean isBasePaused;
   private long basePauseMillis = FIRST_PAUSE_MILLIS;
-  private long markTime;
+
+  /// The time of the archive's last moment when the command started; 0 if there was none.
+  private final long earlierMarkTime;
+
+  private Status.@Nullable End end;
   private long gaps;
   private long failures;
-  private long warnedAt;
+  private long clockSteps;
+  private long verifiedAgeMark;
+  private boolean hasFailedVerification;
+  private long nextListingAt;
+  private long nextWarningAt;
+  private boolean hasWritten;
   private boolean isStopped;
-  private volatile Status status = new Status(0, 0, 0, 0, 0);
+  private volatile Status status = Status.NONE;
 
   /// Begins an archive, or continues the one that the files hold.
-  public Archiver(Archive archive, Source source, Loop loop, Settings settings) throws IOException {
+  ///
+  /// @param onOtherCluster takes the reason if the archive is not that of the cluster. The archiver
+  ///   has stopped then
+  Archiver(
+      Archive archive,
+      ArchiveFiles files,
+      Source source,
+      Loop loop,
+      Settings settings,
+      Consumer<String> onOtherCluster)
+      throws IOException {
     this.archive = archive;
+    this.files = files;
     this.source = source;
     this.loop = loop;
     this.settings = settings;
+    this.onOtherCluster = onOtherCluster;
     var catalog = Catalog.read(archive);
-    catalog.problems().forEach(loop::warn);
-    log = new LogWriter(archive, catalog);
-    generations = new Generations(archive.files(), catalog, loop);
-    hasBase = catalog.generations().stream().anyMatch(catalog::isCurrent);
-    markTime = catalog.generations().stream().mapToLong(Generation::until).max().orElse(0);
+    catalog.problemTexts().forEach(loop::warn);
+    clock = new WallClock(loop);
+    ages = new Ages(settings.limits.fileMillis, catalog.heads().values());
+    log = new LogWriter(catalog, files, ages);
+    generations = new Generations(catalog, files, ages, loop);
+    inspection = new Inspection(archive, loop, settings.limits.fileMillis / 2);
+    nextListingAt = loop.elapsed();
+    nextWarningAt = loop.elapsed();
     origin = catalog.origin();
-    if (origin != null) {
-      identity.observe(
-          ResponseHeader.newBuilder()
-              .setClusterId(origin.cluster())
-              .setDisks(ByteString.copyFrom(origin.disks().asByteBuffer()))
-              .build());
-    }
+    identity.observe(
+        ResponseHeader.newBuilder()
+            .setClusterId(archive.id().cluster())
+            .setDisks(
+                ByteString.copyFrom((origin == null ? Bytes.EMPTY : origin.disks()).asByteBuffer()))
+            .build());
     var open = catalog.open();
-    readers =
-        open == null
-            ? readAnew()
-            : new LogReaders(source, loop, new Events(), open.positions(), open.until());
-    if (hasBase) {
-      loop.info("continuing the archive after " + Archive.time(markTime));
-    } else if (markTime != 0) {
+    readers = open == null ? readAnew(catalog) : readAfter(open);
+    earlierMarkTime = catalog.generations().isEmpty() ? 0 : catalog.generations().getLast().until();
+    firstBase = firstIntactBase(catalog);
+    if (earlierMarkTime == 0) {
+      loop.info("beginning the archive " + archive.id());
+    } else if (firstBase != 0) {
+      loop.info(
+          "continuing the archive %s after %s"
+              .formatted(archive.id(), Archive.time(earlierMarkTime)));
+    } else {
       loop.warn(
-          "the archive has a gap after %s, so a new base follows"
-              .formatted(Archive.time(markTime)));
+          "the archive %s has a gap or damage after %s, so a new base follows"
+              .formatted(archive.id(), Archive.time(earlierMarkTime)));
     }
-    publishStatus();
+  }
+
+  private static long firstIntactBase(Catalog catalog) {
+    long damaged = catalog.problems().stream().mapToLong(Problem::file).max().orElse(0);
+    return catalog.generations().stream()
+        .filter(each -> catalog.isCurrent(each) && each.number() > damaged)
+        .mapToLong(Generation::number)
+        .findFirst()
+        .orElse(0);
+  }
+
+  private LogReaders readAnew(Catalog catalog) {
+    var stretches = catalog.stretches();
+    return readAnew(stretches.isEmpty() ? 0 : stretches.getLast().positions().endedRevision());
+  }
+
+  private LogReaders readAnew(long endedRevision) {
+    return new LogReaders(source, loop, new Events(), null, loop.elapsed(), endedRevision);
+  }
+
+  /// A clock that is behind the last mark has stepped. One that is ahead looks like a pause.
+  private LogReaders readAfter(Stretch open) {
+    long pause = clock.now() - open.until();
+    if (pause <= -WallClock.MIN_STEP_MILLIS) {
+      onClockStep(pause);
+    } else if (pause > 2 * settings.limits.fileMillis) {
+      loop.info(
+          "the clock has advanced by %s s since the last mark. That time does not count for the retention and the base interval"
+              .formatted(pause / 1_000));
+    }
+    long markedAt = loop.elapsed() - Math.max(0, pause);
+    return new LogReaders(source, loop, new Events(), open.positions(), markedAt, 0);
   }
 
   /// The first call on the loop.
-  public void start() {
+  void start() {
     readers.start();
     tick();
   }
 
-  private LogReaders readAnew() {
-    return new LogReaders(source, loop, new Events(), null, loop.now());
+  /// Whether it has changed the archive. It does so only for the archive's own cluster.
+  boolean hasWritten() {
+    return hasWritten;
   }
 
   /// Any thread may ask.
-  public Status status() {
+  Status status() {
     return status;
   }
 
@@ -119,13 +191,22 @@ public final class Archiver {
     var base = generations.newest();
     status =
         new Status(
-            markTime, base == null ? 0 : base.time(), generations.totalBytes(), gaps, failures);
+            end == null ? Math.min(earlierMarkTime, clock.now()) : clock.timeAt(end.elapsed()),
+            base == null ? 0 : Math.min(base.time(), clock.now()),
+            generations.totalBytes(),
+            gaps,
+            failures,
+            clockSteps,
+            log.ageMark() - verifiedAgeMark,
+            hasFailedVerification,
+            end);
   }
 
   /// Writes the entries that have arrived. No further call to the cluster begins.
-  public void stop() {
+  void stop() {
     if (!isStopped) {
       mark();
+      publishStatus();
       isStopped = true;
       readers.stop();
     }
@@ -134,6 +215,7 @@ public final class Archiver {
   private void tick() {
     if (!isStopped) {
       loop.after(settings.limits.markMillis, this::tick);
+      inspect();
       if (mark() && isBaseDue()) {
         beginBase();
       }
@@ -145,14 +227,19 @@ public final class Archiver {
 
   /// @return false if entries still wait
   private boolean mark() {
-    var mark = readers.nextMark();
+    long step = clock.follow();
+    if (step != 0) {
+      onClockStep(step);
+    }
+    var mark = readers.nextMark(log.timeOfNextMark(clock.now()));
     if (mark == null) {
       return false;
     }
+    long completeAt = loop.elapsed() - mark.lagMillis();
     try {
       // A new chain needs no entries from before its base.
       if (log.hasChain()) {
-        if (log.isDue(mark.time(), settings.limits)) {
+        if (log.isDue(settings.limits)) {
           roll();
         }
         log.append(mark);
@@ -162,15 +249,34 @@ public final class Archiver {
       return false;
     }
     readers.onMarked(mark);
-    markTime = hasBase ? mark.time() - mark.lagMillis() : markTime;
+    if (firstBase != 0) {
+      end = new Status.End(archive, log.number(), log.length(), firstBase, completeAt);
+    }
     return true;
   }
 
+  private void onClockStep(long millis) {
+    clockSteps++;
+    log.onClockStep(millis);
+    loop.warn(
+        "the clock of this host has stepped %s by %s s, to %s. The retention and the base interval ignore that. To restore a moment near the step, use its id"
+            .formatted(
+                millis < 0 ? "back" : "ahead",
+                Math.round(Math.abs(millis) / 1e3),
+                Archive.time(clock.now())));
+  }
+
   private void roll() throws IOException {
+    if (!hasWritten) {
+      generations.deleteUnfinished();
+      Archives.makeCurrent(archive, files);
+      hasWritten = true;
+    }
     var base = generations.newest();
     log.roll(
-        requireNonNull(origin), base == null ? 0 : base.number(), loop.now(), readers.marked());
-    generations.trim(loop.now() - settings.retentionMillis);
+        requireNonNull(origin), base == null ? 0 : base.number(), clock.now(), readers.marked());
+    generations.trim(log.ageMark() - settings.retentionMillis);
+    log.forgetBefore(generations.oldestNumber());
   }
 
   private void onWriteFailure(String why) {
@@ -180,7 +286,7 @@ public final class Archiver {
 
   private void makeRoomIfFull() {
     try {
-      if (archive.files().isFull()) {
+      if (files.isFull()) {
         generations.makeRoom();
       }
     } catch (IOException e) {
@@ -195,9 +301,54 @@ public final class Archiver {
 
   /// All groups may fail at once, several times in a second.
   private void warn(String what) {
-    if (Math.abs(loop.now() - warnedAt) >= WARNING_MILLIS) {
-      warnedAt = loop.now();
+    if (loop.elapsed() >= nextWarningAt) {
+      nextWarningAt = loop.elapsed() + WARNING_MILLIS;
       loop.warn(what);
+    }
+  }
+
+  // The directory
+
+  /// Looks for damage, and for the files that other commands leave for this one.
+  private void inspect() {
+    try {
+      var request = archive.name(FileKind.WANTED, 0);
+      if (files.has(request)) {
+        files.delete(request);
+        isBaseWanted = true;
+        loop.info("an operator asks for a new base");
+      }
+      if (loop.elapsed() >= nextListingAt) {
+        nextListingAt = loop.elapsed() + settings.limits.listMillis();
+        inspect(files.list());
+      }
+    } catch (IOException e) {
+      onFailure(String.valueOf(e.getMessage()));
+    }
+    if (firstBase != 0) {
+      onInspected(inspection.checkSomeFrames(requireNonNull(generations.newest()), log));
+    }
+  }
+
+  private void inspect(Map<String, Long> listing) {
+    generations.measure(listing);
+    var verified = archive.among(listing, FileKind.VERIFIED);
+    if (!verified.isEmpty()) {
+      verifiedAgeMark = Math.max(verifiedAgeMark, ages.beginningOf(verified.lastKey()));
+    }
+    hasFailedVerification = !archive.among(listing, FileKind.FAILED).isEmpty();
+    if (firstBase != 0) {
+      onInspected(inspection.checkSizes(requireNonNull(generations.newest()), log, listing));
+    }
+  }
+
+  /// The chain goes on, because the next base needs only the log files that follow it.
+  private void onInspected(@Nullable String damage) {
+    if (damage != null) {
+      failures++;
+      firstBase = 0;
+      generations.onNewestDamaged();
+      loop.warn(damage + ". New writes are not protected until a new base is complete");
     }
   }
 
@@ -207,9 +358,10 @@ public final class Archiver {
     var base = generations.newest();
     return saving == null
         && !isBasePaused
-        && (!hasBase
+        && (firstBase == 0
             || base == null
-            || loop.now() - base.time() >= settings.baseMillis
+            || isBaseWanted
+            || log.ageMark() - base.ageMark() >= settings.baseMillis
             || generations.newLogBytes() > Math.max(base.bytes(), settings.limits.minLogBytes));
   }
 
@@ -219,12 +371,17 @@ public final class Archiver {
         warn("the next base waits until the restore of a group has ended");
       }
       return;
+    } else if (firstBase != 0 && readers.isFarBehind()) {
+      warn("the next base waits until the archive has caught up with the cluster");
+      return;
     }
     try {
       roll();
       long number = log.number();
-      var writer = new BaseWriter(archive, number, requireNonNull(origin).cluster(), loop::now);
+      var part = files.create(archive.name(FileKind.PART, number));
+      var writer = new BaseWriter(archive, part, clock.frozen());
       saving = writer;
+      isBaseWanted = false;
       loop.info("saving the base of generation " + number);
       source.save(writer, () -> completeBase(number, writer), why -> dropBase(number, writer, why));
     } catch (IOException e) {
@@ -240,18 +397,19 @@ public final class Archiver {
     }
     try {
       writer.close();
-      archive.files().rename(FileKind.PART.name(number), FileKind.BASE.name(number));
+      files.rename(archive.name(FileKind.PART, number), archive.name(FileKind.BASE, number));
     } catch (IOException e) {
       dropBase(number, writer, String.valueOf(e.getMessage()));
       return;
     }
     saving = null;
-    hasBase = true;
+    firstBase = firstBase == 0 ? number : firstBase;
     basePauseMillis = FIRST_PAUSE_MILLIS;
-    generations.add(new Generations.Base(number, writer.time(), writer.length()));
-    markTime = Math.max(markTime, writer.time());
+    long ageMark = Math.max(log.ageMark(), ages.at(clock.now()));
+    generations.add(new Generations.Base(number, writer.time(), ageMark, writer.length()));
     try {
       roll(); // Its head names the new base.
+      inspect(files.list());
     } catch (IOException e) {
       onWriteFailure(String.valueOf(e.getMessage()));
     }
@@ -262,6 +420,7 @@ public final class Archiver {
 
   private void dropBase(long number, BaseWriter writer, String why) {
     saving = null;
+    isBaseWanted = true;
     failures++;
     loop.warn(
         "the base of generation %s has failed, and is repeated in %s s: %s"
@@ -270,7 +429,7 @@ public final class Archiver {
     makeRoomIfFull();
     try {
       writer.close();
-      archive.files().delete(FileKind.PART.name(number));
+      files.delete(archive.name(FileKind.PART, number));
     } catch (IOException e) {
       onFailure(String.valueOf(e.getMessage()));
     }
@@ -306,9 +465,7 @@ public final class Archiver {
     private void refuse(String why) {
       isStopped = true;
       readers.stop();
-      loop.fail(
-          "the directory holds the archive of another cluster: %s. Check --endpoints. A restored cluster needs a new directory"
-              .formatted(why));
+      onOtherCluster.accept(why);
     }
 
     @Override
@@ -320,10 +477,10 @@ public final class Archiver {
       if (saving != null) {
         saving.abandon();
       }
-      hasBase = false;
+      firstBase = 0;
       log.endChain();
       readers.stop();
-      readers = readAnew();
+      readers = readAnew(readers.marked().endedRevision());
       readers.start();
     }
 

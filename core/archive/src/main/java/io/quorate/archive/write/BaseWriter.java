@@ -3,7 +3,6 @@ package io.quorate.archive.write;
 import io.quorate.archive.format.Archive;
 import io.quorate.archive.format.ArchiveFiles;
 import io.quorate.archive.format.BaseIndex;
-import io.quorate.archive.format.FileKind;
 import io.quorate.archive.format.Frames;
 import io.quorate.base.Bytes;
 import io.quorate.base.MalformedException;
@@ -23,7 +22,6 @@ public final class BaseWriter {
 
   private final Archive archive;
   private final LongSupplier clock;
-  private final long cluster;
   private final ArchiveFiles.Output file;
   private final WireWriter frame = new WireWriter();
   private final List<BaseIndex.Part> parts = new ArrayList<>();
@@ -36,11 +34,10 @@ public final class BaseWriter {
 
   private volatile boolean isAbandoned;
 
-  BaseWriter(Archive archive, long number, long cluster, LongSupplier clock) throws IOException {
+  BaseWriter(Archive archive, ArchiveFiles.Output file, LongSupplier clock) {
     this.archive = archive;
-    this.cluster = cluster;
     this.clock = clock;
-    this.file = archive.files().create(FileKind.PART.name(number));
+    this.file = file;
   }
 
   /// Takes the next bytes of a snapshot.
@@ -76,7 +73,7 @@ public final class BaseWriter {
   private long revisionOf(Bytes beginning) throws IOException {
     try {
       var head = SnapshotFormat.headOf(beginning);
-      if (head.cluster() != cluster) {
+      if (head.cluster() != archive.id().cluster()) {
         throw new IOException("another cluster has answered");
       }
       return head.newest();
@@ -96,7 +93,8 @@ public final class BaseWriter {
 
   /// All snapshots are complete.
   public void finish() throws IOException {
-    append(new BaseIndex(cluster, time, parts).encodeAt(length, archive.compression()));
+    append(
+        new BaseIndex(archive.id().cluster(), time, parts).encodeAt(length, archive.compression()));
     file.force();
   }
 

@@ -1,70 +1,99 @@
 package io.quorate.archive.write;
 
+import io.quorate.archive.format.Ages;
 import io.quorate.archive.format.Archive;
 import io.quorate.archive.format.ArchiveFiles;
 import io.quorate.archive.format.Catalog;
 import io.quorate.archive.format.FileKind;
 import java.io.IOException;
 import java.util.ArrayDeque;
-import java.util.Collection;
 import java.util.Deque;
-import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+/// The complete generations of an archive. It deletes only whole ones, the oldest first, and never
+/// the last intact one.
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// The complete generations of an archive. It deletes only whole ones, the oldest first, and never
-/// the last.
 final class Generations {
-  record Base(long number, long time, long bytes) {}
+  /// @param ageMark its time as [Ages] counts it
+  record Base(long number, long time, long ageMark, long bytes) {}
 
+  private final Archive archive;
   private final ArchiveFiles files;
   private final Loop loop;
   private final Deque<Base> bases = new ArrayDeque<>();
+
+  /// The numbers of the generations that have a missing or damaged file.
+  private final Set<Long> damaged = new TreeSet<>();
+
   private long totalBytes;
   private long newLogBytes;
 
-  /// Deletes the bases that an earlier command has not finished.
-  Generations(ArchiveFiles files, Catalog catalog, Loop loop) throws IOException {
+  Generations(Catalog catalog, ArchiveFiles files, Ages ages, Loop loop) {
+    this.archive = catalog.archive();
     this.files = files;
     this.loop = loop;
-    catalog
-        .generations()
-        .forEach(each -> bases.add(new Base(each.number(), each.from(), each.baseBytes())));
-    for (long number : FileKind.PART.among(files.list()).keySet()) {
-      files.delete(FileKind.PART.name(number));
+    for (var each : catalog.generations()) {
+      // The base was taken during its first log file. Its end keeps the generation before it
+      // longer.
+      long ageMark = ages.beginningOf(each.number() + 1);
+      bases.add(new Base(each.number(), each.from(), ageMark, each.baseBytes()));
+      if (each.log() == null) {
+        damaged.add(each.number());
+      }
     }
-    measure();
+  }
+
+  /// Deletes the bases that an earlier command has not finished.
+  void deleteUnfinished() throws IOException {
+    deleteBefore(files.list(), FileKind.PART, Long.MAX_VALUE);
   }
 
   @Nullable Base newest() {
     return bases.peekLast();
   }
 
+  /// 0 if there is no base.
+  long oldestNumber() {
+    return bases.isEmpty() ? 0 : bases.getFirst().number;
+  }
+
   void add(Base base) {
     bases.addLast(base);
   }
 
-  /// The size of all files at the last [#trim].
+  void onNewestDamaged() {
+    damaged.add(bases.getLast().number);
+  }
+
+  /// The size of all files at the last [#measure].
   long totalBytes() {
     return totalBytes;
   }
 
-  /// The size of the log files of the newest generation at the last [#trim].
+  /// The size of the log files of the newest generation at the last [#measure].
   long newLogBytes() {
     return newLogBytes;
   }
 
-  /// Deletes the generations that no moment from `keptFrom` on needs.
+  private Optional<Base> secondIntact() {
+    return bases.stream().skip(1).filter(each -> !damaged.contains(each.number)).findFirst();
+  }
+
+  /// Deletes the generations that no moment from an [age mark][Base#ageMark] on needs.
   void trim(long keptFrom) throws IOException {
-    while (bases.stream().skip(1).limit(1).anyMatch(next -> next.time <= keptFrom)) {
+    while (secondIntact().filter(next -> next.ageMark <= keptFrom).isPresent()) {
       loop.info("the retention deletes generation " + bases.removeFirst().number);
     }
     deleteOlder();
-    measure();
   }
 
   /// The newest writes are worth more than the oldest ones, so a full disk shortens the retention.
   void makeRoom() throws IOException {
-    if (bases.size() > 1) {
+    if (secondIntact().isPresent()) {
       long dropped = bases.removeFirst().number;
       loop.warn(
           "the disk is full, so generation %s is deleted early. The archive now begins at %s: add space, or shorten --retention"
@@ -73,27 +102,36 @@ final class Generations {
     }
   }
 
-  /// The bases go first, so that a crash leaves no generation without its log.
+  /// The bases go first, so that a crash leaves no generation without its log. The oldest one
+  /// becomes the marker that tells readers why files are missing, because a rename needs no space.
   private void deleteOlder() throws IOException {
-    if (bases.isEmpty()) {
-      return;
+    var listing = files.list();
+    long first = oldestNumber();
+    var older = archive.among(listing, FileKind.BASE).headMap(first);
+    var marker = archive.name(FileKind.EXPIRING, first);
+    if (!older.isEmpty()) {
+      files.rename(archive.name(FileKind.BASE, older.firstKey()), marker);
+      listing = files.list();
     }
-    var all = files.list();
-    for (var kind : List.of(FileKind.BASE, FileKind.LOG)) {
-      for (long number : kind.among(all).headMap(bases.getFirst().number).keySet()) {
-        files.delete(kind.name(number));
-      }
+    deleteBefore(listing, FileKind.BASE, first);
+    deleteBefore(listing, FileKind.LOG, first);
+    deleteBefore(listing, FileKind.EXPIRING, Long.MAX_VALUE);
+  }
+
+  private void deleteBefore(Map<String, Long> listing, FileKind kind, long end) throws IOException {
+    for (long number : archive.among(listing, kind).headMap(end).keySet()) {
+      files.delete(archive.name(kind, number));
     }
   }
 
-  private void measure() throws IOException {
-    var all = files.list();
+  void measure(Map<String, Long> listing) {
     long first = bases.isEmpty() ? 0 : bases.getLast().number;
-    totalBytes = sum(all.values());
-    newLogBytes = sum(FileKind.LOG.among(all).tailMap(first).values());
+    totalBytes =
+        Stream.of(FileKind.values()).mapToLong(kind -> sum(archive.among(listing, kind))).sum();
+    newLogBytes = sum(archive.among(listing, FileKind.LOG).tailMap(first));
   }
 
-  private static long sum(Collection<Long> sizes) {
-    return sizes.stream().mapToLong(Long::longValue).sum();
+  private static long sum(Map<Long, Long> sizes) {
+    return sizes.values().stream().mapToLong(Long::longValue).sum();
   }
 }

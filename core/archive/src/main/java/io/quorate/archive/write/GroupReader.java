@@ -58,7 +58,7 @@ final class GroupReader {
     this.group = group;
     this.position = position;
     this.currentAt = currentAt;
-    this.lastEntryAt = loop.now();
+    this.lastEntryAt = loop.elapsed();
   }
 
   boolean hasPosition() {
@@ -116,7 +116,7 @@ final class GroupReader {
   private long waitMillis() {
     return group == Node.DEFAULT_GROUP
         ? MIN_WAIT_MILLIS
-        : Math.clamp(loop.now() - lastEntryAt, MIN_WAIT_MILLIS, MAX_WAIT_MILLIS);
+        : Math.clamp(loop.elapsed() - lastEntryAt, MIN_WAIT_MILLIS, MAX_WAIT_MILLIS);
   }
 
   private void onFailure(String why) {
@@ -172,11 +172,11 @@ final class GroupReader {
       barrierDeletions = deletions;
       barrierIndex = response.getApplied();
     }
-    currentAt = isBehind ? currentAt : loop.now();
+    currentAt = isBehind ? currentAt : loop.elapsed();
     boolean hasMoved = before == null || before.index() < end.index();
     if (hasMoved) {
       position = end;
-      lastEntryAt = loop.now();
+      lastEntryAt = loop.elapsed();
       all.add(
           new Mark.Chunk(
               group,

@@ -40,10 +40,14 @@ final class LogReaders {
 
   private static final int MIN_SHARE = 16 << 10;
 
+  /// A busy group is often behind for a shorter time.
+  private static final long FAR_BEHIND_MILLIS = 2_000;
+
   private final Source source;
   private final Loop loop;
   private final Listener listener;
   private final long markedAt;
+  private final long endedRevision;
   private final NavigableMap<Integer, GroupReader> readers = new TreeMap<>();
   private final List<Mark.Chunk> chunks = new ArrayList<>();
   private final List<Integer> deleted = new ArrayList<>();
@@ -61,14 +65,21 @@ final class LogReaders {
   private boolean isRestoring;
 
   /// @param marked the positions of the chain to continue; null for a new chain
-  /// @param markedAt the time of those positions
+  /// @param markedAt the time of those positions, as a reading of [Loop#elapsed]
+  /// @param endedRevision a new chain inherits this [Positions#endedRevision]
   LogReaders(
-      Source source, Loop loop, Listener listener, @Nullable Positions marked, long markedAt) {
+      Source source,
+      Loop loop,
+      Listener listener,
+      @Nullable Positions marked,
+      long markedAt,
+      long endedRevision) {
     this.source = source;
     this.loop = loop;
     this.listener = listener;
     this.marked = marked;
     this.markedAt = markedAt;
+    this.endedRevision = endedRevision;
   }
 
   /// Begins with `default`, so that no other group is read from a foreign cluster.
@@ -105,22 +116,28 @@ final class LogReaders {
         && readers.values().stream().allMatch(GroupReader::hasPosition);
   }
 
+  /// Whether a base would have writes that the next marks lack.
+  boolean isFarBehind() {
+    return readers.values().stream()
+        .anyMatch(each -> each.isBehind() && loop.elapsed() - each.currentAt() > FAR_BEHIND_MILLIS);
+  }
+
   boolean isRestoring() {
     return isRestoring;
   }
 
   /// Null if no node has answered since the last mark. After a pause, no mark is made before it is
   /// clear that no group has a gap, because the archive would seem to cover the pause.
-  @Nullable Mark nextMark() {
+  @Nullable Mark nextMark(long time) {
     if (!hasNews
         || (!isMuchWaiting() && readers.values().stream().anyMatch(GroupReader::isInDoubt))) {
       return null;
     }
-    long now = loop.now();
+    long now = loop.elapsed();
     long currentAt = readers.values().stream().mapToLong(GroupReader::currentAt).min().orElse(now);
     boolean havePassed = readers.values().stream().allMatch(each -> each.hasPassed(deletions));
     return new Mark(
-        now,
+        time,
         Math.max(0, now - currentAt),
         lastGroup,
         List.copyOf(chunks),
@@ -187,14 +204,15 @@ final class LogReaders {
     directoryIndex = response.getApplied();
     isRestoring = response.getRestoring();
     while (lastGroup < response.getLastGroup()) {
-      read(++lastGroup, Position.START, loop.now());
+      read(++lastGroup, Position.START, loop.elapsed());
     }
   }
 
   private void readOthers(ReadLogResponse first) {
     if (marked == null) {
       marked = new Positions(first.getLastGroup());
-      first.getGroupsList().forEach(group -> read(group, null, loop.now()));
+      marked.raiseEndedRevision(endedRevision);
+      first.getGroupsList().forEach(group -> read(group, null, loop.elapsed()));
     } else {
       marked
           .groups()

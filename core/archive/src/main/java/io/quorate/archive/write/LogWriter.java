@@ -1,10 +1,14 @@
 package io.quorate.archive.write;
 
 import static java.util.Objects.requireNonNull;
+/// Appends marks to the log files. It never changes a byte that it has written. After a failure, it
+/// continues with a new file, whose head says where the previous one ends.
 
+import io.quorate.archive.format.Ages;
 import io.quorate.archive.format.Archive;
 import io.quorate.archive.format.ArchiveFiles;
 import io.quorate.archive.format.Catalog;
+import io.quorate.archive.format.FileHead;
 import io.quorate.archive.format.FileKind;
 import io.quorate.archive.format.Frames;
 import io.quorate.archive.format.LogHead;
@@ -12,21 +16,29 @@ import io.quorate.archive.format.Mark;
 import io.quorate.archive.format.Positions;
 import io.quorate.base.Bytes;
 import java.io.IOException;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/// Appends marks to the log files. It never changes a byte that it has written. After a failure, it
-/// continues with a new file, whose head says where the previous one ends.
 final class LogWriter {
   private final Archive archive;
+  private final ArchiveFiles files;
+  private final Ages ages;
+
+  /// The durable bytes of the files of the present chain.
+  private final NavigableMap<Long, Long> lengths = new TreeMap<>();
 
   /// The number of the newest file; 0 if there is none.
   private long number;
 
-  /// The durable bytes of that file.
-  private long length;
-
+  /// The time in the head of that file.
   private long begunAt;
+
   private long markedAt;
+
+  /// The steps of the clock that no file records yet.
+  private long step;
 
   /// Null unless marks may be appended to the newest file.
   private ArchiveFiles.@Nullable Output file;
@@ -34,21 +46,42 @@ final class LogWriter {
   /// The number of the first file of the chain; 0 if the next file begins a chain.
   private long chain;
 
-  LogWriter(Archive archive, Catalog catalog) throws IOException {
-    this.archive = archive;
+  LogWriter(Catalog catalog, ArchiveFiles files, Ages ages) throws IOException {
+    this.archive = catalog.archive();
+    this.files = files;
+    this.ages = ages;
     this.number = catalog.lastNumber();
     var open = catalog.open();
     if (open != null) {
       // A command that was killed may have left its last mark in the page cache.
-      archive.files().force(FileKind.LOG.name(number));
-      length = open.files().lastEntry().getValue().length();
-      chain = open.lastHead().chain();
+      files.force(archive.name(FileKind.LOG, number));
+      open.files().forEach((each, known) -> lengths.put(each, known.length()));
+      chain = open.files().lastEntry().getValue().head().chain();
       markedAt = open.until();
     }
   }
 
   long number() {
     return number;
+  }
+
+  /// The durable bytes of the newest file.
+  long length() {
+    return lengths.getOrDefault(number, 0L);
+  }
+
+  Map<Long, Long> lengthsFrom(long first) {
+    return lengths.tailMap(first);
+  }
+
+  void forgetBefore(long first) {
+    lengths.headMap(first).clear();
+    ages.forgetBefore(first);
+  }
+
+  /// The time of the last mark as [Ages] counts it.
+  long ageMark() {
+    return ages.at(markedAt);
   }
 
   boolean hasChain() {
@@ -60,38 +93,53 @@ final class LogWriter {
     chain = 0;
   }
 
-  /// Whether the next mark needs a new file.
-  boolean isDue(long now, Archiver.Limits limits) {
-    return file == null
-        || length >= limits.fileBytes()
-        || Math.abs(now - begunAt) >= limits.fileMillis();
+  void onClockStep(long millis) {
+    step += millis;
   }
 
-  /// Seals the present file, and begins the next one.
+  /// The time for the next mark. Between two steps of the clock, each mark has a time of its own.
+  long timeOfNextMark(long now) {
+    return hasChain() ? Math.max(now, markedAt + step + 1) : now;
+  }
+
+  /// Whether the next mark needs a new file.
+  boolean isDue(Archiver.Limits limits) {
+    return file == null
+        || step != 0
+        || length() >= limits.fileBytes()
+        || markedAt - begunAt >= limits.fileMillis();
+  }
+
+  /// Seals the present file, and begins the next one. A step of the clock needs [a file without
+  /// marks][Stretch.File#isStep] before that.
   void roll(LogHead.Origin origin, long newestBase, long now, Positions positions)
+      throws IOException {
+    if (step != 0 && hasChain()) {
+      begin(origin, newestBase, markedAt, positions);
+    }
+    begin(origin, newestBase, hasChain() ? markedAt + step : now, positions);
+    step = 0;
+  }
+
+  private void begin(LogHead.Origin origin, long newestBase, long time, Positions positions)
       throws IOException {
     seal();
     long next = number + 1;
     var head =
-        new LogHead(
-            origin,
-            next,
-            chain == 0 ? next : chain,
-            length,
-            newestBase,
-            chain == 0 ? now : markedAt,
-            positions);
-    file = archive.files().create(FileKind.LOG.name(next));
-    length = write(LogHead.CODEC.encode(head));
+        new LogHead(origin, next, hasChain() ? chain : next, length(), newestBase, time, positions);
+    file = files.create(archive.name(FileKind.LOG, next));
+    long length = write(LogHead.CODEC.encode(head));
+    lengths.put(next, length);
+    ages.add(FileHead.of(head, length));
     number = next;
     chain = head.chain();
-    begunAt = now;
-    markedAt = head.time();
+    begunAt = time;
+    markedAt = time;
   }
 
   /// The mark is durable afterwards.
   void append(Mark mark) throws IOException {
-    length += write(Mark.CODEC.encode(mark));
+    lengths.put(number, length() + write(Mark.CODEC.encode(mark)));
     markedAt = mark.time();
   }
 

@@ -2,8 +2,11 @@ package io.quorate.archive.write;
 
 /// Port to the time, and to the log of the command.
 public interface Loop {
-  /// Milliseconds since 1970. Any thread may ask.
+  /// The wall clock, in milliseconds since 1970. It may step.
   long now();
+
+  /// A monotonic clock in milliseconds. Any thread may ask.
+  long elapsed();
 
   void after(long millis, Runnable action);
 

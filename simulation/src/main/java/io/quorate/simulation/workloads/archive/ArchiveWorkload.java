@@ -5,9 +5,8 @@ import static io.quorate.simulation.checks.ViolationException.check;
 import io.quorate.api.RangeResponse;
 import io.quorate.archive.format.ArchiveException;
 import io.quorate.archive.format.DamagedFileException;
-import io.quorate.archive.replay.Extraction;
+import io.quorate.archive.format.MomentId;
 import io.quorate.archive.replay.ReplayedGroup;
-import io.quorate.archive.replay.Verification;
 import io.quorate.archive.write.Archiver;
 import io.quorate.node.Group;
 import io.quorate.simulation.checks.ViolationException;
@@ -23,10 +22,12 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
-/// A continuous backup that is killed at times, and whose disk fills. At the end, random marks are
-/// restored, and compared with the states that the replicas had.
+/// A continuous backup that is killed at times, whose disk fills and loses files, and whose clock
+/// steps. At the end, random marks are restored, and compared with the states that the replicas
+/// had.
 public final class ArchiveWorkload implements Workload {
   private static final long SECOND = 1_000_000_000;
+  private static final long HOUR_MILLIS = 3_600_000;
   private static final int RESTORED_MARKS = 100;
 
   /// A base that has failed during the faults is repeated after a pause.
@@ -37,6 +38,8 @@ public final class ArchiveWorkload implements Workload {
   private final SimulatedBackup backup;
   private final Archiver.Settings settings;
   private final Consumer<Map<String, RangeResponse>> checkMoment;
+  private final AdviceCheck advice;
+  private boolean hasLostFile;
 
   /// The digests of the replicas' states, by group and applied index.
   private final Map<Integer, Map<Long, Long>> digests = new TreeMap<>();
@@ -48,6 +51,7 @@ public final class ArchiveWorkload implements Workload {
     this.draw = draw;
     this.checkMoment = checkMoment;
     this.backup = new SimulatedBackup(world, cluster.root, draw.split());
+    this.advice = new AdviceCheck(cluster, draw.split());
     var limits =
         new Archiver.Limits(
             50,
@@ -56,13 +60,14 @@ public final class ArchiveWorkload implements Workload {
             (long) draw.magnitude(20_000, 1_000_000));
     this.settings =
         new Archiver.Settings(
-            draw.chance(0.2) ? 10_000 : 3_600_000, (long) draw.magnitude(5_000, 100_000), limits);
+            draw.chance(0.2) ? 10_000 : HOUR_MILLIS, (long) draw.magnitude(5_000, 100_000), limits);
   }
 
   @Override
   public void begin(long until) {
     world.whenTurned(this::recordState);
     backup.start(settings);
+    advice.begin(until);
     var timeline = world.timeline();
     timeline.repeat(timeline.now(), until, () -> draw.below(6 * SECOND), () -> strike(until));
     timeline.repeat(timeline.now(), until, () -> draw.below(SECOND), this::restart);
@@ -83,11 +88,34 @@ public final class ArchiveWorkload implements Workload {
       return;
     }
     var disk = backup.files.disk();
-    if (draw.chance(0.25)) {
+    if (draw.chance(0.2)) {
+      stepClock();
+    } else if (draw.chance(0.1)) {
+      loseFile();
+    } else if (draw.chance(0.25)) {
       disk.capacity(disk.used() + draw.below(20_000));
       world.timeline().in(draw.below(2 * SECOND), () -> disk.capacity(Long.MAX_VALUE));
     } else {
       backup.killAfter(draw.below(10));
+    }
+  }
+
+  private void stepClock() {
+    if (draw.chance(0.3)) {
+      backup.kill();
+    }
+    long millis = (long) draw.magnitude(1_000, 1_000 * HOUR_MILLIS);
+    backup.stepClock(draw.chance(0.5) ? millis : -millis);
+    world.coverage().record("clock of the backup stepped");
+  }
+
+  private void loseFile() {
+    var disk = backup.files.disk();
+    var names = disk.list("").stream().filter(name -> name.matches(".*\\.(log|base)")).toList();
+    if (!names.isEmpty()) {
+      backup.files.lose(draw.pick(names));
+      hasLostFile = true;
+      world.coverage().record("file of the archive lost");
     }
   }
 
@@ -102,6 +130,8 @@ public final class ArchiveWorkload implements Workload {
   public void finish() {
     backup.killAfter(-1);
     restart();
+    // Within this time, the command has listed its directory.
+    world.run(settings.limits().fileMillis() * (SECOND / 1_000));
     long healed = backup.now();
     world.runUntil(
         () -> backup.markTime() > healed || !backup.refusal().isEmpty(), SECOND / 10, REPAIR);
@@ -127,18 +157,25 @@ public final class ArchiveWorkload implements Workload {
   }
 
   private void checkArchive(long healed) throws IOException, DamagedFileException {
-    var problems = Verification.of(backup.ports(), backup.catalog()).problems();
+    var problems = new ArrayList<>(backup.problems());
+    problems.removeIf(each -> hasLostFile && each.endsWith(" missing"));
     check(problems.isEmpty(), "B1", "the archive is damaged: %s", problems);
-    var marks = new ArrayList<>(backup.marks());
+    check(
+        settings.retentionMillis() < HOUR_MILLIS
+            || backup.log.stream().noneMatch(line -> line.contains("the retention deletes")),
+        "B5",
+        "the retention has deleted a young generation");
+    var marks = new ArrayList<>(backup.marks().keySet());
     for (int i = 0; i < RESTORED_MARKS && !marks.isEmpty(); i++) {
-      checkMark(marks.remove(draw.below(marks.size())), 0);
+      checkMark(marks.remove(draw.below(marks.size())), Long.MIN_VALUE);
     }
-    checkMark(Extraction.LATEST, healed);
+    checkMark(backup.latest(), healed);
+    advice.check(backup);
   }
 
   /// @param complete each group must have its entries up to this time
-  private void checkMark(long time, long complete) throws IOException {
-    try (var extraction = backup.extract(time)) {
+  private void checkMark(MomentId id, long complete) throws IOException {
+    try (var extraction = backup.extract(id)) {
       var replay = extraction.replay();
       for (var group : replay.named()) {
         check(
@@ -160,12 +197,11 @@ public final class ArchiveWorkload implements Workload {
 
   /// A state within a turn of a node has no digest.
   private void checkState(ReplayedGroup group) {
-    group.settle();
     var expected = digests.getOrDefault(group.number(), new TreeMap<>()).get(group.applied());
     if (expected != null) {
       world.coverage().record("restored state compared");
       check(
-          group.store().digest() == expected,
+          group.hash() == expected,
           "B1",
           "the replay of group %s has another state at entry %s than its replicas",
           group.name(),

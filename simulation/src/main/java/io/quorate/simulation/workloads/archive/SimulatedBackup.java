@@ -1,16 +1,26 @@
 package io.quorate.simulation.workloads.archive;
 
+import static java.util.Objects.requireNonNull;
+
 import io.quorate.api.RangeResponse;
 import io.quorate.archive.format.Archive;
+import io.quorate.archive.format.ArchiveId;
+import io.quorate.archive.format.Archives;
 import io.quorate.archive.format.Catalog;
 import io.quorate.archive.format.Compression;
 import io.quorate.archive.format.DamagedFileException;
+import io.quorate.archive.format.LogPoint;
 import io.quorate.archive.format.MarkReader;
+import io.quorate.archive.format.MomentId;
 import io.quorate.archive.replay.Extraction;
+import io.quorate.archive.replay.Moments;
 import io.quorate.archive.replay.Progress;
 import io.quorate.archive.replay.Replay;
+import io.quorate.archive.replay.Verification;
 import io.quorate.archive.replay.Workspace;
 import io.quorate.archive.write.Archiver;
+import io.quorate.archive.write.BackupRun;
+import io.quorate.archive.write.Status;
 import io.quorate.base.Bytes;
 import io.quorate.base.WireWriter;
 import io.quorate.replica.ports.WorkQueue;
@@ -26,12 +36,11 @@ import io.quorate.store.storage.StorePorts;
 import io.quorate.store.storage.engine.GroupEngines;
 import io.quorate.store.storage.engine.HeapEngines;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.TreeSet;
 import java.util.function.IntPredicate;
 import org.jspecify.annotations.Nullable;
 
@@ -54,7 +63,6 @@ public final class SimulatedBackup {
       };
 
   public final SimulatedFiles files;
-  public final Archive archive;
 
   /// The lines of all commands and replays.
   public final List<String> log = new ArrayList<>();
@@ -63,8 +71,10 @@ public final class SimulatedBackup {
   private final Caller caller;
   private final Draw draw;
   private @Nullable SimulatedCommand command;
-  private @Nullable Archiver archiver;
+  private @Nullable BackupRun run;
+  private long clockError;
   private IntPredicate isStalled = _ -> false;
+  private boolean areBasesStalled;
   private String refusal = "";
 
   /// @param caller may call as `root`
@@ -73,12 +83,20 @@ public final class SimulatedBackup {
     this.caller = caller;
     this.draw = draw;
     this.files = new SimulatedFiles(draw.split());
-    this.archive = new Archive(files, UNPACKED);
   }
 
   /// The clock of the host, in milliseconds since 1970.
   public long now() {
-    return EPOCH + world.timeline().now() / 1_000_000;
+    return EPOCH + elapsed() + clockError;
+  }
+
+  /// The monotonic clock of the host, in milliseconds.
+  public long elapsed() {
+    return world.timeline().now() / 1_000_000;
+  }
+
+  public void stepClock(long millis) {
+    clockError += millis;
   }
 
   // The command
@@ -86,16 +104,9 @@ public final class SimulatedBackup {
   public void start(Archiver.Settings settings) {
     var started = new SimulatedCommand(this, world, caller, draw.split());
     command = started;
-    started.after(
-        0,
-        () -> {
-          try {
-            archiver = new Archiver(archive, started, started, settings);
-            archiver.start();
-          } catch (IOException e) {
-            throw new UncheckedIOException(e);
-          }
-        });
+    int suffix = 1 + draw.below(ArchiveId.MAX_SUFFIX);
+    run = new BackupRun(files, UNPACKED, _ -> {}, started, started, settings, suffix);
+    started.after(0, run::start);
   }
 
   public boolean isRunning() {
@@ -108,7 +119,7 @@ public final class SimulatedBackup {
       command.end();
     }
     command = null;
-    archiver = null;
+    run = null;
     files.killAfter(-1);
     files.disk().crash(draw.pick(List.of(SimulatedDisk.Loss.values())));
   }
@@ -118,14 +129,28 @@ public final class SimulatedBackup {
     files.killAfter(operations);
   }
 
-  /// See [Archiver.Status#markTime]; 0 while no command runs.
+  /// The status of the running command.
+  public Status status() {
+    return requireNonNull(run).status();
+  }
+
+  /// See [Status#markTime]; 0 unless a running command has written a moment.
   public long markTime() {
-    return archiver == null ? 0 : archiver.status().markTime();
+    return run == null || status().end() == null ? 0 : status().markTime();
   }
 
   /// Lets all calls for some groups fail.
   public void stall(IntPredicate groups) {
     isStalled = groups;
+  }
+
+  /// Lets all bases fail.
+  public void stallBases(boolean areStalled) {
+    areBasesStalled = areStalled;
+  }
+
+  boolean areBasesStalled() {
+    return areBasesStalled;
   }
 
   boolean isStalled(int group) {
@@ -148,26 +173,37 @@ public final class SimulatedBackup {
 
   // The replay
 
-  public Catalog catalog() throws IOException {
-    return Catalog.read(archive);
+  public List<Archive> archives() throws IOException {
+    return Archives.in(files, UNPACKED);
   }
 
-  /// The times of the marks that can be restored.
-  public List<Long> marks() throws IOException, DamagedFileException {
-    var times = new TreeSet<Long>();
+  /// That of the archive which was written last.
+  public Catalog catalog() throws IOException {
+    var all = archives();
+    return Catalog.read(Archives.current(all).orElseGet(all::getFirst));
+  }
+
+  /// The marks that can be restored in their order, with their times.
+  public Map<MomentId, Long> marks() throws IOException, DamagedFileException {
+    Map<MomentId, Long> times = new LinkedHashMap<>();
+    long reached = 0;
     for (var generation : catalog().generations()) {
-      try (var marks = new MarkReader(archive, generation)) {
-        for (var mark = marks.next(); mark != null; mark = marks.next()) {
-          times.add(Math.max(mark.time(), generation.from()));
+      if (generation.number() > reached) {
+        reached = generation.last().point().file();
+        try (var marks =
+            new MarkReader(
+                generation.archive(), generation.files(), generation.number(), LogPoint.END)) {
+          for (var mark = marks.next(); mark != null; mark = marks.next()) {
+            times.put(generation.at(marks.point()), mark.time());
+          }
         }
       }
     }
-    return List.copyOf(times);
+    return times;
   }
 
   public Replay.Ports ports() {
     return new Replay.Ports(
-        archive,
         HeapWorkspace::new,
         new Progress() {
           @Override
@@ -177,12 +213,30 @@ public final class SimulatedBackup {
           public void warn(String line) {
             log(line);
           }
+
+          @Override
+          public void onDamage(String line) {
+            log("skipped: " + line);
+          }
         });
   }
 
   /// Extracts all groups.
   public Extraction extract(long time) throws IOException {
     return Extraction.at(ports(), catalog(), time, null);
+  }
+
+  public Extraction extract(MomentId id) throws IOException {
+    return Extraction.of(ports(), catalog(), id, null);
+  }
+
+  public MomentId latest() throws IOException {
+    return new Moments(catalog()).latest();
+  }
+
+  /// The problems that a verification of all generations finds.
+  public List<String> problems() throws IOException {
+    return Verification.of(ports(), catalog(), _ -> true).problems();
   }
 
   /// All keys of each group, after a restore of the extracted snapshots.

@@ -56,6 +56,11 @@ final class SimulatedCommand implements Loop, Source {
   }
 
   @Override
+  public long elapsed() {
+    return backup.elapsed();
+  }
+
+  @Override
   public void after(long millis, Runnable action) {
     world
         .timeline()
@@ -117,6 +122,10 @@ final class SimulatedCommand implements Loop, Source {
 
   @Override
   public void save(BaseWriter writer, Runnable then, Consumer<String> failed) {
+    if (backup.areBasesStalled()) {
+      after(100, () -> failed.accept("the test has stalled the bases"));
+      return;
+    }
     var host = world.host(preferred % nodes());
     var stream = new Save(new Call(host, SAVE_MILLIS, failed), writer, then);
     caller.open(
@@ -127,7 +136,7 @@ final class SimulatedCommand implements Loop, Source {
         StreamRpc.Requests::onEnd);
   }
 
-  private static <T> T parse(Parser<T> parser, Bytes bytes) {
+  static <T> T parse(Parser<T> parser, Bytes bytes) {
     try {
       return parser.parseFrom(bytes.asByteBuffer());
     } catch (InvalidProtocolBufferException e) {

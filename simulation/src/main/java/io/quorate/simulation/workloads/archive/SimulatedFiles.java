@@ -30,6 +30,14 @@ public final class SimulatedFiles implements ArchiveFiles, SimulatedDisk.Environ
     return disk;
   }
 
+  /// Another program deletes a file.
+  public void lose(String name) {
+    int left = operationsLeft;
+    operationsLeft = -1;
+    delete(name);
+    operationsLeft = left;
+  }
+
   void killAfter(int operations) {
     operationsLeft = operations;
   }
@@ -42,9 +50,14 @@ public final class SimulatedFiles implements ArchiveFiles, SimulatedDisk.Environ
   }
 
   @Override
+  public boolean has(String name) {
+    return disk.list("").contains(name);
+  }
+
+  @Override
   public InputStream read(String name, long offset) throws IOException {
-    if (!disk.list("").contains(name)) {
-      throw new IOException(name + " does not exist");
+    if (!has(name)) {
+      throw new UnreadableException("it does not exist any more");
     }
     var file = disk.open(name);
     var rest = new byte[(int) Math.max(0, file.length() - offset)];

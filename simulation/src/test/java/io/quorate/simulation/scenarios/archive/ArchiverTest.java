@@ -5,10 +5,7 @@ import static io.quorate.simulation.scenarios.fixtures.Scenario.SECOND;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.quorate.archive.format.Archive;
 import io.quorate.archive.format.FileKind;
-import io.quorate.archive.replay.Extraction;
-import io.quorate.archive.replay.Verification;
 import io.quorate.archive.write.Archiver;
 import io.quorate.consensus.raft.Raft;
 import io.quorate.simulation.scenarios.fixtures.Scenario;
@@ -16,6 +13,7 @@ import io.quorate.simulation.workloads.archive.SimulatedBackup;
 import io.quorate.simulation.world.Draw;
 import io.quorate.simulation.world.World;
 import java.util.ArrayList;
+import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -46,7 +44,7 @@ class ArchiverTest extends ArchiveScenario {
     awaitMark();
     write("b", "2");
 
-    assertThat(valuesAt(Extraction.LATEST)).isEqualTo("b=2");
+    assertThat(lastValues()).isEqualTo("b=2");
   }
 
   @Test
@@ -58,10 +56,10 @@ class ArchiverTest extends ArchiveScenario {
       done(put(0, "a", "k", String.valueOf(operations)));
       start(new Archiver.Settings(HOUR, 2_000, LIMITS));
 
-      assertThat(valuesAt(Extraction.LATEST)).isEqualTo("a=" + operations);
+      assertThat(lastValues()).isEqualTo("a=" + operations);
     }
     assertThat(backup.catalog().stretches()).hasSize(1);
-    assertThat(Verification.of(backup.ports(), backup.catalog()).problems()).isEmpty();
+    assertThat(backup.problems()).isEmpty();
   }
 
   @Test
@@ -76,18 +74,17 @@ class ArchiverTest extends ArchiveScenario {
 
     assertThat(backup.log).anyMatch(line -> line.contains("has a gap"));
     assertThat(valuesAt(before)).isEqualTo("b=1");
-    assertThat(valuesAt(Extraction.LATEST)).isEqualTo("a=3 b=2");
+    assertThat(lastValues()).isEqualTo("a=3 b=2");
     assertThatThrownBy(() -> valuesAt(within))
         .hasMessageContaining("gap")
-        .hasMessageEndingWith(
-            "--at " + Archive.time(backup.catalog().generations().getFirst().until()));
+        .hasMessageEndingWith("--moment " + backup.catalog().generations().getFirst().last());
   }
 
   /// The other cluster has the same ids, as one that was wiped and started with the same flags.
   /// With the same seed, it even has the same ids of disks.
   @ParameterizedTest
   @ValueSource(ints = {0, 30})
-  void archiveOfAWipedClusterIsRefused(int itsWrites) throws Exception {
+  void wipedClusterGetsAnArchiveOfItsOwn(int itsWrites) throws Exception {
     start(ONE_BASE);
     write("a", "1");
     write("default", "1");
@@ -97,30 +94,40 @@ class ArchiverTest extends ArchiveScenario {
     for (int i = 0; i < itsWrites; i++) {
       other.done(other.put(0, i % 2 == 0 ? "a" : "default", "other", "x"));
     }
-    var image = backup.files.disk().image();
+    var image = new TreeMap<>(backup.files.disk().image());
     other.backup.files.disk().restore(image);
+    other.backup.start(ONE_BASE); // uses up the random id, which both worlds would share
+    other.backup.kill();
 
     other.backup.start(ONE_BASE);
     other.world.run(5 * SECOND);
 
-    assertThat(other.backup.refusal()).contains("another cluster");
-    assertThat(other.backup.files.disk().image()).isEqualTo(image);
+    assertThat(other.backup.log).anyMatch(line -> line.contains("archive of another cluster"));
+    assertThat(other.backup.archives()).hasSize(2);
+    assertThat(other.lastValues()).isEqualTo(itsWrites == 0 ? "" : "a=x default=x");
+    image.keySet().removeIf(name -> name.endsWith(".current"));
+    assertThat(other.backup.files.disk().image()).containsAllEntriesOf(image);
+
+    other.backup.kill();
+    other.start(ONE_BASE);
+    assertThat(other.backup.archives()).hasSize(2);
   }
 
   @Test
-  void archiveOfAClusterWithOtherDisksIsRefused() {
+  void clusterWithOtherDisksGetsAnArchiveOfItsOwn() throws Exception {
     start(ONE_BASE);
     backup.kill();
     var other = new Scenario(2, World.Settings.of(3, Raft.PROTOCOL));
     other.begin();
     other.serve();
-    var there = new SimulatedBackup(other.world, other.caller(), new Draw(1));
+    var there = new SimulatedBackup(other.world, other.caller(), new Draw(2));
     there.files.disk().restore(backup.files.disk().image());
 
     there.start(ONE_BASE);
     other.world.run(5 * SECOND);
 
-    assertThat(there.refusal()).contains("other data directories");
+    assertThat(there.log).anyMatch(line -> line.contains("other data directories"));
+    assertThat(there.archives()).hasSize(2);
   }
 
   @Test
@@ -132,10 +139,24 @@ class ArchiverTest extends ArchiveScenario {
     }
 
     assertThat(backup.catalog().generations().getFirst().from())
-        .isBetween(backup.now() - 15_000, backup.now() - 10_000);
+        .isBetween(backup.now() - 16_000, backup.now() - 10_000);
     assertThat(files(FileKind.LOG)).hasSizeLessThan(25);
     assertThat(valuesAt(times.get(7))).isEqualTo("a=7");
     assertThatThrownBy(() -> valuesAt(times.getFirst())).hasMessageContaining("It begins at");
+  }
+
+  /// Readers must not take the missing files for damage.
+  @Test
+  void retentionLeavesNoDamageWhereverItIsKilled() throws Exception {
+    var settings = new Archiver.Settings(1_000, 2_000, LIMITS);
+    start(settings);
+    for (int operations = 0; operations < 90; operations++) {
+      backup.killAfter(operations);
+      world.runUntil(() -> !backup.isRunning(), MILLISECOND, 30 * SECOND);
+      assertThat(backup.catalog().problems()).isEmpty();
+      backup.start(settings);
+    }
+    assertThat(backup.catalog().generations().getFirst().number()).isGreaterThan(20);
   }
 
   @Test
@@ -165,7 +186,7 @@ class ArchiverTest extends ArchiveScenario {
     write("a", "3");
 
     assertThat(files(FileKind.BASE)).hasSize(1);
-    assertThat(valuesAt(Extraction.LATEST)).isEqualTo("a=2");
+    assertThat(lastValues()).isEqualTo("a=2");
     assertThat(backup.markTime()).isLessThan(backup.now() - 10_000);
     assertThat(backup.log)
         .anyMatch(line -> line.contains("no space left"))
@@ -173,7 +194,7 @@ class ArchiverTest extends ArchiveScenario {
 
     disk.capacity(Long.MAX_VALUE);
     awaitMark();
-    assertThat(valuesAt(Extraction.LATEST)).isEqualTo("a=3");
+    assertThat(lastValues()).isEqualTo("a=3");
     assertThat(backup.catalog().stretches()).hasSize(1);
   }
 }

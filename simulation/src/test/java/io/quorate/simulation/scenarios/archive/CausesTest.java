@@ -3,7 +3,6 @@ package io.quorate.simulation.scenarios.archive;
 import static io.quorate.simulation.scenarios.fixtures.Scenario.SECOND;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.archive.replay.Extraction;
 import io.quorate.node.Node;
 import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
@@ -13,8 +12,8 @@ import org.junit.jupiter.api.Test;
 class CausesTest extends ArchiveScenario {
   private void assertEachMarkIsOneOf(String... states) throws Exception {
     var found = new TreeSet<String>();
-    for (long time : backup.marks()) {
-      found.add(valuesAt(time));
+    for (var id : backup.marks().keySet()) {
+      found.add(valuesAt(id));
     }
     assertThat(found).containsExactlyInAnyOrder(states);
   }
@@ -60,7 +59,7 @@ class CausesTest extends ArchiveScenario {
     world.run(5 * SECOND);
     assertThat(scenario.store(world.host(0), PAXOS).transactions().isIdle()).isTrue();
 
-    assertThat(valuesAt(Extraction.LATEST)).isEqualTo("a=1 b=1");
+    assertThat(lastValues()).isEqualTo("a=1 b=1");
   }
 
   /// The archive never gets the decision, because its group is deleted first.
@@ -99,7 +98,7 @@ class CausesTest extends ArchiveScenario {
     done(commit(0, writing("a", "k", "1"), writing("b", "k", "1")));
     world.run(10 * SECOND);
 
-    assertThat(valuesAt(Extraction.LATEST)).isEmpty();
+    assertThat(lastValues()).isEmpty();
     assertThat(backup.log)
         .anyMatch(line -> line.startsWith("group a lacks writes after"))
         .anyMatch(line -> line.contains("the archive was behind"));

@@ -1,16 +1,22 @@
 package io.quorate.simulation.scenarios.archive;
 
+import static io.quorate.simulation.scenarios.fixtures.Scenario.SECOND;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.archive.format.ArchiveException;
+import io.quorate.archive.format.Catalog;
 import io.quorate.archive.format.FileKind;
-import io.quorate.archive.replay.Extraction;
+import io.quorate.archive.format.Frames;
+import io.quorate.archive.format.LogPoint;
+import io.quorate.archive.format.MomentId;
 import io.quorate.archive.replay.Verification;
 import io.quorate.archive.write.Archiver;
 import io.quorate.base.Bytes;
+import io.quorate.base.WireWriter;
 import java.io.IOException;
-import java.time.Instant;
+import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
@@ -18,11 +24,13 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /// Tests that a damaged archive gives no wrong state, names the file, and names a moment that is
 /// left.
 class DamageTest extends ArchiveScenario {
-  private final NavigableMap<Long, String> states = new TreeMap<>();
+  private final NavigableMap<LogPoint, String> states = new TreeMap<>();
   private Map<String, Bytes> intact = new TreeMap<>();
 
   /// Two generations, with several log files each.
@@ -33,9 +41,11 @@ class DamageTest extends ArchiveScenario {
       write("a", value);
     }
     backup.kill();
-    intact = backup.files.disk().image();
-    for (long time : backup.marks()) {
-      states.put(time, valuesAt(time));
+    intact = new TreeMap<>(backup.files.disk().image());
+    intact.keySet().removeIf(name -> name.endsWith(".current"));
+    states.put(new LogPoint(0, 0), "");
+    for (var id : backup.marks().keySet()) {
+      states.put(id.point(), valuesAt(id));
     }
     assertThat(files(FileKind.BASE)).hasSize(2);
   }
@@ -54,21 +64,18 @@ class DamageTest extends ArchiveScenario {
 
   /// The last moment is restored, or else the error leads to an earlier one.
   private void assertIsNamedAndHarmless(String name) throws IOException {
-    assertThat(Verification.of(backup.ports(), backup.catalog()).problems())
-        .as(name)
-        .isNotEmpty()
-        .allMatch(problem -> problem.contains(name));
+    assertThat(backup.problems()).as(name).isNotEmpty().allMatch(problem -> problem.contains(name));
     try {
-      assertThat(valuesAt(Extraction.LATEST)).as(name).isEqualTo("a=3");
+      assertThat(lastValues()).as(name).isEqualTo("a=3");
     } catch (ArchiveException e) {
       var message = String.valueOf(e.getMessage());
       assertThat(message).contains(name);
-      long last = Instant.parse(message.substring(message.lastIndexOf(' ') + 1)).toEpochMilli();
-      assertThat(valuesAt(last)).as(message).isEqualTo(states.floorEntry(last).getValue());
+      var last = MomentId.parse(message.substring(message.lastIndexOf(' ') + 1)).orElseThrow();
+      assertThat(valuesAt(last)).as(message).isEqualTo(states.floorEntry(last.point()).getValue());
     }
   }
 
-  private String newestLog() {
+  private String newestLog() throws IOException {
     return files(FileKind.LOG).getLast();
   }
 
@@ -79,6 +86,8 @@ class DamageTest extends ArchiveScenario {
       int length = requireNonNull(intact.get(name)).length();
       for (int offset = 0; offset < length && !name.equals(newest); offset += 1 + length / 7) {
         replace(name, flipped(name, offset));
+        assertThat(Catalog.check(backup.catalog().archive(), _ -> {}).problemTexts())
+            .anyMatch(problem -> problem.contains(name));
         assertIsNamedAndHarmless(name);
       }
     }
@@ -103,17 +112,106 @@ class DamageTest extends ArchiveScenario {
   void tornEndCostsOnlyItsLastFrame() throws Exception {
     var newest = newestLog();
     var content = requireNonNull(intact.get(newest));
-    var marks = backup.marks();
+    var marks = List.copyOf(backup.marks().keySet());
     for (int length = 0; length < content.length(); length++) {
       replace(newest, content.slice(0, length));
       assertThat(backup.catalog().problems()).isEmpty();
     }
-    assertThat(backup.marks()).isEqualTo(marks.subList(0, marks.size() - 1));
+    assertThat(backup.marks().keySet())
+        .containsExactlyElementsOf(marks.subList(0, marks.size() - 1));
 
     start(ONE_BASE);
     write("a", "4");
-    assertThat(valuesAt(Extraction.LATEST)).isEqualTo("a=4");
-    assertThat(Verification.of(backup.ports(), backup.catalog()).problems()).isEmpty();
+    assertThat(lastValues()).isEqualTo("a=4");
+    assertThat(backup.problems()).isEmpty();
+  }
+
+  private void flipInPlace(String name) {
+    var file = backup.files.disk().open(name);
+    var one = new byte[1];
+    file.read(40, one, 0, 1);
+    one[0] ^= 1;
+    file.write(40, one, 0, 1);
+    file.force();
+  }
+
+  @ParameterizedTest
+  @CsvSource({"BASE, 1, true", "BASE, 1, false", "LOG, 2, true", "LOG, 2, false", "LOG, 1, true"})
+  void runningCommandHoldsBackItsMetricUntilANewBase(FileKind kind, int fromEnd, boolean isLost)
+      throws Exception {
+    start(ONE_BASE);
+    var name = files(kind).reversed().get(fromEnd - 1);
+    backup.stallBases(true);
+    if (isLost) {
+      backup.files.lose(name);
+    } else {
+      flipInPlace(name);
+    }
+    long damaged = backup.now();
+    write("a", "4");
+    world.run(5 * SECOND);
+    assertThat(backup.log)
+        .anyMatch(line -> line.startsWith(name) && line.contains("not protected"));
+    assertThat(backup.markTime()).isLessThan(damaged + 1_500);
+
+    backup.stallBases(false);
+    awaitMark();
+    assertThat(lastValues()).isEqualTo("a=4");
+  }
+
+  @Test
+  void skippedBaseIsReported() throws Exception {
+    var newest = files(FileKind.BASE).getLast();
+    for (var content : Arrays.asList(flipped(newest, 40), null)) {
+      replace(newest, content);
+      backup.log.clear();
+
+      assertThat(lastValues()).isEqualTo("a=3");
+      assertThat(backup.log).anyMatch(line -> line.startsWith("skipped: " + newest));
+    }
+  }
+
+  @Test
+  void generationThatExpiresDuringAVerificationIsNoDamage() throws Exception {
+    var catalog = backup.catalog();
+    backup.files.lose(files(FileKind.BASE).getFirst());
+
+    var result = Verification.of(backup.ports(), catalog, _ -> true);
+
+    assertThat(result.problems()).isEmpty();
+    assertThat(result.intervals()).hasSize(1);
+  }
+
+  /// All checksums and revisions are right.
+  @Test
+  void hashFindsAReplayThatDiffersFromTheNextBase() throws Exception {
+    assertThat(Verification.of(backup.ports(), backup.catalog(), each -> each == 1).intervals())
+        .extracting(Verification.Interval::compared)
+        .containsExactly(3);
+    requestBaseAfter("the right value");
+    var archive = backup.catalog().archive();
+    var image = new TreeMap<>(backup.files.disk().image());
+    for (var name : files(FileKind.LOG)) {
+      var changed = new WireWriter();
+      try (var frames = new Frames(archive, name, 0, requireNonNull(image.get(name)).length())) {
+        while (frames.hasNext()) {
+          var text = new String(frames.next().toArray(), StandardCharsets.ISO_8859_1);
+          var content = text.replace("right", "wrong").getBytes(StandardCharsets.ISO_8859_1);
+          changed.raw(Frames.encode(Bytes.of(content), archive.compression()));
+        }
+      }
+      image.put(name, changed.toBytes());
+    }
+    backup.files.disk().restore(image);
+
+    assertThat(backup.problems()).singleElement().asString().contains("group a has another state");
+  }
+
+  private void requestBaseAfter(String value) throws IOException {
+    start(ONE_BASE);
+    write("a", value);
+    requestBase();
+    backup.kill();
   }
 
   @Test
@@ -126,7 +224,7 @@ class DamageTest extends ArchiveScenario {
     write("a", "4");
 
     assertThat(backup.log).anyMatch(line -> line.contains(newest + " is damaged"));
-    assertThat(valuesAt(Extraction.LATEST)).isEqualTo("a=4");
+    assertThat(lastValues()).isEqualTo("a=4");
     assertThat(backup.files.disk().durable(newest)).isEqualTo(damaged);
   }
 }

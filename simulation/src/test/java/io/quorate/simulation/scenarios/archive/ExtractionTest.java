@@ -1,5 +1,6 @@
 package io.quorate.simulation.scenarios.archive;
 
+import static io.quorate.simulation.scenarios.fixtures.Scenario.SECOND;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -8,6 +9,7 @@ import io.quorate.api.DeleteRangeRequest;
 import io.quorate.api.DeleteRangeResponse;
 import io.quorate.api.TxnRequest;
 import io.quorate.api.TxnResponse;
+import io.quorate.archive.format.FileKind;
 import io.quorate.archive.replay.Changes;
 import io.quorate.archive.replay.Extraction;
 import io.quorate.archive.write.Archiver;
@@ -19,6 +21,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// Tests the choice of a revision, the bump of revisions, and the list of changes.
 class ExtractionTest extends ArchiveScenario {
@@ -34,7 +38,7 @@ class ExtractionTest extends ArchiveScenario {
     Changes.find(
         backup.ports(),
         backup.catalog(),
-        new Changes.Query(group, keys, 0, Extraction.LATEST),
+        new Changes.Query(group, List.of(keys), 0, Long.MAX_VALUE),
         found::add);
     return found;
   }
@@ -70,6 +74,68 @@ class ExtractionTest extends ArchiveScenario {
       assertThat(restored.getHeader().getRevision())
           .isEqualTo(scenario.store(world.host(0), PAXOS).revision() + 5);
     }
+  }
+
+  @Test
+  void bumpPassesTheRevisionsOfAGroupThatHasEnded() throws Exception {
+    start(ONE_BASE);
+    long early = write("a", "1");
+    done(delete("a"));
+    create("a", "raft");
+    long last = 0;
+    for (int i = 0; i < 20; i++) {
+      last = done(put(0, "a", "k", "later")).getHeader().getRevision();
+    }
+    awaitMark();
+    done(delete("a"));
+    world.run(15 * SECOND);
+    backup.kill();
+    start(ONE_BASE);
+
+    try (var extraction = backup.extract(early)) {
+      var restored = requireNonNull(SimulatedBackup.restore(extraction, 1).get("a"));
+      assertThat(restored.getHeader().getRevision()).isEqualTo(last + 1);
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(longs = {2_000, HOUR})
+  void groupsOfOneNameAreToldApart(long baseMillis) throws Exception {
+    start(new Archiver.Settings(HOUR, baseMillis, LIMITS));
+    List.of("old1", "old2", "old3").forEach(value -> write("a", value));
+    done(delete("a"));
+    create("a", "raft");
+    List.of("new1", "new2").forEach(value -> write("a", value));
+
+    var advised = new ArrayList<String>();
+    for (var change : changes("a", KeyRange.ALL)) {
+      advised.add(valuesAt(change.groupBefore()));
+    }
+
+    assertThat(advised).containsExactly("", "a=old1", "a=old2", "a=old3", "", "a=new1");
+    assertThat(valuesOfChoices(() -> valuesAtRevision("a", 2))).containsExactly("a=old1", "a=new1");
+    assertThat(valuesAtRevision("a", 4)).isEqualTo("a=old3");
+  }
+
+  /// The base has a write that reaches the log only afterwards.
+  @Test
+  void baseThatIsAheadOfTheLogDoesNotServeEarlierMoments() throws Exception {
+    start(ONE_BASE);
+    write("b", "good");
+    backup.stall(group -> group == ZAB);
+    world.run(11 * SECOND);
+    write("b", "ruined");
+    requestBase();
+    backup.stall(_ -> false);
+    awaitMark();
+
+    var change = changes("b", KeyRange.ALL).getLast();
+
+    assertThat(valuesAt(change.allBefore())).isEqualTo("b=good");
+    assertThat(valuesAt(change.groupBefore())).isEqualTo("b=good");
+    assertThat(valuesAt(change.before())).isEqualTo("b=good");
+    backup.files.lose(files(FileKind.BASE).getFirst());
+    assertThatThrownBy(() -> valuesAt(change.allBefore())).hasMessageContaining("does not have");
   }
 
   @Test

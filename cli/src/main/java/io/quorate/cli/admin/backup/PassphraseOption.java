@@ -1,0 +1,49 @@
+package io.quorate.cli.admin.backup;
+
+import io.quorate.cli.output.FileErrors;
+import io.quorate.server.config.UnicodeText;
+import io.quorate.server.config.UsageException;
+/// The passphrase that encrypts the files in a bucket.
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Option;
+
+final class PassphraseOption {
+  private static final String VARIABLE = "QUORATE_BACKUP_PASSPHRASE";
+  private static final int MAX_BYTES = 4_096;
+
+  @Option(
+      names = "--passphrase-file",
+      paramLabel = "FILE",
+      description =
+          "A file with the passphrase that encrypts the bucket (default: the value of "
+              + VARIABLE
+              + ").")
+  @Nullable Path file;
+
+  /// Spaces and line ends around the passphrase do not count, because editors and secrets differ in
+  /// them.
+  String value() throws IOException {
+    var text = (file == null ? System.getenv().getOrDefault(VARIABLE, "") : read(file)).strip();
+    if (text.isEmpty()) {
+      throw new UsageException(
+          "a bucket is encrypted, so it needs a passphrase: set %s, or name a file with it in --passphrase-file"
+              .formatted(VARIABLE));
+    } else if (text.lines().count() > 1 || text.length() > MAX_BYTES / 4) {
+      throw new UsageException(
+          "the passphrase must be one line of at most %s characters".formatted(MAX_BYTES / 4));
+    }
+    return text;
+  }
+
+  private static String read(Path file) {
+    try (var in = Files.newInputStream(file)) {
+      return UnicodeText.decode(in.readNBytes(MAX_BYTES));
+    } catch (IOException e) {
+      throw new UsageException(
+          "cannot read --passphrase-file %s: %s".formatted(file, FileErrors.reason(file, e)));
+    }
+  }
+}

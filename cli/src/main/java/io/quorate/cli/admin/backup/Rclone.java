@@ -1,0 +1,244 @@
+package io.quorate.cli.admin.backup;
+
+import io.quorate.archive.upload.Bucket;
+import io.quorate.server.config.UsageException;
+/// A bucket that the program `rclone` reaches. Its backend `crypt` encrypts the names and contents
+/// of all files.
+import java.io.BufferedInputStream;
+import java.io.Closeable;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+final class Rclone implements Bucket {
+  static final String SCHEME = "rclone:";
+
+  private static final String ROOT = "quoratecrypt:";
+  private static final String CONFIG = "RCLONE_CONFIG_QUORATECRYPT_";
+
+  /// The callers repeat a failed call. The environment may override these settings.
+  private static final Map<String, String> DEFAULTS =
+      Map.of(
+          "RCLONE_RETRIES", "1",
+          "RCLONE_LOW_LEVEL_RETRIES", "3",
+          "RCLONE_CONTIMEOUT", "15s",
+          "RCLONE_TIMEOUT", "1m",
+          "RCLONE_LOG_LEVEL", "ERROR",
+          "RCLONE_ASK_PASSWORD", "false");
+
+  /// rclone's exit codes for a missing directory and a missing file.
+  private static final Set<Integer> NOT_FOUND = Set.of(3, 4);
+
+  private static final Pattern UNDECRYPTABLE =
+      Pattern.compile(
+          "failed to authenticate decrypted|not an encrypted file|too short to be"
+              + " encrypted|truncated block");
+
+  private final String location;
+  private final Map<String, String> settings = new TreeMap<>();
+
+  /// @param location [#SCHEME], and a remote of rclone with its path
+  /// @throws UsageException if rclone is missing
+  Rclone(String location, String passphrase) throws IOException {
+    this.location = location;
+    var remote = location.substring(SCHEME.length());
+    if (!remote.contains(":") && !remote.startsWith("/")) {
+      throw new UsageException(
+          "%s names no remote of rclone: write it as rclone:REMOTE:BUCKET/PATH"
+              .formatted(location));
+    }
+    var obscured = run("use", lines(List.of(passphrase)), "obscure", "-");
+    settings.put(CONFIG + "TYPE", "crypt");
+    settings.put(CONFIG + "REMOTE", remote);
+    settings.put(CONFIG + "PASSWORD", obscured.strip());
+  }
+
+  @Override
+  public SortedMap<String, Long> list() throws IOException {
+    var sizes = new TreeMap<String, Long>();
+    try {
+      run("list", lines(List.of()), "lsf", "--files-only", "--format=sp", "--separator=;", ROOT)
+          .lines()
+          .map(line -> line.split(";", 2))
+          .filter(fields -> fields.length == 2 && fields[0].matches("\\d{1,18}"))
+          .forEach(fields -> sizes.put(fields[1], Long.parseLong(fields[0])));
+    } catch (UnreadableException e) {
+      // The first upload creates the directory.
+    }
+    return sizes;
+  }
+
+  @Override
+  public InputStream read(String name, long offset) throws IOException {
+    var call =
+        new Call("read " + name + " in", "cat", "--no-traverse", "--offset=" + offset, ROOT + name);
+    return new BufferedInputStream(new Download(call));
+  }
+
+  /// Fetches several files side by side.
+  void fetch(List<String> names, Path directory) throws IOException {
+    run(
+        "read",
+        lines(names),
+        "copy",
+        "--files-from=-",
+        "--no-traverse",
+        "--transfers=8",
+        "--buffer-size=0",
+        ROOT,
+        directory.toAbsolutePath().toString());
+  }
+
+  @Override
+  public void put(String name, InputStream content, long length) throws IOException {
+    run(
+        "write " + name + " to",
+        out -> copy(content, length, out),
+        "rcat",
+        "--size=" + length,
+        ROOT + name);
+  }
+
+  private static void copy(InputStream in, long length, OutputStream out) throws IOException {
+    for (long left = length; left > 0; ) {
+      var bytes = in.readNBytes((int) Math.min(left, 1 << 16));
+      if (bytes.length == 0) {
+        throw new IOException("the local file has become shorter");
+      }
+      out.write(bytes);
+      left -= bytes.length;
+    }
+  }
+
+  @Override
+  public void delete(List<String> names) throws IOException {
+    run("delete files in", lines(names), "delete", "--files-from=-", ROOT);
+  }
+
+  private interface Input {
+    void writeTo(OutputStream out) throws IOException;
+  }
+
+  private static Input lines(List<String> lines) {
+    return out -> {
+      for (var line : lines) {
+        out.write((line + "\n").getBytes(StandardCharsets.UTF_8));
+      }
+    };
+  }
+
+  /// @return what the command has printed
+  private String run(String verb, Input input, String... arguments) throws IOException {
+    try (var call = new Call(verb, arguments)) {
+      try (var in = call.process.getOutputStream()) {
+        input.writeTo(in);
+      } catch (IOException e) {
+        call.awaitSuccess(); // Its own error says more than a broken pipe.
+        throw e;
+      }
+      var out = new String(call.process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+      call.awaitSuccess();
+      return out;
+    }
+  }
+
+  /// One process of rclone.
+  private final class Call implements Closeable {
+    private final String verb;
+    private final Process process;
+    private final Thread errorReader;
+    private volatile String lastError = "";
+
+    Call(String verb, String... arguments) {
+      this.verb = verb;
+      var builder =
+          new ProcessBuilder(Stream.concat(Stream.of("rclone"), Stream.of(arguments)).toList());
+      DEFAULTS.forEach(builder.environment()::putIfAbsent);
+      builder.environment().putAll(settings);
+      try {
+        process = builder.start();
+      } catch (IOException e) {
+        throw new UsageException(
+            "%s needs the program rclone: install it, and put it on PATH. %s"
+                .formatted(location, e.getMessage()));
+      }
+      errorReader = Thread.ofPlatform().daemon().start(this::readErrors);
+    }
+
+    private void readErrors() {
+      try (var lines = process.errorReader(StandardCharsets.UTF_8)) {
+        for (var line = lines.readLine(); line != null; line = lines.readLine()) {
+          var text = line.replaceFirst("^[\\d/]+ [\\d:]+ ([A-Z]+ ?: )?", "").strip();
+          // Old versions print an error on several lines.
+          lastError =
+              Character.isWhitespace(line.isEmpty() ? ' ' : line.charAt(0))
+                  ? (lastError + " " + text).strip()
+                  : text;
+        }
+      } catch (IOException e) {
+        // The process was ended.
+      }
+    }
+
+    void awaitSuccess() throws IOException {
+      int exit;
+      try {
+        exit = process.waitFor();
+        errorReader.join();
+      } catch (InterruptedException e) {
+        Thread.currentThread().interrupt();
+        throw new IOException("interrupted while rclone was running", e);
+      }
+      if (NOT_FOUND.contains(exit)) {
+        throw new UnreadableException("it does not exist in " + location);
+      } else if (exit != 0 && UNDECRYPTABLE.matcher(lastError).find()) {
+        throw new UnreadableException("it cannot be decrypted");
+      } else if (exit != 0) {
+        throw new IOException("cannot %s %s. rclone says: %s".formatted(verb, location, lastError));
+      }
+    }
+
+    @Override
+    public void close() {
+      process.destroyForcibly();
+    }
+  }
+
+  /// The output of a call. A failure must not look like the end of the file.
+  private static final class Download extends InputStream {
+    private final Call call;
+
+    Download(Call call) {
+      this.call = call;
+    }
+
+    @Override
+    public int read() throws IOException {
+      var one = new byte[1];
+      return read(one, 0, 1) < 0 ? -1 : Byte.toUnsignedInt(one[0]);
+    }
+
+    @Override
+    public int read(byte[] bytes, int offset, int length) throws IOException {
+      int count = call.process.getInputStream().read(bytes, offset, length);
+      if (count < 0) {
+        call.awaitSuccess();
+      }
+      return count;
+    }
+
+    @Override
+    public void close() {
+      call.close();
+    }
+  }
+}

@@ -1,0 +1,45 @@
+package io.quorate.cli.admin.backup;
+
+import io.quorate.cli.output.FileErrors;
+import io.quorate.cli.process.ShutdownHook;
+import io.quorate.server.config.UsageException;
+/// A directory for a replay, which is also deleted at Ctrl-C.
+import io.quorate.server.disk.ScratchDirectory;
+import java.io.Closeable;
+import java.io.IOException;
+import java.nio.file.Path;
+
+final class TemporaryDirectory implements Closeable {
+  private final ScratchDirectory scratch;
+  private final Thread atExit = new Thread(this::deleteAtExit);
+
+  /// @param parent gets the directory
+  TemporaryDirectory(Path parent) {
+    try {
+      scratch = new ScratchDirectory(parent, "quorate-replay-");
+    } catch (IOException e) {
+      throw new UsageException(
+          "cannot create a temporary directory in %s: %s. See --work-dir"
+              .formatted(parent, FileErrors.reason(parent.resolve("any"), e)));
+    }
+    Runtime.getRuntime().addShutdownHook(atExit);
+  }
+
+  Path path() {
+    return scratch.content();
+  }
+
+  private void deleteAtExit() {
+    try {
+      scratch.close();
+    } catch (IOException e) {
+      System.err.println("quorate: delete the temporary directory " + scratch.content());
+    }
+  }
+
+  @Override
+  public void close() throws IOException {
+    ShutdownHook.remove(atExit);
+    scratch.close();
+  }
+}

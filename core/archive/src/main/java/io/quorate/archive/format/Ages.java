@@ -1,0 +1,53 @@
+package io.quorate.archive.format;
+
+import java.util.Collection;
+import java.util.NavigableMap;
+import java.util.TreeMap;
+/// Measures the age of log files without trusting the wall clock.
+///
+/// It adds up the time that each file spans, and leaves out steps of the clock. A file that spans
+/// too much counts as 0, because a pause of the command looks like a step. So an age is a lower
+/// bound: the time for which the archive was being written.
+import org.jspecify.annotations.Nullable;
+
+public final class Ages {
+  private final long maxSpanMillis;
+
+  /// The sum of the spans before each file.
+  private final NavigableMap<Long, Long> beginnings = new TreeMap<>();
+
+  private @Nullable FileHead last;
+
+  /// @param fileMillis the age at which a log file is sealed
+  /// @param heads in their order
+  public Ages(long fileMillis, Collection<FileHead> heads) {
+    this.maxSpanMillis = 2 * fileMillis;
+    heads.forEach(this::add);
+  }
+
+  /// Takes the head of the next file.
+  public void add(FileHead next) {
+    boolean hasMarks = last != null && next.previousLength() != last.length();
+    beginnings.put(next.number(), hasMarks ? at(next.time()) : beginningOf(next.number()));
+    last = next;
+  }
+
+  /// The sum of all spans, up to a time in the newest file.
+  public long at(long time) {
+    if (last == null) {
+      return 0;
+    }
+    long span = time - last.time();
+    return beginningOf(last.number()) + (span > 0 && span <= maxSpanMillis ? span : 0);
+  }
+
+  /// The sum of the spans before a file.
+  public long beginningOf(long number) {
+    var known = beginnings.floorEntry(number);
+    return known == null ? 0 : known.getValue();
+  }
+
+  public void forgetBefore(long number) {
+    beginnings.headMap(number).clear();
+  }
+}

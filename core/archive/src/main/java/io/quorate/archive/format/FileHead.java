@@ -1,0 +1,106 @@
+package io.quorate.archive.format;
+
+import io.quorate.base.Bytes;
+import io.quorate.base.Codec;
+import io.quorate.base.MalformedException;
+import io.quorate.base.WireReader;
+import io.quorate.base.WireWriter;
+/// What the catalog needs from the head of a log file: its [LogHead] without the positions.
+///
+/// @param length the size of the head's frame
+/// @param lastGroup see [Mark#lastGroup]
+/// @param isOld whether 0.7.0 has written the file, so that the clock may step within it
+import java.io.IOException;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+
+public record FileHead(
+    long cluster,
+    long number,
+    long chain,
+    long previousLength,
+    long newestBase,
+    long time,
+    long length,
+    int lastGroup,
+    boolean isOld) {
+  private static final Codec<List<FileHead>> INDEX =
+      Codec.of(
+          (heads, out) -> {
+            Archive.writeVersion(out);
+            out.list(heads, FileHead::write);
+          },
+          in -> {
+            Archive.checkVersion(in);
+            return in.list(1, FileHead::read);
+          });
+
+  public static FileHead of(LogHead head, long length) {
+    return new FileHead(
+        head.origin().cluster(),
+        head.number(),
+        head.chain(),
+        head.previousLength(),
+        head.newestBase(),
+        head.time(),
+        length,
+        head.positions().lastGroup(),
+        !head.positions().knowsEndedGroups());
+  }
+
+  /// Reads the head of a log file.
+  public static FileHead read(Archive archive, long number, long size)
+      throws IOException, DamagedFileException {
+    try (var frames = new Frames(archive, archive.name(FileKind.LOG, number), 0, size)) {
+      return of(frames.next(LogHead.CODEC), frames.position());
+    }
+  }
+
+  /// The content of an index, with which a reader need not fetch each log file.
+  public static Bytes encodeIndex(Collection<FileHead> heads, Compression compression) {
+    return Frames.encode(INDEX.encode(List.copyOf(heads)), compression);
+  }
+
+  /// The heads of an archive's index by their numbers; empty if it has no intact index.
+  static Map<Long, FileHead> readIndex(Archive archive, Map<String, Long> listing)
+      throws IOException {
+    Map<Long, FileHead> heads = new TreeMap<>();
+    var name = archive.name(FileKind.INDEX, 0);
+    if (listing.containsKey(name)) {
+      // The index may have grown since the listing.
+      try (var frames = new Frames(archive, name, 0, Long.MAX_VALUE)) {
+        frames.next(INDEX).forEach(head -> heads.put(head.number, head));
+      } catch (DamagedFileException e) {
+        // The log files themselves have the same heads.
+      }
+    }
+    return heads;
+  }
+
+  private static void write(FileHead head, WireWriter out) {
+    out.u64(head.cluster);
+    out.varint(head.number);
+    out.varint(head.chain);
+    out.varint(head.previousLength);
+    out.varint(head.newestBase);
+    out.u64(head.time);
+    out.varint(head.length);
+    out.u32(head.lastGroup);
+    out.u8(head.isOld ? 1 : 0);
+  }
+
+  private static FileHead read(WireReader in) throws MalformedException {
+    return new FileHead(
+        in.u64(),
+        in.count(),
+        in.count(),
+        in.count(),
+        in.count(),
+        in.u64(),
+        in.count(),
+        in.u32(),
+        in.u8() != 0);
+  }
+}

@@ -1,0 +1,7 @@
+package io.quorate.archive.format;
+
+/// A damaged or missing file.
+///
+/// @param file its number
+/// @param text a sentence that names the file
+public record Problem(long file, String text) {}

@@ -1,0 +1,156 @@
+package io.quorate.archive.replay;
+
+import static java.util.Objects.requireNonNull;
+/// Finds the groups of one name that have had a revision. A name passes to another group when its
+/// group is deleted or restored.
+
+import io.quorate.archive.format.Archive;
+import io.quorate.archive.format.ArchiveException;
+import io.quorate.archive.format.Catalog;
+import io.quorate.archive.format.DamagedFileException;
+import io.quorate.archive.format.Generation;
+import io.quorate.archive.format.LogPoint;
+import io.quorate.archive.format.MomentId;
+import io.quorate.store.cluster.directory.GroupEntry;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+
+final class Revisions {
+  private final Replay.Ports ports;
+  private final Catalog catalog;
+  private final String name;
+  private final long revision;
+
+  /// A line for each group that has had the revision, by its number.
+  private final Map<Integer, String> choices = new TreeMap<>();
+
+  private @Nullable MomentId found;
+
+  Revisions(Replay.Ports ports, Catalog catalog, String name, long revision) {
+    this.ports = ports;
+    this.catalog = catalog;
+    this.name = name;
+    this.revision = revision;
+  }
+
+  /// The generations in which a group of that name may have had the revision, oldest first.
+  List<Generation> candidates() {
+    var all = new Moments(catalog).all();
+    var candidates = new ArrayList<Generation>();
+    for (int i = 0; i < all.size(); i++) {
+      var own = all.get(i);
+      var next = i + 1 < all.size() && own.reaches(all.get(i + 1).number()) ? all.get(i + 1) : null;
+      if (!keepsItsGroup(own) || (hasAtMost(own) && (next == null || !hasAtMost(next)))) {
+        candidates.add(own);
+      }
+    }
+    return candidates;
+  }
+
+  private boolean hasAtMost(Generation generation) {
+    return generation.base().partOf(name).filter(part -> part.revision() <= revision).isPresent();
+  }
+
+  /// Whether the name belongs to the same group from a base to the end of the following generation.
+  /// The log may learn of a new group only after the next base, which already has that group.
+  boolean keepsItsGroup(Generation generation) {
+    var log = generation.log();
+    if (log == null || name.equals(GroupEntry.DEFAULT)) {
+      return true;
+    }
+    var afterNext = log.files().get(endOf(generation, 1).file());
+    int lastGroup = afterNext == null ? log.positions().lastGroup() : afterNext.head().lastGroup();
+    return lastGroup == generation.files().firstEntry().getValue().head().lastGroup();
+  }
+
+  /// The beginning of the next generation, after some that are skipped.
+  private LogPoint endOf(Generation generation, int skipped) {
+    return catalog.generations().stream()
+        .filter(each -> each.number() > generation.number())
+        .skip(skipped)
+        .findFirst()
+        .map(each -> each.first().point())
+        .orElse(LogPoint.END);
+  }
+
+  /// Replays the candidates.
+  ///
+  /// @throws ArchiveException unless exactly one group has had the revision
+  MomentId find() throws IOException {
+    for (var generation : candidates()) {
+      search(generation);
+    }
+    if (choices.size() > 1) {
+      throw ArchiveException.ofChoice(
+          "%s groups with the name %s have had revision %s"
+              .formatted(choices.size(), name, revision),
+          List.copyOf(choices.values()));
+    } else if (found == null) {
+      throw lacking();
+    }
+    return found;
+  }
+
+  ArchiveException lacking() {
+    return new ArchiveException(
+        "the archive does not have revision %s of group %s: see quorate backup list and quorate backup changes"
+            .formatted(revision, name));
+  }
+
+  private void search(Generation generation) throws IOException {
+    var search = new Search(generation);
+    try (var replay = new Replay(ports, generation, new Selection(name, 0), search)) {
+      search.replay = replay;
+      replay.installBase();
+      var nextBase = endOf(generation, 0);
+      replay.advance(
+          endOf(generation, 1),
+          () ->
+              nextBase.isBefore(replay.point())
+                  && replay.lagMillis() < Extraction.USUAL_LAG_MILLIS);
+    } catch (DamagedFileException e) {
+      ports.progress().onDamage(String.valueOf(e.getMessage()));
+    }
+  }
+
+  private final class Search implements Replay.Observer {
+    private final Generation generation;
+    private @Nullable Replay replay;
+
+    /// The numbers of the groups that have not passed the revision yet.
+    private final Set<Integer> before = new TreeSet<>();
+
+    Search(Generation generation) {
+      this.generation = generation;
+    }
+
+    @Override
+    public void onNamed(ReplayedGroup group) {
+      if (group.store().revision() <= revision) {
+        before.add(group.number());
+        note(group);
+      }
+    }
+
+    @Override
+    public void afterEntry(ReplayedGroup group, Replay.Arrival arrival) {
+      note(group);
+    }
+
+    private void note(ReplayedGroup group) {
+      if (group.store().revision() >= revision && before.remove(group.number())) {
+        var present = requireNonNull(replay);
+        found = generation.at(present.point()).ofGroup(group.number(), revision);
+        var description =
+            "group number %s, at %s".formatted(group.number(), Archive.time(present.time()));
+        choices.put(group.number(), Moments.choice(found, description));
+      }
+    }
+  }
+}

@@ -1,0 +1,15 @@
+package io.quorate.archive.upload;
+
+import io.quorate.archive.format.ReadableFiles;
+/// Port to the storage off the host. Thread-safe.
+import java.io.IOException;
+import java.io.InputStream;
+import java.util.List;
+
+public interface Bucket extends ReadableFiles {
+  /// Creates or replaces a file with the first bytes of a stream.
+  void put(String name, InputStream content, long length) throws IOException;
+
+  /// Deletes those of the files that exist.
+  void delete(List<String> names) throws IOException;
+}

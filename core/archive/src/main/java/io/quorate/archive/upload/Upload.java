@@ -1,0 +1,259 @@
+package io.quorate.archive.upload;
+
+import io.quorate.archive.format.Ages;
+import io.quorate.archive.format.Archive;
+import io.quorate.archive.format.Catalog;
+import io.quorate.archive.format.DamagedFileException;
+import io.quorate.archive.format.FileHead;
+import io.quorate.archive.format.FileKind;
+import io.quorate.archive.write.Status;
+import io.quorate.base.Bytes;
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.NavigableSet;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+/// Keeps a copy of an archive in a bucket, and expires the copy by generation.
+///
+/// Its calls block. One thread repeats [#sendLog], and another one [#sendRest], so that a large
+/// base does not delay the newest marks. It never replaces a file with a shorter one, and deletes
+/// none because the directory has lost it.
+import java.util.function.Consumer;
+
+public final class Upload {
+  private final Archive local;
+  private final Archive copy;
+  private final Bucket bucket;
+  private final long retentionMillis;
+  private final long fileMillis;
+  private final Consumer<String> log;
+
+  /// The sizes of the files in the bucket, by their names. The lock of this object guards it.
+  private final Map<String, Long> uploaded = new TreeMap<>();
+
+  /// The heads of the log files in both places. The same lock guards them.
+  private final NavigableMap<Long, FileHead> heads = new TreeMap<>();
+
+  /// [#sendLog] uploads the log files from this one on, and [#sendRest] those before it.
+  private volatile long tail;
+
+  /// The newest base in the bucket that has led to the end of the archive; 0 if none has.
+  private volatile long restorableBase;
+
+  private long indexed;
+
+  /// Reads what the bucket has.
+  ///
+  /// @param fileMillis see [Ages]
+  /// @throws IOException also if the copy has files that do not come from this directory
+  public Upload(
+      Archive local, Bucket bucket, long retentionMillis, long fileMillis, Consumer<String> log)
+      throws IOException {
+    this.local = local;
+    this.copy = new Archive(local.id(), bucket, local.compression());
+    this.bucket = bucket;
+    this.retentionMillis = retentionMillis;
+    this.fileMillis = fileMillis;
+    this.log = log;
+    var there = Catalog.read(copy).heads();
+    var here = Catalog.read(local);
+    heads.putAll(here.heads());
+    for (var head : there.values()) {
+      var own = heads.put(head.number(), head);
+      if (own == null ? head.number() > here.lastNumber() : !own.equals(head)) {
+        throw new IOException(
+            "the bucket has another %s than the directory, which may be an old or a second copy of the archive. Nothing is uploaded. To begin a new archive, stop this command, and move its files out of the directory"
+                .formatted(copy.name(FileKind.LOG, head.number())));
+      }
+    }
+    uploaded.putAll(bucket.list());
+    long newestBase = here.generations().isEmpty() ? 0 : here.generations().getLast().number();
+    boolean continues = !there.isEmpty() && here.heads().containsKey(there.lastKey());
+    tail = continues ? there.lastKey() : newestBase;
+  }
+
+  /// Uploads the log up to a moment.
+  ///
+  /// @return whether that moment can be restored from the bucket
+  public boolean sendLog(Status.End end) throws IOException {
+    var listing = local.files().list();
+    announce(local.among(listing, FileKind.BASE).tailMap(tail).keySet());
+    var logs = local.among(listing, FileKind.LOG).headMap(end.file(), true);
+    logs.computeIfPresent(end.file(), (_, _) -> end.length());
+    for (var file : logs.tailMap(tail).entrySet()) {
+      send(FileKind.LOG, file.getKey(), file.getValue());
+      tail = file.getKey();
+    }
+    if (indexed != tail) {
+      var index = FileHead.encodeIndex(headsNow().values(), local.compression());
+      put(FileKind.INDEX, 0, index);
+      indexed = tail;
+    }
+    return isRestorable(end, logs);
+  }
+
+  /// The log may name a base that is not uploaded yet. Readers must not take that for a loss.
+  private void announce(Set<Long> bases) throws IOException {
+    for (long number : bases) {
+      if (sizeOf(FileKind.BASE, number) < 0 && sizeOf(FileKind.PART, number) < 0) {
+        put(FileKind.PART, number, Bytes.EMPTY);
+      }
+    }
+  }
+
+  private boolean isRestorable(Status.End end, Map<Long, Long> logs) {
+    for (long number = end.file(); number >= end.firstBase(); number--) {
+      long needed = number == end.file() ? end.length() : logs.getOrDefault(number, 1L);
+      if (sizeOf(FileKind.LOG, number) < needed) {
+        return false;
+      } else if (sizeOf(FileKind.BASE, number) > 0) {
+        restorableBase = number;
+        return true;
+      }
+    }
+    return false;
+  }
+
+  /// Uploads the newest base or older log file that the bucket lacks. If there is none, it expires
+  /// old generations.
+  ///
+  /// @return whether it has uploaded a file
+  public boolean sendRest() throws IOException {
+    var listing = local.files().list();
+    var bases = local.among(listing, FileKind.BASE);
+    var logs = local.among(listing, FileKind.LOG);
+    long sealed = tail;
+    long first = oldestKept(bases.keySet());
+    var numbers = new TreeSet<>(logs.keySet());
+    numbers.addAll(bases.keySet());
+    for (long number : numbers.tailSet(first, true).reversed()) {
+      var logSize = logs.get(number);
+      if (number < sealed && logSize != null && sizeOf(FileKind.LOG, number) < logSize) {
+        announce(bases.subMap(first, true, number, true).keySet());
+        send(FileKind.LOG, number, logSize);
+        return true;
+      }
+      // A base without its first log file would count as damage.
+      var baseSize = bases.get(number);
+      if (baseSize != null
+          && sizeOf(FileKind.LOG, number) >= 0
+          && sizeOf(FileKind.BASE, number) < baseSize) {
+        send(FileKind.BASE, number, baseSize);
+        delete(FileKind.PART, Set.of(number));
+        log.accept("the base of generation %s is uploaded".formatted(number));
+        return true;
+      }
+    }
+    expire();
+    return false;
+  }
+
+  /// The base of the oldest generation that the retention keeps; 0 if it keeps all.
+  private long oldestKept(Set<Long> localBases) {
+    var known = headsNow();
+    var ages = new Ages(fileMillis, known.values());
+    long keptFrom = ages.beginningOf(Long.MAX_VALUE) - retentionMillis;
+    var bases = new TreeSet<>(uploaded(FileKind.BASE));
+    bases.addAll(localBases);
+    return bases.headSet(restorableBase, true).reversed().stream()
+        .filter(base -> ages.beginningOf(base + 1) <= keptFrom)
+        .findFirst()
+        .orElse(0L);
+  }
+
+  private void expire() throws IOException {
+    long first = oldestKept(Set.of());
+    var logs = uploaded(FileKind.LOG).headSet(first);
+    var bases = uploaded(FileKind.BASE).headSet(first);
+    if (!logs.isEmpty() || !bases.isEmpty()) {
+      put(FileKind.EXPIRING, first, Bytes.EMPTY);
+      delete(FileKind.BASE, bases);
+      delete(FileKind.LOG, logs);
+      bases.forEach(each -> log.accept("the retention deletes the copy of generation " + each));
+    }
+    delete(FileKind.EXPIRING, uploaded(FileKind.EXPIRING));
+    var complete = uploaded(FileKind.BASE);
+    var announced = uploaded(FileKind.PART);
+    announced.removeIf(each -> each >= first && !complete.contains(each));
+    delete(FileKind.PART, announced);
+    synchronized (this) {
+      heads.headMap(first).clear();
+    }
+  }
+
+  /// Forgets the files that somebody else has deleted or shortened, so that they are uploaded
+  /// again. It belongs to the thread of [#sendRest].
+  public void compareWithBucket() throws IOException {
+    Map<String, Long> before;
+    synchronized (this) {
+      before = new TreeMap<>(uploaded);
+    }
+    var listing = bucket.list();
+    synchronized (this) {
+      before.forEach((name, size) -> {
+        if (listing.getOrDefault(name, -1L) < size) {
+          uploaded.remove(name, size);
+        }
+      });
+    }
+  }
+
+  private void send(FileKind kind, long number, long length) throws IOException {
+    if (sizeOf(kind, number) >= length) {
+      return;
+    } else if (kind == FileKind.LOG) {
+      noteHead(number, length);
+    }
+    try (var content = local.files().read(local.name(kind, number), 0)) {
+      bucket.put(copy.name(kind, number), content, length);
+    }
+    onUploaded(kind, number, length);
+  }
+
+  private void noteHead(long number, long length) throws IOException {
+    try {
+      var head = FileHead.read(local, number, length);
+      synchronized (this) {
+        heads.put(number, head);
+      }
+    } catch (DamagedFileException e) {
+      // The archiver reports the damage. A reader of the copy finds it as well.
+    }
+  }
+
+  private void put(FileKind kind, long number, Bytes content) throws IOException {
+    bucket.put(
+        copy.name(kind, number), new ByteArrayInputStream(content.toArray()), content.length());
+    onUploaded(kind, number, content.length());
+  }
+
+  private void delete(FileKind kind, Set<Long> numbers) throws IOException {
+    var names = numbers.stream().map(number -> copy.name(kind, number)).toList();
+    if (!names.isEmpty()) {
+      bucket.delete(names);
+      synchronized (this) {
+        names.forEach(uploaded::remove);
+      }
+    }
+  }
+
+  private synchronized void onUploaded(FileKind kind, long number, long length) {
+    uploaded.put(copy.name(kind, number), length);
+  }
+
+  /// -1 if the bucket lacks the file.
+  private synchronized long sizeOf(FileKind kind, long number) {
+    return uploaded.getOrDefault(copy.name(kind, number), -1L);
+  }
+
+  private synchronized NavigableSet<Long> uploaded(FileKind kind) {
+    return copy.among(uploaded, kind).navigableKeySet();
+  }
+
+  private synchronized NavigableMap<Long, FileHead> headsNow() {
+    return new TreeMap<>(heads);
+  }
+}

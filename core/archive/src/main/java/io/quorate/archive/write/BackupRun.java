@@ -1,0 +1,168 @@
+package io.quorate.archive.write;
+
+import static java.util.Objects.requireNonNull;
+/// One run of `quorate backup run`. It finds the archive of the cluster that answers, or begins a
+/// new one beside the archives of other clusters.
+
+import io.quorate.api.quorate.ReadLogRequest;
+import io.quorate.archive.format.Archive;
+import io.quorate.archive.format.ArchiveFiles;
+import io.quorate.archive.format.ArchiveId;
+import io.quorate.archive.format.Archives;
+import io.quorate.archive.format.Compression;
+import io.quorate.node.Node;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.OptionalInt;
+import org.jspecify.annotations.Nullable;
+
+public final class BackupRun {
+  /// Port to the locks in the directory.
+  public interface Locks {
+    /// Holds a lock until the command ends. Throws if another command holds it.
+    void take(String name) throws IOException;
+  }
+
+  /// The lock that 0.7.0 takes.
+  public static final String OLD_LOCK = "lock";
+
+  public static final String LOCK_SUFFIX = ".lock";
+
+  private static final long PAUSE_MILLIS = 1_000;
+  private static final int FAILURES_PER_WARNING = 10;
+
+  private final ArchiveFiles files;
+  private final Compression compression;
+  private final Locks locks;
+  private final Source source;
+  private final Loop loop;
+  private final Archiver.Settings settings;
+  private final int suffix;
+
+  /// The archives with the id of the cluster that have not been tried yet.
+  private final Deque<Archive> candidates = new ArrayDeque<>();
+
+  private long cluster;
+  private volatile long failures;
+  private volatile @Nullable Archiver archiver;
+
+  /// @param suffix a random [ArchiveId#suffix] above 0, in case an archive needs one
+  public BackupRun(
+      ArchiveFiles files,
+      Compression compression,
+      Locks locks,
+      Source source,
+      Loop loop,
+      Archiver.Settings settings,
+      int suffix) {
+    this.files = files;
+    this.compression = compression;
+    this.locks = locks;
+    this.source = source;
+    this.loop = loop;
+    this.settings = settings;
+    this.suffix = suffix;
+  }
+
+  /// The first call on the loop.
+  ///
+  /// This and later actions on the loop throw [UncheckedIOException] if no archive can be opened.
+  public void start() {
+    source.read(
+        OptionalInt.empty(),
+        ReadLogRequest.newBuilder().setGroup(Node.DEFAULT_GROUP).build(),
+        response -> onCluster(response.getHeader().getClusterId()),
+        this::onFailure);
+  }
+
+  private void onFailure(String why) {
+    long before = failures;
+    failures = before + 1;
+    if (before % FAILURES_PER_WARNING == 0) {
+      loop.warn("cannot read the log of the group default: " + why);
+    }
+    loop.after(PAUSE_MILLIS, this::start);
+  }
+
+  private void onCluster(long id) {
+    cluster = id;
+    try {
+      locks.take(Long.toHexString(cluster) + LOCK_SUFFIX);
+      var all = Archives.in(files, compression);
+      var current = Archives.current(all).orElse(null);
+      for (var each : all) {
+        if (each.id().cluster() != cluster) {
+          leave(each, "it has another id");
+        } else if (each.equals(current)) {
+          candidates.addFirst(each);
+        } else {
+          candidates.addLast(each);
+        }
+      }
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+    tryNext();
+  }
+
+  private void leave(Archive other, String why) {
+    loop.warn(
+        "the directory holds %s, the archive of another cluster: %s. This command neither continues nor deletes it"
+            .formatted(other.id(), why));
+  }
+
+  private void tryNext() {
+    try {
+      var archive =
+          candidates.isEmpty()
+              ? new Archive(new ArchiveId(cluster, suffix), files, compression)
+              : identified(candidates.removeFirst());
+      var next =
+          new Archiver(archive, files, source, loop, settings, why -> onOtherCluster(archive, why));
+      archiver = next;
+      next.start();
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  /// An archive of 0.7.0 keeps the names of its files, so that 0.7.0 can still continue it.
+  private Archive identified(Archive archive) throws IOException {
+    if (archive.prefix().isEmpty()) {
+      locks.take(OLD_LOCK);
+    }
+    if (archive.id().suffix() != 0) {
+      return archive;
+    }
+    var id = new ArchiveId(cluster, suffix % ArchiveId.MAX_SUFFIX + 1); // not that of a new archive
+    files.touch(Archives.idFile(id));
+    return new Archive(id, "", files, compression);
+  }
+
+  private void onOtherCluster(Archive archive, String why) {
+    if (requireNonNull(archiver).hasWritten() || archive.id().suffix() == suffix) {
+      loop.fail(
+          "another cluster answers than that of the archive %s: %s. Check --endpoints. If the cluster was restored, start this command again, which begins a new archive"
+              .formatted(archive.id(), why));
+    } else {
+      leave(archive, why);
+      tryNext();
+    }
+  }
+
+  /// Any thread may ask.
+  public Status status() {
+    var present = archiver;
+    return (present == null ? Status.NONE : present.status()).withFailures(failures);
+  }
+
+  /// See [Archiver#stop].
+  public void stop() {
+    var present = archiver;
+    if (present != null) {
+      present.stop();
+    }
+  }
+}
