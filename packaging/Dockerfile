@@ -17,6 +17,8 @@ RUN rm -rf /opt/quorate-0.8.0/repository
 
 FROM eclipse-temurin:25-jdk
 COPY --from=unpacked /opt/quorate-0.8.0 /opt/quorate-0.8.0
+# For the upload of the continuous backup.
+COPY --from=rclone/rclone:1.73.3 /usr/local/bin/rclone /usr/local/bin/rclone
 # The ids are fixed, because existing volumes belong to them.
 RUN groupadd --non-unique --gid 999 quorate && useradd --non-unique --uid 999 --gid 999 --system --no-create-home quorate
 RUN install -d -o quorate -m 0700 /data

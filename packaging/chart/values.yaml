@@ -81,10 +81,26 @@ backup:
 archive:
   # A PersistentVolumeClaim. Without it, there is no continuous backup.
   claim: ""
-  # The directory in that claim; by default, the name of the StatefulSet. A new or restored cluster needs a new one.
+  # The directory in that claim; by default, the name of the StatefulSet.
   directory: ""
   retention: 7d
-  # Like jobs, for the pod of this backup.
+  # An encrypted copy in object storage.
+  upload:
+    # Such as rclone:offsite:backups/production. Without it, there is no copy.
+    location: ""
+    # A secret whose keys become variables: QUORATE_BACKUP_PASSPHRASE, and the RCLONE_CONFIG_… of the remote.
+    secret: ""
+    # By default, archive.retention.
+    retention: ""
+  # A job that replays the newest generations, from the copy if there is one. The claim needs room for the data.
+  verify:
+    enabled: true
+    # In UTC.
+    schedule: "47 4 * * *"
+    newest: 2
+    maxAge: 10m
+    timeoutSeconds: 72000
+  # Like jobs, for the pods of this backup and of its verification.
   pod: {}
 
 # Begins a new cluster from a backup. It needs replicas: 1.

@@ -142,12 +142,35 @@ groups:
           summary: The lease of a lock's holder has expired in {{ $labels.job }}.
           description: The holder crashed, paused or was cut off. Check whether its work was finished.
 
-      # quorate backup run is a job of its own, which the chart also puts in place of this selector. The rule looks
-      # back, because a process that has gone has no metrics.
+      # quorate backup run is a job of its own, which the chart also puts in place of this selector. The age does not
+      # depend on the clock of its host. Version 0.7.0 has only the timestamp. A process that has gone has no metrics.
       - alert: QuorateBackupStale
-        expr: time() - max by (job) (max_over_time(quorate_backup_mark_timestamp_seconds{job!=""}[7d])) > 60
+        expr: >-
+          min by (job) (quorate_backup_mark_age_seconds{job!=""}) > 60
+          or (time() - max by (job) (quorate_backup_mark_timestamp_seconds{job!=""}) > 60
+            unless on (job) quorate_backup_mark_age_seconds{job!=""})
+          or (count by (job) (last_over_time(quorate_backup_mark_timestamp_seconds{job!=""}[7d]))
+            unless on (job) quorate_backup_mark_timestamp_seconds{job!=""})
         for: 2m
         labels: {severity: critical}
         annotations:
           summary: The continuous backup {{ $labels.job }} has no recent moment.
           description: Check whether quorate backup run is running, and read its log.
+
+      - alert: QuorateBackupUploadStale
+        expr: min by (job) (quorate_backup_upload_age_seconds{job!=""}) > 60
+        for: 5m
+        labels: {severity: critical}
+        annotations:
+          summary: The bucket of the continuous backup {{ $labels.job }} has no recent moment.
+          description: The loss of the site would lose the writes since then. Read the log of quorate backup run.
+
+      - alert: QuorateBackupUnverified
+        expr: >-
+          max by (job) (quorate_backup_verification_failed{job!=""}) > 0
+          or max by (job) (quorate_backup_unverified_seconds{job!=""}) > 2 * 86400
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: The verification of the continuous backup {{ $labels.job }} has failed, or has not run for two days.
+          description: Read the log of the job that runs quorate backup verify.

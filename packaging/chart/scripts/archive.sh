@@ -1,4 +1,6 @@
 #!/bin/sh
-# archive.sh DIRECTORY RETENTION: archives all writes of the cluster in DIRECTORY.
+# archive.sh DIRECTORY RETENTION [OPTION...]: archives all writes of the cluster in DIRECTORY.
 set -eu
-exec quorate backup run "$1" --retention "$2" --listen-metrics-url http://0.0.0.0:2382 --timeout 30
+directory=$1 retention=$2
+shift 2
+exec quorate backup run "$directory" --retention "$retention" --listen-metrics-url http://0.0.0.0:2382 --timeout 30 "$@"

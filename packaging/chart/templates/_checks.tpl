@@ -63,6 +63,18 @@
 {{- if and (.Values.archive).claim (regexMatch "^\\.|/" ((.Values.archive).directory | default "")) }}
 {{- fail "archive.directory is the name of a directory in the claim: use no slash, and no dot at its beginning" }}
 {{- end }}
+{{- $upload := (.Values.archive).upload | default dict }}
+{{- if or $upload.location $upload.secret }}
+{{- if not .Values.archive.claim }}
+{{- fail "archive.upload copies the continuous backup: set archive.claim too" }}
+{{- else if not (hasPrefix "rclone:" ($upload.location | default "")) }}
+{{- fail "archive.upload.location must look like rclone:REMOTE:BUCKET/PATH" }}
+{{- else if not $upload.secret }}
+{{- fail "archive.upload needs a secret with QUORATE_BACKUP_PASSPHRASE and rclone's settings: set archive.upload.secret" }}
+{{- else if include "quorate.hasOldImage" . }}
+{{- fail "archive.upload needs an image of 0.8.0 or later" }}
+{{- end }}
+{{- end }}
 {{- include "quorate.checkChange" . }}
 {{- end }}
 

@@ -15,7 +15,7 @@ The sections archive and backup override both.
 {{- $pod = merge $pod (pick $values "resources" "affinity" "env" "envFrom" "extraVolumes" "extraVolumeMounts" | deepCopy) }}
 {{- else }}
 {{- $_ := set $pod "resources" $values.jobResources }}
-{{- $own := get (dict "archive" $values.archive "backup" $values.backup "backup-check" $values.backup) .component }}
+{{- $own := get (dict "archive" $values.archive "archive-verify" $values.archive "backup" $values.backup "backup-check" $values.backup) .component }}
 {{- range $overrides := list $values.jobs ($own | default dict).pod }}
 {{- range $key, $value := $overrides }}
 {{- if has $key (list "podLabels" "podAnnotations") }}
@@ -38,9 +38,15 @@ annotations: {{ toJson . }}
 {{- end }}
 {{- end }}
 
-{{/* The fields of a pod's spec, apart from its containers and volumes. With "usesApi", the pod gets a token. */}}
+{{/*
+The fields of a pod's spec, apart from its containers and volumes. With "usesApi", the pod gets a token. A dict in
+"podAffinity" takes the place of that in the values.
+*/}}
 {{- define "quorate.pod" -}}
 {{- $pod := include "quorate.podValues" . | fromJson }}
+{{- with .podAffinity }}
+{{- $_ := set $pod "affinity" (set ($pod.affinity | default dict) "podAffinity" .) }}
+{{- end }}
 {{- if .usesApi -}}
 serviceAccountName: {{ include "quorate.name" .root }}-rollout
 automountServiceAccountToken: true
@@ -72,8 +78,8 @@ imagePullSecrets:
 
 {{/*
 A container that runs the script "script", and that has the volumes of quorate.volumes.
-Optional keys: "args" and "mounts", which are lists; "env", which is YAML; and "logsIn", for the files and variables
-with which the command quorate connects.
+Optional keys: "args" and "mounts", which are lists; "env", which is YAML; "envSecret", a secret with further variables;
+and "logsIn", for the files and variables with which the command quorate connects.
 */}}
 {{- define "quorate.container" -}}
 {{- $values := .root.Values }}
@@ -101,7 +107,7 @@ env:
   {{- range $pod.env }}
   - {{ toJson . }}
   {{- end }}
-{{- with $pod.envFrom }}
+{{- with concat ($pod.envFrom | default list) (empty .envSecret | ternary list (list (dict "secretRef" (dict "name" .envSecret)))) }}
 envFrom: {{ toJson . }}
 {{- end }}
 resources: {{ $pod.resources | default dict | toJson }}

@@ -2,6 +2,11 @@
 {{- if (.Values.archive).claim }}
 {{- $archive := .Values.archive }}
 {{- $directory := printf "/archives/%s" ($archive.directory | default (include "quorate.name" .)) }}
+{{- $upload := $archive.upload | default dict }}
+{{- $arguments := list $directory ($archive.retention | default "7d") }}
+{{- with $upload.location }}
+{{- $arguments = concat $arguments (list "--upload" . "--upload-retention" ($upload.retention | default (last $arguments))) }}
+{{- end }}
 {{- $more := dict "ports" (list (dict "name" "metrics" "containerPort" 2382)) }}
 {{- if not (include "quorate.hasOldImage" .) }}
 {{- $_ := set $more "readinessProbe" (dict "httpGet" (dict "path" "/readyz" "port" "metrics") "periodSeconds" 2 "timeoutSeconds" 5) }}
@@ -14,7 +19,7 @@ spec:
   replicas: 1
   # A directory has one writer at a time.
   strategy: {type: Recreate}
-  # The pod is ready when its first base is complete, which takes long for a large cluster.
+  # The pod is ready when its first base is complete and uploaded, which takes long for a large cluster.
   progressDeadlineSeconds: 86400
   selector:
     matchLabels:
@@ -22,7 +27,31 @@ spec:
       app.kubernetes.io/component: archive
   template:
     {{- include "quorate.clientPod" (dict "root" . "component" "archive" "logsIn" true "restartPolicy" "Always" "more" $more
-          "claim" $archive.claim "claimPath" "/archives" "args" (list $directory ($archive.retention | default "7d"))) | nindent 4 }}
+          "claim" $archive.claim "claimPath" "/archives" "envSecret" $upload.secret "args" $arguments) | nindent 4 }}
+{{- $verify := $archive.verify | default dict }}
+{{- if and (ne (toString $verify.enabled) "false") (not (include "quorate.hasOldImage" .)) }}
+{{- /* A claim with ReadWriteOnce can be shared only on one host. */}}
+{{- $labels := set (include "quorate.instanceLabels" . | fromYaml) "app.kubernetes.io/component" "archive" }}
+{{- $beside := dict "topologyKey" "kubernetes.io/hostname" "labelSelector" (dict "matchLabels" $labels) }}
+---
+apiVersion: batch/v1
+kind: CronJob
+metadata:
+  {{- include "quorate.metadata" (dict "root" . "suffix" "replay") | nindent 2 }}
+spec:
+  schedule: {{ $verify.schedule | default "47 4 * * *" | quote }}
+  timeZone: Etc/UTC
+  concurrencyPolicy: Forbid
+  jobTemplate:
+    spec:
+      activeDeadlineSeconds: {{ $verify.timeoutSeconds | default 72000 | int }}
+      backoffLimit: 1
+      template:
+        {{- include "quorate.clientPod" (dict "root" . "component" "archive-verify" "claim" $archive.claim "claimPath" "/archives"
+              "envSecret" $upload.secret "podAffinity" (dict "requiredDuringSchedulingIgnoredDuringExecution" (list $beside))
+              "args" (list ($upload.location | default $directory) $directory
+                "--newest" ($verify.newest | default 2 | int) "--max-age" ($verify.maxAge | default "10m"))) | nindent 8 }}
+{{- end }}
 {{- if .Values.monitoring.podMonitor }}
 ---
 apiVersion: monitoring.coreos.com/v1

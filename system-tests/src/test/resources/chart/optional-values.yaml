@@ -4,7 +4,7 @@ env: [{name: QUORATE_JAVA_OPTS, value: -Xmx1g}]
 storage: {size: 1.5Ti, className: fast}
 tls: {serverSecret: server}
 backup: {claim: backups}
-archive: {claim: archives, retention: 30d}
+archive: {claim: archives, retention: 30d, upload: {location: "rclone:offsite:backups", secret: upload}}
 networkPolicy:
   clients: [{namespaceSelector: {matchLabels: {team: shop}}}]
 monitoring: {dashboard: true, labels: {release: prometheus}}

@@ -357,7 +357,7 @@ tests:
       - series: quorate_backup_mark_timestamp_seconds{job="backup-b", instance="b"}
         values: 0+60x60
     alert_rule_test:
-      - {alertname: QuorateBackupStale, eval_time: 8m}
+      - {alertname: QuorateBackupStale, eval_time: 7m}
       - alertname: QuorateBackupStale
         eval_time: 60m
         exp_alerts:
@@ -365,3 +365,59 @@ tests:
             exp_annotations:
               summary: The continuous backup backup has no recent moment.
               description: Check whether quorate backup run is running, and read its log.
+
+  - name: the clocks of two backups are wrong, and only one of them is stale
+    interval: 1m
+    input_series:
+      - series: quorate_backup_mark_timestamp_seconds{job="ahead"}
+        values: 2592000x20
+      - series: quorate_backup_mark_age_seconds{job="ahead"}
+        values: 0+60x20
+      - series: quorate_backup_mark_timestamp_seconds{job="behind"}
+        values: 0x20
+      - series: quorate_backup_mark_age_seconds{job="behind"}
+        values: 1x20
+    alert_rule_test:
+      - alertname: QuorateBackupStale
+        eval_time: 10m
+        exp_alerts:
+          - exp_labels: {job: ahead, severity: critical}
+            exp_annotations:
+              summary: The continuous backup ahead has no recent moment.
+              description: Check whether quorate backup run is running, and read its log.
+
+  - name: the upload of a backup stops
+    interval: 1m
+    input_series:
+      - series: quorate_backup_upload_age_seconds{job="backup"}
+        values: 8x10 8+60x20
+    alert_rule_test:
+      - {alertname: QuorateBackupUploadStale, eval_time: 12m}
+      - alertname: QuorateBackupUploadStale
+        eval_time: 20m
+        exp_alerts:
+          - exp_labels: {job: backup, severity: critical}
+            exp_annotations:
+              summary: The bucket of the continuous backup backup has no recent moment.
+              description: The loss of the site would lose the writes since then. Read the log of quorate backup run.
+
+  - name: one verification fails, and another one does not run
+    interval: 1m
+    input_series:
+      - series: quorate_backup_verification_failed{job="failing"}
+        values: 0x10 1x20
+      - series: quorate_backup_unverified_seconds{job="idle"}
+        values: 172200+60x30
+    alert_rule_test:
+      - {alertname: QuorateBackupUnverified, eval_time: 10m}
+      - alertname: QuorateBackupUnverified
+        eval_time: 20m
+        exp_alerts:
+          - exp_labels: {job: failing, severity: warning}
+            exp_annotations:
+              summary: The verification of the continuous backup failing has failed, or has not run for two days.
+              description: Read the log of the job that runs quorate backup verify.
+          - exp_labels: {job: idle, severity: warning}
+            exp_annotations:
+              summary: The verification of the continuous backup idle has failed, or has not run for two days.
+              description: Read the log of the job that runs quorate backup verify.

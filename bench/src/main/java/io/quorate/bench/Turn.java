@@ -8,6 +8,7 @@ import io.quorate.bench.network.DistantLinks;
 import io.quorate.bench.network.Hosts;
 import io.quorate.bench.report.Column;
 import io.quorate.bench.report.Table;
+import io.quorate.bench.scenes.BackupUpload;
 import io.quorate.bench.scenes.Bulk;
 import io.quorate.bench.scenes.ContinuousBackup;
 import io.quorate.bench.scenes.GroupLoad;
@@ -205,6 +206,11 @@ final class Turn {
     if (options.selectsAny(List.of(ContinuousBackup.WRITERS))) {
       try (var contender = new Contender(system, program, DATA)) {
         new ContinuousBackup(contender, program.getFirst(), table).writers(options.warmUp(), lap);
+      }
+    }
+    if (options.selectsAny(List.of(BackupUpload.ROWS)) && BackupUpload.hasRclone()) {
+      try (var contender = new Contender(system, program, DATA)) {
+        new BackupUpload(contender, program.getFirst(), table).run(lap.multipliedBy(2));
       }
     }
     if (options.selectsAny(List.of(ContinuousBackup.IDLE))) {

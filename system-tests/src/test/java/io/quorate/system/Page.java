@@ -1,14 +1,14 @@
-package io.quorate.system.deployment;
+package io.quorate.system;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.system.Built;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.util.regex.Pattern;
 
 /// A page of the manual, whose commands the tests run.
-enum Page {
+public enum Page {
+  CONTINUOUS_BACKUP("docs/operations/continuous-backup.md"),
   KUBERNETES("docs/operations/kubernetes.md"),
   SYSTEMD("docs/operations/systemd.md");
 
@@ -21,7 +21,7 @@ enum Page {
   }
 
   /// The one block of commands that contains a text.
-  String block(String text) throws IOException {
+  public String block(String text) throws IOException {
     var blocks =
         BLOCK
             .matcher(Files.readString(Built.ROOT.resolve(path)))

@@ -101,7 +101,7 @@ public final class ContinuousBackup {
   private void replay(double writesPerSecond) throws IOException, InterruptedException {
     var newest = run("list").getAsJsonArray("generations").asList().getLast().getAsJsonObject();
     long start = System.nanoTime();
-    long first = extract("first", "--at=" + newest.get("from").getAsString());
+    long first = extract("first", "--moment=" + newest.get("firstMoment").getAsString());
     long middle = System.nanoTime();
     long last = extract("last");
     double seconds = (System.nanoTime() - middle - (middle - start)) / 1e9;

@@ -72,11 +72,13 @@ class ContinuousBackupIT {
               .success();
       assertThat(changes)
           .containsPattern("4 +delete +order/2")
-          .contains("--group orders --revision 3,")
+          .containsPattern("--group orders --moment \\S+:2r3,")
           .doesNotContain("put");
       assertRefused(command("extract", archive, archive.resolve("out")), "is inside the archive");
       var file = home.resolve("orders.db");
-      command("extract", archive, file, "--group=orders", "--revision=3").success();
+      var id = changes.replaceFirst("(?s).*--group orders --moment (\\S+),.*", "$1");
+      assertThat(command("extract", archive, file, "--moment=" + id).success())
+          .contains("of cluster " + id.split("-", 2)[0], "Its id is " + id);
       cluster.command("group", "restore", "orders", file.toString(), "--replace").success();
 
       assertThat(cluster.command("get", "", "--prefix", "--group=orders").success())
@@ -94,6 +96,81 @@ class ContinuousBackupIT {
                 assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(each)))
                     .isEqualTo("rw-------"));
       }
+    }
+  }
+
+  /// The second mistake is the first change of the restored group.
+  @Test
+  void undoKeepsThePermissionsAndCanBeRepeated() throws Exception {
+    var root = "--user=root:" + Homes.PASSWORD;
+    var clerk = "--user=clerk:word";
+    try (var cluster = Cluster.of(1, "archive-roles").startAll()) {
+      Homes.create(cluster, "shop");
+      for (var line :
+          List.of(
+              "group create orders",
+              "user add clerk:word",
+              "role add clerks",
+              "role grant-permission clerks readwrite order/ --prefix --group=orders",
+              "user grant-role clerk clerks",
+              "put order/1 tea --group=orders")) {
+        cluster.command((line + " " + root).split(" ")).success();
+      }
+      try (var backup = new RunningBackup(archive, cluster, root)) {
+        for (boolean keeps : List.of(true, false)) {
+          backup.awaitMark();
+          assertThat(cluster.command("del", "order/1", "--group=orders", clerk).success())
+              .contains("1");
+          backup.awaitMark();
+          var changes = command("changes", archive, "order/1", "--group=orders", "--deletes");
+          var id = changes.success().replaceFirst("(?s).*--group orders --moment (\\S+),.*", "$1");
+          var file = home.resolve(keeps + ".db");
+          command("extract", archive, file, "--moment=" + id).success();
+          var restored =
+              cluster.command(
+                  "group",
+                  "restore",
+                  "orders",
+                  file.toString(),
+                  "--replace",
+                  "--keep-permissions=" + keeps,
+                  root);
+
+          assertThat(restored.err()).contains(keeps ? "permissions again: clerks" : "have lost");
+          assertThat(cluster.command("get", "order/1", "--group=orders", root).success())
+              .contains("tea");
+        }
+      }
+      assertThat(cluster.command("get", "order/1", "--group=orders", clerk).err())
+          .contains("permission denied");
+    }
+  }
+
+  @Test
+  void baseIsSavedOnRequestAndVerifiedByItsHash() throws Exception {
+    try (var cluster = Cluster.of(1, "archive-verify").startAll();
+        var client = cluster.connect()) {
+      try (var backup = new RunningBackup(archive, cluster)) {
+        backup.awaitMark();
+        client.put(
+            Put.of(ByteSequence.of(new byte[] {-1, 0}), ByteSequence.of("x".repeat(100_000))));
+        client.put("two\nlines", "");
+        assertThat(command("base", archive).success()).contains("Generation 3 is complete");
+        backup.awaitMark();
+
+        assertThat(json("verify", archive, "--generation=1", "--max-age=1h").toString())
+            .contains("\"comparedGroups\":1")
+            .doesNotContain("\"generation\":3");
+        assertThat(command("verify", archive, "--newest=1").success())
+            .contains("No hash was compared");
+      }
+      for (var printed : List.of("base64:/wA=", "two\\nlines")) {
+        assertThat(command("changes", archive, printed).success()).contains("put     " + printed);
+      }
+      assertThat(command("base", archive).err()).contains("no command is writing");
+      var old = command("verify", archive, "--max-age=5s");
+      assertThat(old.out()).contains("more than --max-age").doesNotContain("intact");
+      assertThat(old.exit()).isOne();
     }
   }
 
@@ -148,8 +225,14 @@ class ContinuousBackupIT {
             .isEqualTo(numberIn(client.inGroup("other")))
             .isGreaterThanOrEqualTo(acknowledgedAt.floorEntry(killedAt - 2_000).getValue());
       }
-      assertThat(cluster.command("backup", "run", archive.toString()))
-          .satisfies(ran -> assertRefused(ran, "archive of another cluster"));
+      var old = json("list", archive);
+      try (var backup = new RunningBackup(archive, cluster)) {
+        backup.awaitMark();
+        backup.process.await("archive of another cluster");
+      }
+      assertRefused(command("extract", archive, home.resolve("which")), "there are 2 archives");
+      assertThat(json("list", archive, "--cluster=" + old.get("archive").getAsString()))
+          .isEqualTo(old);
     }
   }
 

@@ -47,7 +47,7 @@ class RecordedArchiveIT {
   @Test
   void earlierMomentsAreFound() throws Exception {
     assertThat(command("changes", RECORDED, "order/", "--prefix", "--group=orders").success())
-        .contains("--group orders --revision 3,");
+        .containsPattern("--group orders --moment \\S+:2r3,");
     assertThat(
             json(
                     "extract",
@@ -76,20 +76,39 @@ class RecordedArchiveIT {
             .getAsString();
 
     var verified = command("verify", copy);
+    var listed = command("list", copy);
+    var changes = command("changes", copy, "color");
     var extracted =
         command(
             "extract", copy, home.resolve("out"), "--at=" + Instant.parse(until).minusMillis(1));
 
-    assertThat(List.of(verified.exit(), extracted.exit())).containsOnly(1);
+    assertThat(List.of(verified.exit(), listed.exit(), changes.exit(), extracted.exit()))
+        .containsOnly(1);
     assertThat(verified.out()).contains("0000000002.log is damaged");
-    assertThat(extracted.err()).contains("0000000002.log is damaged");
+    assertThat(List.of(listed.err(), changes.err(), extracted.err()))
+        .allMatch(each -> each.contains("0000000002.log is damaged"));
     assertThat(home).isDirectoryNotContaining(each -> !each.equals(copy));
     command(
             "extract",
             copy,
             home.resolve("out"),
-            "--at=" + extracted.err().replaceFirst("(?s).*--at ", "").strip())
+            "--moment=" + extracted.err().replaceFirst("(?s).*--moment ", "").strip())
         .success();
+  }
+
+  @Test
+  void olderBaseReplacesADamagedOneWithItsOwnExitCode() throws Exception {
+    var copy = copy();
+    var newest = copy.resolve("0000000004.base");
+    var bytes = Files.readAllBytes(newest);
+    bytes[40] ^= 1;
+    Files.write(newest, bytes);
+
+    var extracted = command("extract", copy, home.resolve("out"));
+
+    assertThat(extracted.err()).contains("0000000004.base is damaged");
+    assertThat(extracted.exit()).isEqualTo(3);
+    assertThat(home.resolve("out")).isNotEmptyDirectory();
   }
 
   @ParameterizedTest
@@ -100,6 +119,9 @@ class RecordedArchiveIT {
           --at=yesterday            | 2 | --at must be a time
           --at=2001-01-01 10:00     | 1 | It begins at
           --at=2999-01-01T00:00Z    | 1 | which can be restored is --at
+          --moment=14:05            | 2 | A time belongs in --at
+          --moment=1-abcdef:1.1.0   | 1 | belongs to the archive 1-abcdef
+          --cluster=xyz             | 2 | no archive of cluster xyz
           --group=typo              | 1 | no group typo
           --revision=999            | 1 | does not have revision 999
           --bump-revision=-1        | 2 | --bump-revision must be

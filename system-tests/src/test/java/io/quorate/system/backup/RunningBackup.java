@@ -1,6 +1,7 @@
 package io.quorate.system.backup;
 
 import static io.quorate.test.Patience.PATIENCE;
+import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
@@ -14,6 +15,7 @@ import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.function.Function;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.awaitility.Awaitility;
@@ -21,19 +23,22 @@ import org.awaitility.core.ConditionTimeoutException;
 
 /// A process of `quorate backup run`.
 public final class RunningBackup implements AutoCloseable {
-  private static final Pattern MARK =
-      Pattern.compile("(?m)^quorate_backup_mark_timestamp_seconds (\\S+)");
-
   public final Follow process;
   private final int port = FreePorts.next();
 
   /// @param options those that name the cluster, and others
   public RunningBackup(Path directory, List<String> options) throws IOException {
-    var command =
-        Cluster.quorate(
-            "backup", "run", directory.toString(), "--listen-metrics-url=http://127.0.0.1:" + port);
-    command.addAll(options);
-    process = new Follow(command);
+    this(url -> {
+      var command =
+          Cluster.quorate("backup", "run", directory.toString(), "--listen-metrics-url=" + url);
+      command.addAll(options);
+      return new ProcessBuilder(command);
+    });
+  }
+
+  /// @param command takes the URL for the metrics
+  RunningBackup(Function<String, ProcessBuilder> command) throws IOException {
+    process = new Follow(command.apply("http://127.0.0.1:" + port));
   }
 
   public RunningBackup(Path directory, Cluster cluster, String... options) throws IOException {
@@ -66,22 +71,31 @@ public final class RunningBackup implements AutoCloseable {
     }
   }
 
-  private double markSeconds() throws IOException {
-    return MARK.matcher(metrics())
-        .results()
-        .mapToDouble(found -> Double.parseDouble(found.group(1)))
-        .sum();
+  /// @param name without `quorate_backup_`
+  double metric(String name) throws IOException {
+    var found = Pattern.compile("(?m)^quorate_backup_%s (\\S+)".formatted(name)).matcher(metrics());
+    assertThat(found.find()).as(name).isTrue();
+    return Double.parseDouble(found.group(1).replace("Inf", "Infinity"));
   }
 
   /// Waits until the archive has all writes that are acknowledged by now.
   public void awaitMark() throws IOException {
+    awaitAge("mark_age_seconds");
+  }
+
+  /// The same for its copy in the bucket.
+  void awaitUpload() throws IOException {
+    awaitAge("upload_age_seconds");
+  }
+
+  private void awaitAge(String name) throws IOException {
     // A follower hears of a decision with the next heartbeat.
-    double due = System.currentTimeMillis() / 1e3 + 0.5;
+    double due = System.nanoTime() / 1e9 + 0.5;
     try {
       Awaitility.await()
           .atMost(PATIENCE.multipliedBy(2))
           .ignoreExceptionsInstanceOf(IOException.class)
-          .until(() -> markSeconds() > due);
+          .until(() -> System.nanoTime() / 1e9 - metric(name) > due);
     } catch (ConditionTimeoutException e) {
       throw new AssertionError("no new mark: " + process.lines(), e);
     }

@@ -1,9 +1,11 @@
 package io.quorate.system.deployment;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.quorate.server.config.Version;
 import io.quorate.system.Built;
+import io.quorate.system.S3Server;
 import io.quorate.system.Suite;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
@@ -127,6 +129,38 @@ class ChartProceduresIT {
     }
   }
 
+  /// The bucket is on the node of the rig.
+  @Test
+  void lostSiteIsRestoredFromTheBucket() throws Exception {
+    assumeTrue(Namespace.isOnRig(), "it needs the rig");
+    var address = "10.200.0.1:9000";
+    try (var shop = Namespace.create("upload")) {
+      var directory = "/var/rig/" + shop.name;
+      var start =
+          "mkdir -p %1$s/backups; %2$s >%1$s.log 2>&1 & echo $!"
+              .formatted(directory, S3Server.command(address, directory));
+      var pid = Rig.run("run", "sh", "-c", start).success();
+      try {
+        shop.createClaim("archives");
+        shop.install("replicas=1,archive.claim=archives");
+        shop.quorate(NODE, "put key value");
+        shop.run(S3Server.uploadEnv(address));
+        shop.follow("archive.upload.location");
+        shop.await("kubectl logs job/first-replay | grep 'intact'");
+        shop.run("kubectl exec deploy/quorate-archive -- ls /archives/quorate | grep verified");
+
+        shop.run("kubectl delete job first-replay; helm uninstall quorate --wait");
+        shop.run("kubectl delete pvc archives data-quorate-0");
+        shop.createClaim("rescued");
+        shop.follow("name: rescue}");
+        shop.install("replicas=1,restore.claim=rescued,restore.backup=moment");
+        assertThat(shop.quorate(NODE, "get key")).contains("value");
+      } finally {
+        Rig.run("run", "kill", pid);
+      }
+    }
+  }
+
   /// The data are half as large as the memory of the pod. A first extraction is killed.
   private static void extractLargeData(Namespace shop) throws Exception {
     shop.run(
@@ -142,7 +176,7 @@ class ChartProceduresIT {
             sh -c 'quorate backup extract /archives/quorate /archives/moment &
               until ls /archives/quorate-replay-*/content/store; do sleep 0.1; done 2>/dev/null; kill -9 $!'
             """);
-    shop.run(shop.manual("backup extract").replace("--at 10m", ""));
+    shop.run(shop.manual("--at 10m").replace("--at 10m", ""));
     assertThat(shop.run(archive + "ls /archives")).doesNotContain("quorate-replay");
     assertThat(shop.run("kubectl get pods -o 'jsonpath={..restartCount}'")).matches("[0 ]+");
   }

@@ -113,9 +113,8 @@ class ChartRepairIT {
 
       shop.follow("--for delete");
       shop.run("kubectl delete pvc data-quorate-{0..4}");
-      assertThat(shop.refused(INSTALL + "--set replicas=1,archive.claim=archives"))
-          .contains("quorate-archive", "cluster");
-      shop.upgrade("archive.directory=second");
+      shop.run(INSTALL + "--set replicas=1,archive.claim=archives");
+      assertThat(shop.run("kubectl logs deploy/quorate-archive")).contains("of another cluster");
       shop.refused(UPGRADE + "--set backup.claim=missing --timeout 30s");
     }
   }

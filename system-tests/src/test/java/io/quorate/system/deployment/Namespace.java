@@ -3,6 +3,7 @@ package io.quorate.system.deployment;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.system.Built;
+import io.quorate.system.Page;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.util.List;
@@ -42,8 +43,12 @@ final class Namespace extends Terminal implements AutoCloseable {
     await("kubectl get serviceaccount default");
   }
 
+  static boolean isOnRig() {
+    return Objects.requireNonNullElse(System.getenv("KUBECONFIG"), "").isEmpty();
+  }
+
   static Namespace create(String test) throws IOException, InterruptedException {
-    if (!Objects.requireNonNullElse(System.getenv("KUBECONFIG"), "").isEmpty()) {
+    if (!isOnRig()) {
       return new Namespace(test, List.of());
     }
     Rig.start();

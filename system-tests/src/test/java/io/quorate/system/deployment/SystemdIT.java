@@ -2,6 +2,8 @@ package io.quorate.system.deployment;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.system.Page;
+import io.quorate.system.S3Server;
 import io.quorate.system.Suite;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
@@ -67,14 +69,41 @@ class SystemdIT {
     root.run(manual("snapshot restore"));
     awaitNode();
     assertThat(root.run("quorate get key")).contains("before");
-    root.run(manual("quorate-backup-old"));
-    root.await("quorate backup list /var/lib/quorate-backup | grep 'last moment'");
+    root.run("systemctl restart quorate-backup");
+    root.await("quorate backup list /var/lib/quorate-backup | grep -c 'last moment' | grep 2");
+    root.run(manual("quorate-backup-verify.timer"));
 
     root.run("systemctl stop quorate quorate-backup");
     assertThat(
             root.run("systemctl show --value --property Result quorate quorate-backup")
                 .split("\\s+"))
         .containsOnly("success");
+  }
+
+  @Test
+  void backupIsUploadedAndVerified() throws Exception {
+    root.run(manual("tar -xzf"));
+    awaitNode();
+    root.run("quorate put key value");
+    root.run(manual("BACKUP_OPTIONS").replaceAll("(?m)^(install|ETCDCTL_).*\n", ""));
+    root.run(
+        "mkdir -p /srv/s3/backups; systemd-run --unit s3 "
+            + S3Server.command("127.0.0.1:9000", "/srv/s3"));
+    root.run(S3Server.uploadEnv("127.0.0.1:9000"));
+    root.run(manual("BACKUP_UPLOAD"));
+    root.await("journalctl -u quorate-backup | grep 'can be restored from the bucket'");
+
+    root.run(manual("quorate-backup-verify.timer"));
+    assertThat(root.run("systemctl list-timers")).contains("quorate-backup-verify.timer");
+    assertThat(root.run("systemd-analyze security quorate-backup-verify | tail -n 1"))
+        .contains(" OK");
+    root.run("quorate backup base /var/lib/quorate-backup");
+
+    root.run("systemctl stop s3");
+    assertThat(root.attempt("systemctl start quorate-backup-verify").exit()).isNotZero();
+    root.await(
+        "exec 3<>/dev/tcp/127.0.0.1/2382; printf 'GET /metrics HTTP/1.0\\r\\n\\r\\n' >&3;"
+            + " grep 'verification_failed 1' <&3");
   }
 
   @Test

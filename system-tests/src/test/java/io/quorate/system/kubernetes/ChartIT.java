@@ -110,6 +110,20 @@ class ChartIT {
   }
 
   @Test
+  void uploadReachesTheArchiveAndItsNightlyJob() throws Exception {
+    var values =
+        "archive.claim=c,archive.upload.location=rclone:s3:b,archive.upload.secret=keys,archive.upload.retention=30d,archive.verify.newest=3";
+    assertThat(render(values, "archive.yaml"))
+        .contains(
+            "\"7d\",\"--upload\",\"rclone:s3:b\",\"--upload-retention\",\"30d\"]",
+            "args: [\"rclone:s3:b\",\"/archives/shop-quorate\",\"--newest\",\"3\",",
+            "podAffinity")
+        .containsPattern("(?s)(secretRef\":\\{\"name\":\"keys.*){2}");
+    assertThat(render("archive.claim=c,archive.verify.enabled=false", "archive.yaml"))
+        .doesNotContain("CronJob", "envFrom");
+  }
+
+  @Test
   void groupPortIsServedAdvertisedAndReachable() throws Exception {
     var values = "groupPorts[0].port=2479,groupPorts[0].group=events";
 
@@ -210,6 +224,8 @@ class ChartIT {
           zones.spread=always        | /zones/spread
           zones.spread=required,topologySpreadConstraints[0].maxSkew=1 | set only one of them
           replicaCount=5             | replicaCount
+          archive.claim=a,archive.upload.location=rclone:s3:b | set archive.upload.secret
+          archive.claim=a,archive.upload.location=s3://b | must look like rclone:
           archive.retention=week     | /archive/retention
           archive.claim=a,archive.directory=../b | use no slash
           jobs.tolerance=1           | tolerance

@@ -91,7 +91,13 @@ class PackageIT {
   @Test
   @Tag(Suite.DOOR)
   void packageHasOnlyRuntimeFiles() {
-    assertThat(List.of("README.md", "LICENSE", "CHANGELOG.md", "packaging/Dockerfile"))
+    assertThat(
+            List.of(
+                "README.md",
+                "LICENSE",
+                "CHANGELOG.md",
+                "packaging/Dockerfile",
+                "packaging/quorate-backup-verify.timer"))
         .allMatch(each -> Files.exists(HOME.resolve(each)));
     assertThat(HOME.resolve("packaging/quorate-backup.service"))
         .content()

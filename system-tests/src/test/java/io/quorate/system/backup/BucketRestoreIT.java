@@ -1,0 +1,178 @@
+package io.quorate.system.backup;
+
+import static io.quorate.test.Patience.PATIENCE;
+import static org.assertj.core.api.Assertions.assertThat;
+/// The upload to a real S3 server, and the restore from there by the commands of the manual.
+
+import io.quorate.server.disk.Directories;
+import io.quorate.server.net.FreePorts;
+import io.quorate.system.Built;
+import io.quorate.system.Cluster;
+import io.quorate.system.Cluster.Ran;
+import io.quorate.system.Follow;
+import io.quorate.system.Homes;
+import io.quorate.system.Page;
+import io.quorate.system.Programs;
+import io.quorate.system.S3Server;
+import io.quorate.system.Suite;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Map;
+import java.util.TreeMap;
+import org.awaitility.Awaitility;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+@Tag(Suite.DEPLOYMENT)
+class BucketRestoreIT {
+  private static final String ROOT = "--user=root:" + Homes.PASSWORD;
+  private static final String BUCKET = "rclone:offsite:backups/production";
+
+  private final Path home = Path.of("target", "it", "bucket").toAbsolutePath();
+  private String address = "";
+  private final Map<String, String> environment = new TreeMap<>();
+  private Follow server;
+
+  @BeforeEach
+  void startServer() throws Exception {
+    address = "127.0.0.1:" + FreePorts.next();
+    Directories.recreate(home);
+    Files.createDirectories(home.resolve("s3/backups"));
+    var programs = Programs.fromCondaForge("minio-server", "rclone=1.73");
+    var bin = Files.createDirectory(home.resolve("bin"));
+    Files.createSymbolicLink(bin.resolve("quorate"), Built.ROOT.resolve("packaging/bin/quorate"));
+    environment.put("QUORATE_LIB", Built.LIB.toString());
+    environment.put("PATH", "%s:%s:%s".formatted(bin, programs, System.getenv("PATH")));
+    shell(S3Server.uploadEnv(address));
+    for (var line : Files.readAllLines(home.resolve("upload.env"))) {
+      environment.put(line.split("=", 2)[0], line.split("=", 2)[1]);
+    }
+    server = minio();
+  }
+
+  private Follow minio() throws Exception {
+    var started = new Follow(script("exec " + S3Server.command(address, "s3")));
+    started.await("API:");
+    return started;
+  }
+
+  @AfterEach
+  void stopServer() throws IOException {
+    server.close();
+  }
+
+  private String manual(String text) throws IOException {
+    return Page.CONTINUOUS_BACKUP.block(text).replace("/backups/archive", "archive");
+  }
+
+  private ProcessBuilder script(String script) {
+    var builder = new ProcessBuilder("bash", "-e", "-c", script).directory(home.toFile());
+    builder.environment().putAll(environment);
+    builder.environment().remove("AWS_CA_BUNDLE");
+    return builder;
+  }
+
+  private Ran attempt(String script) throws Exception {
+    return Cluster.run(script(script), PATIENCE.multipliedBy(4));
+  }
+
+  private String shell(String script) throws Exception {
+    return attempt(script).success();
+  }
+
+  private RunningBackup upload(Cluster cluster, String options) throws IOException {
+    var command =
+        manual("--upload rclone")
+            .replaceFirst("10\\.0\\.0\\.1\\S+", cluster.endpoints())
+            .replaceFirst("(?s).*quorate backup run", "exec quorate backup run")
+            .strip();
+    return new RunningBackup(
+        url -> script(command.replace("http://0.0.0.0:2382", url) + " " + options));
+  }
+
+  @Test
+  void wrongDeleteIsUndoneFromTheBucketAlone() throws Exception {
+    var value = "a value that must not be readable in the bucket";
+    try (var cluster = Cluster.of(3, "bucket-lost").startAll()) {
+      Homes.create(cluster, "shop");
+      try (var shop = Homes.connect(cluster, "shop");
+          var backup = upload(cluster, ROOT)) {
+        backup.awaitUpload();
+        shop.put("order/1", value);
+        shell("quorate backup base archive");
+        shop.put("order/2", "rice");
+        backup.awaitMark();
+        cluster.command("del", "--prefix", "order/", "--group=shop", ROOT).success();
+        backup.process.await("the base of generation 3 is uploaded");
+        backup.awaitUpload();
+
+        assertThat(shell(manual("--report-to"))).containsPattern("(?m)^ *1 .* 2$");
+        Awaitility.await().until(() -> !backup.metrics().contains("verification_failed 1"));
+        assertThat(home.resolve("archive")).isDirectoryContaining("glob:**.verified");
+      }
+    }
+    Directories.delete(home.resolve("archive"));
+    assertThat(
+            attempt("grep -rlE 'QARF|shop' s3/backups || find s3/backups | grep -E 'base$|log$'")
+                .out())
+        .as("readable files")
+        .isEmpty();
+
+    var changes = shell(manual("backup changes rclone").replace("orders", "shop"));
+    var id = changes.replaceFirst("(?s).*for all groups --moment ", "").strip();
+    assertThat(shell(manual("backup extract rclone").replaceFirst("(?<=--moment )\\S+", id)))
+        .contains(id);
+
+    try (var cluster = Cluster.of(3, "bucket-restored")) {
+      for (int node = 1; node <= cluster.size(); node++) {
+        cluster.restore(node, home.resolve("backup")).success();
+      }
+      try (var shop = Homes.connect(cluster.startAll(), "shop");
+          var backup = upload(cluster, ROOT)) {
+        assertThat(shop.get("order/1").orElseThrow().value()).hasToString(value);
+        assertThat(shop.get("order/2")).isPresent();
+        long token = shop.put("token", "").revision();
+        backup.awaitUpload();
+
+        var ambiguous = attempt("quorate backup extract %s last".formatted(BUCKET));
+        assertThat(ambiguous.err()).contains("there are 2 archives");
+        assertThat(ambiguous.exit()).isEqualTo(2);
+        var again =
+            shell(
+                "quorate backup extract %s again.db --group shop --moment %s -o json"
+                    .formatted(BUCKET, id));
+        assertThat(again).contains("\"newRevision\":" + (token + 1_000_000_000));
+      }
+    }
+  }
+
+  @Test
+  void outageOfTheBucketShowsInTheMetricsAndLosesNothing() throws Exception {
+    try (var cluster = Cluster.of(1, "bucket-outage").startAll();
+        var client = cluster.connect();
+        var backup = upload(cluster, "")) {
+      backup.awaitUpload();
+      server.close();
+      client.put("during the outage", "");
+      backup.process.await("the upload has failed");
+      backup.awaitMark();
+      assertThat(backup.metric("upload_age_seconds"))
+          .isGreaterThan(backup.metric("mark_age_seconds"));
+      assertThat(backup.metric("upload_failures_total")).isPositive();
+      assertThat(attempt(manual("--report-to")).exit()).isOne();
+      Awaitility.await().until(() -> backup.metric("verification_failed") == 1);
+
+      server = minio();
+      backup.awaitUpload();
+      assertThat(shell("quorate backup changes %s during --prefix".formatted(BUCKET)))
+          .contains("during the outage");
+      shell(manual("--report-to"));
+      Awaitility.await().until(() -> backup.metric("verification_failed") == 0);
+      assertThat(attempt("QUORATE_BACKUP_PASSPHRASE=wrong quorate backup list " + BUCKET).err())
+          .contains("no archive that this passphrase decrypts");
+    }
+  }
+}
