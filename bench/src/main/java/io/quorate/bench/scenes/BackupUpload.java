@@ -38,7 +38,7 @@ public final class BackupUpload {
     this.table = table;
   }
 
-  /// Says so if it is missing.
+  /// Prints a note if rclone is missing.
   public static boolean hasRclone() throws IOException, InterruptedException {
     var check = new ProcessBuilder("sh", "-c", "rclone serve --help 2>&1 | grep -q '^  s3 '");
     boolean isFound = check.start().waitFor() == 0;

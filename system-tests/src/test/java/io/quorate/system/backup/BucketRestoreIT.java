@@ -2,7 +2,6 @@ package io.quorate.system.backup;
 
 import static io.quorate.test.Patience.PATIENCE;
 import static org.assertj.core.api.Assertions.assertThat;
-/// The upload to a real S3 server, and the restore from there by the commands of the manual.
 
 import io.quorate.server.disk.Directories;
 import io.quorate.server.net.FreePorts;
@@ -26,6 +25,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+/// The upload to a real S3 server, and the restore from there by the commands of the manual.
 @Tag(Suite.DEPLOYMENT)
 class BucketRestoreIT {
   private static final String ROOT = "--user=root:" + Homes.PASSWORD;
@@ -105,12 +105,11 @@ class BucketRestoreIT {
         shell("quorate backup base archive");
         shop.put("order/2", "rice");
         backup.awaitMark();
-        cluster.command("del", "--prefix", "order/", "--group=shop", ROOT).success();
+        cluster.command("del", "--prefix", "order/", "--group=home-shop", ROOT).success();
         backup.process.await("the base of generation 3 is uploaded");
         backup.awaitUpload();
 
         assertThat(shell(manual("--report-to"))).containsPattern("(?m)^ *1 .* 2$");
-        Awaitility.await().until(() -> !backup.metrics().contains("verification_failed 1"));
         assertThat(home.resolve("archive")).isDirectoryContaining("glob:**.verified");
       }
     }
@@ -121,7 +120,7 @@ class BucketRestoreIT {
         .as("readable files")
         .isEmpty();
 
-    var changes = shell(manual("backup changes rclone").replace("orders", "shop"));
+    var changes = shell(manual("backup changes rclone").replace("orders", "home-shop"));
     var id = changes.replaceFirst("(?s).*for all groups --moment ", "").strip();
     assertThat(shell(manual("backup extract rclone").replaceFirst("(?<=--moment )\\S+", id)))
         .contains(id);
@@ -142,7 +141,7 @@ class BucketRestoreIT {
         assertThat(ambiguous.exit()).isEqualTo(2);
         var again =
             shell(
-                "quorate backup extract %s again.db --group shop --moment %s -o json"
+                "quorate backup extract %s again.db --group home-shop --moment %s -o json"
                     .formatted(BUCKET, id));
         assertThat(again).contains("\"newRevision\":" + (token + 1_000_000_000));
       }

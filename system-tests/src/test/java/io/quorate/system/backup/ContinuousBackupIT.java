@@ -141,6 +141,9 @@ class ContinuousBackupIT {
               .contains("tea");
         }
       }
+      var outdated = home.resolve("true.db").toString();
+      assertThat(cluster.command("group", "restore", "orders", outdated, "--replace", root).err())
+          .contains("fencing tokens repeat");
       assertThat(cluster.command("get", "order/1", "--group=orders", clerk).err())
           .contains("permission denied");
     }

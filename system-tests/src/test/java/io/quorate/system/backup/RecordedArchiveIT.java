@@ -9,7 +9,6 @@ import io.quorate.system.Suite;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Instant;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -67,12 +66,12 @@ class RecordedArchiveIT {
     var bytes = Files.readAllBytes(first);
     bytes[bytes.length / 2] ^= 1;
     Files.write(first, bytes);
-    var until =
+    var firstMoment =
         json("list", RECORDED)
             .getAsJsonArray("generations")
             .get(0)
             .getAsJsonObject()
-            .get("until")
+            .get("firstMoment")
             .getAsString();
 
     var verified = command("verify", copy);
@@ -80,7 +79,10 @@ class RecordedArchiveIT {
     var changes = command("changes", copy, "color");
     var extracted =
         command(
-            "extract", copy, home.resolve("out"), "--at=" + Instant.parse(until).minusMillis(1));
+            "extract",
+            copy,
+            home.resolve("out"),
+            "--moment=" + firstMoment.replace(":1.1.0", ":1.3.0"));
 
     assertThat(List.of(verified.exit(), listed.exit(), changes.exit(), extracted.exit()))
         .containsOnly(1);
@@ -94,6 +96,25 @@ class RecordedArchiveIT {
             home.resolve("out"),
             "--moment=" + extracted.err().replaceFirst("(?s).*--moment ", "").strip())
         .success();
+  }
+
+  @Test
+  void damagedEndOfAnotherArchiveIsReportedBecauseTokensMayRepeat() throws Exception {
+    var copy = copy();
+    Files.writeString(copy.resolve("1-abcdef-0000000001.base"), "not a base");
+
+    var extracted = command("extract", copy, home.resolve("out"), "--cluster=5de5");
+
+    assertThat(extracted.err()).contains("fencing tokens may repeat");
+    assertThat(extracted.exit()).isEqualTo(3);
+  }
+
+  @Test
+  void searchOutsideTheArchiveFails() throws Exception {
+    var changes = command("changes", RECORDED, "color", "--since=2999-01-01");
+
+    assertThat(changes.err()).contains("no moment in that time");
+    assertThat(changes.exit()).isOne();
   }
 
   @Test

@@ -103,7 +103,7 @@ class SystemdIT {
     assertThat(root.attempt("systemctl start quorate-backup-verify").exit()).isNotZero();
     root.await(
         "exec 3<>/dev/tcp/127.0.0.1/2382; printf 'GET /metrics HTTP/1.0\\r\\n\\r\\n' >&3;"
-            + " grep 'verification_failed 1' <&3");
+            + " grep '^quorate_backup_verification_failed 1' <&3");
   }
 
   @Test

@@ -33,7 +33,7 @@ final class ArchiveChoice {
     return matching;
   }
 
-  /// A time cannot tell which cluster is the newer one, because its clock may be wrong.
+  /// It does not take the archive with the latest time, because a clock may have been wrong.
   Archive one(List<Archive> all) throws IOException {
     var matching = matching(all);
     if (matching.size() > 1) {

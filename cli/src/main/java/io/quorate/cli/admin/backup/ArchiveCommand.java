@@ -15,11 +15,11 @@ import java.nio.file.Path;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.ZoneId;
-/// A command that reads an archive, and needs no cluster.
 import java.util.List;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
+/// A command that reads an archive, and needs no cluster.
 abstract class ArchiveCommand extends BaseCommand {
   private static final long PROGRESS_NANOS = Duration.ofSeconds(2).toNanos();
 

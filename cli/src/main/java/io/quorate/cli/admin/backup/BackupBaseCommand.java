@@ -9,7 +9,6 @@ import io.quorate.cli.options.BaseCommand;
 import io.quorate.cli.output.Json;
 import io.quorate.cli.output.Output;
 import io.quorate.cli.output.Text;
-/// `quorate backup base DIR`.
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -18,6 +17,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
+/// `quorate backup base DIR`.
 @Command(
     name = "base",
     description = {

@@ -184,7 +184,14 @@ final class BackupExtractCommand extends ReplayCommand {
     return new Written(chosen.name(), chosen.store().revision(), newRevision, out, sink.bytes);
   }
 
-  private void check(boolean isOneGroup) {
+  private boolean isInsideArchive() throws IOException {
+    var parent = usualWorkDirectory();
+    return !isInBucket()
+        && Files.exists(parent)
+        && parent.toRealPath().startsWith(Path.of(location).toRealPath());
+  }
+
+  private void check(boolean isOneGroup) throws IOException {
     if (Stream.of(momentId, at, revision).filter(Objects::nonNull).count() > 1) {
       throw new UsageException("--moment, --at and --revision exclude each other: use one of them");
     } else if (revision != null && revision < 1) {
@@ -196,9 +203,7 @@ final class BackupExtractCommand extends ReplayCommand {
       throw new UsageException("a backup cannot be written to stdout: give a new name as OUT");
     } else if (out.toString().startsWith(Rclone.SCHEME)) {
       throw new UsageException("OUT must be a local name, and DIR comes before it");
-    } else if (out.toAbsolutePath()
-        .normalize()
-        .startsWith(Path.of(location).toAbsolutePath().normalize())) {
+    } else if (isInsideArchive()) {
       throw new UsageException(
           "%s is inside the archive: choose an OUT outside %s".formatted(out, location));
     } else if (isOneGroup && Files.exists(out, LinkOption.NOFOLLOW_LINKS)) {

@@ -13,13 +13,13 @@ import io.quorate.cli.output.Failures;
 import io.quorate.cli.output.Json;
 import io.quorate.cli.output.Table;
 import io.quorate.cli.output.Text;
-/// `quorate backup list DIR`.
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
+/// `quorate backup list DIR`.
 @Command(
     name = "list",
     description = {

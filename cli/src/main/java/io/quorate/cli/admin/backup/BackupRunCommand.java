@@ -41,7 +41,7 @@ import picocli.CommandLine.Parameters;
     description = {
       "Keeps an archive of all groups up to date, until it is stopped. Each second, it writes a"
           + " moment that can be restored.",
-      "It creates DIR if necessary, and continues the cluster's archive if it is there. It leaves"
+      "It creates DIR if necessary, and continues the cluster's archive if one exists. It leaves"
           + " the archives of other clusters alone. It needs the role root. While the cluster, the"
           + " disk or the upload fails, it logs why and keeps trying."
     },
@@ -127,6 +127,9 @@ final class BackupRunCommand extends BaseCommand {
         new BackupMetrics(loop, run::status, uploader).serve(METRICS, metricsUrl);
       }
       Logging.configure("info", "text");
+      if (bucket == null) {
+        loop.info("the archive is not uploaded, because --upload names no bucket");
+      }
       var stopping = ShutdownHook.install(() -> stop(run, uploader, loop));
       starting.remove();
       loop.after(0, run::start);

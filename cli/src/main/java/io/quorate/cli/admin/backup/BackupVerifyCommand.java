@@ -10,7 +10,6 @@ import io.quorate.archive.format.FileKind;
 import io.quorate.archive.format.Generation;
 import io.quorate.archive.replay.Moments;
 import io.quorate.archive.replay.Verification;
-/// `quorate backup verify DIR`.
 import io.quorate.cli.output.Failures;
 import io.quorate.cli.output.Json;
 import io.quorate.cli.output.Table;
@@ -27,6 +26,7 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
+/// `quorate backup verify DIR`.
 @Command(
     name = "verify",
     description = {
@@ -69,21 +69,25 @@ final class BackupVerifyCommand extends ReplayCommand {
               + " leaves the result there for its metrics.")
   @Nullable Path reportTo;
 
-  /// The archive that gets the result.
-  private @Nullable Archive reported;
+  private @Nullable Duration limit;
 
   /// The last log file that has passed; 0 if the verification has failed.
   private long verifiedFile;
 
   @Override
   public Integer call() throws IOException {
+    limit = maxAge == null ? null : TypedTime.duration("max-age", maxAge, Duration.ofSeconds(1));
     if (newest != null && !numbers.isEmpty()) {
       throw new UsageException("--newest and --generation exclude each other: use one of them");
+    } else if (reportTo != null && !numbers.isEmpty()) {
+      throw new UsageException(
+          "a report must cover the newest generation: use --newest in place of --generation");
     } else if (newest != null && newest < 1) {
       throw UsageException.mustBe("newest", "at least 1", newest.toString());
     } else if (reportTo == null) {
       return super.call();
     }
+    Archive reported;
     try {
       reported = choice.current(ArchiveDirectory.archivesIn(reportTo));
     } catch (ArchiveException e) {
@@ -113,8 +117,6 @@ final class BackupVerifyCommand extends ReplayCommand {
 
   @Override
   int run(List<Archive> archives) throws IOException {
-    var limit =
-        maxAge == null ? null : TypedTime.duration("max-age", maxAge, Duration.ofSeconds(1));
     long begun = System.currentTimeMillis();
     var catalog = Catalog.read(choice.one(archives));
     var all = new Moments(catalog).all();

@@ -8,10 +8,10 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
-/// Reads a bucket for a replay. A process of rclone for each log file would take longer than the
-/// replay, so it fetches the announced files in batches, into a temporary directory.
 import org.jspecify.annotations.Nullable;
 
+/// Reads a bucket for a replay. A process of rclone for each log file would take longer than the
+/// replay, so it fetches the announced files in batches, into a temporary directory.
 final class BucketReader implements ReadableFiles, Closeable {
   private static final int BATCH_FILES = 100;
   private static final long BATCH_BYTES = 256 << 20;
@@ -66,7 +66,7 @@ final class BucketReader implements ReadableFiles, Closeable {
     try {
       bucket.fetch(batch, fetched.path());
     } catch (IOException e) {
-      // A file that has not arrived is read on its own, which tells what is wrong with it.
+      // A file that has not arrived is read on its own, which gives the error for that file.
     }
   }
 

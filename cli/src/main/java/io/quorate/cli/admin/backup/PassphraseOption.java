@@ -3,13 +3,13 @@ package io.quorate.cli.admin.backup;
 import io.quorate.cli.output.FileErrors;
 import io.quorate.server.config.UnicodeText;
 import io.quorate.server.config.UsageException;
-/// The passphrase that encrypts the files in a bucket.
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
+/// The passphrase that encrypts the files in a bucket.
 final class PassphraseOption {
   private static final String VARIABLE = "QUORATE_BACKUP_PASSPHRASE";
   private static final int MAX_BYTES = 4_096;

@@ -2,8 +2,6 @@ package io.quorate.cli.admin.backup;
 
 import io.quorate.archive.upload.Bucket;
 import io.quorate.server.config.UsageException;
-/// A bucket that the program `rclone` reaches. Its backend `crypt` encrypts the names and contents
-/// of all files.
 import java.io.BufferedInputStream;
 import java.io.Closeable;
 import java.io.IOException;
@@ -19,6 +17,8 @@ import java.util.TreeMap;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
+/// A bucket that the program `rclone` reaches. Its backend `crypt` encrypts the names and contents
+/// of all files.
 final class Rclone implements Bucket {
   static final String SCHEME = "rclone:";
 

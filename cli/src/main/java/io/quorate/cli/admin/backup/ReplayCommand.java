@@ -3,13 +3,13 @@ package io.quorate.cli.admin.backup;
 import io.quorate.archive.replay.Progress;
 import io.quorate.archive.replay.Replay;
 import io.quorate.services.peers.Step;
-/// A command that replays an archive.
 import java.nio.file.Path;
 import java.util.HashSet;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
+/// A command that replays an archive.
 abstract class ReplayCommand extends ArchiveCommand {
   @Option(
       names = "--work-dir",

@@ -1,7 +1,6 @@
 package io.quorate.cli.admin.backup;
 
 import io.quorate.archive.replay.Workspace;
-/// The stores of a replay, in a temporary directory.
 import io.quorate.replica.ports.WorkQueue;
 import io.quorate.server.rocksdb.RocksEngines;
 import io.quorate.services.groups.KvStores;
@@ -11,6 +10,7 @@ import io.quorate.store.storage.engine.GroupEngines;
 import java.io.IOException;
 import java.nio.file.Path;
 
+/// The stores of a replay, in a temporary directory.
 final class RocksWorkspace implements Workspace {
   private final TemporaryDirectory directory;
   private final RocksEngines engines;

@@ -3,12 +3,12 @@ package io.quorate.cli.admin.backup;
 import io.quorate.cli.output.FileErrors;
 import io.quorate.cli.process.ShutdownHook;
 import io.quorate.server.config.UsageException;
-/// A directory for a replay, which is also deleted at Ctrl-C.
 import io.quorate.server.disk.ScratchDirectory;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.file.Path;
 
+/// A directory for a replay, which is also deleted at Ctrl-C.
 final class TemporaryDirectory implements Closeable {
   private final ScratchDirectory scratch;
   private final Thread atExit = new Thread(this::deleteAtExit);

@@ -20,7 +20,7 @@ final class Uploader {
   private static final long PERIOD_MILLIS = 5_000;
 
   private static final long FINISH_MILLIS = 3_000;
-  private static final long COMPARE_MILLIS = 600_000;
+  private static final long COMPARE_MILLIS = 60_000;
   private static final long WARNING_MILLIS = 60_000;
 
   private interface Step {

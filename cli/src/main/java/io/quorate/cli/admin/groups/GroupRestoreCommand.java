@@ -107,7 +107,8 @@ final class GroupRestoreCommand extends ClusterCommand {
     var content = isOfZooKeeper ? ofZooKeeper() : ofSnapshot();
     SnapshotFile.requireRoom(content.head, revisions.bump);
     try (var client = cluster.connectToAllGroups()) {
-      boolean exists = client.groups().list().stream().anyMatch(each -> each.name().equals(name));
+      var old = client.groups().list().stream().filter(each -> each.name().equals(name)).findAny();
+      boolean exists = old.isPresent();
       if (content.largest != null && !fits(content.largest, client)) {
         output.note(
             "quorate: the znode %s has %s bytes, and does not fit into a request: start all nodes with --max-request-bytes %s or more, or make it smaller in ZooKeeper"
@@ -128,6 +129,11 @@ final class GroupRestoreCommand extends ClusterCommand {
       output.result(
           Json.object("group", name, "revision", revision),
           "restored group %s at revision %s".formatted(name, revision));
+      if (old.isPresent() && old.get().revision() > revision) {
+        output.note(
+            "Warning: the replaced group had reached revision %s, so revisions and fencing tokens repeat. To avoid that, restore again with --bump-revision and --mark-compacted."
+                .formatted(old.get().revision()));
+      }
       if (permissions != null && !permissions.roles().isEmpty()) {
         keepOrReport(permissions);
       }

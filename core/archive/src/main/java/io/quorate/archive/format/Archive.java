@@ -5,15 +5,15 @@ import io.quorate.base.WireReader;
 import io.quorate.base.WireWriter;
 import java.time.Instant;
 import java.time.ZoneOffset;
-/// The files of one archive, among those of a directory or a bucket.
-///
-/// @param prefix the beginning of its files' names; empty if 0.7.0 has begun the archive
 import java.time.format.DateTimeFormatter;
 import java.util.Locale;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.TreeMap;
 
+/// The files of one archive, among those of a directory or a bucket.
+///
+/// @param prefix the beginning of its files' names; empty if 0.7.0 has begun the archive
 public record Archive(ArchiveId id, String prefix, ReadableFiles files, Compression compression) {
   private static final int VERSION = 1;
   private static final int DIGITS = 10;

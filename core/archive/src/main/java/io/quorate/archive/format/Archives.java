@@ -1,7 +1,6 @@
 package io.quorate.archive.format;
 
 import static java.util.Objects.requireNonNullElse;
-/// Finds the archives that share a directory or a bucket.
 
 import java.io.IOException;
 import java.util.ArrayList;
@@ -13,6 +12,7 @@ import java.util.TreeSet;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
+/// Finds the archives that share a directory or a bucket.
 public final class Archives {
   /// Follows an id in the name of an empty file. It gives that id to the files without a prefix.
   private static final String ID_OF_UNPREFIXED = ".id";

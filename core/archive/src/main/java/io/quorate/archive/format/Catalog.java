@@ -59,8 +59,17 @@ public record Catalog(
       throws IOException {
     var logs = archive.among(listing, FileKind.LOG);
     var bases = archive.among(listing, FileKind.BASE);
-    var scan = new LogScan(archive, logs, FileHead.readIndex(archive, listing), onChecked);
+    var index = FileHead.readIndex(archive, listing);
+    var scan = new LogScan(archive, logs, index, onChecked);
     var problems = scan.problems;
+    long lastNumber = Math.max(scan.lastNumber, bases.isEmpty() ? 0 : bases.lastKey());
+    long lastIndexed = index.isEmpty() ? 0 : index.lastKey();
+    var lastName = archive.name(FileKind.LOG, lastIndexed);
+    // The index may be newer than the listing.
+    if (lastIndexed > lastNumber && !archive.files().list().containsKey(lastName)) {
+      problems.add(new Problem(lastIndexed, lastName + " is missing"));
+      lastNumber = lastIndexed;
+    }
     var unfinished = archive.among(listing, FileKind.PART);
     for (var head : scan.heads.values()) {
       long named = head.newestBase();
@@ -88,12 +97,7 @@ public record Catalog(
     var expiring = archive.among(listing, FileKind.EXPIRING);
     problems.removeIf(each -> expiring.higherKey(each.file()) != null);
     return new Catalog(
-        archive,
-        generations,
-        scan.stretches,
-        scan.heads,
-        List.copyOf(problems),
-        Math.max(scan.lastNumber, bases.isEmpty() ? 0 : bases.lastKey()));
+        archive, generations, scan.stretches, scan.heads, List.copyOf(problems), lastNumber);
   }
 
   private static Generation generation(

@@ -5,17 +5,18 @@ import io.quorate.base.Codec;
 import io.quorate.base.MalformedException;
 import io.quorate.base.WireReader;
 import io.quorate.base.WireWriter;
+import java.io.IOException;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.TreeMap;
+
 /// What the catalog needs from the head of a log file: its [LogHead] without the positions.
 ///
 /// @param length the size of the head's frame
 /// @param lastGroup see [Mark#lastGroup]
 /// @param isOld whether 0.7.0 has written the file, so that the clock may step within it
-import java.io.IOException;
-import java.util.Collection;
-import java.util.List;
-import java.util.Map;
-import java.util.TreeMap;
-
 public record FileHead(
     long cluster,
     long number,
@@ -64,9 +65,9 @@ public record FileHead(
   }
 
   /// The heads of an archive's index by their numbers; empty if it has no intact index.
-  static Map<Long, FileHead> readIndex(Archive archive, Map<String, Long> listing)
+  static NavigableMap<Long, FileHead> readIndex(Archive archive, Map<String, Long> listing)
       throws IOException {
-    Map<Long, FileHead> heads = new TreeMap<>();
+    NavigableMap<Long, FileHead> heads = new TreeMap<>();
     var name = archive.name(FileKind.INDEX, 0);
     if (listing.containsKey(name)) {
       // The index may have grown since the listing.

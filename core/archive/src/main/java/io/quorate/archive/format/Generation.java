@@ -2,12 +2,12 @@ package io.quorate.archive.format;
 
 import java.util.NavigableMap;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
 /// A base, and the log that follows it.
 ///
 /// @param number the number of the base, and of its first log file
 /// @param log the stretch with that log file; null if the file is missing or damaged
-import org.jspecify.annotations.Nullable;
-
 public record Generation(
     Archive archive, long number, BaseIndex base, long baseBytes, @Nullable Stretch log) {
   /// The time of the first moment that can be restored from it.

@@ -1,8 +1,6 @@
 package io.quorate.archive.format;
 
 import static java.util.Objects.requireNonNull;
-/// Divides the log files of an archive into stretches. It reads the head of each file, and the
-/// marks of the last file of each stretch.
 
 import java.io.IOException;
 import java.util.ArrayList;
@@ -15,6 +13,8 @@ import java.util.TreeMap;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
+/// Divides the log files of an archive into stretches. It reads the head of each file, and the
+/// marks of the last file of each stretch.
 final class LogScan {
   final List<Stretch> stretches = new ArrayList<>();
   final NavigableMap<Long, FileHead> heads = new TreeMap<>();

@@ -21,7 +21,7 @@ public record MomentId(ArchiveId archive, long base, LogPoint point, int group, 
   /// Empty unless the text is an id.
   public static Optional<MomentId> parse(String text) {
     var parts = TEXT.matcher(text);
-    if (!parts.matches()) {
+    if (!parts.matches() || Long.parseLong(parts.group(2)) > Long.parseLong(parts.group(3))) {
       return Optional.empty();
     }
     var point = new LogPoint(Long.parseLong(parts.group(3)), Integer.parseInt(parts.group(4)));

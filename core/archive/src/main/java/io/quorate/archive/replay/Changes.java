@@ -81,6 +81,7 @@ public final class Changes implements Replay.Observer {
     var changes = new Changes(query, receiver);
     var moments = new Moments(catalog);
     long covered = 0;
+    boolean isCovered = false;
     for (var beginning : moments.beginnings()) {
       var files =
           beginning.files().values().stream()
@@ -92,11 +93,16 @@ public final class Changes implements Replay.Observer {
       }
       covered = beginning.until();
       if (!files.isEmpty()) {
+        isCovered = true;
         var ofStretch = moments.all().stream().filter(each -> beginning.reaches(each.number()));
         changes.search(ports, catalog, ofStretch.toList(), files.getFirst(), files.getLast());
       }
     }
-    if (changes.hasReplayed && !changes.hasGroup) {
+    if (!isCovered) {
+      throw new ArchiveException(
+          "the archive has no moment in that time. It reaches from %s to %s: change --since or --until"
+              .formatted(Archive.time(moments.all().getFirst().from()), Archive.time(covered)));
+    } else if (changes.hasReplayed && !changes.hasGroup) {
       throw new ArchiveException(
           "the archive has no group %s in that time: check its name".formatted(query.group));
     }

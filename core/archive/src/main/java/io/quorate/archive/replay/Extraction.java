@@ -101,7 +101,7 @@ public final class Extraction implements Closeable {
     throw moments.before(candidates.getLast().first().point(), why);
   }
 
-  /// Whether the index of a base tells that it is too new, which saves reading the base.
+  /// Whether the index of a base shows that it is too new, which saves reading the base.
   private static boolean hasPassed(Generation generation, @Nullable String group, long revision) {
     return group != null
         && revision != 0
@@ -126,6 +126,10 @@ public final class Extraction implements Closeable {
     } else if (id.hasAllGroups() && replay.point().isBefore(id.point())) {
       throw Moments.endingAt(
           new Moments(catalog).lacks(id), generation.at(replay.point()), replay.time());
+    } else if (replay.named().isEmpty() && id.group() != 0 && group != null) {
+      throw new ArchiveException(
+          "the id names group number %s, which was not %s: check the id, and leave out --group"
+              .formatted(id.group(), group));
     } else if (replay.named().isEmpty()) {
       throw new ArchiveException(
           "there was no %s at %s: check %s"
@@ -134,7 +138,7 @@ public final class Extraction implements Closeable {
                   Archive.time(replay.time()),
                   id.hasAllGroups()
                       ? "its name, or choose another moment"
-                      : "the id of the moment, and leave out --group"));
+                      : "the id of the moment"));
     } else if (!id.hasAllGroups()) {
       requireRevision();
     }
@@ -239,6 +243,13 @@ public final class Extraction implements Closeable {
   /// Makes a bump also pass all revisions of another archive, because its cluster may have been
   /// restored from this one.
   public void continueAbove(Catalog other) {
+    if (other.open() == null && !other.problems().isEmpty()) {
+      ports
+          .progress()
+          .onDamage(
+              "the last revisions of the archive %s are unknown, so fencing tokens may repeat: %s"
+                  .formatted(other.archive().id(), other.problemTexts().getLast()));
+    }
     for (var stretch : other.stretches()) {
       var positions = stretch.positions();
       othersRevision = Math.max(othersRevision, positions.endedRevision());

@@ -9,11 +9,11 @@ import io.quorate.archive.format.LogPoint;
 import io.quorate.archive.format.MarkReader;
 import io.quorate.archive.format.MomentId;
 import io.quorate.archive.format.Stretch;
-/// Finds the id of a moment, or says why there is none or more than one.
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 
+/// Finds the id of a moment, or says why there is none or more than one.
 public final class Moments {
   /// A moment that a time leads to.
   ///

@@ -1,8 +1,6 @@
 package io.quorate.archive.replay;
 
 import static java.util.Objects.requireNonNull;
-/// Finds the groups of one name that have had a revision. A name passes to another group when its
-/// group is deleted or restored.
 
 import io.quorate.archive.format.Archive;
 import io.quorate.archive.format.ArchiveException;
@@ -21,6 +19,8 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
+/// Finds the groups of one name that have had a revision. A name passes to another group when its
+/// group is deleted or restored.
 final class Revisions {
   private final Replay.Ports ports;
   private final Catalog catalog;

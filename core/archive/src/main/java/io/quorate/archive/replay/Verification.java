@@ -1,7 +1,6 @@
 package io.quorate.archive.replay;
 
 import static java.util.Objects.requireNonNull;
-/// Replays generations of an archive, and compares the result with the next base.
 
 import io.quorate.archive.format.Catalog;
 import io.quorate.archive.format.DamagedFileException;
@@ -18,6 +17,7 @@ import java.util.TreeMap;
 import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
 
+/// Replays generations of an archive, and compares the result with the next base.
 public final class Verification {
   /// The marks that were applied to one base, with the revisions that the cluster had there.
   ///

@@ -1,11 +1,11 @@
 package io.quorate.archive.upload;
 
 import io.quorate.archive.format.ReadableFiles;
-/// Port to the storage off the host. Thread-safe.
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.List;
 
+/// Port to the storage off the host. Thread-safe.
 public interface Bucket extends ReadableFiles {
   /// Creates or replaces a file with the first bytes of a stream.
   void put(String name, InputStream content, long length) throws IOException;

@@ -16,13 +16,13 @@ import java.util.NavigableSet;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Consumer;
+
 /// Keeps a copy of an archive in a bucket, and expires the copy by generation.
 ///
 /// Its calls block. One thread repeats [#sendLog], and another one [#sendRest], so that a large
 /// base does not delay the newest marks. It never replaces a file with a shorter one, and deletes
 /// none because the directory has lost it.
-import java.util.function.Consumer;
-
 public final class Upload {
   private final Archive local;
   private final Archive copy;

@@ -1,9 +1,6 @@
 package io.quorate.archive.write;
 
 import static java.util.Objects.requireNonNull;
-/// Keeps an archive up to date: writes a mark in each second, saves a new base when one is due, and
-/// deletes old generations. All generations of a chain share its log files, so the old generation
-/// continues while a new base is saved.
 
 import com.google.protobuf.ByteString;
 import io.quorate.api.ResponseHeader;
@@ -24,6 +21,9 @@ import java.util.Map;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
+/// Keeps an archive up to date: writes a mark in each second, saves a new base when one is due, and
+/// deletes old generations. All generations of a chain share its log files, so the old generation
+/// continues while a new base is saved.
 public final class Archiver {
   /// @param retentionMillis each moment of this time stays restorable
   /// @param baseMillis the longest time between two bases
@@ -342,7 +342,7 @@ public final class Archiver {
     }
   }
 
-  /// The chain goes on, because the next base needs only the log files that follow it.
+  /// The chain continues, because the next base needs only the log files that follow it.
   private void onInspected(@Nullable String damage) {
     if (damage != null) {
       failures++;

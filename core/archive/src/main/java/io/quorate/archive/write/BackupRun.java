@@ -1,8 +1,6 @@
 package io.quorate.archive.write;
 
 import static java.util.Objects.requireNonNull;
-/// One run of `quorate backup run`. It finds the archive of the cluster that answers, or begins a
-/// new one beside the archives of other clusters.
 
 import io.quorate.api.quorate.ReadLogRequest;
 import io.quorate.archive.format.Archive;
@@ -18,6 +16,8 @@ import java.util.Deque;
 import java.util.OptionalInt;
 import org.jspecify.annotations.Nullable;
 
+/// One run of `quorate backup run`. It finds the archive of the cluster that answers, or begins a
+/// new one beside the archives of other clusters.
 public final class BackupRun {
   /// Port to the locks in the directory.
   public interface Locks {

@@ -12,11 +12,11 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
-/// The complete generations of an archive. It deletes only whole ones, the oldest first, and never
-/// the last intact one.
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
+/// The complete generations of an archive. It deletes only whole ones, the oldest first, and never
+/// the last intact one.
 final class Generations {
   /// @param ageMark its time as [Ages] counts it
   record Base(long number, long time, long ageMark, long bytes) {}

@@ -1,8 +1,6 @@
 package io.quorate.archive.write;
 
 import static java.util.Objects.requireNonNull;
-/// Appends marks to the log files. It never changes a byte that it has written. After a failure, it
-/// continues with a new file, whose head says where the previous one ends.
 
 import io.quorate.archive.format.Ages;
 import io.quorate.archive.format.Archive;
@@ -21,6 +19,8 @@ import java.util.NavigableMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
+/// Appends marks to the log files. It never changes a byte that it has written. After a failure, it
+/// continues with a new file, whose head says where the previous one ends.
 final class LogWriter {
   private final Archive archive;
   private final ArchiveFiles files;

@@ -3,7 +3,6 @@ package io.quorate.simulation.scenarios.archive;
 import static io.quorate.simulation.scenarios.fixtures.Scenario.SECOND;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-/// Tests that steps of the backup host's clock lose no moment, and select no wrong one.
 
 import io.quorate.archive.format.FileKind;
 import io.quorate.archive.write.Archiver;
@@ -11,6 +10,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
+/// Tests that steps of the backup host's clock lose no moment, and select no wrong one.
 class ClockTest extends ArchiveScenario {
   private static final long MONTH = 720 * HOUR;
 

@@ -210,6 +210,17 @@ class UploadTest extends ArchiveScenario {
     assertThat(lastValuesInBucket()).isEqualTo("a=1");
   }
 
+  @Test
+  void indexRevealsThatTheNewestFileIsMissing() throws Exception {
+    start(ONE_BASE);
+    write("a", "1");
+    sendAll(open(HOUR));
+    var newest = end().archive().name(FileKind.LOG, end().file());
+    bucket.files.remove(newest);
+
+    assertThatThrownBy(this::lastValuesInBucket).hasMessageContaining(newest + " is missing");
+  }
+
   /// The volume of the archive is restored from a snapshot.
   @Test
   void olderStateOfTheDirectoryDoesNotOverwriteTheCopy() throws Exception {
