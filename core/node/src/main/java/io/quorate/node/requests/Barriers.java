@@ -155,7 +155,8 @@ public final class Barriers {
   }
 
   /// Begins a barrier for the reads that came before the turn began. Later ones wait for the next
-  /// barrier, because the leader may answer as of the turn's time.
+  /// barrier, because the leader may answer as of the turn's time. For the same reason, the barrier
+  /// has that time, even if the process has paused since.
   private void begin(long now) {
     int taken = collecting.size();
     while (taken > 0 && collecting.get(taken - 1).start > now) {
@@ -166,7 +167,7 @@ public final class Barriers {
     }
     var late = new ArrayList<>(collecting.subList(taken, collecting.size()));
     collecting.subList(taken, collecting.size()).clear();
-    var barrier = new Barrier(clocks.get(), collecting);
+    var barrier = new Barrier(clocks.get().notAfter(now), collecting);
     collecting = late;
     barrier.firstNumber = ++number;
     barrier.overdueAt = now + RETRY_NANOS + roundTrip();

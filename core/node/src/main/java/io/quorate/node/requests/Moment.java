@@ -10,4 +10,10 @@ public record Moment(long monotonic, long wall) {
   public long until(Moment later) {
     return Math.max(later.monotonic - monotonic, later.wall - wall);
   }
+
+  /// This moment, or the earlier one at which the monotonic clock had a reading.
+  Moment notAfter(long reading) {
+    long since = Math.max(0, monotonic - reading);
+    return new Moment(monotonic - since, wall - since);
+  }
 }

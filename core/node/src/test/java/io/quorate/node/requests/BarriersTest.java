@@ -19,6 +19,7 @@ class BarriersTest {
     final List<Long> released = new ArrayList<>();
     final List<CallFailure> unanswered = new ArrayList<>();
     final Barriers barriers;
+    Moment clocks = new Moment(0, 0);
 
     Life(long incarnation) {
       barriers =
@@ -26,7 +27,7 @@ class BarriersTest {
               incarnation,
               TIMEOUT,
               leader,
-              () -> new Moment(0, 0),
+              () -> clocks,
               new SharedBudget(2 * 100_000 * Proposals.REQUEST_BYTES).part(),
               (_, _, number, _) -> asked.add(number));
       leader.onLeadership(0, new Leadership(new ReplicaId(1, 1), 1));
@@ -53,6 +54,21 @@ class BarriersTest {
             }
           });
     }
+  }
+
+  /// A leader with a lease answers as of the turn's time. During the pause, its lease may have
+  /// ended and another leader may have completed writes, which a bounded read would miss.
+  @Test
+  void pauseWithinATurnCountsForTheAgeOfTheState() {
+    long pause = 2_000_000_000;
+    var life = new Life(1);
+    life.clocks = new Moment(pause, 7 + pause);
+    life.read();
+
+    life.barriers.onReady(life.asked.getFirst(), 10);
+    life.barriers.onApplied(10);
+
+    assertThat(life.barriers.current()).isEqualTo(new Moment(0, 7));
   }
 
   @Test
