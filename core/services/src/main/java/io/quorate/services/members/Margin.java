@@ -14,13 +14,17 @@ import java.util.TreeSet;
 /// Which nodes the groups can lose, according to one round of reports.
 final class Margin {
   private final SortedMap<Long, NodeReport> reports;
+  private final Set<Long> up;
 
   /// The nodes whose replicas follow their leaders, in all groups that have a quorum.
   private final Set<Long> inSync = new TreeSet<>();
 
   /// @param eras the confirmed eras of all groups
   /// @param reports of the nodes that have answered, so their links work in both directions
-  Margin(Collection<Era> eras, SortedMap<Long, NodeReport> reports) {
+  /// @param up those nodes, and the ones that have both links but have not answered in time. A busy
+  ///   node must not count as lost, because the cluster may depend on it
+  Margin(Collection<Era> eras, SortedMap<Long, NodeReport> reports, Set<Long> up) {
+    this.up = up;
     this.reports = reports;
     Map<Long, Integer> replicas = new TreeMap<>();
     eras.stream()
@@ -36,6 +40,14 @@ final class Margin {
 
   private static boolean isQuorum(Era era, Set<Long> nodes) {
     return Quorum.ofElectedTerms(era).suffices(voter -> nodes.contains(voter.node()));
+  }
+
+  Set<Long> up() {
+    return up;
+  }
+
+  boolean isKnownToLag(long node) {
+    return reports.containsKey(node) && !isInSync(node);
   }
 
   boolean isInSync(long node) {
@@ -67,7 +79,7 @@ final class Margin {
     remaining.remove(node);
     return !era.hasVoterOn(node)
         || unreliable.stream().allMatch(voter -> voter == node)
-        || !isQuorum(era, reports.keySet())
+        || !isQuorum(era, up)
         || isQuorum(era, remaining);
   }
 }

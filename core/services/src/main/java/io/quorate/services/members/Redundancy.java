@@ -9,6 +9,7 @@ import io.quorate.store.cluster.directory.Placement;
 import java.util.Comparator;
 import java.util.Optional;
 import java.util.SortedMap;
+import java.util.TreeSet;
 import java.util.function.BiPredicate;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -62,7 +63,7 @@ public final class Redundancy {
       return;
     }
     reports.collect(answers -> {
-      var margin = new Margin(eras.get().values(), answers);
+      var margin = marginOf(answers);
       var obstacle =
           findGroup(
               margin,
@@ -72,20 +73,28 @@ public final class Redundancy {
         obstacle = Optional.of("this node is still catching up");
       }
       hasPassedRolloutCheck |= obstacle.isEmpty();
-      var result = obstacle.filter(_ -> !isLastInRollout(margin, answers));
+      var result = obstacle.filter(_ -> !isLastInRollout(margin));
       result.ifPresent(why -> logChange("a rollout must wait, because " + why));
       then.accept(result);
     });
   }
 
+  private Margin marginOf(SortedMap<Long, NodeReport> answers) {
+    var up = new TreeSet<>(answers.keySet());
+    node.members().nodes().keySet().stream()
+        .filter(each -> node.isReachable(each) && node.canSendTo(each))
+        .forEach(up::add);
+    return new Margin(eras.get().values(), answers, up);
+  }
+
   /// One node must pass the check even in a degraded cluster, or a load balancer would have no node
   /// left. A StatefulSet restarts the lowest name last, so after this node, it stops only nodes
   /// that the cluster does not count on.
-  private boolean isLastInRollout(Margin margin, SortedMap<Long, NodeReport> answers) {
-    return answers.keySet().stream()
+  private boolean isLastInRollout(Margin margin) {
+    return margin.up().stream()
         .filter(each -> !node.isLearner(each))
         .min(
-            Comparator.comparing((Long each) -> !margin.isInSync(each))
+            Comparator.comparing((Long each) -> margin.isKnownToLag(each))
                 .thenComparing(node.members()::label, NAME_ORDER))
         .equals(Optional.of(node.id()));
   }
@@ -95,7 +104,7 @@ public final class Redundancy {
   /// have.
   public void checkSize(int nodes, Consumer<Optional<String>> then) {
     reports.collect(answers -> {
-      var margin = new Margin(eras.get().values(), answers);
+      var margin = marginOf(answers);
       var voting = answers.keySet().stream().filter(each -> !node.isLearner(each)).toList();
       var obstacle =
           findGroup(
@@ -141,7 +150,7 @@ public final class Redundancy {
               .filter(each -> each.getKey() != node.id() && each.getValue().isStopping())
               .map(each -> node.members().label(each.getKey()) + " is stopping too")
               .findFirst();
-      var margin = new Margin(eras.get().values(), answers);
+      var margin = marginOf(answers);
       var obstacle = rival.or(() -> findGroup(margin, (_, era) -> !margin.canLose(era, node.id())));
       if (obstacle.isEmpty() && !wasBlocked) {
         then.run();

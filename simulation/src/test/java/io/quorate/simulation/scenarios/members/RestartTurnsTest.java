@@ -155,6 +155,28 @@ class RestartTurnsTest {
     assertThat(rolloutCheck(3)).contains("cannot count on n1");
   }
 
+  /// n3 needs n2 for its quorum, and a rollout would stop n2 next.
+  @Test
+  void nodeThatAnswersLateDoesNotCountAsLost() {
+    scenario = ChangeScenario.of(3, Raft.PROTOCOL);
+    var _ = scenario.cut(scenario.site(1), scenario.site(3));
+    scenario.restart(scenario.site(3));
+    run(10);
+    scenario.site(2).host.pause(7 * SECOND / 10);
+    assertThat(rolloutCheck(3)).isNotEmpty();
+  }
+
+  @Test
+  void lateAnswersDoNotAllowAStop() {
+    scenario = ChangeScenario.of(3, Raft.PROTOCOL);
+    stop(scenario.site(3));
+    run(10);
+    scenario.site(2).host.pause(7 * SECOND / 10);
+    requestStop(scenario.site(1));
+    run(10);
+    assertThat(allowed).isEmpty();
+  }
+
   @Test
   void fiveNodesTolerateARolloutWithOneDownButLackTheirFullSize() {
     scenario = ChangeScenario.of(5, Raft.PROTOCOL);
