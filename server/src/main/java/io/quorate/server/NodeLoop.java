@@ -35,6 +35,9 @@ final class NodeLoop {
   /// A longer delay is logged, because other nodes may soon consider this one dead.
   private static final long LATE = 300_000_000;
 
+  /// A loop is idle if its last two turns were further apart.
+  private static final long IDLE = 20_000_000;
+
   private static final long MILLISECOND = 1_000_000;
 
   private final SingleThreadEventLoop loop;
@@ -44,6 +47,8 @@ final class NodeLoop {
   private boolean turnPlanned;
   private boolean stopped = true;
   private boolean broken;
+  private long lastTurn;
+  private boolean isIdle;
   private long wakeAt = NEVER;
   private @Nullable ScheduledFuture<?> wake;
 
@@ -146,6 +151,8 @@ final class NodeLoop {
       return;
     }
     long start = System.nanoTime();
+    isIdle = start - lastTurn > IDLE;
+    lastTurn = start;
     try {
       if (!node.turn()) {
         planWake();
@@ -166,7 +173,7 @@ final class NodeLoop {
 
   private void planWake() {
     long deadline = node.nextDeadline();
-    if (deadline >= wakeAt) {
+    if (deadline >= wakeAt && !mayPostponeWake(deadline)) {
       return;
     }
     if (wake != null) {
@@ -175,6 +182,12 @@ final class NodeLoop {
     wakeAt = deadline;
     long wait = Math.max(0, deadline - System.nanoTime());
     wake = loop.schedule(this::wake, wait, TimeUnit.NANOSECONDS);
+  }
+
+  /// Each heartbeat of a leader moves a follower's deadline, so an idle follower would wake up in
+  /// vain after each. A busy loop leaves its timer alone, because it is awake anyway.
+  private boolean mayPostponeWake(long deadline) {
+    return deadline - wakeAt > IDLE && isIdle;
   }
 
   private void wake() {

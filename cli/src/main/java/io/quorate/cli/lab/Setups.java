@@ -85,13 +85,14 @@ public final class Setups {
       case "switch" -> new Action.Switch(node(object, nodes), protocol(object));
       case "crash" -> new Action.Crash(node(object, nodes));
       case "restart" -> new Action.Restart(node(object, nodes));
+      case "slow" -> new Action.Slow(node(object, nodes));
       case "cut" -> new Action.Cut(node(object, nodes), other(object, nodes));
       case "mend" -> new Action.Mend(node(object, nodes), other(object, nodes));
       case "heal" -> new Action.Heal();
       case "drop" -> new Action.Drop(protocol(object), number(object, "packet", 0, Long.MAX_VALUE));
       default ->
           throw new IllegalArgumentException(
-              "there is no action \"%s\": use put, get, switch, crash, restart, cut, mend, heal or drop"
+              "there is no action \"%s\": use put, get, switch, crash, restart, slow, cut, mend, heal or drop"
                   .formatted(kind));
     };
   }

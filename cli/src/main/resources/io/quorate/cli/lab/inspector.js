@@ -100,12 +100,16 @@ export class Inspector {
     this.content = html('div');
     this.fault = html('button', { type: 'button', class: 'fault' });
     this.fault.addEventListener('click', () => this.action && act?.(this.action));
+    /** @type {number | undefined} */
+    this.node = undefined;
+    this.slow = html('button', { type: 'button', class: 'slow' }, 'Slow down');
+    this.slow.addEventListener('click', () => this.node !== undefined && act?.({ kind: 'slow', node: this.node }));
     const closer = html('button', { type: 'button', class: 'close', 'aria-keyshortcuts': 'Escape' }, 'Close');
     closer.addEventListener('click', close);
     this.element = html(
       'section',
       { class: 'inspector', 'aria-label': 'Inspector', tabindex: -1, hidden: '' },
-      html('div', { class: 'bar' }, this.title, act ? this.fault : '', closer),
+      html('div', { class: 'bar' }, this.title, ...(act ? [this.fault, this.slow] : []), closer),
       this.content,
     );
   }
@@ -122,6 +126,8 @@ export class Inspector {
     const { title, parts, version, offer, action } =
       'node' in subject ? describeNode(moment, subject.node, group, style) : describePacket(moment, subject.packet);
     this.action = action;
+    this.node = 'node' in subject ? subject.node : undefined;
+    this.slow.hidden = this.node === undefined;
     setText(this.title, title);
     setText(this.fault, offer);
     // A disabled button would lose the focus.

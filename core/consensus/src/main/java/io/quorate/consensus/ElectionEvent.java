@@ -61,6 +61,26 @@ public sealed interface ElectionEvent {
     }
   }
 
+  /// This member hands leadership over, because its loop, disk or links are slow.
+  ///
+  /// @param nanosThere how much the other member would delay a write
+  record ToFaster(ReplicaId to, long nanosThere, long nanosHere) implements ElectionEvent {
+    @Override
+    public String describe(Function<ReplicaId, String> names, LongFunction<String> terms) {
+      return "handing leadership over to %s, which lags less (%s ms) than this node (%s ms)"
+          .formatted(names.apply(to), nanosThere / 1_000_000, nanosHere / 1_000_000);
+    }
+  }
+
+  /// This member hands leadership over, because it lacks a link to another member.
+  record ToBetterConnected(ReplicaId to) implements ElectionEvent {
+    @Override
+    public String describe(Function<ReplicaId, String> names, LongFunction<String> terms) {
+      return "handing leadership over to %s, which has a link that this node lacks"
+          .formatted(names.apply(to));
+    }
+  }
+
   /// This member hands leadership over, so that each node leads about as many groups.
   ///
   /// @param ledThere the number of groups that the other node leads
@@ -112,6 +132,7 @@ public sealed interface ElectionEvent {
     STARTED("this node has just started"),
     ELECTION_TIMEOUT("no message from leader PEER for TIME"),
     CONNECTION_LOST("lost the connection to leader PEER"),
+    HOST_SILENT("the host of leader PEER does not answer"),
     CANDIDATE("PEER started an election"),
     TRANSFER("leadership is being transferred to PEER"),
     STEPPED_DOWN("leader PEER stepped down"),
@@ -138,6 +159,11 @@ public sealed interface ElectionEvent {
 
     Reason(String text) {
       this.text = text;
+    }
+
+    /// Why a member leaves a leader that it suspects.
+    public static Reason of(Input.Suspicion suspicion) {
+      return suspicion == Input.Suspicion.SILENT ? HOST_SILENT : CONNECTION_LOST;
     }
 
     public Cause cause() {

@@ -44,6 +44,8 @@ public sealed interface Input {
     BROKEN,
     /// The peer's address refuses connections.
     REFUSED,
+    /// The peer's host acknowledges nothing, although the connection is open.
+    SILENT,
     /// The peer answers again.
     WITHDRAWN
   }

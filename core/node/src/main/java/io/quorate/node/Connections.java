@@ -25,10 +25,13 @@ import io.quorate.node.peers.PeerTransport;
 import io.quorate.node.peers.Peers;
 import io.quorate.node.peers.Retirement;
 import io.quorate.node.peers.Roster;
+import io.quorate.node.peers.SilentHosts;
 import io.quorate.node.settings.NodePorts;
 import io.quorate.node.settings.NodeSettings;
 import io.quorate.replica.ports.Outbox;
 import java.util.OptionalLong;
+import java.util.SortedSet;
+import java.util.TreeSet;
 import java.util.function.BiConsumer;
 
 /// A node's links to other nodes: who they are, whether they are up, and where their messages go.
@@ -37,6 +40,7 @@ final class Connections {
   final Admission admission = new Admission();
   final PeerCalls calls = new PeerCalls(new ForCalls());
   final FailureDetector detector;
+  final SilentHosts silentHosts;
   final PeerLinks links;
   final Peers peers;
   final Enrolment enrolment;
@@ -48,6 +52,7 @@ final class Connections {
   private final Node<?> node;
   private final Network network;
   private boolean sendsHeartbeats;
+  private long leadersKnownUntil = Long.MIN_VALUE;
 
   /// @param onJoined runs when an empty node has got its ids
   Connections(Node<?> node, NodeSettings settings, NodePorts ports, Runnable onJoined) {
@@ -55,6 +60,7 @@ final class Connections {
     this.network = ports.network();
     this.detector = new FailureDetector(settings.timing(), this::sendsHeartbeats, this::onLiveness);
     this.links = new PeerLinks(node, ports, detector.intervalNanos());
+    this.silentHosts = new SilentHosts(network, settings.timing(), links::probe);
     this.peers = new Peers(settings.self(), settings.members(), ports.network(), detector::add);
     this.enrolment = new Enrolment(settings, ports, peers, node, onJoined);
     var subject = new ForHandshake(settings.start().isAutomatic());
@@ -103,6 +109,22 @@ final class Connections {
         .filter(network::isReceivingFrom)
         .forEach(detector::onHeard);
     detector.tick();
+  }
+
+  /// Watches the hosts that lead the groups that are awake here.
+  void watchHosts(long now) {
+    if (now >= leadersKnownUntil) {
+      leadersKnownUntil = now + silentHosts.stepNanos();
+      var leaders = new TreeSet<Long>();
+      for (var each : node.table().awake()) {
+        var leader = each.leadership().leader();
+        if (leader != null && !each.isLeader()) {
+          leaders.add(leader.node());
+        }
+      }
+      silentHosts.watch(now, leaders);
+    }
+    silentHosts.turn(now);
   }
 
   private void onLiveness(long other, boolean isDown) {
@@ -237,6 +259,11 @@ final class Connections {
     }
 
     @Override
+    public SortedSet<Long> silentNodes() {
+      return silentHosts.nodes();
+    }
+
+    @Override
     public boolean sleepsThroughOutages(long other) {
       return sendsHeartbeats(other);
     }
@@ -348,6 +375,7 @@ final class Connections {
     @Override
     public void onReceived(long other, int frameBytes) {
       links.backlogs.onReceived(other, frameBytes);
+      silentHosts.onHeard(node.now(), other);
     }
 
     @Override
@@ -367,6 +395,8 @@ final class Connections {
       node.leaderSpread().onSuspicion(other, suspicion);
       if (suspicion != Suspicion.WITHDRAWN) {
         calls.onLinkBroken(other);
+      } else {
+        silentHosts.onHeard(node.now(), other);
       }
       node.groups().forEach(each -> each.onSuspicion(other, suspicion));
     }

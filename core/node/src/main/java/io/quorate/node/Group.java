@@ -35,6 +35,7 @@ import java.util.List;
 import java.util.OptionalLong;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import java.util.function.LongConsumer;
 import java.util.function.LongPredicate;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
@@ -82,6 +83,7 @@ public final class Group<R> {
   private boolean isStopped;
   private boolean wantsToRejoin;
   private long memberLacksRoomUntil = Long.MIN_VALUE;
+  private LongConsumer keepListener = _ -> {};
   private Consumer<ReplicaId> rejoinListener = _ -> {};
   private Consumer<ElectionEvent> electionListener = event -> {};
 
@@ -357,7 +359,13 @@ public final class Group<R> {
     }
   }
 
+  /// Sets who learns until when each request wants the leaders to stay.
+  void onKeepLeaders(LongConsumer listener) {
+    keepListener = listener;
+  }
+
   private void onKeepLeaders(long nanos) {
+    keepListener.accept(clock.getAsLong() + nanos);
     leadersStayUntil = Math.max(leadersStayUntil, clock.getAsLong() + nanos);
   }
 

@@ -10,8 +10,9 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Predicate;
 
-/// Says where a group should be led: in its leader zone, and otherwise near a quorum. Each planned
-/// change of leader asks here. Elections do not, so a zone that is down delays none.
+/// Says where a group should be led: in its leader zone, and otherwise near a quorum, but not on a
+/// slow node. Each planned change of leader asks here. Elections do not, so a zone that is down
+/// delays none.
 public final class LeaderChoice {
   /// The wishes of the operator.
   public interface Preference {
@@ -53,6 +54,16 @@ public final class LeaderChoice {
 
   /// Whether the voter on a node is a good place for the leader.
   public boolean suits(Group<?> group, long other) {
+    return isWellPlaced(group, other) && !isAvoided(other);
+  }
+
+  /// See [SickNodes#isAvoided].
+  boolean isAvoided(long other) {
+    return node.sickNodes().isAvoided(node.now(), other);
+  }
+
+  /// Whether a node is in the group's leader zone, or near a quorum if there is no such zone.
+  boolean isWellPlaced(Group<?> group, long other) {
     return hasLeaderZone(group)
         ? preference.isInLeaderZone(group.number(), other)
         : !node.distances().isRemote(other, group.replica().era());
@@ -71,6 +82,7 @@ public final class LeaderChoice {
             Comparator.<Status.Peer, Boolean>comparing(replica::hasCaughtUp)
                 .thenComparingLong(peer -> distances.reachOf(peer.id().node(), replica.era()))
                 .thenComparing(peer -> suits(group, peer.id().node()))
+                .thenComparing(peer -> !isAvoided(peer.id().node()))
                 .thenComparing(peer -> !distances.isRemote(peer.id().node(), replica.era()))
                 .thenComparingLong(peer -> warmSeconds(peer.id().node()))
                 .thenComparingLong(Status.Peer::matched)

@@ -31,7 +31,8 @@ import org.jspecify.annotations.Nullable;
 /// that also evens out the load.
 ///
 /// Before all that, a group leaves a node that does not [suit][LeaderChoice#suits] it, and no group
-/// is handed to such a node. That also holds for `default`.
+/// is handed to such a node. That also holds for `default`. A sick node gives up its groups at
+/// once: see [SickLeader].
 ///
 /// Groups that sleep are handed over, too. That wakes each of them once, for a few seconds. If they
 /// stayed, many groups that wake up together would meet on one node, and would have to move while
@@ -57,6 +58,9 @@ final class LeaderSpread<R> {
   /// For this many turns, the node must have been the busiest. That is about half a minute.
   private static final int BUSY_TURNS = 20;
 
+  static final String LEASE_RUNS_OUT = "a lease is running out, and a new leader would renew it";
+
+  final SickLeader sickLeader;
   private final Node<R> node;
   private final LeaderLoads loads = new LeaderLoads();
 
@@ -82,6 +86,7 @@ final class LeaderSpread<R> {
 
   LeaderSpread(Node<R> node) {
     this.node = node;
+    this.sickLeader = new SickLeader(node);
   }
 
   /// Later calls do nothing.
@@ -130,6 +135,9 @@ final class LeaderSpread<R> {
       return;
     }
     node.groups().forEach(this::explainLeaderZone);
+    node.groups().stream()
+        .filter(each -> !each.isLeader() || !node.sickNodes().isSick())
+        .forEach(each -> each.replica().setbacks().onEnd(Work.SICK_LEADER));
     if (now < staysUntil || !isQuietSince(changedAt)) {
       return;
     }
@@ -141,6 +149,28 @@ final class LeaderSpread<R> {
     if (handedOver.isEmpty()) {
       failedHandOvers = 0;
       node.groups().forEach(each -> each.replica().setbacks().onEnd(Work.HAND_OVER));
+    }
+  }
+
+  /// Called in each tick while this node is sick. A hand-over over its bad links may well fail, so
+  /// the next attempt follows sooner than others do.
+  void leaveSickNode() {
+    begin();
+    long timeout = node.timing().electionNanos();
+    if (!haveHandOversEnded()
+        || (failedHandOvers > 0
+            && node.now() - handedOverAt
+                < Setbacks.pauseAfter(failedHandOvers, timeout, TROUBLE_NANOS))) {
+      return;
+    }
+    for (var group : node.groups()) {
+      if (handedOver.size() < MAX_RETURNS
+          && group.isLeader()
+          && node.now() - group.ledSince() >= timeout) {
+        sickLeader
+            .moveOf(group, voter -> obstacleToLead(group, voter.node()) == null)
+            .ifPresent(move -> handOver(group, move.to(), move.why()));
+      }
     }
   }
 
@@ -194,10 +224,10 @@ final class LeaderSpread<R> {
   private @Nullable String obstacleToReturn(Group<R> group, long other) {
     if (node.diskStates().delayNanosOf(other) > 0) {
       return "the disk of PEER is slow";
+    } else if (node.leaderChoice().isAvoided(other)) {
+      return "PEER is slow, or has been so lately";
     }
-    return group.hasLeaseRunningOut()
-        ? "a lease is running out, and a new leader would renew it"
-        : obstacleToLead(group, other);
+    return group.hasLeaseRunningOut() ? LEASE_RUNS_OUT : obstacleToLead(group, other);
   }
 
   private boolean isQuietSince(long time) {
@@ -211,7 +241,7 @@ final class LeaderSpread<R> {
     var choice = node.leaderChoice();
     int left = MAX_RETURNS;
     for (var group : node.groups()) {
-      if (left == 0 || !group.isLeader() || choice.suits(group, node.id())) {
+      if (left == 0 || !group.isLeader() || choice.isWellPlaced(group, node.id())) {
         continue;
       }
       boolean isForZone = choice.hasLeaderZone(group);

@@ -13,6 +13,8 @@ import io.quorate.journal.DiskId;
 import io.quorate.journal.Journal;
 import io.quorate.node.calls.PeerCalls;
 import io.quorate.node.distance.Distances;
+import io.quorate.node.distance.Lags;
+import io.quorate.node.distance.SickNodes;
 import io.quorate.node.peers.Join;
 import io.quorate.node.peers.Members;
 import io.quorate.node.peers.Network;
@@ -157,7 +159,8 @@ public final class Node<R> implements Scheduler {
       groups.openAll(requireNonNull(accepted.era().memberOn(id())), accepted.era());
     }
     turns.begin(now());
-    connections.links.tick();
+    group().onKeepLeaders(leaderSpread.sickLeader::onKeepLeaders);
+    connections.links.begin();
   }
 
   private void replay(long frame, int groupNumber, int type, Bytes content)
@@ -265,6 +268,14 @@ public final class Node<R> implements Scheduler {
     return connections.links.distances;
   }
 
+  Lags lags() {
+    return connections.links.lags;
+  }
+
+  public SickNodes sickNodes() {
+    return connections.links.sickNodes;
+  }
+
   public Retirement retirement() {
     return connections.retirement;
   }
@@ -304,6 +315,11 @@ public final class Node<R> implements Scheduler {
   public boolean isReachable(long node) {
     return node == id()
         || (connections.detector.isReachable(node) && !connections.peers.isGone(node));
+  }
+
+  /// See [io.quorate.replica.ports.Liveness#silentNodes].
+  public boolean isSilent(long node) {
+    return connections.silentHosts.nodes().contains(node);
   }
 
   /// Whether a node is this one, or the link to it has carried a ping. [#isReachable] may also hold

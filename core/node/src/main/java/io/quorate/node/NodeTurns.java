@@ -23,6 +23,7 @@ final class NodeTurns {
   private boolean hasNewDurable;
 
   private long lastRound;
+  private long flushBeganAt;
 
   NodeTurns(Node<?> node, Connections connections, Startup startup, Timers timers) {
     this.node = node;
@@ -34,12 +35,15 @@ final class NodeTurns {
 
   void begin(long now) {
     lastRound = now;
+    flushBeganAt = now;
     startup.begin(now);
   }
 
   /// More frames of the journal are durable.
   void onDurable() {
     hasNewDurable = true;
+    long now = node.now();
+    node.lags().onFlush(now, now - flushBeganAt);
   }
 
   boolean turn() {
@@ -69,6 +73,7 @@ final class NodeTurns {
     timers.run(now);
     releaseDurable();
     startup.turn(now);
+    connections.watchHosts(now);
     for (var each : groups.awake()) {
       if (each.wantsTurn(now)) {
         each.turn(now);
@@ -78,6 +83,9 @@ final class NodeTurns {
     connections.transport.flush();
     if (node.journal().pendingBytes() > 0 && !node.journal().isFlushing()) {
       connections.peerDiskIds.saveDurable();
+    }
+    if (!node.journal().isFlushing()) {
+      flushBeganAt = now;
     }
     node.journal().flush(now, mayFlushInTurn());
     releaseDurable();
@@ -164,6 +172,7 @@ final class NodeTurns {
     deadline =
         Math.min(deadline, node.diskStates().nextDeadline(lastRound, node.journal().isFlushing()));
     deadline = Math.min(deadline, node.fullDisks().nextDeadline());
+    deadline = Math.min(deadline, connections.silentHosts.nextDeadline());
     for (var each : groups.awake()) {
       deadline = Math.min(deadline, each.nextDeadline());
     }

@@ -4,18 +4,22 @@ import io.quorate.base.FeatureLevel;
 import io.quorate.consensus.Links;
 import io.quorate.node.distance.Backlogs;
 import io.quorate.node.distance.Distances;
+import io.quorate.node.distance.Lags;
+import io.quorate.node.distance.SickNodes;
 import io.quorate.node.messages.GroupMessage;
 import io.quorate.node.peers.Network;
 import io.quorate.node.settings.NodePorts;
 import java.util.TreeMap;
 
-/// Measures a node's links: their [Distances] and their [Backlogs].
+/// Measures a node's links: their [Distances], [Backlogs] and [Lags].
 final class PeerLinks implements Links {
   private final Node<?> node;
   private final Network network;
   private final long tickNanos;
   final Distances distances;
   final Backlogs backlogs;
+  final Lags lags;
+  final SickNodes sickNodes;
 
   PeerLinks(Node<?> node, NodePorts ports, long tickNanos) {
     this.node = node;
@@ -34,22 +38,56 @@ final class PeerLinks implements Links {
             node.timing(),
             tickNanos,
             (to, message) -> node.group().sendToOthers(message, other -> other == to));
+    this.lags = new Lags(node::id, this::report);
+    this.sickNodes =
+        new SickNodes(
+            node::id,
+            lags,
+            distances,
+            node.timing(),
+            each -> node.members().label(each),
+            node::log);
+  }
+
+  /// Any message would make a node that is withheld count as up.
+  private void report(GroupMessage message) {
+    if (!node.table().isWithheld()) {
+      node.group().sendToOthers(message);
+    }
   }
 
   /// Measures now and in each tick.
-  void tick() {
-    node.after(tickNanos, this::tick);
+  void begin() {
+    tick(node.now());
+  }
+
+  private void tick(long dueAt) {
+    long now = node.now();
+    node.after(tickNanos, () -> tick(now + tickNanos));
+    var nodes = node.members().nodes().keySet();
+    var lagging = new TreeMap<Long, Long>();
     var measured = new TreeMap<Long, Long>();
-    for (long other : node.members().nodes().keySet()) {
+    for (long other : nodes) {
       if (other != node.id()) {
         measured.put(other, node.isReachable(other) ? network.roundTripNanos(other) : 0);
+        lagging.put(other, network.lagNanos(other));
         backlogs.tick(other);
       }
     }
-    distances.onMeasured(node.now(), measured);
+    lags.onMeasured(now, now - dueAt, lagging);
+    distances.onMeasured(now, measured, lags.hasTrouble() && !node.table().isWithheld());
+    sickNodes.judge(now, nodes, nodes.stream().filter(each -> !node.isLearner(each)).toList());
+    if (sickNodes.isSick()) {
+      node.leaderSpread().leaveSickNode();
+    }
     if (distances.hasFar()) {
       node.watchLeaders();
     }
+  }
+
+  /// Sends a message that the other node returns.
+  void probe(long other) {
+    node.group().sendToOthers(new GroupMessage.Probe(node.now(), false), each -> each == other);
   }
 
   void onMessage(long from, GroupMessage.OfLinks message) {
@@ -57,6 +95,7 @@ final class PeerLinks implements Links {
       case GroupMessage.Probe probe -> backlogs.onProbe(from, probe);
       case GroupMessage.ProbeReturned(long sentAt) -> backlogs.onReturned(from, sentAt);
       case GroupMessage.RoundTrips(var nanos) -> distances.onRow(node.now(), from, nanos);
+      case GroupMessage.Delays delays -> lags.onReport(node.now(), from, delays);
     }
   }
 

@@ -24,6 +24,7 @@ import io.quorate.replica.ports.Setbacks;
 import io.quorate.replica.ports.StateMachine;
 import java.util.List;
 import java.util.Set;
+import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -304,7 +305,15 @@ public final class Replica<R> {
   /// Whether [#step] has something to do now.
   public boolean wantsStep(long now) {
     return parts.canStep()
-        && (consensus().wantsStep(now) || isHanging(now) != consensus().isImpaired());
+        && (consensus().wantsStep(now)
+            || isHanging(now) != consensus().isImpaired()
+            || !consensus().knowsSilent(silentNodes()));
+  }
+
+  /// Silence is a state, so a new era and a replica that wakes up learn it too. It wakes no
+  /// replica, because a false alarm would then start elections in all groups.
+  private SortedSet<Long> silentNodes() {
+    return parts.ports.liveness().silentNodes();
   }
 
   /// Withholds the replica, or lets it take part again. While withheld it takes no steps and sends
@@ -348,6 +357,9 @@ public final class Replica<R> {
     parts.eraChange.beforeStep();
     if (isHanging(now) != consensus().isImpaired()) {
       consensus().onImpaired(!consensus().isImpaired());
+    }
+    if (!consensus().knowsSilent(silentNodes())) {
+      consensus().onSilent(silentNodes());
     }
     consensus().limitWindow(parts.ports.memory().window().getAsLong());
     var leadership = parts.participation.leadership();

@@ -356,6 +356,7 @@ public final class ServiceWiring {
 
   private List<String> allWarnings(Rights rights) {
     var all = new ArrayList<>(space.warnings());
+    all.addAll(node.sickNodes().warnings());
     all.addAll(setbacks.warnings());
     all.addAll(warnings.get());
     if (rights.isRoot()) {

@@ -1,11 +1,13 @@
 package io.quorate.server.metrics;
 
+import io.quorate.node.Node;
+import io.quorate.node.distance.SickNodes;
 import io.quorate.server.net.LinkCounts;
 import io.quorate.server.net.NettyNetwork;
 import java.util.List;
 import java.util.function.ToDoubleFunction;
 
-/// Traffic between nodes (etcd-P2, P3, P4, P7).
+/// Traffic between nodes (etcd-P2, P3, P4, P7), and how this node compares with the others.
 final class LinkMetrics {
   private final NodeMetrics metrics;
   private final NettyNetwork network;
@@ -17,9 +19,24 @@ final class LinkMetrics {
     this.self = Long.toHexString(self);
   }
 
-  /// @param self this node's id
-  static void addTo(NodeMetrics metrics, NettyNetwork network, long self) {
-    new LinkMetrics(metrics, network, self).add();
+  static void addTo(NodeMetrics metrics, NettyNetwork network, Node<?> node) {
+    new LinkMetrics(metrics, network, node.id()).add();
+    var sick = node.sickNodes();
+    metrics
+        .gauge(
+            "quorate_node_lag_seconds",
+            "How much this node would delay writes as their leader; 0 while no node has a notable"
+                + " delay.",
+            () -> sick.lagNanos(node.id()) / 1e9)
+        .gauges(
+            "quorate_node_sick",
+            "Whether this node should not lead, because it is slow or lacks a link (1 or 0).",
+            List.of("cause"),
+            values -> {
+              for (var cause : SickNodes.Cause.values()) {
+                values.add(sick.has(cause) ? 1 : 0, cause.label());
+              }
+            });
   }
 
   private void add() {

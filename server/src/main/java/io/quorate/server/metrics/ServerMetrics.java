@@ -51,7 +51,7 @@ public final class ServerMetrics {
     reads();
     StoreMetrics.addTo(metrics, sources, config.storage().quotaBackendBytes());
     DiskMetrics.addTo(metrics, sources.journal, sources.storage);
-    LinkMetrics.addTo(metrics, sources.network, sources.node.id());
+    LinkMetrics.addTo(metrics, sources.network, sources.node);
     RpcMetrics.addTo(metrics, sources.calls, config.monitoring().extensiveMetrics());
     HealthMetrics.addTo(metrics, sources.probes);
     certificates();

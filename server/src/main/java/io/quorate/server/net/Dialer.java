@@ -7,11 +7,14 @@ import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ConnectTimeoutException;
+import io.netty.channel.epoll.EpollSocketChannel;
 import io.netty.channel.socket.SocketChannel;
 import io.netty.util.NetUtil;
 import io.netty.util.concurrent.FutureListener;
 import io.netty.util.concurrent.ScheduledFuture;
 import io.quorate.base.Bytes;
+import io.quorate.node.distance.LinkLag;
+import io.quorate.node.peers.Network;
 import io.quorate.replica.ports.Setbacks;
 import io.quorate.server.config.Endpoint;
 import java.net.ConnectException;
@@ -42,12 +45,9 @@ final class Dialer {
   /// A wait takes up to twice the delay. An empty founder must get a hello while it listens.
   private static final long LAST_DELAY_MILLIS = 500;
 
-  /// Interval between measurements of the round trip.
-  private static final long PING_MILLIS = 1_000;
-
-  /// A new link begins with a shorter interval, because the first answers of a new process are
-  /// slow.
-  private static final long FIRST_PING_MILLIS = 16;
+  /// A new link begins with a shorter interval between its pings, because the first answers of a
+  /// new process are slow.
+  private static final long FIRST_PING_NANOS = 16_000_000;
 
   private final long node;
   private List<Endpoint> addresses;
@@ -84,6 +84,7 @@ final class Dialer {
   private final Set<String> silent = new TreeSet<>();
 
   private final RoundTrip roundTrip = new RoundTrip();
+  private final LinkLag lag = new LinkLag();
 
   private @Nullable ScheduledFuture<?> next;
   private boolean stopped;
@@ -279,7 +280,13 @@ final class Dialer {
     /// The time of the last unanswered ping.
     private OptionalLong pinged = OptionalLong.empty();
 
-    private long pingMillis = FIRST_PING_MILLIS;
+    private long pingNanos = FIRST_PING_NANOS;
+
+    /// Whether that ping also measures the round trip. The additional pings of a late link do not,
+    /// or the lag would soon count as distance.
+    private boolean isRegular;
+
+    private boolean isFastPingPlanned;
 
     @Override
     public void channelActive(ChannelHandlerContext context) {
@@ -326,13 +333,31 @@ final class Dialer {
       if (!context.channel().isActive()) {
         return;
       }
+      sendPing(context);
+      isRegular = true;
+      context.executor().schedule(() -> ping(context), lag.vary(pingNanos), TimeUnit.NANOSECONDS);
+      pingNanos = Math.min(2 * pingNanos, LinkLag.PING_NANOS);
+    }
+
+    private void sendPing(ChannelHandlerContext context) {
       if (pinged.isEmpty() && context.channel().isWritable()) {
         pinged = OptionalLong.of(System.nanoTime());
+        lag.await(pinged.getAsLong());
         context.writeAndFlush(
             FrameDecoder.encode(context.alloc(), Bytes.EMPTY), context.voidPromise());
       }
-      context.executor().schedule(() -> ping(context), pingMillis, TimeUnit.MILLISECONDS);
-      pingMillis = Math.min(2 * pingMillis, PING_MILLIS);
+    }
+
+    private void planFastPing(ChannelHandlerContext context) {
+      isFastPingPlanned = true;
+      Runnable fastPing =
+          () -> {
+            isFastPingPlanned = false;
+            sendPing(context);
+          };
+      context
+          .executor()
+          .schedule(fastPing, lag.vary(LinkLag.FAST_PING_NANOS), TimeUnit.NANOSECONDS);
     }
 
     private void pong(ChannelHandlerContext context, Bytes frame) {
@@ -340,10 +365,18 @@ final class Dialer {
         context.close(); // after the hello, only the connecting side sends
         return;
       }
-      long took = System.nanoTime() - pinged.getAsLong();
-      counts.recordRoundTrip(took);
-      roundTrip.onPing(took, counts.sentBytes() + counts.receivedBytes());
+      long now = System.nanoTime();
+      long took = now - pinged.getAsLong();
+      if (isRegular) {
+        counts.recordRoundTrip(took);
+        roundTrip.onPing(took, counts.sentBytes() + counts.receivedBytes());
+      }
+      isRegular = false;
       pinged = OptionalLong.empty();
+      lag.onAnswer(now, roundTrip.nanos());
+      if (lag.wantsFastPings(now) && !isFastPingPlanned) {
+        planFastPing(context);
+      }
     }
 
     @Override
@@ -383,6 +416,23 @@ final class Dialer {
 
   long roundTrip() {
     return isReady() ? roundTrip.nanos() : 0;
+  }
+
+  long lagNanos() {
+    long now = System.nanoTime();
+    if (!isReady()) {
+      lag.await(now);
+    }
+    return lag.nanos(now);
+  }
+
+  /// See [Network#unacknowledgedNanos]. Only epoll can tell.
+  long unacknowledgedNanos() {
+    if (!(ready instanceof EpollSocketChannel channel) || !channel.isActive()) {
+      return 0;
+    }
+    var info = channel.tcpInfo();
+    return info.unacked() == 0 ? 0 : TimeUnit.MILLISECONDS.toNanos(info.lastAckRecv());
   }
 
   boolean isReady() {

@@ -272,6 +272,18 @@ public final class NettyNetwork implements Network {
   }
 
   @Override
+  public long lagNanos(long node) {
+    var dialer = dialers.get(node);
+    return dialer == null ? 0 : dialer.lagNanos();
+  }
+
+  @Override
+  public long unacknowledgedNanos(long node) {
+    var dialer = dialers.get(node);
+    return dialer == null ? 0 : dialer.unacknowledgedNanos();
+  }
+
+  @Override
   public boolean isReceivingFrom(long node) {
     var link = accepted.get(node);
     return link != null && link.isReceiving();

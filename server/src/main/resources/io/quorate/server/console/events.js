@@ -11,6 +11,7 @@ import { PagedTable, empty, twoLines } from './widgets.js';
 const ADVICE = {
   ELECTION_TIMEOUT: 'Check that node and the network. If it was only slow, raise --election-timeout.',
   CONNECTION_LOST: 'Check that node, unless you stopped it.',
+  HOST_SILENT: 'Check the host of that node, and the network.',
   CANDIDATE: 'If this repeats, look for the reason in the console or the log of that node.',
   STEPPED_DOWN: 'The console of that node shows why.',
   NO_QUORUM: 'Check the other nodes and the network.',

@@ -76,6 +76,16 @@ public sealed interface Fault {
   /// The link carries only this many bytes per second.
   record NarrowLink(int from, int to, long bytesPerSecond, long length) implements Fault {}
 
+  /// The process runs for only a tenth of each period.
+  record Throttle(Who who, long period, long length) implements Fault {}
+
+  /// All links of the node lose packets with this probability, and TCP repeats them.
+  record LossyLinks(Who who, double loss, long length) implements Fault {}
+
+  /// The kernels of the other nodes are wrong about the data that they send to this one.
+  record WrongAcknowledgements(Who who, SimulatedNetwork.Acknowledgements how, long length)
+      implements Fault {}
+
   /// All frames are affected for a while.
   record Weather(SimulatedNetwork.Conditions conditions, long length) implements Fault {}
 

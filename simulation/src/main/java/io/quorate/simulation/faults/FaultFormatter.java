@@ -2,6 +2,7 @@ package io.quorate.simulation.faults;
 
 import io.quorate.simulation.faults.Fault.Way;
 import io.quorate.simulation.faults.Fault.Who;
+import io.quorate.simulation.world.SimulatedNetwork;
 import java.util.Locale;
 import java.util.function.Function;
 
@@ -40,6 +41,17 @@ record FaultFormatter(Function<Who, String> names) {
       case Fault.NarrowLink(int from, int to, _, long length) ->
           "The link from %s to %s carries little for %s."
               .formatted(name(from), name(to), time(length));
+      case Fault.Throttle(var affected, _, long length) ->
+          lasting("%s gets a tenth of its CPU time", affected, length);
+      case Fault.LossyLinks(var affected, _, long length) ->
+          lasting("The links of %s lose packets", affected, length);
+      case Fault.WrongAcknowledgements(var affected, var how, long length) ->
+          lasting(
+              how == SimulatedNetwork.Acknowledgements.NEVER
+                  ? "The host of %s seems to acknowledge nothing"
+                  : "The host of %s seems to acknowledge everything",
+              affected,
+              length);
       case Fault.CrowdedDisk(var affected, _, long length) ->
           lasting("The disk of %s is nearly full", affected, length);
       case Fault.Weather weather ->

@@ -79,6 +79,19 @@ public final class Faults {
           in(
               length,
               world.network().narrow(world.host(from).id(), world.host(to).id(), bytesPerSecond));
+      case Fault.Throttle(var affected, long period, long length) ->
+          in(length, host(affected).throttle(period));
+      case Fault.LossyLinks(var affected, double loss, long length) -> {
+        long sick = host(affected).id();
+        for (var other : world.hosts()) {
+          in(length, world.network().losePackets(sick, other.id(), loss));
+          in(length, world.network().losePackets(other.id(), sick, loss));
+        }
+      }
+      case Fault.WrongAcknowledgements(var affected, var how, long length) -> {
+        long to = host(affected).id();
+        world.hosts().forEach(from -> in(length, world.network().acknowledge(from.id(), to, how)));
+      }
       case Fault.CrowdedDisk(var affected, long freeBytes, long length) ->
           in(length, host(affected).crowdDisk(freeBytes));
       case Fault.Weather(var conditions, long length) ->

@@ -8,6 +8,7 @@ import io.quorate.simulation.faults.Fault.Way;
 import io.quorate.simulation.faults.Fault.Who;
 import io.quorate.simulation.world.Draw;
 import io.quorate.simulation.world.SimulatedDisk;
+import io.quorate.simulation.world.SimulatedNetwork.Acknowledgements;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -145,6 +146,12 @@ public enum Profile {
           0.2,
           2_000,
           () -> new Fault.CrowdedDisk(affected(), draw.between(1 << 20, 4 << 20), length(3_000)));
+      often(0.2, 3_000, () -> new Fault.Throttle(affected(), throttlePeriod(), length(8_000)));
+      often(
+          0.2,
+          3_000,
+          () -> new Fault.LossyLinks(affected(), draw.magnitude(0.01, 0.3), length(8_000)));
+      often(0.3, 1_000, this::wrongAcknowledgements);
       faults.sort(Comparator.comparingLong(Planned::time));
       return List.copyOf(faults);
     }
@@ -288,6 +295,15 @@ public enum Profile {
       long bytesPerSecond = (long) draw.magnitude(2_000, 200_000);
       return new Fault.NarrowLink(
           draw.below(nodes), draw.below(nodes), bytesPerSecond, length(3_000));
+    }
+
+    private long throttlePeriod() {
+      return draw.between(50 * MILLISECOND, 500 * MILLISECOND);
+    }
+
+    private Fault wrongAcknowledgements() {
+      var how = draw.chance(0.7) ? Acknowledgements.NEVER : Acknowledgements.ALWAYS;
+      return new Fault.WrongAcknowledgements(affected(), how, length(5_000));
     }
 
     private Conditions weather() {

@@ -15,11 +15,14 @@ public sealed interface Action {
 
   record Restart(int node) implements Action {}
 
+  /// Gives a node a tenth of its CPU time.
+  record Slow(int node) implements Action {}
+
   record Cut(int one, int other) implements Action {}
 
   record Mend(int one, int other) implements Action {}
 
-  /// Mends all links and restarts all nodes.
+  /// Mends all links, restarts all nodes, and ends their slowness.
   record Heal() implements Action {}
 
   /// Drops a packet in the run of one protocol.

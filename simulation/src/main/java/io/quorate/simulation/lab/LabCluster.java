@@ -15,7 +15,9 @@ import io.quorate.simulation.world.SimulatedHost;
 import io.quorate.simulation.world.SimulatedNetwork;
 import io.quorate.simulation.world.Trace;
 import io.quorate.store.KvStore;
+import java.util.ArrayList;
 import java.util.Collections;
+import java.util.List;
 import java.util.Map;
 
 /// The cluster of the lab: whole nodes with production limits, on a network with one exact delay.
@@ -34,6 +36,11 @@ public final class LabCluster extends NumberedCluster {
   /// No election timer runs longer.
   static final long LONGEST_TIMER = 2 * Self.Timing.DEFAULT.electionNanos();
 
+  private static final long THROTTLE_PERIOD = 200_000_000;
+
+  /// Each ends the limit of a node.
+  private final List<Runnable> throttles = new ArrayList<>();
+
   /// Creates a cluster and starts its nodes.
   ///
   /// @param isChecked whether a violated invariant ends the run
@@ -45,6 +52,9 @@ public final class LabCluster extends NumberedCluster {
     world.network().begin(new SimulatedNetwork.Conditions(0, 0, 0, 0, 0));
     world.network().apart(DELAY);
     world.network().measureAtMost(NEAR);
+    // The scenes show how the protocols themselves cope with faults.
+    world.network().hideSilence();
+    world.network().showLags(false);
     world.hosts().forEach(host -> host.begin(new SimulatedHost.Speed(FLUSH, 0, 0)));
     world.startAll();
   }
@@ -67,6 +77,18 @@ public final class LabCluster extends NumberedCluster {
   /// Lets the nodes find out how far apart they are.
   void revealDistances() {
     world.network().measureAtMost(Long.MAX_VALUE);
+  }
+
+  /// Gives a node a tenth of its CPU time, and lets the nodes measure their lags from now on.
+  void throttle(int node) {
+    world.network().showLags(true);
+    throttles.add(world.host(node).throttle(THROTTLE_PERIOD));
+  }
+
+  /// Gives all nodes their whole CPU time again.
+  void endThrottles() {
+    throttles.forEach(Runnable::run);
+    throttles.clear();
   }
 
   /// Adds a delay to the messages from one node to another.

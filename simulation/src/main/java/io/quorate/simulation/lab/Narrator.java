@@ -206,6 +206,7 @@ final class Narrator {
               switch (suspicion) {
                 case BROKEN -> "loses its connection to " + names.of(peer);
                 case REFUSED -> "finds that %s refuses connections".formatted(names.of(peer));
+                case SILENT -> "finds that the host of %s is silent".formatted(names.of(peer));
                 case WITHDRAWN -> "reaches %s again".formatted(names.of(peer));
               });
       case Input.Impaired(boolean now) ->

@@ -28,6 +28,7 @@ public enum Scene {
   COMPARE("Three protocols, one task", 3, 1_000),
   PARTIAL("Which protocol to take", 5, 12_000),
   DISTANCE("Across regions", 3, 1_300),
+  SLOW_LEADER("A slow leader", 3, 9_000),
   SWITCH("A switch of protocol", 3, 3_000),
   FREE("Free play", 3, 5_000);
 
@@ -134,6 +135,9 @@ public enum Scene {
       case DISTANCE ->
           "Each node is in another region, so each message is slow. Must a client far from the"
               + " leader wait for two round trips?";
+      case SLOW_LEADER ->
+          "The leader gets only a tenth of its CPU time, but it still sends heartbeats. Does the"
+              + " whole cluster have to stay slow?";
       case SWITCH -> "A group is running, and has data. Can it change its protocol?";
       case FREE ->
           "A healthy cluster, and no script. Write a key, or click a node, a message or a link.";
@@ -205,6 +209,7 @@ public enum Scene {
       case COMPARE -> ProtocolScripts.compare(stage);
       case PARTIAL -> ProtocolScripts.partial(stage);
       case DISTANCE -> DistanceScript.write(stage);
+      case SLOW_LEADER -> SlowLeaderScript.write(stage);
       case SWITCH -> ProtocolScripts.change(stage);
       case FREE -> {}
     }

@@ -214,10 +214,15 @@ final class Stage {
         fault(node, cluster.isUp(node) ? " is running already." : " restarts from its disk.");
         cluster.restart(node);
       }
+      case Action.Slow(int node) -> {
+        fault(node, " gets only a tenth of its CPU time.");
+        cluster.throttle(node);
+      }
       case Action.Cut(int one, int other) -> link(one, other, false);
       case Action.Mend(int one, int other) -> link(one, other, true);
       case Action.Heal() -> {
         connect("All links are mended, and all nodes run.", (one, other) -> true);
+        cluster.endThrottles();
         for (int node = 0; node < cluster.nodes(); node++) {
           cluster.restart(node);
         }

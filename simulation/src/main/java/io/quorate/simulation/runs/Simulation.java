@@ -20,6 +20,7 @@ import io.quorate.simulation.trials.DistanceTrial;
 import io.quorate.simulation.trials.FullDiskTrial;
 import io.quorate.simulation.trials.OutageTrial;
 import io.quorate.simulation.trials.RecoveryTrial;
+import io.quorate.simulation.trials.SicknessTrial;
 import io.quorate.simulation.workloads.Workload;
 import io.quorate.simulation.workloads.archive.ArchiveWorkload;
 import io.quorate.simulation.workloads.keys.KeyWorkload;
@@ -300,6 +301,10 @@ public final class Simulation {
     if (mix.regions != null && draw.chance(0.1)) {
       world.coverage().record("trial of distances");
       DistanceTrial.run(draw.split(), plan.protocol(), mix.regions);
+    }
+    if (draw.chance(0.03)) {
+      world.coverage().record("trial of a sick node");
+      SicknessTrial.run(draw.split(), plan.protocol());
     }
   }
 

@@ -65,6 +65,8 @@ public final class SimulatedHost implements SimulatedNetwork.Host, SimulatedDisk
   private int effectsLeft = NEVER;
   private SimulatedDisk.Loss loss = SimulatedDisk.Loss.EVERYTHING;
   private final Overridable<Speed> speed = new Overridable<>(Speed.USUAL);
+  private final Overridable<Long> throttlePeriod = new Overridable<>(0L);
+  private boolean isThrottled;
   private double endsAfterCatchUp;
   private int endsWithin;
   private long endsFor;
@@ -220,6 +222,7 @@ public final class SimulatedHost implements SimulatedNetwork.Host, SimulatedDisk
     failsReadingAfter = NEVER;
     endsAfterCatchUp = 0;
     speed.endAll();
+    throttlePeriod.endAll();
     stallUntil = 0;
     diskHangsUntil = 0;
     fixedFlushNanos = 0;
@@ -313,6 +316,26 @@ public final class SimulatedHost implements SimulatedNetwork.Host, SimulatedDisk
   /// Pauses the node without its noticing.
   public void pause(long nanos) {
     busyUntil = Math.max(busyUntil, world.timeline().now() + nanos);
+  }
+
+  /// Lets the node run for only a tenth of each period, as a CPU limit does.
+  ///
+  /// @return ends the limit
+  public Runnable throttle(long period) {
+    var end = throttlePeriod.begin(period);
+    if (!isThrottled) {
+      pauseEachPeriod();
+    }
+    return end;
+  }
+
+  private void pauseEachPeriod() {
+    long period = throttlePeriod.now();
+    isThrottled = period > 0;
+    if (isThrottled) {
+      pause(period - period / 10);
+      world.timeline().in(period, this::pauseEachPeriod);
+    }
   }
 
   /// A flush that begins within this time blocks its turn until the end. The limit is in the

@@ -26,6 +26,9 @@ public final class SimulatedNetwork {
   private static final long MILLISECOND = 1_000_000;
   private static final long REDIAL = 20 * MILLISECOND;
 
+  /// After this time, TCP first repeats a lost packet.
+  private static final long RETRANSMISSION = 200 * MILLISECOND;
+
   /// The conditions of the network, as probabilities and times.
   ///
   /// @param delayNanos typical one-way delay
@@ -33,6 +36,15 @@ public final class SimulatedNetwork {
   public record Conditions(
       long delayNanos, double loss, double duplication, long lateBy, double corruption) {
     static final Conditions CALM = new Conditions(100 * MICROSECOND, 0, 0, 0, 0);
+  }
+
+  /// What a node learns from its kernel about the data that it has sent.
+  public enum Acknowledgements {
+    TRUE,
+    /// All data seem to arrive, as behind a proxy.
+    ALWAYS,
+    /// No data seem to arrive, so each pause of the receiver looks like a silent host.
+    NEVER
   }
 
   /// A node as the network sees it.
@@ -71,6 +83,9 @@ public final class SimulatedNetwork {
     /// The addresses at which that node is tried.
     List<String> urls = List.of();
 
+    /// Null until its node first asks for the lag.
+    @Nullable SimulatedPings pings;
+
     Link(Host from, Host to) {
       this.from = from;
       this.to = to;
@@ -87,6 +102,20 @@ public final class SimulatedNetwork {
     /// Bytes per second; 0: no limit.
     final Overridable<Long> bandwidth = new Overridable<>(0L);
 
+    /// The probability that TCP has to repeat a packet.
+    final Overridable<Double> packetLoss = new Overridable<>(0.0);
+
+    /// What the sender's kernel says about acknowledgements.
+    final Overridable<Acknowledgements> acknowledgements = new Overridable<>(Acknowledgements.TRUE);
+
+    /// When the link was cut.
+    long cutAt;
+
+    /// All frames wait until then behind a lost packet, and have done so since `stalledAt`.
+    long stalledUntil;
+
+    long stalledAt;
+
     /// When the link will have carried all frames that wait for its bandwidth.
     long busyUntil;
 
@@ -94,6 +123,11 @@ public final class SimulatedNetwork {
 
     boolean isBusy(long now) {
       return bandwidth.now() > 0 && busyUntil > now;
+    }
+
+    /// For how long the link has carried nothing, because it is cut or has lost a packet.
+    long blockedNanos(long now) {
+      return cut.now() ? now - cutAt : now < stalledUntil ? now - stalledAt : 0;
     }
 
     /// Lets a frame wait for those before it.
@@ -134,6 +168,11 @@ public final class SimulatedNetwork {
 
   /// The longest round trip that the nodes measure.
   private long measuredAtMost = Long.MAX_VALUE;
+
+  /// Whether the nodes learn of lags, and of missing acknowledgements.
+  private boolean showsLags = true;
+
+  private boolean showsSilence = true;
 
   /// The number of healings.
   private int healings;
@@ -198,6 +237,7 @@ public final class SimulatedNetwork {
       for (var link : toOne) {
         link.expected = 0;
         link.up = false;
+        link.pings = null;
       }
     }
   }
@@ -257,7 +297,9 @@ public final class SimulatedNetwork {
   ///
   /// @return ends this cut
   public Runnable cut(long from, long to) {
-    var end = linkState(from, to).cut.begin(true);
+    var state = linkState(from, to);
+    state.cutAt = state.cut.now() ? state.cutAt : timeline.now();
+    var end = state.cut.begin(true);
     onlooker.onLink(from, to, true);
     return () -> {
       end.run();
@@ -284,6 +326,33 @@ public final class SimulatedNetwork {
   /// @return ends the delay
   public Runnable slow(long from, long to, long by) {
     return linkState(from, to).slow.begin(by);
+  }
+
+  /// Lets the link from one node to another lose packets. TCP repeats them, so frames only wait.
+  ///
+  /// @return ends the losses
+  public Runnable losePackets(long from, long to, double probability) {
+    return linkState(from, to).packetLoss.begin(probability);
+  }
+
+  /// Sets what a node's kernel says about the data that it sends to another node.
+  ///
+  /// @return lets it tell the truth again
+  public Runnable acknowledge(long from, long to, Acknowledgements how) {
+    return linkState(from, to).acknowledgements.begin(how);
+  }
+
+  /// How long a frame that leaves now waits for lost packets, including its own.
+  private long stall(LinkState state) {
+    long now = timeline.now();
+    if (now >= state.stalledUntil) {
+      state.stalledAt = now;
+      state.stalledUntil = now;
+      for (int i = 0; i < 4 && draw.chance(state.packetLoss.now()); i++) {
+        state.stalledUntil += RETRANSMISSION << i;
+      }
+    }
+    return state.stalledUntil - now;
   }
 
   /// Limits the bandwidth of the link from one node to another. Its frames wait for each other.
@@ -324,6 +393,16 @@ public final class SimulatedNetwork {
   /// Lets the nodes measure no longer round trip than this, whatever their messages take.
   public void measureAtMost(long nanos) {
     measuredAtMost = nanos;
+  }
+
+  /// Lets all links seem to have no lag, or ends that.
+  public void showLags(boolean isShown) {
+    showsLags = isShown;
+  }
+
+  /// Lets all data seem to be acknowledged, so that only timeouts notice a silent host.
+  public void hideSilence() {
+    showsSilence = false;
   }
 
   private long latency(Host from, Host to) {
@@ -495,9 +574,37 @@ public final class SimulatedNetwork {
     @Override
     public long roundTripNanos(long node) {
       var link = linkTo(host, node);
-      return link == null || !link.up || isCut(host.id(), link.to.id())
+      return link == null || !isOpen(link)
           ? 0
           : Math.min(measuredAtMost, roundTrip(host.id(), link.to.id()));
+    }
+
+    @Override
+    public long lagNanos(long node) {
+      var link = linkTo(host, node);
+      if (link == null || !showsLags) {
+        return 0;
+      } else if (link.pings == null) {
+        link.pings = new SimulatedPings(timeline, new PingPath(link));
+      }
+      return link.pings.lagNanos();
+    }
+
+    /// A paused node acknowledges, and so does the host of one that has crashed.
+    @Override
+    public long unacknowledgedNanos(long node) {
+      var link = linkTo(host, node);
+      if (link == null || !link.up || !showsSilence) {
+        return 0;
+      }
+      var there = linkState(host.id(), link.to.id());
+      var back = linkState(link.to.id(), host.id());
+      long now = timeline.now();
+      return switch (there.acknowledgements.now()) {
+        case TRUE -> Math.max(there.blockedNanos(now), back.blockedNanos(now));
+        case ALWAYS -> 0;
+        case NEVER -> now;
+      };
     }
 
     @Override
@@ -518,6 +625,50 @@ public final class SimulatedNetwork {
     }
   }
 
+  private boolean isOpen(Link link) {
+    return link.up && !isCut(link.from.id(), link.to.id()) && !isCut(link.to.id(), link.from.id());
+  }
+
+  /// Serves one life of the link's node.
+  private final class PingPath implements SimulatedPings.Path {
+    private final Link link;
+    private final int life;
+
+    PingPath(Link link) {
+      this.link = link;
+      this.life = crashesOf(link.from);
+    }
+
+    @Override
+    public boolean isKept() {
+      return crashesOf(link.from) == life;
+    }
+
+    @Override
+    public boolean isOpen() {
+      return SimulatedNetwork.this.isOpen(link);
+    }
+
+    @Override
+    public long idleNanos() {
+      return 2 * distances.applyAsLong(link.from.id(), link.to.id());
+    }
+
+    @Override
+    public long travelNanos(boolean isAnswer) {
+      long one = link.from.id();
+      long other = link.to.id();
+      var state = isAnswer ? linkState(other, one) : linkState(one, other);
+      long queued = state.isBusy(timeline.now()) ? state.busyUntil - timeline.now() : 0;
+      return idleNanos() / 2 + state.slow.now() + queued + stall(state);
+    }
+
+    @Override
+    public long busyNanos(boolean isAtSender) {
+      return (isAtSender ? link.from : link.to).trueTime() - timeline.now();
+    }
+  }
+
   private void send(Link link, Bytes frame) {
     var from = link.from;
     tap.onSent(from.nodeId(), link.expected, frame);
@@ -527,7 +678,8 @@ public final class SimulatedNetwork {
       return;
     }
     long leaves = Math.max(0, from.trueTime() - timeline.now());
-    long queued = linkState(from.id(), link.to.id()).queue(timeline.now() + leaves, frame.length());
+    var state = linkState(from.id(), link.to.id());
+    long queued = state.queue(timeline.now() + leaves, frame.length()) + stall(state);
     int healed = healings;
     leaves += queued;
     carry(link, frame, leaves, () -> queued > 0 && healings > healed);

@@ -92,6 +92,16 @@ class ScenesTest {
   }
 
   @Test
+  void slowLeaderHandsOver() {
+    var run = run(Scene.SLOW_LEADER);
+
+    assertThat(run.at("instead of four").delays().getFirst()).isGreaterThan(10);
+    assertThat(run.at("One pause proves nothing").leaders()).containsExactly(N1);
+    assertThat(run.at("has handed over").leaders()).containsAnyOf(N2, N3);
+    assertThat(run.at("a quorum without it").delays().getLast()).isLessThanOrEqualTo(4);
+  }
+
+  @Test
   void workOfTheClusterForItselfIsToldApart() {
     var run = run(Scene.ELECTION);
     assertThat(run.story()).doesNotContain("linearizable read");

@@ -8,8 +8,8 @@ import io.quorate.consensus.Links;
 import io.quorate.consensus.ReplicaId;
 import io.quorate.consensus.Self;
 import java.util.List;
-import java.util.Set;
-import java.util.TreeSet;
+import java.util.Map;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /// Decides when a member starts an election.
@@ -20,8 +20,8 @@ import org.jspecify.annotations.Nullable;
 /// - An attempt lasts until the next timeout, which leaves time for slow networks and disks.
 /// - A timeout is longer by the [backlog][Links#backlogNanos] of the links, because a heartbeat or
 ///   a vote may wait behind data.
-/// - A broken connection to the leader expires the timer early. The members then start their
-///   elections in the order of the era, so that the first one wins.
+/// - A broken connection to the leader, or the silence of its host, expires the timer early. The
+///   members then start their elections in the order of the era, so that the first one wins.
 /// - With leader leases, a member starts no election while a lease may rely on it (thesis 6.4.1).
 ///   That is the lease time after each message from the leader, and also after the member's own
 ///   start, because it does not remember the last message.
@@ -34,7 +34,7 @@ public final class ElectionTimer {
   private final Era era;
   private final Self self;
   private final long leaseNanos;
-  private final Set<ReplicaId> suspects = new TreeSet<>();
+  private final Map<ReplicaId, Suspicion> suspects = new TreeMap<>();
 
   private boolean isStarted;
 
@@ -157,12 +157,12 @@ public final class ElectionTimer {
   public void onSuspicion(
       long now, ReplicaId peer, Suspicion suspicion, @Nullable ReplicaId leader) {
     if (suspicion == Suspicion.WITHDRAWN) {
-      if (suspects.remove(peer) && peer.equals(leader)) {
+      if (suspects.remove(peer) != null && peer.equals(leader)) {
         deadline = timeout;
       }
       return;
     }
-    suspects.add(peer);
+    suspects.put(peer, suspicion);
     if (peer.equals(leader) && era.voters().contains(self.id())) {
       deadline = Math.min(deadline, Math.max(now, boundUntil) + stagger(peer));
     }
@@ -180,13 +180,13 @@ public final class ElectionTimer {
   }
 
   public boolean isSuspected(ReplicaId peer) {
-    return suspects.contains(peer);
+    return suspects.containsKey(peer);
   }
 
   /// Whether the leader was heard within an election timeout and its backlog, and is not suspected.
   public boolean hearsLeader(long now, @Nullable ReplicaId leader) {
     return leader != null
-        && !suspects.contains(leader)
+        && !isSuspected(leader)
         && leaderHeard != NEVER
         && now - leaderHeard
             < self.timing().electionNanos() + self.links().backlogNanos(leader.node());
@@ -194,8 +194,9 @@ public final class ElectionTimer {
 
   /// Why the timer expired for a member that had a leader.
   public Cause causeOfExpiry(long now, ReplicaId leader) {
-    return isSuspected(leader)
-        ? Reason.CONNECTION_LOST.cause(leader)
+    var suspicion = suspects.get(leader);
+    return suspicion != null
+        ? Reason.of(suspicion).cause(leader)
         : new Cause(Reason.ELECTION_TIMEOUT, leader, now - leaderHeard);
   }
 

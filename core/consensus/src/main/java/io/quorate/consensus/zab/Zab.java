@@ -277,7 +277,7 @@ public final class Zab implements Consensus {
         if (withdrawn) {
           follower.onLinkRestored(peer);
         } else {
-          follower.onLinkLost(peer);
+          follower.onLinkLost(peer, suspicion);
         }
       }
       case FastLeaderElection election -> {

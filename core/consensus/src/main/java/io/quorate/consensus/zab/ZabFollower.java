@@ -49,6 +49,9 @@ final class ZabFollower implements ZabRole {
   /// When to look for another leader: at `silentAt`, or earlier after a suspicion.
   private long leavesAt;
 
+  /// Why the follower leaves before `silentAt`.
+  private Reason earlyReason = Reason.CONNECTION_LOST;
+
   /// When to repeat CEPOCH if there is no answer on this link.
   private long askAgainAt;
 
@@ -277,9 +280,11 @@ final class ZabFollower implements ZabRole {
     return successor == null ? Reason.STEPPED_DOWN.cause(leader) : Reason.TRANSFER.cause(successor);
   }
 
-  /// The connection to a peer broke. If it is the leader, it has probably stopped.
-  void onLinkLost(ReplicaId peer) {
+  /// The connection to a peer broke, or its host is silent. If it is the leader, it has probably
+  /// stopped.
+  void onLinkLost(ReplicaId peer, Input.Suspicion suspicion) {
     if (peer.equals(leader)) {
+      earlyReason = Reason.of(suspicion);
       leavesAt = Math.min(leavesAt, zab.now() + zab.self.timing().heartbeatNanos() / 10);
     }
   }
@@ -323,7 +328,7 @@ final class ZabFollower implements ZabRole {
 
   private Cause causeOfLeaving() {
     return zab.now() < silentAt
-        ? Reason.CONNECTION_LOST.cause(leader)
+        ? earlyReason.cause(leader)
         : new Cause(Reason.ELECTION_TIMEOUT, leader, zab.now() - silentAt + patience());
   }
 

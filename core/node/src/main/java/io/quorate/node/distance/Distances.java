@@ -5,6 +5,7 @@ import io.quorate.consensus.Quorum;
 import io.quorate.consensus.ReplicaId;
 import io.quorate.node.messages.GroupMessage;
 import io.quorate.replica.ports.Proximity;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
@@ -18,9 +19,9 @@ import org.jspecify.annotations.Nullable;
 
 /// The round trips between all nodes. Everything that depends on distance asks this table.
 ///
-/// Each node measures its own row. It tells the others only while some node is far or some link is
-/// missing, so a healthy cluster in one room sends no message for this. A link that is down or has
-/// not been measured counts as the longest one.
+/// Each node measures its own row. It tells the others only while some node is far, or some link is
+/// late or missing, so a healthy cluster in one room sends no message for this. A link that is down
+/// or has not been measured counts as the longest one.
 public final class Distances implements Proximity {
   /// A longer round trip is far: saving it is worth additional messages.
   private static final long FAR_NANOS = 2_000_000;
@@ -89,7 +90,9 @@ public final class Distances implements Proximity {
   }
 
   /// Takes this node's present round trips, by node. A link that is down or unmeasured has 0.
-  public void onMeasured(long now, SortedMap<Long, Long> measured) {
+  ///
+  /// @param isWanted whether the others need the row, even if it is not notable itself
+  public void onMeasured(long now, SortedMap<Long, Long> measured, boolean isWanted) {
     own = withoutMissing(measured);
     if (own.size() == measured.size() || completeAt == Long.MIN_VALUE) {
       completeAt = now;
@@ -97,7 +100,7 @@ public final class Distances implements Proximity {
     rows.values().removeIf(row -> now - row.heardAt > VALID_NANOS);
     longest = longestOf(own);
     // Each link is missing for a moment at a start.
-    boolean isNotable = isFar(longest) || now - completeAt > REPORT_NANOS;
+    boolean isNotable = isWanted || isFar(longest) || now - completeAt > REPORT_NANOS;
     boolean isOutdated = now < reportAt + VALID_NANOS && !own.keySet().equals(reported);
     if ((isNotable && now >= reportAt) || isOutdated) {
       reportAt = now + REPORT_NANOS;
@@ -165,11 +168,32 @@ public final class Distances implements Proximity {
     return (row == null || row.containsKey(other)) && (reverse == null || reverse.containsKey(one));
   }
 
-  /// How many of the voters that are up a node can reach, with itself.
+  private boolean hasReportedLink(long from, long to) {
+    var row = rowOf(from);
+    return row != null && row.containsKey(to);
+  }
+
+  /// Whether this node lacks its link to a node, but reaches one that has reported such a link.
+  boolean isReachedOnlyByOthers(long node) {
+    return node != self.getAsLong()
+        && !own.containsKey(node)
+        && own.keySet().stream().anyMatch(other -> hasReportedLink(other, node));
+  }
+
+  /// How many voters a node can reach, with itself. Without its row, it is taken to reach those
+  /// that are up.
   public long reachOf(long node, Era era) {
-    return era.voters().stream()
+    return reachOf(node, era.voters());
+  }
+
+  /// The same for any members.
+  public long reachOf(long node, List<ReplicaId> members) {
+    return members.stream()
         .map(ReplicaId::node)
-        .filter(voter -> voter == node || (isReachable.test(voter) && areLinked(node, voter)))
+        .filter(voter ->
+            voter == node
+                || ((isReachable.test(voter) || hasReportedLink(node, voter))
+                    && areLinked(node, voter)))
         .count();
   }
 

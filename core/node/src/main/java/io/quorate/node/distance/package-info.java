@@ -1,4 +1,5 @@
-/// Measures how far other nodes are, and how long data wait on the links to them.
+/// Measures how far other nodes are, how long data wait on the links to them, and which nodes are
+/// sick.
 @NullMarked
 package io.quorate.node.distance;
 

@@ -13,6 +13,7 @@ import io.quorate.consensus.Standing;
 import io.quorate.node.peers.FailureDetector;
 import io.quorate.node.peers.Hello;
 import io.quorate.node.peers.KnownGroups;
+import java.util.Collections;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
@@ -134,7 +135,7 @@ public sealed interface GroupMessage {
   /// Messages for `PeerLinks`. Sent in the group `default`.
   sealed interface OfLinks extends OfNode {}
 
-  /// Measures the [backlog][Backlogs] of the links.
+  /// Measures the [backlog][Backlogs] of the links, and tests a host that may be silent.
   ///
   /// @param sentAt by the sender's clock
   /// @param isReceiving whether data of the receiver are arriving at the sender
@@ -144,6 +145,14 @@ public sealed interface GroupMessage {
 
   /// The sender's row of the `Distances`, by node.
   record RoundTrips(SortedMap<Long, Long> nanos) implements OfLinks {}
+
+  /// The sender's recent delays: see `Lags`.
+  ///
+  /// @param loopNanos how late its loop runs
+  /// @param links the lag of its links, by node
+  record Delays(long loopNanos, long flushNanos, SortedMap<Long, Long> links) implements OfLinks {
+    public static final Delays NONE = new Delays(0, 0, Collections.emptySortedMap());
+  }
 
   /// Asks the leader whether a batch has arrived. It answers only if it lacks the batch.
   record AskOrdered(BatchId id) implements GroupMessage {}
@@ -195,6 +204,7 @@ public sealed interface GroupMessage {
       case AskTerm _ -> 34;
       case Term _ -> 35;
       case LacksRoom _ -> 36;
+      case Delays _ -> 37;
     };
   }
 
@@ -273,12 +283,11 @@ public sealed interface GroupMessage {
               out.bool(isReceiving);
             }
             case ProbeReturned(long sentAt) -> out.u64(sentAt);
-            case RoundTrips(var nanos) -> {
-              out.varint(nanos.size());
-              nanos.forEach((node, roundTrip) -> {
-                out.u64(node);
-                out.varint(roundTrip);
-              });
+            case RoundTrips(var nanos) -> writeByNode(nanos, out);
+            case Delays(long loopNanos, long flushNanos, var links) -> {
+              out.varint(loopNanos);
+              out.varint(flushNanos);
+              writeByNode(links, out);
             }
             case AskTerm(long number) -> out.varint(number);
             case Term(long number, long era, long term, long readIndex) -> {
@@ -337,12 +346,13 @@ public sealed interface GroupMessage {
             case 28 -> new AskRejoin();
             case 29 -> new Probe(in.u64(), in.bool());
             case 30 -> new ProbeReturned(in.u64());
-            case 31 -> roundTrips(in);
+            case 31 -> new RoundTrips(readByNode(in));
             case 32 -> new AskOrdered(BatchId.CODEC.read(in));
             case 33 -> new NotOrdered(BatchId.CODEC.read(in));
             case 34 -> new AskTerm(in.count());
             case 35 -> new Term(in.count(), in.count(), in.count(), in.count() - 1);
             case 36 -> new LacksRoom();
+            case 37 -> new Delays(in.count(), in.count(), readByNode(in));
             default -> throw new MalformedException("unknown kind of group message: " + kind);
           };
         }
@@ -355,12 +365,20 @@ public sealed interface GroupMessage {
               : new DiskState(isFull, delayNanos, in.count(), in.bool());
         }
 
-        private static RoundTrips roundTrips(WireReader in) throws MalformedException {
+        private static void writeByNode(SortedMap<Long, Long> times, WireWriter out) {
+          out.varint(times.size());
+          times.forEach((node, nanos) -> {
+            out.u64(node);
+            out.varint(nanos);
+          });
+        }
+
+        private static SortedMap<Long, Long> readByNode(WireReader in) throws MalformedException {
           var nanos = new TreeMap<Long, Long>();
           for (long left = in.count(); left > 0; left--) {
             nanos.put(in.u64(), in.count());
           }
-          return new RoundTrips(nanos);
+          return nanos;
         }
 
         private static Verdicts verdicts(WireReader in) throws MalformedException {

@@ -36,7 +36,7 @@ public record Hello(
     @Nullable Situation situation) {
   /// The highest kind of group message that this version supports. A node gets no higher kind than
   /// it named: it would drop the link.
-  public static final int KINDS = 36;
+  public static final int KINDS = 37;
 
   /// Stands for the segments of calls, which are no messages of a group.
   public static final int KIND_OF_CALLS = 22;

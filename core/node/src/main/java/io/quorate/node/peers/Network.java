@@ -39,6 +39,13 @@ public interface Network {
   /// been measured yet.
   long roundTripNanos(long node);
 
+  /// See [io.quorate.node.distance.LinkLag].
+  long lagNanos(long node);
+
+  /// For how long the host of a node has acknowledged nothing, if data wait for that. It is 0 if
+  /// none wait, or if the network cannot tell.
+  long unacknowledgedNanos(long node);
+
   /// Whether a frame of a node has begun to arrive, and is not complete yet.
   boolean isReceivingFrom(long node);
 

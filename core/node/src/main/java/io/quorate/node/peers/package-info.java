@@ -5,6 +5,7 @@
 /// | [Network] | the port for links |
 /// | [PeerTransport] | exchanges frames with other nodes |
 /// | [FailureDetector] | finds the nodes that are down, for the groups that sleep |
+/// | [SilentHosts] | finds the leaders whose hosts are silent, within a few heartbeats |
 /// | [Peers], [Members], [Roster] | the other nodes, and their addresses |
 /// | [Handshake], [Hello], [Admission] | whom this node welcomes, and who has welcomed it |
 /// | [PeerDiskIds], [StartHistory] | which data directory belongs to which node |

@@ -74,6 +74,7 @@ class GroupMessageTest {
                               9, 8, 7, new TreeMap<>(Map.of(2, 6L)), new TreeMap<>(Map.of(3, 5L))),
                           true,
                           List.of(-7L, 9L))),
+                  new GroupMessage.Delays(1, 300, new TreeMap<>(Map.of(-7L, 5_000_000_000L))),
                   new GroupMessage.AskHash(-1),
                   new GroupMessage.HashAnswer(new StateHash(300, -1, -7)),
                   new GroupMessage.KeepLeaders(600_000_000_000L),

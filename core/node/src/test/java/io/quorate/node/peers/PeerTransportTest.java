@@ -56,6 +56,16 @@ class PeerTransportTest {
         }
 
         @Override
+        public long unacknowledgedNanos(long node) {
+          return 0;
+        }
+
+        @Override
+        public long lagNanos(long node) {
+          return 0;
+        }
+
+        @Override
         public void drop(long node) {
           drops++;
         }

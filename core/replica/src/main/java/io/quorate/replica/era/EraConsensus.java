@@ -22,7 +22,9 @@ import io.quorate.consensus.Standing;
 import io.quorate.consensus.Status;
 import io.quorate.replica.messages.ReplicaMessage;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
+import java.util.SortedSet;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -89,6 +91,9 @@ public final class EraConsensus {
 
   private @Nullable Point caughtUp;
   private boolean isImpaired;
+
+  /// The nodes that the machine knows to be silent.
+  private SortedSet<Long> silent = Collections.emptySortedSet();
 
   /// An era that has not been entered yet.
   public EraConsensus(Era era, Function<String, Protocol> protocols, Self self) {
@@ -182,6 +187,22 @@ public final class EraConsensus {
   public void onImpaired(boolean impaired) {
     isImpaired = impaired;
     inputs.addFirst(new Input.Impaired(impaired));
+  }
+
+  public boolean knowsSilent(SortedSet<Long> nodes) {
+    return silent.equals(nodes);
+  }
+
+  /// Tells the machine which members have fallen silent, and which are heard again.
+  public void onSilent(SortedSet<Long> nodes) {
+    for (var member : era.members()) {
+      boolean isSilent = nodes.contains(member.node());
+      if (isSilent != silent.contains(member.node()) && isMember()) {
+        var suspicion = isSilent ? Input.Suspicion.SILENT : Input.Suspicion.WITHDRAWN;
+        inputs.addFirst(new Input.Suspect(member, suspicion));
+      }
+    }
+    silent = nodes;
   }
 
   public boolean wantsStep(long now) {

@@ -1,10 +1,17 @@
 package io.quorate.replica.ports;
 
+import java.util.SortedSet;
+
 /// What a node knows about the other nodes, for all its groups. A sleeping replica relies on it,
 /// because it gets no heartbeats of its own group.
+
 public interface Liveness {
   /// Whether a node has been silent for an election timeout. It may have ended, hang or be cut off.
   boolean isDown(long node);
+
+  /// The nodes whose hosts have stopped acknowledging while they led a group, and have sent nothing
+  /// since. This is known long before [#isDown]. The set never changes.
+  SortedSet<Long> silentNodes();
 
   /// Whether the replicas on a node stay asleep while another node is down. The replicas of version
   /// 0.2.0 wake up, and would miss the heartbeats of a sleeping leader.

@@ -21,6 +21,7 @@ public final class Setbacks {
     COPY("copying the files of this node"),
     HAND_OVER("handing leadership over"),
     LEADER_ZONE("moving the leader to its zone"),
+    SICK_LEADER("moving the leader to a healthier node"),
     CHANGE("changing the members or the protocol");
 
     private final String text;

@@ -42,6 +42,8 @@ public final class LeaderHistory {
       shown.setReason("BALANCE");
     } else if (event instanceof ElectionEvent.DiskFull
         || event instanceof ElectionEvent.ToLeaderZone
+        || event instanceof ElectionEvent.ToFaster
+        || event instanceof ElectionEvent.ToBetterConnected
         || event instanceof ElectionEvent.ToNearer) {
       shown.setReason(ElectionEvent.Reason.TRANSFER.name());
     } else if (event instanceof ElectionEvent.LeaderChanged(var leadership, var cause)

@@ -83,7 +83,7 @@ final class Attempts implements Call.Receiver {
   }
 
   /// A call prefers the leader, which has every write and needs no further hop. Until a node has
-  /// named it, groups and nodes begin with different voters.
+  /// named it, groups and nodes begin with different voters. A silent node comes last.
   private void tryNext() {
     var voters = new ArrayList<>(votersOf.apply(open.group()));
     Collections.rotate(
@@ -94,6 +94,7 @@ final class Attempts implements Call.Receiver {
     }
     voters.removeAll(tried);
     putNearestFirst(voters);
+    voters.sort(Comparator.comparing(node::isSilent));
 
     while (!voters.isEmpty()) {
       candidates.clear();

@@ -75,6 +75,8 @@ class FitnessTest {
     var leader = scenario.site(1);
     scenario.lead(leader, GROUP_A);
     scenario.world.run(10 * SECOND);
+    // Without jitter, no late answer to its last heartbeat wakes the leader again.
+    scenario.world.network().begin(new SimulatedNetwork.Conditions(0, 0, 0, 0, 0));
     scenario.write(leader);
 
     // The leader falls asleep after three election timeouts.
@@ -202,6 +204,9 @@ class FitnessTest {
     scenario.until("another node leads", () -> scenario.world.leader() != null);
     // A reordered message makes a follower of Zab synchronize again, which outlasts a call.
     scenario.world.run(20 * SECOND);
-    assertThat(scenario.errorOf(scenario.calls.put(site, "default", "k", ""))).isEmpty();
+    // A follower may need four flushes in a row, which outlast a call too.
+    var next =
+        requireNonNull(scenario.cluster.siteOf(requireNonNull(scenario.world.leader()).nodeId()));
+    assertThat(scenario.errorOf(scenario.calls.put(next, "default", "k", ""))).isEmpty();
   }
 }

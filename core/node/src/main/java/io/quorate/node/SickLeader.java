@@ -1,0 +1,109 @@
+package io.quorate.node;
+
+import static java.util.Objects.requireNonNull;
+/// Chooses new leaders for the groups that this node leads while it is [sick][SickNodes].
+///
+/// A group goes only to a voter that serves it clearly better, and never leaves its leader zone.
+/// Unlike other planned moves, this one waits for no quiet moment, because a lossy link has none.
+///
+/// A request to [keep the leaders][Node#keepLeaders] holds only if it came during the sickness. So
+/// an operator can make a sick node the leader, but an earlier move prolongs no outage.
+
+import io.quorate.consensus.ElectionEvent;
+import io.quorate.consensus.ReplicaId;
+import io.quorate.node.distance.Lags;
+import io.quorate.replica.ports.Setbacks.Work;
+import java.util.Optional;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+final class SickLeader {
+  /// A new leader renews all short leases. So only one sickness in this time may move a group with
+  /// a lease that is running out.
+  private static final long RENEWAL_NANOS = 600_000_000_000L;
+
+  /// A hand-over with its reason.
+  record Move(ReplicaId to, ElectionEvent why) {}
+
+  private final Node<?> node;
+  private long keptAt = Long.MIN_VALUE;
+  private long keptUntil = Long.MIN_VALUE;
+  private long renewedAt = Long.MIN_VALUE;
+
+  SickLeader(Node<?> node) {
+    this.node = node;
+  }
+
+  void onKeepLeaders(long until) {
+    keptUntil = isDuringSickness(keptAt) ? Math.max(keptUntil, until) : until;
+    keptAt = node.now();
+  }
+
+  private boolean isDuringSickness(long time) {
+    return time >= node.sickNodes().symptomsSince();
+  }
+
+  /// The move that a group should make now. If something forbids it, the group's [Setbacks] say so.
+  ///
+  /// @param canLead whether a voter is able to take over, and reaches no fewer voters than this
+  ///   node
+  Optional<Move> moveOf(Group<?> group, Predicate<ReplicaId> canLead) {
+    var choice = node.leaderChoice();
+    var zone = choice.inLeaderZone(group);
+    boolean isInZone = zone.contains(group.replica().id());
+    var successor =
+        choice.successor(
+            group,
+            voter ->
+                (!isInZone || zone.contains(voter))
+                    && gainOf(group, voter) != null
+                    && canLead.test(voter));
+    var obstacle = successor.isEmpty() ? null : obstacleToLeave(group);
+    if (obstacle != null) {
+      group.replica().setbacks().onObstacle(Work.SICK_LEADER, obstacle, 0);
+      return Optional.empty();
+    }
+    group.replica().setbacks().onEnd(Work.SICK_LEADER);
+    if (successor.isPresent() && group.hasLeaseRunningOut()) {
+      renewedAt = node.now();
+    }
+    return successor.map(to -> new Move(to, requireNonNull(gainOf(group, to))));
+  }
+
+  private @Nullable String obstacleToLeave(Group<?> group) {
+    long now = node.now();
+    var sick = node.sickNodes();
+    if (isDuringSickness(keptAt) && now < keptUntil) {
+      return "leaders stay for a while after a move-leader, a shutdown or a hanging disk";
+    } else if (!sick.isHalfConnected() && sick.followsLeaders(now)) {
+      return "the last leader was slow too, so the load may be the cause";
+    }
+    boolean mayRenew = isDuringSickness(renewedAt) || now >= renewedAt + RENEWAL_NANOS;
+    return group.hasLeaseRunningOut() && !mayRenew ? LeaderSpread.LEASE_RUNS_OUT : null;
+  }
+
+  /// Why another voter would be the better leader; null if it would not.
+  private @Nullable ElectionEvent gainOf(Group<?> group, ReplicaId voter) {
+    var era = group.replica().era();
+    var distances = node.distances();
+    var lags = node.lags();
+    long other = voter.node();
+    if (!lags.hasReported(other)) {
+      return null;
+    }
+    boolean reachesMore =
+        Stream.of(era.voters(), era.members())
+            .anyMatch(some -> distances.reachOf(other, some) > distances.reachOf(node.id(), some));
+    if (node.sickNodes().isHalfConnected() && reachesMore) {
+      return new ElectionEvent.ToBetterConnected(voter);
+    }
+    long there = lags.toQuorum(other, era);
+    long here = lags.toQuorum(node.id(), era);
+    boolean isFaster =
+        node.sickNodes().isSlow()
+            && Lags.isMuchWorse(here, there)
+            && there + distances.toQuorum(other, era) < here + distances.toQuorum(node.id(), era);
+    return isFaster ? new ElectionEvent.ToFaster(voter, there, here) : null;
+  }
+}

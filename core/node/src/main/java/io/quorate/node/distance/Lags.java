@@ -1,0 +1,131 @@
+package io.quorate.node.distance;
+
+import io.quorate.consensus.Era;
+import io.quorate.consensus.Quorum;
+import io.quorate.node.messages.GroupMessage;
+import java.util.List;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
+/// How much each node delays the writes that it leads, beyond its [distance][Distances].
+///
+/// Each node measures its loop, its flushes and its [links][LinkLag]. The nodes exchange these
+/// figures only while one of them has a notable delay. Then the healthy nodes report too, because a
+/// node without a report cannot be told from a dead one.
+import java.util.function.Consumer;
+import java.util.function.LongSupplier;
+
+public final class Lags {
+  /// A shorter delay is not worth a change of leader.
+  static final long NOTABLE_NANOS = 25_000_000;
+
+  /// A node lags only if it takes this many times as long as another.
+  private static final int FACTOR = 4;
+
+  private static final long REPORT_NANOS = 400_000_000;
+
+  /// The report of a node that has died expires before [SickNodes] would call the node slow.
+  private static final long VALID_NANOS = 4_000_000_000L;
+
+  private record Heard(GroupMessage.Delays delays, long at) {}
+
+  private final LongSupplier self;
+  private final Consumer<GroupMessage> toOthers;
+  private final RecentDelays turns = new RecentDelays();
+  private final RecentDelays flushes = new RecentDelays();
+
+  /// The recent report of each node, including this one.
+  private final Map<Long, Heard> reports = new TreeMap<>();
+
+  private boolean hasToldTrouble;
+  private long reportAt = Long.MIN_VALUE;
+
+  public Lags(LongSupplier self, Consumer<GroupMessage> toOthers) {
+    this.self = self;
+    this.toOthers = toOthers;
+  }
+
+  /// Whether one lag is clearly worse than another.
+  public static boolean isMuchWorse(long lag, long than) {
+    return lag > NOTABLE_NANOS && lag > FACTOR * than;
+  }
+
+  /// A flush of the journal has ended.
+  public void onFlush(long now, long tookNanos) {
+    flushes.add(now, tookNanos);
+  }
+
+  /// @param lateNanos how late the loop has run this measurement
+  /// @param links the lag of this node's links, by node
+  public void onMeasured(long now, long lateNanos, SortedMap<Long, Long> links) {
+    turns.add(now, lateNanos);
+    var own = new GroupMessage.Delays(turns.meanNanos(now), flushes.meanNanos(now), links);
+    onReport(now, self.getAsLong(), own);
+    reports.values().removeIf(heard -> now - heard.at > VALID_NANOS);
+    if ((hasTrouble() || hasToldTrouble) && now >= reportAt) {
+      reportAt = now + REPORT_NANOS;
+      hasToldTrouble = isNotable(own);
+      toOthers.accept(own);
+    }
+  }
+
+  public void onReport(long now, long node, GroupMessage.Delays delays) {
+    reports.put(node, new Heard(delays, now));
+  }
+
+  /// Whether some node has a notable delay, or lacks a link.
+  public boolean hasTrouble() {
+    return reports.values().stream().anyMatch(heard -> isNotable(heard.delays));
+  }
+
+  private static boolean isNotable(GroupMessage.Delays delays) {
+    return delays.flushNanos() > NOTABLE_NANOS
+        || delays.links().values().stream().anyMatch(lag -> lag > NOTABLE_NANOS);
+  }
+
+  public boolean hasReported(long node) {
+    return reports.containsKey(node);
+  }
+
+  private GroupMessage.Delays reportOf(long node) {
+    var heard = reports.get(node);
+    return heard == null ? GroupMessage.Delays.NONE : heard.delays;
+  }
+
+  /// The lag of a node as the leader of an era.
+  public long toQuorum(long node, Era era) {
+    return reportOf(node).flushNanos()
+        - Quorum.of(era).decidedUpTo(voter -> -toAcknowledgement(node, voter.node()));
+  }
+
+  /// The lag of a node as the leader of a majority of these nodes.
+  long toMajority(long node, List<Long> voters) {
+    return reportOf(node).flushNanos()
+        + voters.stream()
+            .mapToLong(voter -> toAcknowledgement(node, voter))
+            .sorted()
+            .skip(voters.size() / 2)
+            .findFirst()
+            .orElse(0);
+  }
+
+  /// The worse view of a link counts. A node that runs only now and then pings when it runs, and
+  /// gets its answers at once.
+  private long toAcknowledgement(long leader, long voter) {
+    if (leader == voter) {
+      return 0;
+    }
+    long there = reportOf(leader).links().getOrDefault(voter, 0L);
+    long back = reportOf(voter).links().getOrDefault(leader, 0L);
+    return Math.max(there, back) + reportOf(voter).flushNanos();
+  }
+
+  /// A slow loop also sees its flushes end late, so it comes first.
+  SickNodes.Cause causeOf(long node, long lag) {
+    var report = reportOf(node);
+    if (FACTOR * report.loopNanos() >= lag) {
+      return SickNodes.Cause.CPU;
+    }
+    return 2 * report.flushNanos() >= lag ? SickNodes.Cause.DISK : SickNodes.Cause.NETWORK;
+  }
+}

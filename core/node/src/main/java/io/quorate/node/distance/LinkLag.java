@@ -1,0 +1,56 @@
+package io.quorate.node.distance;
+
+/// The *lag* of a link: how much longer than its idle round trip the recent pings have taken. One
+/// ping is under way at a time. A link that is down counts as a ping without an answer.
+public final class LinkLag {
+  /// The time between two pings.
+  public static final long PING_NANOS = 1_000_000_000;
+
+  /// The same while pings are late, so that the mean soon has enough of them.
+  public static final long FAST_PING_NANOS = 100_000_000;
+
+  /// Its multiples spread evenly between 0 and 1.
+  private static final double GOLDEN_FRACTION = 0.618034;
+
+  private static final long NEVER = Long.MAX_VALUE;
+
+  private final RecentDelays delays = new RecentDelays();
+  private double phase;
+  private long waitingSince = NEVER;
+  private long lateUntil = Long.MIN_VALUE;
+
+  /// A ping is sent, or the link is down.
+  public void await(long now) {
+    waitingSince = Math.min(waitingSince, now);
+  }
+
+  /// @param roundTripNanos the round trip of the idle link
+  public void onAnswer(long now, long roundTripNanos) {
+    long excess = now - waitingSince - roundTripNanos;
+    waitingSince = NEVER;
+    delays.add(now, excess);
+    if (excess > Lags.NOTABLE_NANOS) {
+      lateUntil = now + RecentDelays.WINDOW_NANOS;
+    }
+  }
+
+  /// A time around the usual one between two pings. Evenly spaced pings could all meet the moments
+  /// in which a node with a CPU limit runs.
+  public long vary(long usualNanos) {
+    phase = (phase + GOLDEN_FRACTION) % 1;
+    return (long) (usualNanos * (0.75 + phase / 2));
+  }
+
+  /// Whether a recent ping was late.
+  public boolean wantsFastPings(long now) {
+    return now < lateUntil;
+  }
+
+  /// A ping that is long overdue counts with its age.
+  public long nanos(long now) {
+    boolean isOverdue = waitingSince != NEVER && now - waitingSince > PING_NANOS;
+    return isOverdue
+        ? Math.min(now - waitingSince, RecentDelays.WINDOW_NANOS)
+        : delays.meanNanos(now);
+  }
+}

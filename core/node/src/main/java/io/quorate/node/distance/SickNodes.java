@@ -1,0 +1,237 @@
+package io.quorate.node.distance;
+
+import io.quorate.consensus.Self;
+import io.quorate.replica.ports.Setbacks;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+/// Says which nodes should not lead, because they are slow or badly connected. Each node judges for
+/// itself, from the same reports.
+///
+/// - A node is *slow* if its [lag][Lags] has been much worse than that of another node for five
+///   seconds. So if all nodes are slow, none counts as slow.
+/// - This node is *half connected* if it has lacked a link for three seconds, to a node that others
+///   reach.
+import java.util.function.Consumer;
+import java.util.function.LongFunction;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
+
+public final class SickNodes {
+  /// Why a node is sick.
+  public enum Cause {
+    CPU("its process runs late: check its CPU limit, the load of its host, and swapping"),
+    DISK("its flushes take long: check its disk, and other programs that load it"),
+    NETWORK("its links delay or lose packets: check its network"),
+    MISSING_LINK("check the network and the firewalls between them");
+
+    private final String text;
+
+    Cause(String text) {
+      this.text = text;
+    }
+
+    /// Its name in metrics.
+    public String label() {
+      return name().toLowerCase(Locale.ROOT);
+    }
+  }
+
+  /// Election timeouts, of at least a second, that a symptom must last.
+  private static final int SLOW_TIMEOUTS = 5;
+
+  private static final int MISSING_TIMEOUTS = 3;
+
+  /// The first and the longest pause after a sickness. It doubles with each relapse.
+  private static final long FIRST_PAUSE_NANOS = 60_000_000_000L;
+
+  private static final long LAST_PAUSE_NANOS = 30 * FIRST_PAUSE_NANOS;
+
+  private static final long NEVER = Long.MAX_VALUE;
+
+  private static final class Patient {
+    long lagNanos;
+    long laggingSince = NEVER;
+
+    /// Null unless the node is slow.
+    @Nullable Cause cause;
+
+    /// When the node was last slow, and how often it has been so in a row.
+    long slowAt;
+
+    int bouts;
+
+    boolean wasSlowWithin(long now, long nanos) {
+      return bouts > 0 && now - slowAt < nanos;
+    }
+  }
+
+  private final LongSupplier self;
+  private final Lags lags;
+  private final Distances distances;
+  private final long timeoutNanos;
+  private final LongFunction<String> names;
+  private final Consumer<String> log;
+  private final Map<Long, Patient> patients = new TreeMap<>();
+
+  /// The nodes that others reach and this node does not, and since when there are any.
+  private List<Long> missing = List.of();
+
+  private long missingSince = NEVER;
+  private boolean isHalfConnected;
+
+  /// How often in a row the slowness has gone from one node to another, and when it last did.
+  private int moves;
+
+  private long movedAt;
+
+  public SickNodes(
+      LongSupplier self,
+      Lags lags,
+      Distances distances,
+      Self.Timing timing,
+      LongFunction<String> names,
+      Consumer<String> log) {
+    this.self = self;
+    this.lags = lags;
+    this.distances = distances;
+    this.timeoutNanos = Math.max(timing.electionNanos(), LinkLag.PING_NANOS);
+    this.names = names;
+    this.log = log;
+  }
+
+  /// @param voters those of the nodes that may lead
+  public void judge(long now, Set<Long> nodes, List<Long> voters) {
+    patients.keySet().retainAll(nodes);
+    boolean hasTrouble = lags.hasTrouble();
+    for (long node : nodes) {
+      patients.computeIfAbsent(node, _ -> new Patient()).lagNanos =
+          hasTrouble && lags.hasReported(node) ? lags.toMajority(node, voters) : 0;
+    }
+    var best = voters.stream().filter(lags::hasReported).mapToLong(this::lagNanos).min();
+    patients.forEach((node, patient) ->
+        judge(
+            now, node, patient, Lags.isMuchWorse(patient.lagNanos, best.orElse(patient.lagNanos))));
+    judgeLinks(now, nodes);
+  }
+
+  private void judge(long now, long node, Patient patient, boolean isLagging) {
+    patient.laggingSince = isLagging ? Math.min(patient.laggingSince, now) : NEVER;
+    if (isLagging && now - patient.laggingSince >= SLOW_TIMEOUTS * timeoutNanos) {
+      boolean isNew = patient.cause == null;
+      patient.cause = lags.causeOf(node, patient.lagNanos);
+      if (isNew) {
+        onSlow(now, patient);
+        log.accept(describe(node, patient.cause, true));
+      }
+      patient.slowAt = now;
+    } else if (patient.cause != null) {
+      patient.cause = null;
+      log.accept(names.apply(node) + " no longer counts as slow");
+    }
+  }
+
+  private void onSlow(long now, Patient patient) {
+    if (!patient.wasSlowWithin(now, FIRST_PAUSE_NANOS)) {
+      patient.bouts = patient.wasSlowWithin(now, 2 * LAST_PAUSE_NANOS) ? patient.bouts + 1 : 1;
+    }
+    if (patients.values().stream()
+        .anyMatch(other -> other.cause == null && other.wasSlowWithin(now, FIRST_PAUSE_NANOS))) {
+      moves = now - movedAt < 2 * LAST_PAUSE_NANOS ? moves + 1 : 1;
+      movedAt = now;
+    }
+  }
+
+  private void judgeLinks(long now, Set<Long> nodes) {
+    missing = nodes.stream().filter(distances::isReachedOnlyByOthers).toList();
+    missingSince = missing.isEmpty() ? NEVER : Math.min(missingSince, now);
+    boolean was = isHalfConnected;
+    isHalfConnected = !missing.isEmpty() && now - missingSince >= MISSING_TIMEOUTS * timeoutNanos;
+    if (isHalfConnected && !was) {
+      log.accept(describeMissing());
+    }
+  }
+
+  private static long pauseAfter(int times) {
+    return Setbacks.pauseAfter(times, FIRST_PAUSE_NANOS, LAST_PAUSE_NANOS);
+  }
+
+  /// A node's lag to a majority; 0 while no node has a notable delay.
+  public long lagNanos(long node) {
+    var patient = patients.get(node);
+    return patient == null ? 0 : patient.lagNanos;
+  }
+
+  private Patient own() {
+    return patients.computeIfAbsent(self.getAsLong(), _ -> new Patient());
+  }
+
+  /// Whether this node is slow.
+  public boolean isSlow() {
+    return own().cause != null;
+  }
+
+  /// Whether this node is half connected.
+  public boolean isHalfConnected() {
+    return isHalfConnected;
+  }
+
+  /// Whether this node is one of the two.
+  public boolean isSick() {
+    return isSlow() || isHalfConnected;
+  }
+
+  /// Whether this node is sick for a cause.
+  public boolean has(Cause cause) {
+    return cause == Cause.MISSING_LINK ? isHalfConnected : own().cause == cause;
+  }
+
+  /// Since when this node has shown symptoms, even if they are too recent to count;
+  /// `Long.MAX_VALUE` if it shows none.
+  public long symptomsSince() {
+    return Math.min(own().laggingSince, missingSince);
+  }
+
+  /// Whether a node is slow, or was so lately. It may only look healthy because it leads nothing.
+  public boolean isAvoided(long now, long node) {
+    var patient = patients.get(node);
+    return patient != null && patient.wasSlowWithin(now, pauseAfter(patient.bouts));
+  }
+
+  /// Whether a node has lately become slow just after another one recovered. Then the load probably
+  /// makes each leader slow, and a further move would not help.
+  public boolean followsLeaders(long now) {
+    return moves > 0 && now - movedAt < pauseAfter(moves);
+  }
+
+  /// A sentence for each sick node. Only that node adds its lag, so that the sentences of the
+  /// others are equal, and can share a line.
+  public List<String> warnings() {
+    var lines = new ArrayList<String>();
+    patients.forEach((node, patient) -> {
+      if (patient.cause != null) {
+        lines.add(describe(node, patient.cause, node == self.getAsLong()));
+      }
+    });
+    if (isHalfConnected) {
+      lines.add(describeMissing());
+    }
+    return lines;
+  }
+
+  private String describe(long node, Cause cause, boolean showsLag) {
+    var lag = showsLag ? " (by %s ms)".formatted(lagNanos(node) / 1_000_000) : "";
+    return "%s is slow%s, because %s".formatted(names.apply(node), lag, cause.text);
+  }
+
+  private String describeMissing() {
+    return "%s has no link to %s, although other nodes have: %s"
+        .formatted(
+            names.apply(self.getAsLong()),
+            String.join(", ", missing.stream().map(names::apply).toList()),
+            Cause.MISSING_LINK.text);
+  }
+}

@@ -1,0 +1,161 @@
+package io.quorate.node.peers;
+
+import io.quorate.consensus.Self;
+import io.quorate.replica.ports.Setbacks;
+import java.util.Collections;
+import java.util.Map;
+import java.util.Set;
+import java.util.SortedSet;
+import java.util.TreeMap;
+/// Notices within a few heartbeats that the host of a leader has fallen silent.
+///
+/// No timeout can tell a dead host from a paused process, but the kernel of that host can: it
+/// acknowledges TCP data while the process stands still. So a leader whose heartbeat is overdue
+/// gets some probes. It is *silent* if it sends nothing and its kernel acknowledges nothing, and it
+/// stays so until it is heard again.
+///
+/// The result is only a hint for elections, so safety depends on none of the times here.
+import java.util.function.LongConsumer;
+
+public final class SilentHosts {
+  /// Several probes outlast the loss of a packet.
+  private static final int PROBES = 3;
+
+  /// Linux delays an acknowledgement by up to 40 ms.
+  private static final long PATIENCE_NANOS = 80_000_000;
+
+  /// A kernel counts the age of an acknowledgement in ticks of up to this length.
+  private static final long KERNEL_TICK_NANOS = 10_000_000;
+
+  /// For how long a false alarm doubles the patience with its node.
+  private static final long CAUTION_NANOS = 600_000_000_000L;
+
+  private static final long NEVER = Long.MAX_VALUE;
+
+  private static final class Host {
+    boolean isWatched;
+
+    /// When to send the next probe, or to judge.
+    long dueAt = NEVER;
+
+    int probes;
+    long firstProbeAt;
+    long silentSince = NEVER;
+    int falseAlarms;
+    long falseAlarmAt;
+  }
+
+  private final Network network;
+  private final Self.Timing timing;
+  private final LongConsumer prober;
+  private final Map<Long, Host> hosts = new TreeMap<>();
+
+  /// Replaced by each change.
+  private SortedSet<Long> silent = Collections.emptySortedSet();
+
+  /// @param prober sends a small message to a node
+  public SilentHosts(Network network, Self.Timing timing, LongConsumer prober) {
+    this.network = network;
+    this.timing = timing;
+    this.prober = prober;
+  }
+
+  /// See [io.quorate.replica.ports.Liveness#silentNodes].
+  public SortedSet<Long> nodes() {
+    return silent;
+  }
+
+  /// The time between two probes.
+  public long stepNanos() {
+    return timing.heartbeatNanos() / 4;
+  }
+
+  /// Watches only these nodes from now on. Each must send heartbeats to this one.
+  public void watch(long now, Set<Long> leaders) {
+    leaders.forEach(node -> hosts.computeIfAbsent(node, _ -> new Host()));
+    hosts.forEach((node, host) -> {
+      if (host.isWatched != leaders.contains(node)) {
+        host.isWatched = !host.isWatched;
+        awaitHeartbeat(now, host);
+      }
+    });
+  }
+
+  private void awaitHeartbeat(long now, Host host) {
+    host.probes = 0;
+    host.dueAt = host.isWatched ? now + timing.heartbeatNanos() + stepNanos() : NEVER;
+  }
+
+  public void onHeard(long now, long node) {
+    var host = hosts.get(node);
+    if (host == null) {
+      return;
+    }
+    if (host.silentSince != NEVER) {
+      if (now - host.silentSince < timing.electionNanos()) {
+        host.falseAlarms = falseAlarms(now, host) + 1;
+        host.falseAlarmAt = now;
+      }
+      setSilentSince(host, NEVER);
+    }
+    awaitHeartbeat(now, host);
+  }
+
+  private static int falseAlarms(long now, Host host) {
+    return now - host.falseAlarmAt < CAUTION_NANOS ? host.falseAlarms : 0;
+  }
+
+  /// Must follow a read of the sockets.
+  public void turn(long now) {
+    for (var each : hosts.entrySet()) {
+      if (now >= each.getValue().dueAt) {
+        probeOrJudge(now, each.getKey(), each.getValue());
+      }
+    }
+  }
+
+  /// Each step counts from the one before. So the last probes get their time, also if this node was
+  /// paused after the first.
+  private void probeOrJudge(long now, long node, Host host) {
+    if (network.isReceivingFrom(node)) {
+      onHeard(now, node);
+    } else if (host.probes < PROBES) {
+      host.firstProbeAt = host.probes == 0 ? now : host.firstProbeAt;
+      host.probes++;
+      host.dueAt = now + (host.probes < PROBES ? stepNanos() : lastWaitNanos(now, node, host));
+      prober.accept(node);
+    } else {
+      host.dueAt = NEVER;
+      boolean isSilent =
+          network.unacknowledgedNanos(node) + KERNEL_TICK_NANOS >= now - host.firstProbeAt;
+      if (isSilent && host.silentSince == NEVER) {
+        setSilentSince(host, now);
+      }
+    }
+  }
+
+  private long lastWaitNanos(long now, long node, Host host) {
+    long patience =
+        Setbacks.pauseAfter(
+            1 + falseAlarms(now, host),
+            PATIENCE_NANOS + 2 * network.roundTripNanos(node),
+            Math.max(PATIENCE_NANOS, timing.electionNanos()));
+    return Math.max(stepNanos(), patience - (PROBES - 1) * stepNanos());
+  }
+
+  private void setSilentSince(Host host, long time) {
+    host.silentSince = time;
+    var found = new TreeMap<>(hosts);
+    found.values().removeIf(each -> each.silentSince == NEVER);
+    silent = Collections.unmodifiableSortedSet(found.navigableKeySet());
+  }
+
+  /// When to call [#turn] even if nothing comes in.
+  public long nextDeadline() {
+    long deadline = NEVER;
+    for (var host : hosts.values()) {
+      deadline = Math.min(deadline, host.dueAt);
+    }
+    return deadline;
+  }
+}

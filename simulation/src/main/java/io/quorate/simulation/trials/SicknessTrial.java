@@ -1,0 +1,120 @@
+package io.quorate.simulation.trials;
+
+import static io.quorate.simulation.checks.ViolationException.check;
+import static java.util.Objects.requireNonNull;
+
+import io.quorate.consensus.Protocol;
+import io.quorate.simulation.world.Draw;
+import io.quorate.simulation.world.SimulatedCluster;
+import io.quorate.simulation.world.SimulatedHost;
+import io.quorate.simulation.world.SimulatedStores;
+import io.quorate.simulation.world.Site;
+import io.quorate.simulation.world.Trace;
+import io.quorate.simulation.world.World;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.function.BiConsumer;
+
+/// G1 and G2: a sick node is left, and leadership then comes to rest. The invariants need a fault
+/// that lasts and no other one, so the trial has a cluster of its own.
+public final class SicknessTrial {
+  private static final long MILLISECOND = 1_000_000;
+  private static final long SECOND = 1_000 * MILLISECOND;
+
+  /// The time in which a sick node must have lost its groups.
+  private static final long LEAVE_NANOS = 10 * SECOND;
+
+  /// The time in which the other nodes spread these groups among themselves.
+  private static final long SPREAD_NANOS = 15 * SECOND;
+
+  /// Longer than the first pause after which a node that has recovered gets groups back.
+  private static final long REST_NANOS = 70 * SECOND;
+
+  private static final long HEALTHY_PUT_NANOS = 25 * MILLISECOND;
+
+  /// What happens to a node.
+  public enum Sickness {
+    SILENT_HOST,
+    SLOW_CPU,
+    SLOW_DISK,
+    SLOW_LINKS,
+    LOSSY_LINKS,
+    /// It cannot send to one other node.
+    CUT_OUT,
+    /// It cannot receive from one other node.
+    CUT_IN;
+
+    /// @param other the node to which a link is cut
+    public void strike(World world, SimulatedHost sick, SimulatedHost other) {
+      var network = world.network();
+      switch (this) {
+        case SILENT_HOST -> onEachLink(world, sick, network::cut);
+        case SLOW_CPU -> sick.throttle(200 * MILLISECOND);
+        case SLOW_DISK -> sick.slowFlushes(200 * MILLISECOND);
+        case SLOW_LINKS ->
+            onEachLink(world, sick, (from, to) -> network.slow(from, to, 150 * MILLISECOND));
+        case LOSSY_LINKS ->
+            onEachLink(world, sick, (from, to) -> network.losePackets(from, to, 0.2));
+        case CUT_OUT -> network.cut(sick.id(), other.id());
+        case CUT_IN -> network.cut(other.id(), sick.id());
+      }
+    }
+
+    private static void onEachLink(World world, SimulatedHost host, BiConsumer<Long, Long> fault) {
+      for (var other : world.hosts()) {
+        fault.accept(host.id(), other.id());
+        fault.accept(other.id(), host.id());
+      }
+    }
+  }
+
+  private final SimulatedCluster cluster;
+  private final World world;
+  private final String setting;
+  private final Sickness sickness;
+
+  public SicknessTrial(long seed, int nodes, Protocol protocol, Sickness sickness) {
+    var settings = World.Settings.ofProduction(nodes, protocol);
+    this.cluster =
+        new SimulatedCluster(seed, settings, SimulatedStores.ofProduction(), 0, Trace.NONE);
+    this.world = cluster.world;
+    this.sickness = sickness;
+    this.setting = "with %s, %s nodes and %s".formatted(protocol.name(), nodes, sickness);
+    var groups = new LinkedHashMap<String, String>();
+    SimulatedCluster.GROUPS.forEach(group -> groups.put(group, protocol.name()));
+    cluster.found(groups);
+  }
+
+  public static void run(Draw draw, Protocol protocol) {
+    int nodes = draw.pick(List.of(3, 3, 5));
+    var sickness = draw.pick(List.of(Sickness.values()));
+    new SicknessTrial(draw.below(Long.MAX_VALUE), nodes, protocol, sickness).run();
+  }
+
+  /// Makes the leader of `default` sick, while a client writes at another node.
+  public void run() {
+    world.run(5 * SECOND);
+    var sick = requireNonNull(world.leader());
+    var client =
+        cluster.sites().stream().filter(site -> !site.host.equals(sick)).findFirst().orElseThrow();
+    sickness.strike(world, sick, client.host);
+    write(client, LEAVE_NANOS);
+    for (var group : cluster.groups()) {
+      var put = cluster.calls.put(client, group, "trial", "");
+      world.runUntil(put::isOver, MILLISECOND, HEALTHY_PUT_NANOS);
+      check(put.isDone(), "G1", "%s, a put in group %s is slow: %s", setting, group, put);
+    }
+    write(client, SPREAD_NANOS);
+    var terms = cluster.checker.highestTerms();
+    write(client, REST_NANOS);
+    var later = cluster.checker.highestTerms();
+    check(later.equals(terms), "G2", "%s, the terms grow from %s to %s", setting, terms, later);
+  }
+
+  private void write(Site at, long nanos) {
+    for (long time = 0; time < nanos; time += SECOND / 4) {
+      cluster.groups().forEach(group -> cluster.calls.put(at, group, "trial", ""));
+      world.run(SECOND / 4);
+    }
+  }
+}

@@ -1,0 +1,268 @@
+package io.quorate.simulation.scenarios.leaders;
+
+import static io.quorate.simulation.scenarios.fixtures.Scenario.MILLISECOND;
+import static io.quorate.simulation.scenarios.fixtures.Scenario.SECOND;
+import static io.quorate.simulation.scenarios.fixtures.Scenario.nodeOf;
+import static java.util.Objects.requireNonNull;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.api.LeaseGrantRequest;
+import io.quorate.api.LeaseGrantResponse;
+import io.quorate.consensus.Era;
+import io.quorate.consensus.Protocol;
+import io.quorate.node.Node;
+import io.quorate.simulation.scenarios.fixtures.ChangeScenario;
+import io.quorate.simulation.scenarios.fixtures.Scenario;
+import io.quorate.simulation.scenarios.fixtures.Variants;
+import io.quorate.simulation.trials.SicknessTrial;
+import io.quorate.simulation.trials.SicknessTrial.Sickness;
+import io.quorate.simulation.world.SimulatedHost;
+import io.quorate.simulation.world.SimulatedStores;
+import io.quorate.simulation.world.Site;
+import io.quorate.simulation.world.World;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedClass;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/// A leader that is slow or half connected hands over, and nobody else moves (G1, G2).
+@ParameterizedClass
+@Variants.OneProtocol
+@Tag("slow")
+class SickLeaderTest {
+  private static final long IN_TIME = 8 * SECOND;
+
+  private final Protocol protocol;
+  private final ChangeScenario scenario;
+  private final World world;
+  private final Site first;
+  private final Site client;
+
+  SickLeaderTest(Protocol protocol) {
+    this.protocol = protocol;
+    scenario =
+        new ChangeScenario(
+            World.Settings.ofProduction(3, protocol), SimulatedStores.ofProduction());
+    world = scenario.world;
+    first = scenario.site(1);
+    client = scenario.site(2);
+  }
+
+  private void begin() {
+    scenario.cluster.found(new TreeMap<>(Map.of("default", protocol.name())));
+    world.run(3 * SECOND);
+    scenario.lead(first, Node.DEFAULT_GROUP);
+    world
+        .timeline()
+        .repeat(
+            world.timeline().now(),
+            Long.MAX_VALUE,
+            () -> 100 * MILLISECOND,
+            () -> scenario.calls.put(client, "default", "key", ""));
+    world.run(2 * SECOND);
+  }
+
+  private void strike(Sickness sickness) {
+    sickness.strike(world, first.host, client.host);
+  }
+
+  private boolean isLeftWithin(SimulatedHost host, long nanos) {
+    return world.runUntil(
+        () -> world.leader() != null && !host.equals(world.leader()), 10 * MILLISECOND, nanos);
+  }
+
+  private void checkNobodyMoves(long nanos) {
+    var terms = scenario.cluster.checker.highestTerms();
+    world.run(nanos);
+    assertThat(scenario.cluster.checker.highestTerms()).isEqualTo(terms);
+  }
+
+  private List<String> warnings(Site at) {
+    return scenario.calls.await(scenario.calls.status(at)).getWarningsList();
+  }
+
+  /// The leader was chosen by an operator, before it fell sick.
+  @ParameterizedTest
+  @EnumSource(names = "SILENT_HOST", mode = EnumSource.Mode.EXCLUDE)
+  void sickLeaderHandsOver(Sickness sickness) {
+    begin();
+
+    strike(sickness);
+
+    // Lost packets also delay the reports, and the hand-over itself.
+    long lost = sickness == Sickness.LOSSY_LINKS ? 2 * SECOND : 0;
+    assertThat(isLeftWithin(first.host, IN_TIME + lost)).isTrue();
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void leadershipComesToRest(Sickness sickness) {
+    new SicknessTrial(1, 3, protocol, sickness).run();
+  }
+
+  @ParameterizedTest
+  @CsvSource({"SLOW_CPU, its process runs late", "SLOW_DISK, its flushes", "SLOW_LINKS, its links"})
+  void eachNodeNamesTheSlowOneAndTheCause(Sickness sickness, String cause) {
+    begin();
+
+    strike(sickness);
+    world.run(10 * SECOND);
+
+    assertThat(warnings(client))
+        .singleElement()
+        .asString()
+        .startsWith("n1 is slow, because " + cause);
+    assertThat(warnings(first)).singleElement().asString().matches("n1 is slow \\(by \\d+ ms\\).*");
+
+    world.network().heal();
+    first.host.heal();
+    world.run(7 * SECOND);
+
+    assertThat(warnings(client)).isEmpty();
+  }
+
+  @Test
+  void halfConnectedNodeNamesItsMissingLink() {
+    begin();
+
+    strike(Sickness.CUT_OUT);
+    world.run(IN_TIME);
+
+    assertThat(warnings(first)).singleElement().asString().startsWith("n1 has no link to n2");
+    assertThat(warnings(scenario.site(3))).isEmpty();
+  }
+
+  @Test
+  void leaderThatLacksALearnerHandsOver() {
+    var withLearner = new Scenario(1, World.Settings.of(4, 1, protocol, Era.Options.DEFAULT));
+    withLearner.begin();
+    var leader = withLearner.leader();
+    var learner =
+        withLearner.followers().stream()
+            .filter(host -> nodeOf(leader).isLearner(host.id()))
+            .findFirst()
+            .orElseThrow();
+
+    Sickness.CUT_OUT.strike(withLearner.world, leader, learner);
+    withLearner.world.run(IN_TIME);
+
+    assertThat(withLearner.leader()).isNotSameAs(leader);
+    assertThat(nodeOf(learner).group().leadership().leader()).isNotNull();
+  }
+
+  @Test
+  void singlePausesMoveNobody() {
+    begin();
+    for (int i = 0; i < 10; i++) {
+      first.host.pause(900 * MILLISECOND);
+      checkNobodyMoves(5_300 * MILLISECOND);
+    }
+  }
+
+  @Test
+  void shortSicknessMovesNobody() {
+    begin();
+    world.timeline().in(SECOND, first.host::heal);
+
+    strike(Sickness.SLOW_DISK);
+
+    checkNobodyMoves(20 * SECOND);
+  }
+
+  @Test
+  void nobodyMovesIfAllAreSlow() {
+    begin();
+
+    world.hosts().forEach(host -> host.slowFlushes(100 * MILLISECOND));
+    first.host.slowFlushes(200 * MILLISECOND);
+
+    checkNobodyMoves(30 * SECOND);
+  }
+
+  @Test
+  void nobodyMovesIfOnlyTwoAreUp() {
+    begin();
+    scenario.site(3).host.switchOff();
+
+    strike(Sickness.SLOW_DISK);
+
+    checkNobodyMoves(30 * SECOND);
+    assertThat(warnings(client)).noneMatch(line -> line.contains("slow"));
+  }
+
+  @Test
+  void operatorMayChooseASickLeader() {
+    begin();
+    strike(Sickness.SLOW_CPU);
+    assertThat(isLeftWithin(first.host, IN_TIME)).isTrue();
+
+    scenario.lead(first, Node.DEFAULT_GROUP);
+    world.run(SECOND);
+
+    checkNobodyMoves(30 * SECOND);
+    assertThat(warnings(first)).anyMatch(line -> line.contains("after a move-leader"));
+  }
+
+  @Test
+  void leaderZoneKeepsASickLeader() {
+    begin();
+    nodeOf(first.host).leaderChoice().preferBy((_, node) -> node == first.host.nodeId());
+
+    strike(Sickness.SLOW_CPU);
+
+    checkNobodyMoves(30 * SECOND);
+  }
+
+  /// Whichever node leads is slow.
+  @Test
+  void loadThatSlowsEachLeaderMovesItEverMoreRarely() {
+    begin();
+    var stays = new ArrayList<Long>();
+    for (int i = 0; i < 3; i++) {
+      var leader = requireNonNull(world.leader());
+      var end = leader.throttle(200 * MILLISECOND);
+      long start = world.timeline().now();
+      assertThat(isLeftWithin(leader, 140 * SECOND)).isTrue();
+      stays.add((world.timeline().now() - start) / (60 * SECOND));
+      end.run();
+    }
+
+    assertThat(stays).as("whole minutes").containsExactly(0L, 1L, 2L);
+  }
+
+  @Test
+  void leasesThatRunOutDelayOnlyARepeatedHandOver() {
+    begin();
+    scenario
+        .cluster
+        .sites(Site.Use.MEMBER)
+        .forEach(site -> scenario.cluster.machines.services(site.host));
+    var grant = LeaseGrantRequest.newBuilder().setTTL(5);
+    Runnable abandonLease =
+        () ->
+            scenario.calls.call(
+                client,
+                "default",
+                "etcdserverpb.Lease/LeaseGrant",
+                grant,
+                LeaseGrantResponse.parser());
+    world.timeline().repeat(world.timeline().now(), Long.MAX_VALUE, () -> SECOND / 2, abandonLease);
+    strike(Sickness.SLOW_CPU);
+    assertThat(isLeftWithin(first.host, IN_TIME)).isTrue();
+    first.host.heal();
+    world.run(10 * SECOND);
+    scenario.lead(first, Node.DEFAULT_GROUP);
+    world.run(SECOND);
+
+    strike(Sickness.SLOW_CPU);
+
+    checkNobodyMoves(20 * SECOND);
+    assertThat(warnings(first)).anyMatch(line -> line.contains("a lease is running out"));
+  }
+}
