@@ -234,10 +234,10 @@ public final class Call<Q, A> {
         return;
       }
     }
-    if (now >= nextStart) {
+    if (now >= nextStart()) {
       startNext(now);
     }
-    long wake = now < nextStart ? nextStart : Loop.FOREVER;
+    long wake = now < nextStart() ? nextStart() : Loop.FOREVER;
     boolean goesOn = untried() != Endpoints.NONE;
     for (var target : targets) {
       if (target.isRunning() || target.mayRetry()) {
@@ -250,6 +250,16 @@ public final class Call<Q, A> {
     } else {
       fail(bestError());
     }
+  }
+
+  /// The second attempt need not wait for a first node that has fallen silent. Further ones do
+  /// wait, because two silent nodes more likely mean that the group is electing a leader.
+  private long nextStart() {
+    var only = targets.size() == 1 ? newest : null;
+    boolean mayHurry = kind.mayOverlap && waitAtNode == 0 && endpoints.count(task.view()) > 1;
+    return mayHurry && only != null && only.exchange != null
+        ? Math.min(nextStart, endpoints.get(only.index).silentAt(only.waitsSince))
+        : nextStart;
   }
 
   private void startNext(long now) {
@@ -494,6 +504,8 @@ public final class Call<Q, A> {
         endpoints.prefer(index);
       }
       if (task.view().endpoint() == View.ANY_ENDPOINT && waitAtNode == 0) {
+        endpoints.get(index).onAnswerTime(loop.nanos() - waitsSince);
+        task.core().slow().onAnswer(loop.nanos() - waitsSince);
         task.core().nearest().onAnswer(loop.nanos() - startedAt, hasMovedOn);
       }
       result.complete(response);

@@ -30,6 +30,7 @@ public final class ClientCore {
   private final Loop loop;
   private final Endpoints endpoints;
   private final NearestEndpoint nearest;
+  private final SlowEndpoint slow;
   private final Login login = new Login(this);
   private final CallCounter reads = new CallCounter();
   private final CallCounter writes = new CallCounter();
@@ -54,6 +55,7 @@ public final class ClientCore {
     this.loop = loop;
     this.endpoints = new Endpoints(loop, transport, addresses);
     this.nearest = new NearestEndpoint(this, endpoints);
+    this.slow = new SlowEndpoint(this, endpoints);
   }
 
   /// Makes calls as this user from now on, as [Login] describes.
@@ -97,6 +99,10 @@ public final class ClientCore {
 
   Endpoints endpoints() {
     return endpoints;
+  }
+
+  SlowEndpoint slow() {
+    return slow;
   }
 
   NearestEndpoint nearest() {

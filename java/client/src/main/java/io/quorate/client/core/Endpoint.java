@@ -17,6 +17,11 @@ final class Endpoint {
   /// TCP repeats a lost handshake ever more rarely, so a new attempt begins after this time.
   private static final long REDIAL_INTERVAL = Loop.SECOND;
 
+  /// A node is not suspected of silence sooner than this, or than some usual answer times.
+  private static final long MIN_SILENCE = 150 * Loop.MILLISECOND;
+
+  private static final int SILENT_ANSWER_TIMES = 4;
+
   private final Loop loop;
   private final Transport transport;
   private final String address;
@@ -31,6 +36,10 @@ final class Endpoint {
   private long lastDial = -Loop.FOREVER;
   private long lastProbe = -Loop.FOREVER;
   private boolean isInDoubt;
+  private long heardAt = -Loop.FOREVER;
+
+  /// The moving average of the answer times; 0 before the first answer.
+  private long usualNanos;
 
   Endpoint(Loop loop, Transport transport, String address) {
     this.loop = loop;
@@ -60,6 +69,25 @@ final class Endpoint {
   void onAnswer() {
     isInDoubt = false;
     lastProbe = -Loop.FOREVER;
+  }
+
+  /// A call that does not wait by design was answered after this time.
+  void onAnswerTime(long nanos) {
+    usualNanos = usualNanos == 0 ? nanos : usualNanos + (nanos - usualNanos) / 8;
+  }
+
+  /// The connection has delivered something, for any call.
+  void onHeard() {
+    heardAt = loop.nanos();
+  }
+
+  /// When the node counts as silent, unless it is heard before; never if its speed is unknown.
+  ///
+  /// @param sentAt when a request was sent to it
+  long silentAt(long sentAt) {
+    return usualNanos == 0
+        ? Loop.FOREVER
+        : Math.max(sentAt, heardAt) + Math.max(MIN_SILENCE, SILENT_ANSWER_TIMES * usualNanos);
   }
 
   /// Returns true once in each interval without an answer, so that all groups share the probes.

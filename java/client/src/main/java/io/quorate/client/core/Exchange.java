@@ -20,6 +20,7 @@ public final class Exchange<Q, A> implements Transport.Receiver<A> {
   private final Login login;
   private final Login.Pass pass;
   private final int endpoint;
+  private final Endpoint node;
   private final boolean isUnary;
   private final Instants sent;
   private final Transport.Sender<Q> sender;
@@ -43,6 +44,7 @@ public final class Exchange<Q, A> implements Transport.Receiver<A> {
     this.group = task.group();
     this.namespace = task.view().namespace();
     this.endpoint = endpoint;
+    this.node = task.core().endpoints().get(endpoint);
     this.isUnary = method.getType() == MethodDescriptor.MethodType.UNARY;
     this.sent = Instants.now(task.core().loop());
     this.sender = connection.open(method, withToken(requestMetadata, pass.token()), this);
@@ -125,6 +127,7 @@ public final class Exchange<Q, A> implements Transport.Receiver<A> {
 
   @Override
   public void onResponse(A response) {
+    node.onHeard();
     var header = GroupState.header(response);
     if (status == null && header != null) {
       isOutdated = !group.observe(header);
@@ -146,6 +149,7 @@ public final class Exchange<Q, A> implements Transport.Receiver<A> {
   @Override
   public void onClose(Status end, Function<String, @Nullable String> responseMetadata) {
     if (status == null) {
+      node.onHeard();
       status = end;
       metadata = responseMetadata;
       reportEnd(end);
