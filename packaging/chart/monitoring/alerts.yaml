@@ -109,6 +109,14 @@ groups:
           summary: "{{ $labels.instance }} needs more than 250 ms for 1% of its journal flushes."
           description: Check the disk for errors, and for other programs that load it.
 
+      - alert: QuorateNodeSick
+        expr: quorate_node_sick{job=~".*quorate.*"} == 1
+        for: 2m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} is too slow or too badly connected to lead. The cause is {{ $labels.cause }}."
+          description: Calls at this node are slow. Run quorate status, which says what to check.
+
       - alert: QuorateQuotaNearlyUsed
         expr: >-
           etcd_mvcc_db_total_size_in_use_in_bytes{job=~".*quorate.*"}

@@ -272,6 +272,25 @@ tests:
               summary: n1 needs more than 250 ms for 1% of its journal flushes.
               description: Check the disk for errors, and for other programs that load it.
 
+  - name: one node has a CPU limit, and another one was slow for a minute
+    interval: 1m
+    input_series:
+      - series: quorate_node_sick{job="quorate", instance="n1", cause="cpu"}
+        values: 1x5
+      - series: quorate_node_sick{job="quorate", instance="n1", cause="disk"}
+        values: 0x5
+      - series: quorate_node_sick{job="quorate", instance="n2", cause="network"}
+        values: 0 0 1 0 0 0
+    alert_rule_test:
+      - {alertname: QuorateNodeSick, eval_time: 1m}
+      - alertname: QuorateNodeSick
+        eval_time: 2m
+        exp_alerts:
+          - exp_labels: {job: quorate, instance: n1, cause: cpu, severity: warning}
+            exp_annotations:
+              summary: n1 is too slow or too badly connected to lead. The cause is cpu.
+              description: Calls at this node are slow. Run quorate status, which says what to check.
+
   - name: one node is nearly full
     interval: 1m
     input_series:
