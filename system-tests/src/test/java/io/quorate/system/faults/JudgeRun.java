@@ -34,6 +34,9 @@ final class JudgeRun {
   /// The writes that have to succeed before the next fault.
   private static final int PROGRESS = 30;
 
+  /// Long enough for a sick leader to hand over.
+  private static final Duration SICKNESS = Duration.ofSeconds(9);
+
   /// The group that is judged.
   enum Layout {
     DEFAULT("default"),
@@ -61,6 +64,7 @@ final class JudgeRun {
     KILL,
     KILL_ALL,
     PAUSE,
+    THROTTLE,
     CUT_OFF,
     ISOLATE,
     DEAFEN,
@@ -71,7 +75,7 @@ final class JudgeRun {
     REPLACE;
 
     boolean isOfTheNetwork() {
-      return EnumSet.of(PAUSE, CUT_OFF, ISOLATE, DEAFEN, MUTE, SEPARATE).contains(this);
+      return EnumSet.of(PAUSE, THROTTLE, CUT_OFF, ISOLATE, DEAFEN, MUTE, SEPARATE).contains(this);
     }
   }
 
@@ -174,11 +178,16 @@ final class JudgeRun {
         last();
         cluster.signal(node, "CONT");
       }
+      case THROTTLE -> throttle(node);
       case CUT_OFF -> partition(node, PrivateNetwork::cutOff);
       case ISOLATE -> partition(node, PrivateNetwork::isolate);
       case DEAFEN -> partition(node, PrivateNetwork::deafen);
       case MUTE -> partition(node, PrivateNetwork::mute);
-      case SEPARATE -> partition(node, host -> PrivateNetwork.separate(host, 1 + host % NODES));
+      case SEPARATE -> {
+        PrivateNetwork.separate(node, 1 + node % NODES);
+        Thread.sleep(SICKNESS);
+        PrivateNetwork.heal();
+      }
       case SWITCH -> {
         var others = new ArrayList<>(Protocols.names());
         others.remove(status().protocol());
@@ -202,6 +211,16 @@ final class JudgeRun {
   /// Lets a fault last long enough for an election.
   private void last() throws InterruptedException {
     Thread.sleep(2_000 + random.nextInt(2_000));
+  }
+
+  /// Lets a node run for about a tenth of the time.
+  private void throttle(int node) throws Exception {
+    for (long end = System.nanoTime() + SICKNESS.toNanos(); System.nanoTime() < end; ) {
+      cluster.signal(node, "STOP");
+      Thread.sleep(180);
+      cluster.signal(node, "CONT");
+      Thread.sleep(10);
+    }
   }
 
   private void restart(List<Integer> nodes) throws Exception {

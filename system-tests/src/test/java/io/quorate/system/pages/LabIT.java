@@ -186,6 +186,17 @@ class LabIT {
   }
 
   @Test
+  void leaderThatIsSlowedDownHandsOver() {
+    click(".diagram [data-node='0']");
+    click(".inspector .slow");
+    browser.awaitText(".sentence", "n1 gets only a tenth of its CPU time.");
+    goTo(5_000);
+    assertThat(browser.count(".node.leader[data-node='0']")).isOne();
+    goTo(10_000);
+    assertThat(browser.count(".node.leader:not([data-node='0'])")).isOne();
+  }
+
+  @Test
   void mouseAndKeyboardDropMessages() {
     write("k", "v");
     goTo(5);
