@@ -47,7 +47,7 @@ public final class Main implements Callable<Integer> {
       draw(options.draw);
     } else {
       options.check();
-      if (options.scenes.contains(Scene.REGIONS) && !Hosts.exist()) {
+      if (options.needsHosts() && !Hosts.exist()) {
         return runOnPrivateNetwork();
       }
       measure();
@@ -68,7 +68,7 @@ public final class Main implements Callable<Integer> {
   }
 
   private void measure() throws Exception {
-    var links = options.scenes.contains(Scene.REGIONS) ? DistantLinks.open() : null;
+    var links = options.needsHosts() ? DistantLinks.open() : null;
     var systems = options.systems();
     var table = new Table();
     var compileTime = new CompileTime();
@@ -91,6 +91,7 @@ public final class Main implements Callable<Integer> {
           turn.run();
           if (links != null) {
             turn.regions(links);
+            turn.sickLeaders(links);
           }
         } finally {
           Sample.write(table.samples(), options.dataFile); // a failure does not lose them

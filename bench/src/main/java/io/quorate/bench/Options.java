@@ -44,7 +44,7 @@ final class Options {
       split = ",",
       description =
           "Comma-separated scenes, of ${COMPLETION-CANDIDATES} (default: all but light, small,"
-              + " neighbours, owners, bulk, size, backup, move, znodes and regions).")
+              + " neighbours, owners, bulk, size, backup, move, znodes, regions and sick).")
   Set<Scene> scenes =
       EnumSet.complementOf(
           EnumSet.of(
@@ -57,7 +57,8 @@ final class Options {
               Scene.BACKUP,
               Scene.MOVE,
               Scene.ZNODES,
-              Scene.REGIONS));
+              Scene.REGIONS,
+              Scene.SICK));
 
   @Option(
       names = "--once",
@@ -92,7 +93,8 @@ final class Options {
       paramLabel = "REGEX",
       description =
           "Measure only the rows whose names match, such as 'random keys', in the scenes objects,"
-              + " clients, small, load, members, bulk, size, backup, move, regions and neighbours.")
+              + " clients, small, load, members, bulk, size, backup, move, regions, sick and"
+              + " neighbours.")
   Pattern rows = Pattern.compile("");
 
   @Option(
@@ -237,7 +239,8 @@ final class Options {
     systems.addAll(
         baseline == null ? List.of(Product.ETCD, Product.ETCD_MLOCK) : List.of(Product.BASELINE));
     if (baseline == null
-        && Stream.of(Scene.CLIENTS, Scene.TREES, Scene.ZNODES, Scene.LOCKS, Scene.REGIONS)
+        && Stream.of(
+                Scene.CLIENTS, Scene.TREES, Scene.ZNODES, Scene.LOCKS, Scene.REGIONS, Scene.SICK)
             .anyMatch(scenes::contains)) {
       systems.add(Product.ZOOKEEPER);
     }
@@ -249,6 +252,11 @@ final class Options {
     return system == Product.ZOOKEEPER
         ? new ZooKeeper(DATA)
         : new TreeNodes(withoutQuota(system), DATA, Contender.NODES);
+  }
+
+  /// Whether a scene needs hosts with links of their own.
+  boolean needsHosts() {
+    return scenes.contains(Scene.REGIONS) || scenes.contains(Scene.SICK);
   }
 
   boolean hasColumn(Column wanted) {

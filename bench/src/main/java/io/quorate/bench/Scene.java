@@ -53,6 +53,8 @@ enum Scene {
   ZNODES,
   /// Calls in three regions, writes on narrow links, and a new member far away.
   REGIONS,
+  /// Puts at a healthy node while the leader is silent, slow or half connected.
+  SICK,
   /// Locks, also of ZooKeeper.
   LOCKS;
 

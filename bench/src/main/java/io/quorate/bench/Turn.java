@@ -24,6 +24,7 @@ import io.quorate.bench.scenes.PlacedLoad;
 import io.quorate.bench.scenes.Regions;
 import io.quorate.bench.scenes.RollingRestart;
 import io.quorate.bench.scenes.SessionCost;
+import io.quorate.bench.scenes.SickLeader;
 import io.quorate.bench.scenes.SmallRequests;
 import io.quorate.bench.scenes.TransactionLoad;
 import io.quorate.bench.scenes.TreeFailOver;
@@ -93,6 +94,25 @@ final class Turn {
     if (options.selectsAny(List.of(Regions.NEW_MEMBER))) {
       try (var contender = Contender.onHosts(system, options.withoutQuota(system), DATA)) {
         regions.newMember(new MemberChanges(contender, table, 1, 1));
+      }
+    }
+  }
+
+  void sickLeaders(DistantLinks links) throws Exception {
+    var later = Duration.ofSeconds(options.secondsOr(8));
+    var scene = new SickLeader(links, system, table, options.warmUp().dividedBy(6), later);
+    for (var fault : SickLeader.Fault.values()) {
+      if (!scenes.contains(Scene.SICK) || !options.selectsAny(List.of(fault.title))) {
+        continue;
+      }
+      if (system == Product.ZOOKEEPER) {
+        try (var servers = new ZooKeeper(DATA, Contender.NODES, Hosts::address)) {
+          scene.measure(fault, servers.addresses(), servers.pids(), servers.awaitLeader());
+        }
+      } else {
+        try (var nodes = Contender.onHosts(system, options.withoutQuota(system), DATA)) {
+          scene.measure(fault, nodes.addresses(), nodes.pids(), nodes.awaitLeader());
+        }
       }
     }
   }

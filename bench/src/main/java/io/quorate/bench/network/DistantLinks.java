@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.PriorityQueue;
+import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
@@ -37,6 +38,7 @@ public final class DistantLinks {
   private static final class Link {
     long delayNanos;
     long bytesPerSecond;
+    double loss;
     long busyUntil = System.nanoTime();
   }
 
@@ -73,6 +75,19 @@ public final class DistantLinks {
     try {
       links[one][other] = link(roundTrip, bytesPerSecond);
       links[other][one] = link(roundTrip, bytesPerSecond);
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  /// Drops a share of the packets between two hosts, until the link is [set][#set] again.
+  public void lose(int one, int other, double share) {
+    lock.lock();
+    try {
+      if (one != other) {
+        links[one][other].loss = share;
+        links[other][one].loss = share;
+      }
     } finally {
       lock.unlock();
     }
@@ -118,7 +133,7 @@ public final class DistantLinks {
   private void hold(Link link, byte[] content) {
     long now = System.nanoTime();
     long waits = Math.max(0, link.busyUntil - now);
-    if (waits > MAX_QUEUE_NANOS) {
+    if (waits > MAX_QUEUE_NANOS || ThreadLocalRandom.current().nextDouble() < link.loss) {
       return;
     }
     long takes =
