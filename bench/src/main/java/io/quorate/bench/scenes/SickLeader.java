@@ -12,12 +12,12 @@ import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
 import java.util.TreeSet;
-/// Measures what a client of a healthy node sees while the leader is sick, but not dead. The client
-/// sends a put every 20 ms, and waits two seconds for each.
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
 
+/// Measures what a client of a healthy node sees while the leader is sick, but not dead. The client
+/// sends a put every 20 ms, and waits two seconds for each.
 public final class SickLeader {
   /// What happens to the leader.
   public enum Fault {

@@ -113,7 +113,7 @@ final class Connections {
 
   /// Watches the hosts that lead the groups that are awake here.
   void watchHosts(long now) {
-    if (now >= leadersKnownUntil) {
+    if (now >= leadersKnownUntil && network.seesAcknowledgements()) {
       leadersKnownUntil = now + silentHosts.stepNanos();
       var leaders = new TreeSet<Long>();
       for (var each : node.table().awake()) {

@@ -1,13 +1,6 @@
 package io.quorate.node;
 
 import static java.util.Objects.requireNonNull;
-/// Chooses new leaders for the groups that this node leads while it is [sick][SickNodes].
-///
-/// A group goes only to a voter that serves it clearly better, and never leaves its leader zone.
-/// Unlike other planned moves, this one waits for no quiet moment, because a lossy link has none.
-///
-/// A request to [keep the leaders][Node#keepLeaders] holds only if it came during the sickness. So
-/// an operator can make a sick node the leader, but an earlier move prolongs no outage.
 
 import io.quorate.consensus.ElectionEvent;
 import io.quorate.consensus.ReplicaId;
@@ -18,6 +11,13 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
+/// Chooses new leaders for the groups that this node leads while it is [sick][SickNodes].
+///
+/// A group goes only to a voter that serves it clearly better, and never leaves its leader zone.
+/// Unlike other planned moves, this one waits for no quiet moment, because a lossy link has none.
+///
+/// A request to [keep the leaders][Node#keepLeaders] holds only if it came during the sickness. So
+/// an operator can make a sick node the leader, but an earlier move prolongs no outage.
 final class SickLeader {
   /// A new leader renews all short leases. So only one sickness in this time may move a group with
   /// a lease that is running out.

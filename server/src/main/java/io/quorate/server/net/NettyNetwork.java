@@ -8,6 +8,7 @@ import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoop;
 import io.netty.channel.ServerChannel;
 import io.netty.channel.WriteBufferWaterMark;
+import io.netty.channel.epoll.EpollSocketChannel;
 import io.netty.channel.epoll.EpollSocketChannelConfig;
 import io.netty.resolver.AddressResolver;
 import io.netty.util.concurrent.Future;
@@ -275,6 +276,11 @@ public final class NettyNetwork implements Network {
   public long lagNanos(long node) {
     var dialer = dialers.get(node);
     return dialer == null ? 0 : dialer.lagNanos();
+  }
+
+  @Override
+  public boolean seesAcknowledgements() {
+    return sockets.clientType() == EpollSocketChannel.class;
   }
 
   @Override

@@ -400,7 +400,7 @@ public final class SimulatedNetwork {
     showsLags = isShown;
   }
 
-  /// Lets all data seem to be acknowledged, so that only timeouts notice a silent host.
+  /// Lets no node see acknowledgements, so that only timeouts notice a silent host.
   public void hideSilence() {
     showsSilence = false;
   }
@@ -590,11 +590,16 @@ public final class SimulatedNetwork {
       return link.pings.lagNanos();
     }
 
+    @Override
+    public boolean seesAcknowledgements() {
+      return showsSilence;
+    }
+
     /// A paused node acknowledges, and so does the host of one that has crashed.
     @Override
     public long unacknowledgedNanos(long node) {
       var link = linkTo(host, node);
-      if (link == null || !link.up || !showsSilence) {
+      if (link == null || !link.up) {
         return 0;
       }
       var there = linkState(host.id(), link.to.id());

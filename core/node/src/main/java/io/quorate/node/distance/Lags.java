@@ -7,14 +7,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.Consumer;
+import java.util.function.LongSupplier;
+
 /// How much each node delays the writes that it leads, beyond its [distance][Distances].
 ///
 /// Each node measures its loop, its flushes and its [links][LinkLag]. The nodes exchange these
 /// figures only while one of them has a notable delay. Then the healthy nodes report too, because a
 /// node without a report cannot be told from a dead one.
-import java.util.function.Consumer;
-import java.util.function.LongSupplier;
-
 public final class Lags {
   /// A shorter delay is not worth a change of leader.
   static final long NOTABLE_NANOS = 25_000_000;

@@ -8,6 +8,11 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Consumer;
+import java.util.function.LongFunction;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
+
 /// Says which nodes should not lead, because they are slow or badly connected. Each node judges for
 /// itself, from the same reports.
 ///
@@ -15,11 +20,6 @@ import java.util.TreeMap;
 ///   seconds. So if all nodes are slow, none counts as slow.
 /// - This node is *half connected* if it has lacked a link for three seconds, to a node that others
 ///   reach.
-import java.util.function.Consumer;
-import java.util.function.LongFunction;
-import java.util.function.LongSupplier;
-import org.jspecify.annotations.Nullable;
-
 public final class SickNodes {
   /// Why a node is sick.
   public enum Cause {

@@ -42,8 +42,11 @@ public interface Network {
   /// See [io.quorate.node.distance.LinkLag].
   long lagNanos(long node);
 
+  /// Whether [#unacknowledgedNanos] works on this machine.
+  boolean seesAcknowledgements();
+
   /// For how long the host of a node has acknowledged nothing, if data wait for that. It is 0 if
-  /// none wait, or if the network cannot tell.
+  /// none wait.
   long unacknowledgedNanos(long node);
 
   /// Whether a frame of a node has begun to arrive, and is not complete yet.

@@ -7,6 +7,8 @@ import java.util.Map;
 import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeMap;
+import java.util.function.LongConsumer;
+
 /// Notices within a few heartbeats that the host of a leader has fallen silent.
 ///
 /// No timeout can tell a dead host from a paused process, but the kernel of that host can: it
@@ -15,8 +17,6 @@ import java.util.TreeMap;
 /// stays so until it is heard again.
 ///
 /// The result is only a hint for elections, so safety depends on none of the times here.
-import java.util.function.LongConsumer;
-
 public final class SilentHosts {
   /// Several probes outlast the loss of a packet.
   private static final int PROBES = 3;

@@ -66,6 +66,11 @@ class PeerTransportTest {
         }
 
         @Override
+        public boolean seesAcknowledgements() {
+          return false;
+        }
+
+        @Override
         public void drop(long node) {
           drops++;
         }

@@ -257,6 +257,7 @@ class TreeTest {
     start();
     var client = clientAt(follower);
     long session = client.session();
+    world.network().showLags(false); // or the leader would hand over, and save the session
     scenario.cut(follower, leader);
 
     scenario.until("the session expires", () -> !store().leases().ttls().containsKey(session));
