@@ -282,9 +282,12 @@ final class Dialer {
 
     private long pingNanos = FIRST_PING_NANOS;
 
-    /// Whether that ping also measures the round trip. The additional pings of a late link do not,
-    /// or the lag would soon count as distance.
+    /// Whether that ping ends a sample of the round trip. The additional pings of a late link are
+    /// no samples of their own, or the lag would soon count as distance.
     private boolean isRegular;
+
+    /// The shortest ping since the last regular one.
+    private long shortest = Long.MAX_VALUE;
 
     private boolean isFastPingPlanned;
 
@@ -367,9 +370,11 @@ final class Dialer {
       }
       long now = System.nanoTime();
       long took = now - pinged.getAsLong();
+      shortest = Math.min(shortest, took);
       if (isRegular) {
         counts.recordRoundTrip(took);
-        roundTrip.onPing(took, counts.sentBytes() + counts.receivedBytes());
+        roundTrip.onPing(shortest, counts.sentBytes() + counts.receivedBytes());
+        shortest = Long.MAX_VALUE;
       }
       isRegular = false;
       pinged = OptionalLong.empty();
