@@ -1,5 +1,7 @@
 package io.quorate.node;
 
+import io.quorate.node.distance.LinkLag;
+import java.util.Map;
 import io.quorate.base.FeatureLevel;
 import io.quorate.consensus.Links;
 import io.quorate.node.distance.Backlogs;
@@ -13,6 +15,10 @@ import java.util.TreeMap;
 
 /// Measures a node's links: their [Distances], [Backlogs] and [Lags].
 final class PeerLinks implements Links {
+  /// A link is full if its backlog is longer than this many ticks.
+  private static final int FULL_TICKS = 3;
+
+  private final Map<Long, Long> fullUntil = new TreeMap<>();
   private final Node<?> node;
   private final Network network;
   private final long tickNanos;
@@ -70,7 +76,7 @@ final class PeerLinks implements Links {
     for (long other : nodes) {
       if (other != node.id()) {
         measured.put(other, node.isReachable(other) ? network.roundTripNanos(other) : 0);
-        lagging.put(other, network.lagNanos(other));
+        lagging.put(other, lagOf(now, other));
         backlogs.tick(other);
       }
     }
@@ -83,6 +89,17 @@ final class PeerLinks implements Links {
     if (distances.hasFar()) {
       node.watchLeaders();
     }
+  }
+
+  /// A link that is full of the cluster's own data has no lag. Another leader would fill its links
+  /// too, and the hand-over would send values twice.
+  private long lagOf(long now, long other) {
+    long lag = network.lagNanos(other);
+    if (backlogs.nanos(other) > FULL_TICKS * tickNanos) {
+      fullUntil.put(other, now + LinkLag.MEMORY_NANOS);
+    }
+    boolean isFull = now < fullUntil.getOrDefault(other, Long.MIN_VALUE);
+    return isFull && node.canSendTo(other) ? 0 : lag;
   }
 
   /// Sends a message that the other node returns.

@@ -9,6 +9,9 @@ public final class LinkLag {
   /// The same while pings are late, so that the mean soon has enough of them.
   public static final long FAST_PING_NANOS = 100_000_000;
 
+  /// For how long a ping counts.
+  public static final long MEMORY_NANOS = RecentDelays.WINDOW_NANOS;
+
   /// Its multiples spread evenly between 0 and 1.
   private static final double GOLDEN_FRACTION = 0.618034;
 

@@ -78,6 +78,8 @@ class PartialConnectivityTest {
       var agreeing = Protocols.named(protocol);
       scenario = new Scenario(seed, World.Settings.of(NODES, 0, agreeing, options));
       world = scenario.world;
+      // Otherwise a leader would hand over to a node with more links: see SickLeaderTest.
+      world.network().showLags(false);
       scenario.begin();
       world.run(3 * SECOND);
       handOver(leader);
