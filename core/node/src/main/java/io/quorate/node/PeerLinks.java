@@ -1,21 +1,31 @@
 package io.quorate.node;
 
+import io.quorate.node.distance.LinkLag;
+import java.util.Map;
 import io.quorate.base.FeatureLevel;
 import io.quorate.consensus.Links;
 import io.quorate.node.distance.Backlogs;
 import io.quorate.node.distance.Distances;
+import io.quorate.node.distance.Lags;
+import io.quorate.node.distance.SickNodes;
 import io.quorate.node.messages.GroupMessage;
 import io.quorate.node.peers.Network;
 import io.quorate.node.settings.NodePorts;
 import java.util.TreeMap;
 
-/// Measures a node's links: their [Distances] and their [Backlogs].
+/// Measures a node's links: their [Distances], [Backlogs] and [Lags].
 final class PeerLinks implements Links {
+  /// A link is full if its backlog is longer than this many ticks.
+  private static final int FULL_TICKS = 3;
+
+  private final Map<Long, Long> fullUntil = new TreeMap<>();
   private final Node<?> node;
   private final Network network;
   private final long tickNanos;
   final Distances distances;
   final Backlogs backlogs;
+  final Lags lags;
+  final SickNodes sickNodes;
 
   PeerLinks(Node<?> node, NodePorts ports, long tickNanos) {
     this.node = node;
@@ -34,22 +44,67 @@ final class PeerLinks implements Links {
             node.timing(),
             tickNanos,
             (to, message) -> node.group().sendToOthers(message, other -> other == to));
+    this.lags = new Lags(node::id, this::report);
+    this.sickNodes =
+        new SickNodes(
+            node::id,
+            lags,
+            distances,
+            node.timing(),
+            each -> node.members().label(each),
+            node::log);
+  }
+
+  /// Any message would make a node that is withheld count as up.
+  private void report(GroupMessage message) {
+    if (!node.table().isWithheld()) {
+      node.group().sendToOthers(message);
+    }
   }
 
   /// Measures now and in each tick.
-  void tick() {
-    node.after(tickNanos, this::tick);
+  void begin() {
+    tick(node.now());
+  }
+
+  private void tick(long dueAt) {
+    long now = node.now();
+    node.after(tickNanos, () -> tick(now + tickNanos));
+    var nodes = node.members().nodes().keySet();
+    var lagging = new TreeMap<Long, Long>();
     var measured = new TreeMap<Long, Long>();
-    for (long other : node.members().nodes().keySet()) {
+    for (long other : nodes) {
       if (other != node.id()) {
         measured.put(other, node.isReachable(other) ? network.roundTripNanos(other) : 0);
+        lagging.put(other, lagOf(now, other));
         backlogs.tick(other);
       }
     }
-    distances.onMeasured(node.now(), measured);
+    lags.onMeasured(now, now - dueAt, lagging);
+    distances.onMeasured(now, measured, lags.hasTrouble() && !node.table().isWithheld());
+    sickNodes.judge(now, nodes, nodes.stream().filter(each -> !node.isLearner(each)).toList());
+    if (sickNodes.isSick()) {
+      node.leaderSpread().leaveSickNode();
+    }
     if (distances.hasFar()) {
       node.watchLeaders();
     }
+  }
+
+  /// A link that is full of the cluster's own data has no lag. Another leader would fill its links
+  /// too, and the hand-over would send values twice.
+  private long lagOf(long now, long other) {
+    long lag = network.lagNanos(other);
+    if (backlogs.nanos(other) > FULL_TICKS * tickNanos) {
+      fullUntil.put(other, now + LinkLag.MEMORY_NANOS);
+    }
+    boolean isFull = now < fullUntil.getOrDefault(other, Long.MIN_VALUE);
+    return isFull && node.canSendTo(other) ? 0 : lag;
+  }
+
+  /// Sends a message that the other node returns.
+  void probe(long other) {
+    node.group().sendToOthers(new GroupMessage.Probe(node.now(), false), each -> each == other);
   }
 
   void onMessage(long from, GroupMessage.OfLinks message) {
@@ -57,6 +112,7 @@ final class PeerLinks implements Links {
       case GroupMessage.Probe probe -> backlogs.onProbe(from, probe);
       case GroupMessage.ProbeReturned(long sentAt) -> backlogs.onReturned(from, sentAt);
       case GroupMessage.RoundTrips(var nanos) -> distances.onRow(node.now(), from, nanos);
+      case GroupMessage.Delays delays -> lags.onReport(node.now(), from, delays);
     }
   }
 

@@ -56,6 +56,21 @@ class PeerTransportTest {
         }
 
         @Override
+        public long unacknowledgedNanos(long node) {
+          return 0;
+        }
+
+        @Override
+        public long lagNanos(long node) {
+          return 0;
+        }
+
+        @Override
+        public boolean seesAcknowledgements() {
+          return false;
+        }
+
+        @Override
         public void drop(long node) {
           drops++;
         }
