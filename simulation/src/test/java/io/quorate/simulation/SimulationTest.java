@@ -268,7 +268,12 @@ class SimulationTest {
   @Test
   void marksOfAnArchiveAreRestored() {
     assertThat(runWith(6, Part.ARCHIVE, Part.TRANSACTIONS).coverage)
-        .containsKeys("restored state compared", "backup command restarted");
+        .containsKeys(
+            "advised moment restored",
+            "archived groups share a name",
+            "clock of the backup stepped",
+            "restored state compared",
+            "backup command restarted");
   }
 
   @Tag("slow")

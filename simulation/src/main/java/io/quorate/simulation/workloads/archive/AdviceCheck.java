@@ -63,15 +63,15 @@ final class AdviceCheck {
   void begin(long until) {
     cluster.checker.allowDeletions(Node.DEFAULT_GROUP + cluster.groups().size());
     var timeline = world.timeline();
-    timeline.repeat(timeline.now(), until, () -> draw.below(SECOND / 2), this::act);
+    timeline.repeat(timeline.now(), until, () -> draw.below(SECOND / 4), this::act);
   }
 
   private void act() {
     var host = draw.pick(world.hosts());
-    if (draw.chance(0.15)) {
+    if (draw.chance(0.2)) {
       var create = CreateGroupRequest.newBuilder().setName(GROUP).build();
       send(host, GroupsGrpc.getCreateMethod().getFullMethodName(), create);
-    } else if (draw.chance(0.06)) {
+    } else if (draw.chance(0.1)) {
       var delete = DeleteGroupRequest.newBuilder().setName(GROUP).build();
       send(host, GroupsGrpc.getDeleteMethod().getFullMethodName(), delete);
     } else if (!undeleted.isEmpty() && draw.chance(0.4)) {

@@ -29,6 +29,7 @@ public final class ArchiveWorkload implements Workload {
   private static final long SECOND = 1_000_000_000;
   private static final long HOUR_MILLIS = 3_600_000;
   private static final int RESTORED_MARKS = 100;
+  private static final long CALM = 8 * SECOND;
 
   /// A base that has failed during the faults is repeated after a pause.
   private static final long REPAIR = 120 * SECOND;
@@ -130,8 +131,11 @@ public final class ArchiveWorkload implements Workload {
   public void finish() {
     backup.killAfter(-1);
     restart();
-    // Within this time, the command has listed its directory.
-    world.run(settings.limits().fileMillis() * (SECOND / 1_000));
+    // The faults leave few changes of one group in the archive. This time also suffices for the
+    // command to list its directory.
+    advice.begin(world.timeline().now() + CALM - SECOND);
+    world.timeline().in(draw.below(CALM / 2), () -> backup.stepClock(-draw.below(10_000)));
+    world.run(CALM);
     long healed = backup.now();
     world.runUntil(
         () -> backup.markTime() > healed || !backup.refusal().isEmpty(), SECOND / 10, REPAIR);
