@@ -1,16 +1,16 @@
 package io.quorate.node;
 
-import io.quorate.node.distance.LinkLag;
-import java.util.Map;
 import io.quorate.base.FeatureLevel;
 import io.quorate.consensus.Links;
 import io.quorate.node.distance.Backlogs;
 import io.quorate.node.distance.Distances;
 import io.quorate.node.distance.Lags;
+import io.quorate.node.distance.LinkLag;
 import io.quorate.node.distance.SickNodes;
 import io.quorate.node.messages.GroupMessage;
 import io.quorate.node.peers.Network;
 import io.quorate.node.settings.NodePorts;
+import java.util.Map;
 import java.util.TreeMap;
 
 /// Measures a node's links: their [Distances], [Backlogs] and [Lags].

@@ -281,7 +281,8 @@ final class BackupExtractCommand extends ReplayCommand {
         "Restore it with quorate %s."
             .formatted(
                 name.equals(GroupEntry.DEFAULT)
-                    ? "snapshot restore %s and the options of each new node: see its --help".formatted(out)
+                    ? "snapshot restore %s and the options of each new node: see its --help"
+                        .formatted(out)
                     : "group restore %s %s --replace --keep-permissions".formatted(name, out)));
   }
 

@@ -176,7 +176,11 @@ final class BackupVerifyCommand extends ReplayCommand {
     for (var each : intervals) {
       var from = Archive.time(each.from());
       var until = Archive.time(each.until());
-      table.row(each.generation(), from, until, each.compared() == 0 ? "(none compared)" : String.valueOf(each.compared()));
+      table.row(
+          each.generation(),
+          from,
+          until,
+          each.compared() == 0 ? "(none compared)" : String.valueOf(each.compared()));
       generations.add(
           Json.object(
               "generation",
