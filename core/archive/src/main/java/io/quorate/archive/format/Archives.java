@@ -5,7 +5,6 @@ import static java.util.Objects.requireNonNullElse;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
@@ -84,7 +83,10 @@ public final class Archives {
 
   /// The archive that `quorate backup run` has begun or continued last.
   public static Optional<Archive> current(List<Archive> archives) throws IOException {
-    var listing = archives.isEmpty() ? Map.<String, Long>of() : archives.getFirst().files().list();
+    if (archives.isEmpty()) {
+      return Optional.empty();
+    }
+    var listing = archives.getFirst().files().list();
     return archives.stream()
         .filter(each -> !each.among(listing, FileKind.CURRENT).isEmpty())
         .findFirst();

@@ -10,6 +10,8 @@ import io.quorate.archive.write.Status;
 import io.quorate.base.Bytes;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
+import java.util.Collection;
+import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.NavigableSet;
@@ -142,7 +144,7 @@ public final class Upload {
           && sizeOf(FileKind.LOG, number) >= 0
           && sizeOf(FileKind.BASE, number) < baseSize) {
         send(FileKind.BASE, number, baseSize);
-        delete(FileKind.PART, Set.of(number));
+        delete(FileKind.PART, List.of(number));
         log.accept("the base of generation %s is uploaded".formatted(number));
         return true;
       }
@@ -152,7 +154,7 @@ public final class Upload {
   }
 
   /// The base of the oldest generation that the retention keeps; 0 if it keeps all.
-  private long oldestKept(Set<Long> localBases) {
+  private long oldestKept(Collection<Long> localBases) {
     var known = headsNow();
     var ages = new Ages(fileMillis, known.values());
     long keptFrom = ages.beginningOf(Long.MAX_VALUE) - retentionMillis;
@@ -165,7 +167,7 @@ public final class Upload {
   }
 
   private void expire() throws IOException {
-    long first = oldestKept(Set.of());
+    long first = oldestKept(List.of());
     var logs = uploaded(FileKind.LOG).headSet(first);
     var bases = uploaded(FileKind.BASE).headSet(first);
     if (!logs.isEmpty() || !bases.isEmpty()) {
@@ -230,7 +232,7 @@ public final class Upload {
     onUploaded(kind, number, content.length());
   }
 
-  private void delete(FileKind kind, Set<Long> numbers) throws IOException {
+  private void delete(FileKind kind, Collection<Long> numbers) throws IOException {
     var names = numbers.stream().map(number -> copy.name(kind, number)).toList();
     if (!names.isEmpty()) {
       bucket.delete(names);
