@@ -278,6 +278,12 @@ public enum Failure {
       Code.UNAVAILABLE,
       REFUSED_FOR_NOW,
       "quorate: a group can name zones once all nodes have started with version 0.6.0 or later"),
+  /// Some nodes run an earlier version.
+  NO_LOCAL_READS_YET(
+      Code.UNAVAILABLE,
+      REFUSED_FOR_NOW,
+      "quorate: a group can have local reads once all nodes have started with version 0.8.0 or"
+          + " later"),
   NO_PLACEMENT_YET(
       Code.UNAVAILABLE,
       REFUSED_FOR_NOW,

@@ -44,16 +44,37 @@ public record Era(
   /// @param leaseDriftPpm the maximum clock drift that leader leases assume, in ppm; 0 without
   ///   leases
   /// @param leaderlessReads whether members other than the leader may answer read barriers
+  /// @param localReadsMillis how long each replica waits before it applies a decided entry, so that
+  ///   a read barrier stays valid for that time; 0 for no local reads
   public record Options(
-      int electing, int deciding, int leaseMillis, int leaseDriftPpm, boolean leaderlessReads) {
+      int electing,
+      int deciding,
+      int leaseMillis,
+      int leaseDriftPpm,
+      boolean leaderlessReads,
+      int localReadsMillis) {
     public static final Options DEFAULT = new Options(0, 0, 0, 0, false);
+
+    /// A commit across groups takes three delays, and must end before it counts as abandoned.
+    public static final int MAX_LOCAL_READS_MILLIS = 500;
 
     private static final int MAX_LEASE_MILLIS = 3_600_000;
 
     /// A larger drift leaves no usable lease.
     private static final int MAX_DRIFT_PPM = 499_999;
 
+    /// Creates options without local reads.
+    public Options(
+        int electing, int deciding, int leaseMillis, int leaseDriftPpm, boolean leaderlessReads) {
+      this(electing, deciding, leaseMillis, leaseDriftPpm, leaderlessReads, 0);
+    }
+
     public Options {
+      if (localReadsMillis < 0 || localReadsMillis > MAX_LOCAL_READS_MILLIS) {
+        throw new IllegalArgumentException(
+            "the delay of local reads must be from 1 to %s ms, or 0 to turn them off, not %s ms"
+                .formatted(MAX_LOCAL_READS_MILLIS, Integer.toUnsignedString(localReadsMillis)));
+      }
       boolean leases = leaseMillis != 0;
       if (leaseMillis < 0 || leaseMillis > MAX_LEASE_MILLIS) {
         throw new IllegalArgumentException(
@@ -83,17 +104,39 @@ public record Era(
       if (leaderlessReads) {
         words.add("reads without a leader");
       }
+      if (hasLocalReads()) {
+        words.add("local reads with a delay of %s ms".formatted(localReadsMillis));
+      }
       return String.join(", ", words);
     }
 
     /// Returns these options with leader leases.
     public Options withLeases(int millis, int driftPpm) {
-      return new Options(electing, deciding, millis, driftPpm, leaderlessReads);
+      return new Options(electing, deciding, millis, driftPpm, leaderlessReads, localReadsMillis);
     }
 
     /// Returns these options with majorities as quorums.
     public Options withMajorities() {
-      return new Options(0, 0, leaseMillis, leaseDriftPpm, leaderlessReads);
+      return new Options(0, 0, leaseMillis, leaseDriftPpm, leaderlessReads, localReadsMillis);
+    }
+
+    /// Returns these options with another delay for local reads.
+    public Options withLocalReads(int millis) {
+      return new Options(electing, deciding, leaseMillis, leaseDriftPpm, leaderlessReads, millis);
+    }
+
+    public boolean hasLocalReads() {
+      return localReadsMillis != 0;
+    }
+
+    /// How long each replica waits before it applies a decided entry.
+    public long applyDelayNanos() {
+      return localReadsMillis * 1_000_000L;
+    }
+
+    /// The feature level that each member of an era with these options must support.
+    public int neededLevel() {
+      return hasLocalReads() ? FeatureLevel.LOCAL_READS.number() : 0;
     }
   }
 
@@ -185,7 +228,7 @@ public record Era(
         nextLearners.stream().sorted().toList(),
         leader,
         1,
-        FeatureLevel.CHANGES.number(),
+        Math.max(FeatureLevel.CHANGES.number(), nextOptions.neededLevel()),
         nextOptions,
         origin);
   }
@@ -258,7 +301,8 @@ public record Era(
         private static final int LEADERLESS_READS = 4;
         private static final int LEASE_MILLIS = 5;
         private static final int ORIGIN = 6;
-        private static final int SEATS = 7;
+        private static final int LOCAL_READS_MILLIS = 7;
+        private static final int SEATS = 8;
 
         @Override
         public void write(Era era, WireWriter out) {
@@ -280,6 +324,7 @@ public record Era(
           seats[LEADERLESS_READS] = era.options.leaderlessReads ? 1 : 0;
           seats[LEASE_MILLIS] = era.options.leaseMillis;
           seats[ORIGIN] = era.origin;
+          seats[LOCAL_READS_MILLIS] = era.options.localReadsMillis;
           int used = 0;
           for (long seat : seats) {
             used += seat == 0 ? 0 : 1;
@@ -333,7 +378,8 @@ public record Era(
                     (int) seats[DECIDING],
                     (int) seats[LEASE_MILLIS],
                     (int) seats[LEASE_DRIFT_PPM],
-                    seats[LEADERLESS_READS] != 0);
+                    seats[LEADERLESS_READS] != 0,
+                    (int) seats[LOCAL_READS_MILLIS]);
             return new Era(
                 number,
                 protocol,

@@ -24,6 +24,7 @@ import io.quorate.node.requests.GroupReads;
 import io.quorate.node.requests.LeaderTracker;
 import io.quorate.node.requests.LeaseHandler;
 import io.quorate.node.requests.LessorRequests;
+import io.quorate.node.requests.LocalReads;
 import io.quorate.node.requests.Moment;
 import io.quorate.node.requests.Proposals;
 import io.quorate.replica.Replica;
@@ -67,6 +68,7 @@ public final class Group<R> {
   private final Proposals<R> proposals;
   private final GroupReads reads;
   private final Barriers barriers;
+  private final LocalReads localReads;
   private final GroupLeases leases;
   private final LessorRequests lessorRequests;
   private final GroupQuestions questions;
@@ -126,6 +128,7 @@ public final class Group<R> {
             route ->
                 new Barriers(incarnation, timeoutNanos, leader, clocks, requests.part(), route));
     this.barriers = reads.barriers();
+    this.localReads = new LocalReads(reads, clocks);
     this.leases =
         new GroupLeases(
             self,
@@ -209,6 +212,17 @@ public final class Group<R> {
     }
   }
 
+  /// Like [#barrier], for a client's read in a group with [LocalReads]. It does not confirm that
+  /// the group still has its leader or a quorum.
+  ///
+  /// @return whether the read did not have to wait
+  public boolean readLocally(Callback<Long> callback) {
+    if (!isOpen(callback)) {
+      return false;
+    }
+    return localReads.await(callback);
+  }
+
   /// Runs an action at once, unless this node leads and has not applied an entry that another node
   /// may have acknowledged. The action then waits for a barrier. It also runs if the barrier fails,
   /// because it needs only this node's state.
@@ -234,7 +248,9 @@ public final class Group<R> {
   /// completed this time ago. Empty if no barrier has succeeded since the start.
   public OptionalLong stateAgeNanos() {
     var current = barriers.current();
-    return current == null ? OptionalLong.empty() : OptionalLong.of(current.until(clocks.get()));
+    return current == null
+        ? OptionalLong.empty()
+        : OptionalLong.of(Math.max(0, current.until(clocks.get()) - localReads.validNanos()));
   }
 
   /// The time after which a call without a result fails.
@@ -554,7 +570,10 @@ public final class Group<R> {
 
     @Override
     public boolean isIdle() {
-      return reads.isIdle() && leases.isIdle() && proposals.pending() == 0;
+      return localReads.nextDeadline() == Long.MAX_VALUE
+          && reads.isIdle()
+          && leases.isIdle()
+          && proposals.pending() == 0;
     }
 
     @Override
@@ -580,6 +599,7 @@ public final class Group<R> {
   /// Whether [#turn] has something to do now.
   boolean wantsTurn(long now) {
     return proposals.wantsTurn(now)
+        || now >= localReads.nextDeadline()
         || barriers.wantsTurn(now)
         || lessorRequests.wantsTurn(now)
         || replica.wantsStep(now)
@@ -590,6 +610,7 @@ public final class Group<R> {
   void turn(long now) {
     proposals.turn(now);
     lessorRequests.turn(now);
+    localReads.turn(now);
     barriers.turn(now);
     replica.tick(now);
     if (replica.wantsStep(now)) {
@@ -599,6 +620,7 @@ public final class Group<R> {
 
   long nextDeadline() {
     long requests = Math.min(barriers.nextDeadline(), lessorRequests.nextDeadline());
+    requests = Math.min(requests, localReads.nextDeadline());
     return Math.min(replica.nextDeadline(), Math.min(proposals.nextDeadline(), requests));
   }
 
@@ -610,6 +632,7 @@ public final class Group<R> {
   public void stop() {
     isStopped = true;
     proposals.stop();
+    localReads.stopRenewing();
     barriers.stop();
     lessorRequests.stop();
   }

@@ -35,6 +35,7 @@ record LeaderRoute(ReplicaId self, GroupHost host, Consumer<Payload.Batch> order
   @Override
   public long roundTripNanos(ReplicaId to) {
     var distances = host.distances();
-    return Math.max(distances.to(to.node()), distances.toQuorum(to.node(), era.get()));
+    return Math.max(distances.to(to.node()), distances.toQuorum(to.node(), era.get()))
+        + era.get().options().applyDelayNanos();
   }
 }

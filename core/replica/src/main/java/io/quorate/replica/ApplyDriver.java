@@ -72,12 +72,13 @@ final class ApplyDriver {
         });
   }
 
-  /// When the state machine is to be flushed.
+  /// When the state machine is to be flushed, or a delayed entry is due.
   long nextDeadline() {
-    return flushAt;
+    return Math.min(flushAt, applier.delay().nextDeadline());
   }
 
   void tick(long now) {
+    applier.delay().tick(now);
     if (now >= flushAt) {
       flushAt = Long.MAX_VALUE;
       stateMachine.flush();

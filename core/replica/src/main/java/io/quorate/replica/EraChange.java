@@ -130,7 +130,7 @@ final class EraChange {
         replica.moveTo(new ReplicaState.Ending(next.withBase(entry.index())));
       }
     }
-    applier.onDecided(entries);
+    applier.onDecided(entries, era());
   }
 
   boolean isEnding() {

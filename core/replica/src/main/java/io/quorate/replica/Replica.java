@@ -322,6 +322,10 @@ public final class Replica<R> {
     parts.participation.withhold(isWithheldNow);
   }
 
+  public boolean isWithheld() {
+    return parts.participation.isWithheld();
+  }
+
   /// Whether journal or storage have not answered for so long that another replica should lead.
   private boolean isHanging(long now) {
     return now >= parts.hangs.deadline(1);
@@ -513,8 +517,13 @@ public final class Replica<R> {
         && consensus().isMember()
         && leader != null
         && !parts.catchUp.isInstalling()
-        && parts.catchUp.target() - applied() <= allowedLag(leader)
-        && decided() - applied() <= MAX_LAG;
+        && parts.catchUp.target() - decided() + backlog() <= allowedLag(leader)
+        && backlog() <= MAX_LAG;
+  }
+
+  /// The decided entries that are not applied, except those that wait for the delay of local reads.
+  public long backlog() {
+    return decided() - applied() - parts.applier.delayedEntries();
   }
 
   public Setbacks setbacks() {

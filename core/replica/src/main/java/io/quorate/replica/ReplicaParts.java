@@ -103,7 +103,7 @@ final class ReplicaParts<R>
             listener);
     if (participation.hasBegun()) {
       requireOrigin(era().origin());
-      applier.onRestored(history.lastDecided(stateMachine.durableState(), reader));
+      applier.onRestored(history.lastDecided(stateMachine.durableState(), reader), eras.all());
       stateMachine.deleteRemains();
     }
     this.readers = new CatchUpReaders(index, journal, ports.clock());

@@ -4,31 +4,49 @@ import io.quorate.api.quorate.GroupSettings;
 import io.quorate.api.quorate.ZoneNames;
 import java.time.Duration;
 import java.util.List;
+import java.util.OptionalInt;
 
-/// The owner, the limits, the replicas and the zones of a group, for [Groups#create] and
-/// [Groups#configure]. What is not set stays as the group has it. The object is immutable.
+/// The owner, the limits, the replicas, the zones and the local reads of a group, for
+/// [Groups#create] and [Groups#configure]. What is not set stays as the group has it. The object is
+/// immutable.
 public final class GroupOptions {
   /// Sets nothing.
-  public static final GroupOptions NONE = new GroupOptions(GroupSettings.newBuilder());
+  public static final GroupOptions NONE =
+      new GroupOptions(GroupSettings.getDefaultInstance(), OptionalInt.empty());
 
   final GroupSettings settings;
+  final OptionalInt localReadsMillis;
 
-  private GroupOptions(GroupSettings.Builder settings) {
-    this.settings = settings.build();
+  private GroupOptions(GroupSettings settings, OptionalInt localReadsMillis) {
+    this.settings = settings;
+    this.localReadsMillis = localReadsMillis;
+  }
+
+  private GroupOptions with(GroupSettings.Builder changed) {
+    return new GroupOptions(changed.build(), localReadsMillis);
+  }
+
+  /// Lets each replica serve linearizable reads without a round trip. In return, each write takes
+  /// longer by the delay. The clocks of all nodes must run within 1 % of true time, but they need
+  /// not be synchronized. The group `default` cannot have local reads.
+  ///
+  /// @param delay at most 500 ms; zero for no local reads. [Groups#localReads] suggests one
+  public GroupOptions localReads(Duration delay) {
+    return new GroupOptions(settings, OptionalInt.of(ProtocolSwitch.delayMillis(delay)));
   }
 
   /// Makes the group the home of a user without roles. For that user, `default` means this group.
   ///
   /// @param user empty for no owner
   public GroupOptions owner(String user) {
-    return new GroupOptions(settings.toBuilder().setOwner(user));
+    return with(settings.toBuilder().setOwner(user));
   }
 
   /// The size from which the group refuses puts.
   ///
   /// @param bytes negative for no quota; 0 for the quota of each node's flags
   public GroupOptions quota(long bytes) {
-    return new GroupOptions(settings.toBuilder().setQuotaBytes(bytes));
+    return with(settings.toBuilder().setQuotaBytes(bytes));
   }
 
   /// The number of voters. The cluster chooses their nodes, and spreads them over the zones. A
@@ -39,7 +57,7 @@ public final class GroupOptions {
     if (count < 0) {
       throw new IllegalArgumentException("the number of replicas must not be negative: " + count);
     }
-    return new GroupOptions(settings.toBuilder().setReplicas(count));
+    return with(settings.toBuilder().setReplicas(count));
   }
 
   /// Keeps the voters in these zones, so that writes stay there. The group has three voters, unless
@@ -47,15 +65,15 @@ public final class GroupOptions {
   ///
   /// @param names none for all zones
   public GroupOptions zones(String... names) {
-    return new GroupOptions(settings.toBuilder().setZones(listOf(names)));
+    return with(settings.toBuilder().setZones(listOf(names)));
   }
 
-  /// Gives the group a learner in each of these zones that has no voter. It serves weak reads
-  /// there. The group has three voters, unless [#replicas] says otherwise.
+  /// Gives the group a learner in each of these zones that has no voter. It serves weak reads and
+  /// local reads there. The group has three voters, unless [#replicas] says otherwise.
   ///
   /// @param names none for no learners
   public GroupOptions learnerZones(String... names) {
-    return new GroupOptions(settings.toBuilder().setLearnerZones(listOf(names)));
+    return with(settings.toBuilder().setLearnerZones(listOf(names)));
   }
 
   private static ZoneNames.Builder listOf(String... names) {
@@ -66,7 +84,7 @@ public final class GroupOptions {
   ///
   /// @param name empty for any zone
   public GroupOptions leaderZone(String name) {
-    return new GroupOptions(settings.toBuilder().setLeaderZone(name));
+    return with(settings.toBuilder().setLeaderZone(name));
   }
 
   static boolean namesZones(GroupSettings settings) {
@@ -81,7 +99,7 @@ public final class GroupOptions {
       throw new IllegalArgumentException("the retention must not be negative: " + age);
     }
     long millis = age.isZero() ? 0 : Math.max(1, age.toMillis());
-    return new GroupOptions(settings.toBuilder().setRetentionMillis(millis));
+    return with(settings.toBuilder().setRetentionMillis(millis));
   }
 
   /// Compacts all but the latest revisions automatically.
@@ -91,11 +109,11 @@ public final class GroupOptions {
     if (count < 0) {
       throw new IllegalArgumentException("the retention must not be negative: " + count);
     }
-    return new GroupOptions(settings.toBuilder().setRetentionRevisions(count));
+    return with(settings.toBuilder().setRetentionRevisions(count));
   }
 
   /// Compacts as the flags of each node say.
   public GroupOptions retainByFlags() {
-    return new GroupOptions(settings.toBuilder().setRetentionMillis(-1));
+    return with(settings.toBuilder().setRetentionMillis(-1));
   }
 }

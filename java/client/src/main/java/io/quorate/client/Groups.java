@@ -5,15 +5,18 @@ import io.quorate.api.quorate.BeginRestoreRequest;
 import io.quorate.api.quorate.ConfigureGroupRequest;
 import io.quorate.api.quorate.CreateGroupRequest;
 import io.quorate.api.quorate.DeleteGroupRequest;
+import io.quorate.api.quorate.GroupActivity;
 import io.quorate.api.quorate.GroupsGrpc;
 import io.quorate.api.quorate.ListGroupsRequest;
 import io.quorate.api.quorate.ListGroupsResponse;
+import io.quorate.api.quorate.OverviewRequest;
 import io.quorate.api.quorate.RecoverGroupRequest;
 import io.quorate.client.core.Call;
 import io.quorate.client.core.CallError;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import java.util.stream.Collectors;
 
 /// Creates, changes, deletes and lists the groups of a cluster. Each group has data of its own,
@@ -56,6 +59,18 @@ public final class Groups {
               .with(CallError.Effect.APPLIED));
     }
     requireZones(response.getHasZones(), name, options);
+    requireLocalReads(options.localReadsMillis.orElse(0), response.getLocalReadsMillis(), name);
+  }
+
+  private static void requireLocalReads(int askedMillis, int grantedMillis, String name) {
+    if (askedMillis != 0 && grantedMillis == 0) {
+      throw QuorateException.of(
+          CallError.refused(
+                  Status.UNIMPLEMENTED,
+                  "the group %s has no local reads, because the node is older than version 0.8.0: upgrade all nodes, and then set them again"
+                      .formatted(name))
+              .with(CallError.Effect.APPLIED));
+    }
   }
 
   private static void requireZones(boolean areUnderstood, String name, GroupOptions options) {
@@ -70,11 +85,13 @@ public final class Groups {
   }
 
   private static CreateGroupRequest creation(String name, String protocol, GroupOptions options) {
-    return CreateGroupRequest.newBuilder()
-        .setName(name)
-        .setProtocol(protocol)
-        .setSettings(options.settings)
-        .build();
+    var request =
+        CreateGroupRequest.newBuilder()
+            .setName(name)
+            .setProtocol(protocol)
+            .setSettings(options.settings);
+    options.localReadsMillis.ifPresent(request::setLocalReadsMillis);
+    return request.build();
   }
 
   /// Begins to restore a group from a snapshot. Refused like [#create(String,String,GroupOptions)].
@@ -88,8 +105,9 @@ public final class Groups {
             .setGroup(creation(name, protocol, options))
             .setReplace(replace)
             .build();
-    return new GroupRestore(
-        calls, calls.write(GroupsGrpc.getBeginRestoreMethod(), request).getId());
+    var response = calls.write(GroupsGrpc.getBeginRestoreMethod(), request);
+    requireLocalReads(options.localReadsMillis.orElse(0), response.getLocalReadsMillis(), name);
+    return new GroupRestore(calls, response.getId());
   }
 
   /// Shows what [#recover] would do, and changes nothing. Refused like that call.
@@ -124,7 +142,15 @@ public final class Groups {
 
   /// Changes the owner, the limits or the zones of a group. A former owner has lost its rights at
   /// all nodes when the call returns. The call can be repeated.
+  ///
+  /// A change of local reads is a [switch][#switchProtocol], which precedes the other changes.
   public void configure(String name, GroupOptions options) {
+    options.localReadsMillis.ifPresent(millis ->
+        switchProtocol(name, ProtocolSwitch.to("").localReads(Duration.ofMillis(millis))));
+    if (options.localReadsMillis.isPresent()
+        && options.settings.equals(GroupOptions.NONE.settings)) {
+      return;
+    }
     var request = ConfigureGroupRequest.newBuilder().setName(name).setSettings(options.settings);
     var response = calls.write(GroupsGrpc.getConfigureMethod(), request.build());
     requireZones(response.getHasZones(), name, options);
@@ -159,6 +185,7 @@ public final class Groups {
   public SwitchResult switchProtocol(String name, ProtocolSwitch target) {
     var request = target.requestFor(name);
     var response = calls.run(task -> task.change(GroupsGrpc.getSwitchMethod(), request));
+    requireLocalReads(request.getLocalReadsMillis(), response.getLocalReadsMillis(), name);
     return new SwitchResult(
         response.getEra(), response.getProtocol(), response.getOptions(), response.getChanged());
   }
@@ -241,6 +268,34 @@ public final class Groups {
                 List.copyOf(each.getFollowing().getEndpointsList()),
                 each.getFollowing().getRevisionsBehind(),
                 Duration.ofMillis(each.getFollowing().getMillisSinceReport())))
+        .toList();
+  }
+
+  /// Returns the groups that have local reads, or whose replicas are far enough apart to gain from
+  /// them. Like [#listSerializable], it needs no quorum.
+  public List<LocalReadsStatus> localReads() {
+    var groups =
+        knownToNode().getGroupsList().stream()
+            .filter(
+                each -> each.getLocalReadsMillis() > 0 || each.getSuggestedLocalReadsMillis() > 0)
+            .toList();
+    var activity = new TreeMap<String, GroupActivity>();
+    if (groups.stream().anyMatch(each -> each.getLocalReadsMillis() > 0)) {
+      calls
+          .read(GroupsGrpc.getOverviewMethod(), OverviewRequest.getDefaultInstance())
+          .getGroupsList()
+          .forEach(each -> activity.put(each.getGroup(), each));
+    }
+    return groups.stream()
+        .map(each -> {
+          var reads = activity.getOrDefault(each.getName(), GroupActivity.getDefaultInstance());
+          return new LocalReadsStatus(
+              each.getName(),
+              Duration.ofMillis(each.getLocalReadsMillis()),
+              Duration.ofMillis(each.getSuggestedLocalReadsMillis()),
+              reads.getLocalReads(),
+              reads.getWaitingReads());
+        })
         .toList();
   }
 

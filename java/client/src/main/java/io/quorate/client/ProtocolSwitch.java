@@ -6,6 +6,8 @@ import java.time.Duration;
 /// The protocol and options for [Groups#switchProtocol]. An option that is not set stays as the
 /// group has it. The object is immutable.
 public final class ProtocolSwitch {
+  private static final Duration MAX_DELAY = Duration.ofMillis(500);
+
   private final SwitchGroupRequest request;
 
   private ProtocolSwitch(SwitchGroupRequest.Builder request) {
@@ -48,6 +50,21 @@ public final class ProtocolSwitch {
   /// silent. Only Multi-Paxos has this option.
   public ProtocolSwitch leaderlessReads(boolean isOn) {
     return new ProtocolSwitch(request.toBuilder().setLeaderlessReads(isOn));
+  }
+
+  /// See [GroupOptions#localReads].
+  public ProtocolSwitch localReads(Duration delay) {
+    return new ProtocolSwitch(request.toBuilder().setLocalReadsMillis(delayMillis(delay)));
+  }
+
+  /// Rounds up, so that a short delay does not turn local reads off.
+  static int delayMillis(Duration delay) {
+    if (delay.isNegative() || delay.compareTo(MAX_DELAY) > 0) {
+      throw new IllegalArgumentException(
+          "the delay of local reads must be from 0 to %s ms, not %s"
+              .formatted(MAX_DELAY.toMillis(), delay));
+    }
+    return (int) delay.plusNanos(999_999).toMillis();
   }
 
   private static int checked(String option, long value) {

@@ -1,10 +1,12 @@
 package io.quorate.server.metrics;
 
 import io.quorate.services.ServiceWiring;
+import io.quorate.services.groups.GroupLoad;
 import io.quorate.services.groups.ServedGroup;
 import io.quorate.store.etcd.command.GroupKind;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.ToDoubleFunction;
 import java.util.function.ToLongFunction;
@@ -52,6 +54,8 @@ public final class GroupMetrics {
             "Newest revision of a group.",
             LABELS,
             values -> add(values, group -> (double) group.store().revision()));
+    addReadCounter("local", "that began at once", ServedGroup::localReads);
+    addReadCounter("waiting", "that had to wait", ServedGroup::waitingReads);
     addTreeGauge(
         "sessions",
         "Number of ZooKeeper sessions in a tree.",
@@ -65,6 +69,18 @@ public final class GroupMetrics {
         "watches",
         "Number of watches at this replica of a tree.",
         tree -> tree.treeCounts().watches());
+  }
+
+  private void addReadCounter(String kind, String which, Function<ServedGroup, GroupLoad> reads) {
+    metrics.counters(
+        "quorate_group_%s_reads_total".formatted(kind),
+        "Number of linearizable reads %s, in a group with local reads.".formatted(which),
+        LABELS,
+        values ->
+            add(
+                values,
+                group -> group.waitingReads().calls() + group.localReads().calls() > 0,
+                group -> (double) reads.apply(group).calls()));
   }
 
   private void addTreeGauge(String name, String help, ToLongFunction<ServedGroup> value) {

@@ -121,7 +121,7 @@ public final class SimulatedCluster {
 
   private boolean supportsGroups() {
     return stores(GroupEntry.DEFAULT).stream()
-        .allMatch(store -> store.featureLevel() == FeatureLevel.UNDERSTOOD);
+        .allMatch(store -> store.featureLevel() >= FeatureLevel.AUTOMATIC);
   }
 
   public void createGroups(SequencedMap<String, String> protocols) {

@@ -90,8 +90,8 @@ public final class GroupCommand extends CommandGroup {
   @Command(
       name = "set",
       description =
-          "Changes the owner, the replicas, the zones, the quota or the automatic compaction of a"
-              + " group.",
+          "Changes the owner, the replicas, the zones, the local reads, the quota or the automatic"
+              + " compaction of a group.",
       exitCodeList = {"0:changed", "1:failed, or there is no such group", "2:wrong usage"})
   static final class Configure extends ClusterCommand {
     @Parameters(index = "0", paramLabel = "NAME", description = "The name of the group.")
@@ -105,7 +105,7 @@ public final class GroupCommand extends CommandGroup {
       if (settings.isEmpty()) {
         throw new UsageException(
             "nothing to change: give --owner, --replicas, --zones, --learner-zones, --leader-zone,"
-                + " --quota or --auto-compaction-retention");
+                + " --local-reads, --quota or --auto-compaction-retention");
       }
       var options = settings.parse();
       try (var client = cluster.connectToAllGroups()) {

@@ -23,6 +23,7 @@ import java.util.Objects;
 import java.util.TreeSet;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /// The options that set the owner, the replicas, the zones and the limits of a group.
@@ -57,8 +58,8 @@ public final class GroupSettingOptions {
       names = "--learner-zones",
       paramLabel = "ZONE,...",
       description =
-          "Give each of these zones a learner, which serves weak reads there. The group has three"
-              + " voters unless --replicas says otherwise. \"\" for none.")
+          "Give each of these zones a learner, which serves weak reads and local reads there. The"
+              + " group has three voters unless --replicas says otherwise. \"\" for none.")
   @Nullable String learnerZones;
 
   @Option(
@@ -66,6 +67,8 @@ public final class GroupSettingOptions {
       paramLabel = "ZONE",
       description = "Move the leader to this zone whenever a voter there is up. \"\" for any zone.")
   @Nullable String leaderZone;
+
+  @Mixin LocalReadsOption localReads = new LocalReadsOption();
 
   @Option(
       names = "--quota",
@@ -90,7 +93,16 @@ public final class GroupSettingOptions {
   @Nullable String mode;
 
   boolean isEmpty() {
-    return Stream.of(owner, replicas, zones, learnerZones, leaderZone, quota, retention, mode)
+    return Stream.of(
+            owner,
+            replicas,
+            zones,
+            learnerZones,
+            leaderZone,
+            localReads.text,
+            quota,
+            retention,
+            mode)
         .allMatch(Objects::isNull);
   }
 
@@ -230,7 +242,7 @@ public final class GroupSettingOptions {
 
   /// @throws UsageException if a value is not valid
   GroupOptions parse() {
-    var options = GroupOptions.NONE;
+    var options = localReads.delay().map(GroupOptions.NONE::localReads).orElse(GroupOptions.NONE);
     if (owner != null) {
       options = options.owner(owner);
     }

@@ -11,6 +11,7 @@ import io.quorate.client.SwitchResult;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -69,6 +70,8 @@ public final class ProtocolCommand extends CommandGroup {
                 + " far or silent (paxos only).")
     @Nullable Boolean leaderlessReads;
 
+    @Mixin LocalReadsOption localReads = new LocalReadsOption();
+
     @Override
     public Integer call() {
       var target = target();
@@ -95,6 +98,7 @@ public final class ProtocolCommand extends CommandGroup {
       if (decidingQuorum != null) {
         target = target.decidingQuorum(decidingQuorum);
       }
+      target = localReads.delay().map(target::localReads).orElse(target);
       return leaderlessReads == null ? target : target.leaderlessReads(leaderlessReads);
     }
 

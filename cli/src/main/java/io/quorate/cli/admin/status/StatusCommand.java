@@ -24,6 +24,8 @@ import picocli.CommandLine.Option;
           + " appears while a node is down or drained, or a change is under way.",
       "If nodes are far apart, a table shows the round trips between the zones, and what a write to"
           + " the group takes from each.",
+      "Each group with local reads gets a line with its delay and the share of reads that were"
+          + " local. If its replicas are far apart, the line also suggests a delay.",
       "A line says when the last corruption check of the group ended, if a node knows that.",
       "Each tree of ZooKeeper's clients gets a line with its sessions and znodes.",
       "Each group that follows an etcd gets a line with that etcd and the lag.",

@@ -30,6 +30,9 @@ final class StatusJson {
     if (!view.distances().zones().isEmpty()) {
       object.add("distances", view.distances().json());
     }
+    if (!view.localReads().groups().isEmpty()) {
+      object.add("localReads", view.localReads().json());
+    }
     view.sinceCheck().ifPresent(time -> object.addProperty("millisSinceCheck", time.toMillis()));
     if (!view.trees().isEmpty()) {
       object.add(

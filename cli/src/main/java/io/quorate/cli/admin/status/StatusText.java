@@ -65,6 +65,7 @@ record StatusText(View view, ClusterOptions cluster, boolean showsMap) {
                         Text.counted(tree.sessions(), "session"),
                         Text.counted(tree.znodes(), "znode"))));
     lines.addAll(view.moves().lines());
+    lines.addAll(view.localReads().lines());
     ChangeReport.lines(view.placement(), cluster::covers)
         .forEach(line -> lines.add("under way: " + line));
     var map = view.map();

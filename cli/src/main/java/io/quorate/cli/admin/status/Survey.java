@@ -9,6 +9,7 @@ import io.quorate.cli.output.Failures;
 import io.quorate.cli.output.Text;
 import io.quorate.client.Changes;
 import io.quorate.client.GroupStatus;
+import io.quorate.client.LocalReadsStatus;
 import io.quorate.client.MoveStatus;
 import io.quorate.client.NodeStatus;
 import io.quorate.client.Placement;
@@ -57,6 +58,7 @@ final class Survey {
       List<TreeStatus> trees,
       MoveReport moves,
       DistanceTable distances,
+      LocalReadsReport localReads,
       Optional<Duration> sinceCheck,
       RunningNodes runningNodes) {
     private void addProblems(List<String> ofCluster) {
@@ -126,6 +128,7 @@ final class Survey {
                     .filter(move -> cluster.covers(move.name()))
                     .toList()),
             distances(client, rows),
+            localReads(client, rows),
             sinceCheck(client, rows),
             rows.isEmpty() ? runningNodes(client, answers) : RunningNodes.NONE);
     var asked = rows.stream().map(row -> row.node().nodeId()).toList();
@@ -176,6 +179,12 @@ final class Survey {
         group,
         askFurthest(
             client, rows, node -> node.membership().distances(group), List.<ZoneDistance>of()));
+  }
+
+  private LocalReadsReport localReads(QuorateClient client, List<Row> rows) {
+    List<LocalReadsStatus> all =
+        askFurthest(client, rows, node -> node.groups().localReads(), List.of());
+    return new LocalReadsReport(all.stream().filter(each -> cluster.covers(each.group())).toList());
   }
 
   /// Asks a node again that seems to lag. In a busy group, it may only have been asked earlier.

@@ -73,6 +73,7 @@ public final class Barriers {
   private final ArrayDeque<Barrier> indexed = new ArrayDeque<>();
 
   private @Nullable Moment current;
+  private Runnable currentListener = () -> {};
   private long number;
   private long lastBegunAt;
 
@@ -108,6 +109,18 @@ public final class Barriers {
     }
     room.add(Proposals.REQUEST_BYTES);
     collecting.add(new Read(call, now));
+  }
+
+  /// Begins a barrier only to advance [#current], unless one is about to begin.
+  void renew(long now) {
+    if (collecting.isEmpty()) {
+      await(now, Callback.ignored());
+    }
+  }
+
+  /// Sets who learns that [#current] has advanced.
+  void onCurrent(Runnable listener) {
+    currentListener = listener;
   }
 
   /// Whether no read waits.
@@ -215,6 +228,7 @@ public final class Barriers {
       current = next.begun;
       room.add(-Proposals.REQUEST_BYTES * next.reads.size());
       next.reads.forEach(read -> read.call.onResult(next.index));
+      currentListener.run();
     }
   }
 

@@ -57,7 +57,8 @@ public final class Proposals<R> {
     /// Finds out whether the leader has a batch. If not, [Proposals#onMissing] follows.
     void check(ReplicaId leader, Payload.Batch batch);
 
-    /// The longer of the round trips to the leader, and from there to its quorum.
+    /// The longer of the round trips to the leader, and from there to its quorum. The delay of
+    /// local reads is added, because a batch stays in flight until it is applied.
     long roundTripNanos(ReplicaId leader);
   }
 

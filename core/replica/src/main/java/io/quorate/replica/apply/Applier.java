@@ -22,7 +22,7 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// Applies entries that are decided *and* durable here, in order. Works in time slices, so that a
-/// long batch never delays a heartbeat.
+/// long batch never delays a heartbeat. With local reads, an entry must also be [due][ApplyDelay].
 ///
 /// @param <R> the result of a command
 public final class Applier<R> {
@@ -64,6 +64,7 @@ public final class Applier<R> {
 
   private final ArrayDeque<Entry> queue = new ArrayDeque<>();
 
+  private final ApplyDelay delay;
   private BatchWindows windows;
   private Point applied;
 
@@ -96,6 +97,7 @@ public final class Applier<R> {
     this.incarnation = incarnation;
     this.era = era;
     this.clock = clock;
+    this.delay = new ApplyDelay(clock);
     this.room = room;
     this.listener = listener;
     var durable = machine.durableState();
@@ -113,6 +115,15 @@ public final class Applier<R> {
   /// The last entry that is known to be decided.
   public Point decided() {
     return decided;
+  }
+
+  public ApplyDelay delay() {
+    return delay;
+  }
+
+  /// The number of decided entries that are not due yet.
+  public long delayedEntries() {
+    return decided.index() - Math.clamp(delay.lastDue(), applied.index(), decided.index());
   }
 
   /// See [BatchWindows#admits].
@@ -135,7 +146,9 @@ public final class Applier<R> {
   }
 
   /// @param entries the entries after the last decided one
-  public void onDecided(List<Entry> entries) {
+  /// @param ofEntries the era to which they belong
+  public void onDecided(List<Entry> entries, Era ofEntries) {
+    delay.hold(decided.index() + 1, ofEntries.options().applyDelayNanos());
     for (var entry : entries) {
       require(entry.index() == decided.index() + 1, "decided %s after %s", entry, decided);
       if (nextToQueue() == entry.index() && (queue.isEmpty() || room.fits(0))) {
@@ -151,7 +164,13 @@ public final class Applier<R> {
   }
 
   /// A start found decided entries in the journal that are not applied yet.
-  public void onRestored(Point lastDecided) {
+  ///
+  /// @param eras include the eras of these entries. The journal does not record how long an entry
+  ///   has waited, so the longest of their delays begins again
+  public void onRestored(Point lastDecided, List<Era> eras) {
+    long longest =
+        eras.stream().mapToLong(each -> each.options().applyDelayNanos()).max().orElse(0);
+    delay.hold(applied.index() + 1, longest);
     decided = lastDecided;
   }
 
@@ -187,7 +206,10 @@ public final class Applier<R> {
 
   /// Whether [#apply] would apply a command, or at least ask the state machine to.
   public boolean canApply(EntryIndex index, long durableFrame) {
-    return !isWaiting && !queue.isEmpty() && isDurable(queue.getFirst(), index, durableFrame);
+    return !isWaiting
+        && !queue.isEmpty()
+        && applied.index() < delay.lastDue()
+        && isDurable(queue.getFirst(), index, durableFrame);
   }
 
   private static boolean isDurable(Entry entry, EntryIndex index, long durableFrame) {

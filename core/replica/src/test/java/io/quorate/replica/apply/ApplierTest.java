@@ -93,7 +93,7 @@ class ApplierTest {
     var commands = Commands.join(List.of(Bytes.of(new byte[] {1})));
     var entry = new Entry(at, 1, new Payload.Batch(new BatchId(SELF, 1, at), commands));
     index.put(List.of(entry), at);
-    applier.onDecided(List.of(entry));
+    applier.onDecided(List.of(entry), ERA);
   }
 
   private void apply() {

@@ -194,7 +194,13 @@ final class AuthorizedCall implements Rpc.Reply, Authorizer.Lasting {
     var parsed = intake.mayParse() ? request : Bytes.EMPTY;
     authorizer.audit(
         method, metadata, parsed, caller, outcome == null ? 0 : outcome.code().number());
-    if (caller.timer().stop() && !method.waitsByDesign(parsed)) {
+    if (caller.timer().stop()
+        && !method.waitsByDesign(parsed)
+        && caller
+            .timer()
+            .isSlowBeyond(
+                authorizer.applyDelayNanos(
+                    authorizer.groupsOf(method, metadata, parsed, caller)))) {
       authorizer.slowCalls().add(caller.timer(), () -> summary(parsed, responseBytes, outcome));
     }
   }

@@ -115,6 +115,19 @@ public final class Authorizer {
         .toList();
   }
 
+  /// How long local reads delay a call to these groups. A commit across groups takes three steps.
+  long applyDelayNanos(List<String> groups) {
+    long longest = 0;
+    for (var name : groups) {
+      var entry = served.store().groups().named(name);
+      if (entry != null) {
+        longest =
+            Math.max(longest, served.store().plan().confirmed(entry).options().applyDelayNanos());
+      }
+    }
+    return groups.size() > 1 ? 3 * longest : longest;
+  }
+
   void add(Lasting call) {
     lasting.add(call);
   }

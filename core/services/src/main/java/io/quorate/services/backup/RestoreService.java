@@ -75,33 +75,47 @@ public final class RestoreService {
     served.afterBarrier(
         reply,
         () -> {
-          var creation = new NewGroups(served).of(inheriting(request.getGroup()), reply);
+          var creation = new NewGroups(served).of(inheriting(request), reply);
           if (creation != null) {
-            propose(
-                metadata.caller(),
+            var step =
                 new RestoreStep.Begin(
                     creation.group(),
                     creation.setup(),
                     request.getReplace(),
-                    request.getRecoveredGroup()),
-                reply,
-                done ->
-                    reply.complete(
-                        BeginRestoreResponse.newBuilder()
-                            .setHeader(served.header(done.revision()))
-                            .setId((int) done.position())));
+                    request.getRecoveredGroup());
+            begin(metadata.caller(), step, reply);
           }
         });
   }
 
-  /// By default, a group has the protocol, the number of replicas and the zones of the one that it
-  /// replaces.
-  private CreateGroupRequest inheriting(CreateGroupRequest request) {
+  private void begin(Caller caller, RestoreStep.Begin step, Rpc.Reply reply) {
+    var options = step.group().firstEra().options();
+    Consumer<Outcome.Done> answer =
+        done ->
+            reply.complete(
+                BeginRestoreResponse.newBuilder()
+                    .setHeader(served.header(done.revision()))
+                    .setId((int) done.position())
+                    .setLocalReadsMillis(options.localReadsMillis()));
+    served.whenSupported(
+        options, served.replyTo(reply), () -> propose(caller, step, reply, answer));
+  }
+
+  /// By default, a group has the protocol, the local reads, the number of replicas and the zones of
+  /// the one that it replaces.
+  private CreateGroupRequest inheriting(BeginRestoreRequest restore) {
+    var request = restore.getGroup();
     var directory = served.store().groups();
     var replaced = directory.named(request.getName());
     var complete = request.toBuilder();
     if (replaced != null && request.getProtocol().isEmpty()) {
       complete.setProtocol(served.store().plan().confirmed(replaced).protocol());
+    }
+    // The plan gives a recovered group its options after the copy, which the delay would slow down.
+    boolean getsOptionsLater = restore.getRecoveredGroup() != 0 && served.store().plan().hasBegun();
+    if (replaced != null && !request.hasLocalReadsMillis() && !getsOptionsLater) {
+      complete.setLocalReadsMillis(
+          served.store().plan().confirmed(replaced).options().localReadsMillis());
     }
     int replicas = replaced == null ? 0 : directory.limitsOf(replaced.number()).replicas();
     if (replicas > 0 && !request.getSettings().hasReplicas()) {

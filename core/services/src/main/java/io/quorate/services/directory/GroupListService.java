@@ -135,6 +135,7 @@ public final class GroupListService {
             .setSizeOnDisk(store.disk().bytesOnDisk())
             .setSizeInUse(store.disk().bytesInUse())
             .setApplied(replica.applied())
+            .setSuggestedLocalReadsMillis(SuggestedDelay.millisFor(here))
             .setCallsPerSecond((int) Math.ceil(here.load().callsPerSecond(served.node().now())));
     here.checkProgress()
         .endedAt()
@@ -168,6 +169,7 @@ public final class GroupListService {
         .setName(name)
         .setProtocol(era.protocol())
         .setEra(era.number())
+        .setLocalReadsMillis(era.options().localReadsMillis())
         .setOptions(era.options().describe());
   }
 }

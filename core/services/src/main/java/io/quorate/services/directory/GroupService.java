@@ -68,8 +68,19 @@ public final class GroupService {
     if (creation == null) {
       return;
     }
+    served.whenSupported(
+        creation.group().firstEra().options(),
+        served.replyTo(reply),
+        () -> create(metadata.caller(), request, creation, reply));
+  }
+
+  private void create(
+      Caller caller,
+      CreateGroupRequest request,
+      GroupChanges.CreateGroup creation,
+      Rpc.Reply reply) {
     propose(
-        metadata.caller(),
+        caller,
         Command.of(GroupChanges.CREATE, GroupChanges.CreateGroup.CODEC.encode(creation)),
         creation.setup(),
         header ->
@@ -77,6 +88,7 @@ public final class GroupService {
                 CreateGroupResponse.newBuilder()
                     .setHeader(header)
                     .setHasSettings(request.hasSettings())
+                    .setLocalReadsMillis(request.getLocalReadsMillis())
                     .setHasZones(creation.setup().changesZoning())),
         reply);
   }

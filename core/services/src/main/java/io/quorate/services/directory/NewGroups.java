@@ -42,9 +42,8 @@ public final class NewGroups {
       GroupSettingsMessages.check(zoning, request.getName());
       var era =
           limits.voters() == 0
-              ? firstEra(request.getProtocol(), own, voters, learners(own), zoning)
-              : firstEra(
-                  request.getProtocol(), own, placed(limits, own, voters), List.of(), zoning);
+              ? firstEra(request, own, voters, learners(own), zoning)
+              : firstEra(request, own, placed(limits, own, voters), List.of(), zoning);
       return new GroupChanges.CreateGroup(new GroupEntry(0, request.getName(), era), setup);
     } catch (IllegalArgumentException e) {
       reply.fail(Failure.INVALID_REQUEST, "quorate: " + e.getMessage());
@@ -79,12 +78,18 @@ public final class NewGroups {
         .toList();
   }
 
-  /// The named voter leads without an election.
-  ///
-  /// @param protocol empty for the protocol of the group `default`, with the same options
+  /// The named voter leads without an election. With the protocol of `default`, the group also gets
+  /// the options of `default`.
   private Era firstEra(
-      String protocol, Era own, List<ReplicaId> voters, List<ReplicaId> learners, Zoning zoning) {
+      CreateGroupRequest request,
+      Era own,
+      List<ReplicaId> voters,
+      List<ReplicaId> learners,
+      Zoning zoning) {
+    var protocol = request.getProtocol();
     boolean isSame = protocol.isEmpty() || protocol.equals(own.protocol());
+    var inherited = isSame ? Target.of(own).optionsFor(voters.size()) : Era.Options.DEFAULT;
+    var options = inherited.withLocalReads(request.getLocalReadsMillis());
     var era =
         new Era(
             1,
@@ -94,8 +99,8 @@ public final class NewGroups {
             learners,
             firstLeader(suitedToLead(voters, zoning)),
             1,
-            0,
-            isSame ? Target.of(own).optionsFor(voters.size()) : Era.Options.DEFAULT);
+            options.neededLevel(),
+            options);
     Protocols.named(era.protocol()).requireMayBegin(era);
     return era;
   }

@@ -44,6 +44,8 @@ public final class RecentWork {
             GroupActivity.newBuilder()
                 .setGroup(group.name())
                 .setCallsPerSecond(calls)
+                .setLocalReads((int) Math.round(group.localReads().recentCalls(node.now())))
+                .setWaitingReads((int) Math.round(group.waitingReads().recentCalls(node.now())))
                 .setIsMachine(leadsMachine));
       }
     }
@@ -82,6 +84,8 @@ public final class RecentWork {
   private static GroupActivity sum(GroupActivity a, GroupActivity b) {
     return a.toBuilder()
         .setCallsPerSecond(a.getCallsPerSecond() + b.getCallsPerSecond())
+        .setLocalReads(a.getLocalReads() + b.getLocalReads())
+        .setWaitingReads(a.getWaitingReads() + b.getWaitingReads())
         .setIsMachine(a.getIsMachine() || b.getIsMachine())
         .build();
   }

@@ -43,7 +43,7 @@ final class ConsistentReads {
       if (serializable) {
         read.run();
       } else {
-        served.afterBarrier(reply, read);
+        served.whenReadable(served.replyTo(reply), read);
       }
       return;
     }
@@ -56,7 +56,7 @@ final class ConsistentReads {
     if (isRecentEnough(chosen)) {
       atRevision.run();
     } else {
-      served.afterBarrier(reply, atRevision);
+      served.whenReadable(served.replyTo(reply), atRevision);
     }
   }
 

@@ -36,10 +36,15 @@ public final class GroupLoad {
     return calls;
   }
 
-  /// The rate of the last ten seconds. It assumes that the previous window's calls came evenly.
+  /// The rate of the last ten seconds.
   public double callsPerSecond(long now) {
+    return recentCalls(now) * 1e9 / WINDOW_NANOS;
+  }
+
+  /// The calls of the last ten seconds. It assumes that the previous window's calls came evenly.
+  public double recentCalls(long now) {
     advance(now);
     double elapsed = (double) Math.floorMod(now, WINDOW_NANOS) / WINDOW_NANOS;
-    return (current + previous * (1 - elapsed)) * 1e9 / WINDOW_NANOS;
+    return current + previous * (1 - elapsed);
   }
 }

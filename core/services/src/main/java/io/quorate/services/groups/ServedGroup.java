@@ -7,6 +7,7 @@ import io.quorate.api.errors.Failure;
 import io.quorate.base.Bytes;
 import io.quorate.base.FeatureLevel;
 import io.quorate.base.WireWriter;
+import io.quorate.consensus.Era;
 import io.quorate.node.Group;
 import io.quorate.node.GroupTasks;
 import io.quorate.node.Node;
@@ -19,6 +20,7 @@ import io.quorate.services.rpc.MethodTable;
 import io.quorate.services.rpc.Rpc;
 import io.quorate.services.rpc.RpcMethods;
 import io.quorate.store.KvStore;
+import io.quorate.store.cluster.directory.DirectoryCommands;
 import io.quorate.store.cluster.directory.GroupEntry;
 import io.quorate.store.etcd.command.Authority;
 import io.quorate.store.etcd.command.Command;
@@ -63,6 +65,8 @@ public final class ServedGroup {
   private final LeaderlessStreams leaderless;
   private final FollowingGate following;
   private final GroupLoad load = new GroupLoad();
+  private final GroupLoad localReads = new GroupLoad();
+  private final GroupLoad waitingReads = new GroupLoad();
   private final TreeCounts treeCounts = new TreeCounts();
   private final CheckProgress checkProgress = new CheckProgress();
   private Supplier<List<String>> warningsForRoot = List::of;
@@ -157,6 +161,16 @@ public final class ServedGroup {
 
   public GroupLoad load() {
     return load;
+  }
+
+  /// The reads that this replica has begun at once, thanks to local reads.
+  public GroupLoad localReads() {
+    return localReads;
+  }
+
+  /// The reads that had to wait for a barrier although the group has local reads.
+  public GroupLoad waitingReads() {
+    return waitingReads;
   }
 
   /// Whether the group is a tree, or may become one with the first session. A restored tree shows
@@ -331,7 +345,7 @@ public final class ServedGroup {
     var replica = group().replica();
     if (!isFit(call)) {
       return;
-    } else if (replica.decided() - replica.applied() > MAX_UNAPPLIED) {
+    } else if (replica.backlog() > MAX_UNAPPLIED) {
       call.onFailure(CallFailure.TOO_MANY_REQUESTS);
       return;
     }
@@ -426,6 +440,41 @@ public final class ServedGroup {
       node.after(LEVEL_PATIENCE_NANOS / 50, () -> awaitLevel(level, until, otherwise, call, then));
     } else {
       call.onResult(new Outcome.Failed(otherwise));
+    }
+  }
+
+  /// Continues once the cluster supports the options of an era. The first use of local reads raises
+  /// its feature level. Only for the group `default`.
+  public void whenSupported(Era.Options options, Callback<Outcome> call, Runnable then) {
+    int level = options.neededLevel();
+    var refusal = new Outcome.Failed(Failure.NO_LOCAL_READS_YET);
+    Consumer<Outcome> onRaised =
+        _ -> {
+          if (store.featureLevel() < level) {
+            call.onResult(refusal); // a node has not published its version yet
+          } else {
+            log(FeatureLevel.logLine(level));
+            then.run();
+          }
+        };
+    if (store.featureLevel() >= level) {
+      then.run();
+    } else if (!node.allSupport(level)) {
+      call.onResult(refusal);
+    } else {
+      var raise = Command.ofNumber(DirectoryCommands.RAISE_LEVEL, level).encode();
+      group.propose(raise, Callback.of(onRaised, call::onFailure));
+    }
+  }
+
+  /// Like [#afterBarrier], for a client's linearizable read. With local reads, it usually continues
+  /// at once.
+  public void whenReadable(Callback<Outcome> call, Runnable read) {
+    if (!group.replica().era().options().hasLocalReads()) {
+      afterBarrier(call, read);
+    } else if (isFit(call)) {
+      boolean isLocal = group.readLocally(Callback.of(_ -> read.run(), call::onFailure));
+      (isLocal ? localReads : waitingReads).onCall(node.now());
     }
   }
 

@@ -58,6 +58,13 @@ final class SwitchService {
       return;
     }
     int number = entry == null ? Node.DEFAULT_GROUP : entry.number();
+    if (entry == null && request.getLocalReadsMillis() != 0) {
+      reply.fail(
+          Failure.INVALID_REQUEST,
+          "quorate: the group default cannot have local reads, because the whole cluster would wait"
+              + " for its writes: create another group for these keys");
+      return;
+    }
     var present = check.plan().of(number);
     var voters = check.plan().placement(number).voters();
     Era wanted;
@@ -87,7 +94,10 @@ final class SwitchService {
               "with these options, the group would have no quorum without %s: start what is down, or choose smaller quorums"
                   .formatted(check.down(voters))));
     } else {
-      planner.propose(new PlanChange.Retarget(number, target), result);
+      served.whenSupported(
+          target.options(),
+          served.replyTo(reply),
+          () -> planner.propose(new PlanChange.Retarget(number, target), result));
     }
   }
 
@@ -112,7 +122,8 @@ final class SwitchService {
             request.hasDecidingQuorum() ? request.getDecidingQuorum() : old.deciding(),
             lease,
             lease == 0 ? 0 : drift,
-            request.hasLeaderlessReads() ? request.getLeaderlessReads() : old.leaderlessReads());
+            request.hasLeaderlessReads() ? request.getLeaderlessReads() : old.leaderlessReads(),
+            request.hasLocalReadsMillis() ? request.getLocalReadsMillis() : old.localReadsMillis());
     var era =
         Era.first(
             protocol.name(),
@@ -125,7 +136,7 @@ final class SwitchService {
       }
       protocol.requireMayBegin(era);
     } catch (IllegalArgumentException e) {
-      throw old.equals(Era.Options.DEFAULT)
+      throw old.withLocalReads(0).equals(Era.Options.DEFAULT)
           ? e
           : new IllegalArgumentException(
               "%s; the group has options that stay unless the same command changes them: %s (0 or false turns an option off, as in --leader-lease 0)"
@@ -161,6 +172,7 @@ final class SwitchService {
               .setEra(era.number())
               .setProtocol(era.protocol())
               .setOptions(era.options().describe())
+              .setLocalReadsMillis(era.options().localReadsMillis())
               .setChanged(isChange));
     }
   }

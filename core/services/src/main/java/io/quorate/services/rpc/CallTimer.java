@@ -91,7 +91,12 @@ public final class CallTimer {
     }
     enterAt(Phase.OTHER, clock.getAsLong());
     phase = null;
-    return totalNanos() > thresholds.callNanos()
+    return isSlowBeyond(0);
+  }
+
+  /// Whether the stopped call was slow even without the time that it had to wait by design.
+  public boolean isSlowBeyond(long excusedNanos) {
+    return totalNanos() - excusedNanos > thresholds.callNanos()
         || nanosIn(Phase.READING) + nanosIn(Phase.APPLYING) > thresholds.storeNanos();
   }
 

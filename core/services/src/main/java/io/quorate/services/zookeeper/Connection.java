@@ -423,7 +423,7 @@ final class Connection implements StreamRpc.Requests, Watches.Client {
   private void answer(int xid, Operation.Other request) {
     switch (request) {
       case Operation.Sync(var path) ->
-          served.afterBarrier(
+          served.whenReadable(
               commands.orClose(_ -> {}), () -> reply(xid, out -> Jute.write(path, out)));
       case Operation.AddWatch(var path, var kind) -> {
         watches.add(path, kind);

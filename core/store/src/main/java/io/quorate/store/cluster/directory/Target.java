@@ -2,6 +2,8 @@ package io.quorate.store.cluster.directory;
 
 import io.quorate.base.Codec;
 import io.quorate.base.MalformedException;
+import io.quorate.base.WireReader;
+import io.quorate.base.WireWriter;
 import io.quorate.consensus.Era;
 
 /// The protocol and the options that a group should have.
@@ -23,30 +25,45 @@ public record Target(String protocol, Era.Options options, int voters) {
     return era.protocol().equals(protocol) && era.options().equals(optionsFor(era.voters().size()));
   }
 
-  public static final Codec<Target> CODEC =
-      Codec.of(
-          (target, out) -> {
-            out.string(target.protocol);
-            out.varint(target.options.electing());
-            out.varint(target.options.deciding());
-            out.varint(target.options.leaseMillis());
-            out.varint(target.options.leaseDriftPpm());
-            out.bool(target.options.leaderlessReads());
-            out.varint(target.voters);
-          },
-          in -> {
-            try {
-              return new Target(
-                  in.string(),
-                  new Era.Options(
-                      (int) in.count(),
-                      (int) in.count(),
-                      (int) in.count(),
-                      (int) in.count(),
-                      in.bool()),
-                  (int) in.count());
-            } catch (IllegalArgumentException e) {
-              throw new MalformedException("invalid options: " + e.getMessage());
-            }
-          });
+  public static final Codec<Target> CODEC = Codec.of(Target::write, Target::read);
+
+  /// Flags. Without local reads, their byte is the boolean that earlier versions expect.
+  private static final int LEADERLESS_READS = 1;
+
+  private static final int LOCAL_READS = 2;
+
+  private void write(WireWriter out) {
+    out.string(protocol);
+    out.varint(options.electing());
+    out.varint(options.deciding());
+    out.varint(options.leaseMillis());
+    out.varint(options.leaseDriftPpm());
+    out.u8(
+        (options.leaderlessReads() ? LEADERLESS_READS : 0)
+            | (options.hasLocalReads() ? LOCAL_READS : 0));
+    if (options.hasLocalReads()) {
+      out.varint(options.localReadsMillis());
+    }
+    out.varint(voters);
+  }
+
+  private static Target read(WireReader in) throws MalformedException {
+    var protocol = in.string();
+    int electing = (int) in.count();
+    int deciding = (int) in.count();
+    int lease = (int) in.count();
+    int drift = (int) in.count();
+    int flags = in.u8();
+    if (flags > (LEADERLESS_READS | LOCAL_READS)) {
+      throw new MalformedException("unknown flags of options: " + flags);
+    }
+    int delay = (flags & LOCAL_READS) == 0 ? 0 : (int) in.count();
+    try {
+      var options =
+          new Era.Options(electing, deciding, lease, drift, (flags & LEADERLESS_READS) != 0, delay);
+      return new Target(protocol, options, (int) in.count());
+    } catch (IllegalArgumentException e) {
+      throw new MalformedException("invalid options: " + e.getMessage());
+    }
+  }
 }

@@ -1,0 +1,52 @@
+package io.quorate.cli.admin.groups;
+
+import io.quorate.consensus.Era;
+import io.quorate.server.config.GoDuration;
+import io.quorate.server.config.UsageException;
+import java.time.Duration;
+/// The option `--local-reads`.
+import java.util.Locale;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Option;
+
+final class LocalReadsOption {
+  private static final Duration MAX_DELAY = Duration.ofMillis(Era.Options.MAX_LOCAL_READS_MILLIS);
+
+  @Option(
+      names = "--local-reads",
+      paramLabel = "DELAY",
+      description =
+          "Let each replica serve linearizable reads without a round trip. Each write takes DELAY"
+              + " longer: from 1ms to 500ms, or 0 for off. quorate status suggests a delay. All"
+              + " clocks must run within 1%% of true time, but need not be synchronized.")
+  @Nullable String text;
+
+  /// A number without a unit counts milliseconds, as for `--leader-lease`.
+  ///
+  /// @throws UsageException if the value is not valid
+  Optional<Duration> delay() {
+    if (text == null) {
+      return Optional.empty();
+    }
+    var typed = text.strip().toLowerCase(Locale.ROOT).replaceFirst("\\s+(?=m?s$)", "");
+    try {
+      var delay =
+          typed.equals("off")
+              ? Duration.ZERO
+              : GoDuration.parse(typed.matches("[0-9]+") ? typed + "ms" : typed);
+      if (!delay.isNegative()
+          && delay.compareTo(MAX_DELAY) <= 0
+          && delay.toNanos() % 1_000_000 == 0) {
+        return Optional.of(delay);
+      }
+    } catch (IllegalArgumentException e) {
+      // Reported below.
+    }
+    throw UsageException.mustBe(
+        "local-reads",
+        "a delay in whole milliseconds from 1ms to %sms, or 0 for off"
+            .formatted(MAX_DELAY.toMillis()),
+        text);
+  }
+}

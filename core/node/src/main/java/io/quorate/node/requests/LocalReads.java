@@ -1,0 +1,130 @@
+package io.quorate.node.requests;
+
+import java.util.LinkedHashSet;
+/// Serves linearizable reads without a round trip, in a group with local reads. See
+/// `docs/decisions/0023-local-reads-wait-at-the-write.md`.
+///
+/// The index of a barrier covers each entry that any replica knew as decided when the barrier
+/// began. So nobody knew the decision of the next entry then, and nobody applies that entry until
+/// its [delay][io.quorate.replica.apply.ApplyDelay] has passed. For that time, this replica's state
+/// includes all that any client has seen.
+import java.util.SequencedSet;
+import java.util.function.Supplier;
+
+public final class LocalReads {
+  /// This clock may be 1 % slow, and that of another replica 1 % fast: 0.99 / 1.01 is above 0.98.
+  private static final int VALID_PERCENT = 98;
+
+  /// Barriers are renewed until no read has come for this time. Then the group can sleep.
+  private static final long RENEWING_NANOS = 10_000_000_000L;
+
+  /// With the suggested delay, a barrier takes four of these parts, so the next one is in time.
+  private static final int RENEWALS_PER_DELAY = 6;
+
+  /// Keeps a very short delay from filling the links with barriers.
+  private static final long MIN_RENEWAL_NANOS = 1_000_000;
+
+  /// A read that waits for its own barrier, or for an earlier one that is valid for it.
+  private final class Waiting implements Callback<Long> {
+    final Moment arrival;
+    final Callback<Long> call;
+
+    Waiting(Moment arrival, Callback<Long> call) {
+      this.arrival = arrival;
+      this.call = call;
+    }
+
+    @Override
+    public void onResult(Long index) {
+      if (waiting.remove(this)) {
+        call.onResult(index);
+      }
+    }
+
+    @Override
+    public void onFailure(CallFailure why) {
+      if (waiting.remove(this)) {
+        call.onFailure(why);
+      }
+    }
+  }
+
+  private final GroupReads reads;
+  private final Barriers barriers;
+  private final Supplier<Moment> clocks;
+  private final SequencedSet<Waiting> waiting = new LinkedHashSet<>();
+  private long lastReadAt;
+  private long renewAt = Long.MAX_VALUE;
+
+  public LocalReads(GroupReads reads, Supplier<Moment> clocks) {
+    this.reads = reads;
+    this.barriers = reads.barriers();
+    this.clocks = clocks;
+    barriers.onCurrent(this::releaseWaiting);
+  }
+
+  /// Calls back when the state includes everything that was completed before this call.
+  ///
+  /// @return whether the read was local: it did not have to wait
+  public boolean await(Callback<Long> call) {
+    var arrival = clocks.get();
+    lastReadAt = arrival.monotonic();
+    renewAt = Math.min(renewAt, lastReadAt + renewalNanos());
+    if (isValidFor(arrival)) {
+      call.onResult(reads.replica().applied());
+      return true;
+    }
+    var read = new Waiting(arrival, call);
+    waiting.add(read);
+    barriers.await(arrival.monotonic(), read);
+    return false;
+  }
+
+  private boolean isValidFor(Moment arrival) {
+    var current = barriers.current();
+    return current != null && current.until(arrival) < validNanos();
+  }
+
+  /// For how long the latest barrier is valid. That depends on the era of the next entry, because
+  /// the replica may have entered a later era with a longer delay.
+  public long validNanos() {
+    var replica = reads.replica();
+    return !replica.hasBegun() || replica.isWithheld()
+        ? 0
+        : replica.eraOfNextEntry().options().applyDelayNanos() * VALID_PERCENT / 100;
+  }
+
+  private void releaseWaiting() {
+    while (!waiting.isEmpty() && isValidFor(waiting.getFirst().arrival)) {
+      waiting.getFirst().onResult(reads.replica().applied());
+    }
+  }
+
+  private long renewalNanos() {
+    long delay = reads.replica().era().options().applyDelayNanos();
+    return Math.max(MIN_RENEWAL_NANOS, delay / RENEWALS_PER_DELAY);
+  }
+
+  /// When [#turn] has to be called; `Long.MAX_VALUE` unless barriers are being renewed.
+  public long nextDeadline() {
+    return renewAt;
+  }
+
+  public void turn(long now) {
+    if (now < renewAt) {
+      return;
+    } else if (now - lastReadAt > RENEWING_NANOS
+        || !reads.replica().era().options().hasLocalReads()) {
+      stopRenewing();
+      return;
+    }
+    renewAt = now + renewalNanos();
+    barriers.renew(now);
+    // The later this replica learns of a decision, the longer its reads wait for that entry.
+    reads.awaitDecisions();
+  }
+
+  public void stopRenewing() {
+    renewAt = Long.MAX_VALUE;
+  }
+}

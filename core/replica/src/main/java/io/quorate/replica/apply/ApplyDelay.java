@@ -1,0 +1,45 @@
+package io.quorate.replica.apply;
+
+import java.util.ArrayDeque;
+/// Holds decided entries back in a group with local reads.
+///
+/// An entry is *due* when the delay of its own era has passed since this replica learnt of its
+/// decision. The readers at all other replicas rely on that, so there is no exception for learners,
+/// no-ops, stop-signs or fetched entries. An image needs no delay, because its source has waited.
+import java.util.function.LongSupplier;
+
+public final class ApplyDelay {
+  /// The entries from an index on are not due before a time.
+  private record Hold(long from, long until) {}
+
+  private final LongSupplier clock;
+  private final ArrayDeque<Hold> holds = new ArrayDeque<>();
+
+  ApplyDelay(LongSupplier clock) {
+    this.clock = clock;
+  }
+
+  /// This replica has just learnt that the entries from an index on are decided. The time of the
+  /// turn is not used, because the process may have paused since the turn began.
+  void hold(long from, long delayNanos) {
+    if (delayNanos > 0) {
+      holds.addLast(new Hold(from, clock.getAsLong() + delayNanos));
+    }
+  }
+
+  /// The last index that no delay holds back.
+  long lastDue() {
+    return holds.isEmpty() ? Long.MAX_VALUE : holds.getFirst().from - 1;
+  }
+
+  /// When [#tick] has to be called.
+  public long nextDeadline() {
+    return holds.isEmpty() ? Long.MAX_VALUE : holds.getFirst().until;
+  }
+
+  public void tick(long now) {
+    while (!holds.isEmpty() && now >= holds.getFirst().until) {
+      holds.removeFirst();
+    }
+  }
+}

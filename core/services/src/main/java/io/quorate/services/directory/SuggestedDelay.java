@@ -1,0 +1,39 @@
+package io.quorate.services.directory;
+
+import io.quorate.consensus.Era;
+import io.quorate.consensus.ReplicaId;
+import io.quorate.node.Node;
+import io.quorate.services.groups.ServedGroup;
+
+/// Suggests the delay for the local reads of a group, from the round trips between its replicas.
+
+final class SuggestedDelay {
+  /// Below this round trip, a barrier costs little, and the pauses of a host may be all it shows.
+  private static final long NOTABLE_NANOS = 5_000_000;
+
+  private static final int STEP_MILLIS = 10;
+
+  private SuggestedDelay() {}
+
+  /// One and a half times the slowest barrier of a replica that is up; 0 for no suggestion.
+  static int millisFor(ServedGroup served) {
+    var leader = served.group().leadership().leader();
+    var distances = served.node().distances();
+    if (served.number() == Node.DEFAULT_GROUP || leader == null || !distances.hasFar()) {
+      return 0;
+    }
+    var era = served.group().replica().era();
+    long slowest =
+        era.members().stream()
+            .mapToLong(ReplicaId::node)
+            .filter(served.node()::isReachable)
+            .map(node ->
+                Math.max(distances.between(node, leader.node()), distances.toQuorum(node, era)))
+            .max()
+            .orElse(0);
+    long rounded = Math.round(1.5 * slowest / 1e6 / STEP_MILLIS) * STEP_MILLIS;
+    return slowest < NOTABLE_NANOS
+        ? 0
+        : (int) Math.min(rounded, Era.Options.MAX_LOCAL_READS_MILLIS);
+  }
+}
