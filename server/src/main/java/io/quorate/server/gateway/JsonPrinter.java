@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
 final class JsonPrinter {
   /// Clients of etcd that map JSON to classes may refuse a field that they do not know.
   private static final List<FieldDescriptor> OMITTED =
-      Stream.of("disks", "replica_urls", "former_cluster_id")
+      Stream.of("disks", "replica_urls", "former_cluster_id", "local_reads_millis")
           .map(ResponseHeader.getDescriptor()::findFieldByName)
           .toList();
 

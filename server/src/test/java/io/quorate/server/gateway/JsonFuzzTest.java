@@ -121,6 +121,7 @@ class JsonFuzzTest {
             .setRevision(2)
             .setDisks(ByteString.copyFromUtf8("disk"))
             .setFormerClusterId(7)
+            .setLocalReadsMillis(120)
             .addReplicaUrls("http://127.0.0.1:2379");
     var out = Unpooled.buffer();
     new JsonPrinter(ResponseHeader.getDescriptor(), Bytes.of(header.build().toByteArray()))

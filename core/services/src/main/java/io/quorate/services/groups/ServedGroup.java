@@ -43,6 +43,7 @@ public final class ServedGroup {
   private static final int DISKS_TAG = 14 << 3 | 2;
   private static final int GROUP_TAG = 15 << 3;
   private static final int FORMER_CLUSTER_TAG = 16 << 3;
+  private static final int LOCAL_READS_TAG = 17 << 3;
   private static final int HEADER_TAG = 1 << 3 | 2;
 
   /// Decided entries that may wait to be applied before new requests are refused (etcd-14).
@@ -155,6 +156,11 @@ public final class ServedGroup {
     return group.number();
   }
 
+  /// The options of the present era.
+  public Era.Options options() {
+    return group.replica().era().options();
+  }
+
   public Notices notices() {
     return locks.notices();
   }
@@ -214,6 +220,7 @@ public final class ServedGroup {
     field(header, DISKS_TAG, disks.encoded());
     field(header, GROUP_TAG, shownNumber());
     field(header, FORMER_CLUSTER_TAG, formerCluster());
+    field(header, LOCAL_READS_TAG, options().localReadsMillis());
     var out = new WireWriter(header.length() + 2);
     out.u8(HEADER_TAG);
     out.varint(header.length());
@@ -246,6 +253,7 @@ public final class ServedGroup {
         .setDisks(ByteString.copyFrom(disks.encoded().asByteBuffer()))
         .setGroup(shownNumber())
         .setFormerClusterId(formerCluster())
+        .setLocalReadsMillis(options().localReadsMillis())
         .build();
   }
 
@@ -470,7 +478,7 @@ public final class ServedGroup {
   /// Like [#afterBarrier], for a client's linearizable read. With local reads, it usually continues
   /// at once.
   public void whenReadable(Callback<Outcome> call, Runnable read) {
-    if (!group.replica().era().options().hasLocalReads()) {
+    if (!options().hasLocalReads()) {
       afterBarrier(call, read);
     } else if (isFit(call)) {
       boolean isLocal = group.readLocally(Callback.of(_ -> read.run(), call::onFailure));

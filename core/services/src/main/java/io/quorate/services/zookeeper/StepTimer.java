@@ -36,9 +36,7 @@ final class StepTimer {
 
   /// Has no effect between steps.
   void stop(int replyBytes, @Nullable RpcError error) {
-    if (timer.stop()
-        && timer.isSlowBeyond(
-            tree.services().group().replica().era().options().applyDelayNanos())) {
+    if (timer.stop() && timer.isSlowBeyond(tree.services().options().applyDelayNanos())) {
       tree.slowCalls().add(timer, () -> summary(replyBytes, error));
     }
     packets = List.of();

@@ -258,7 +258,9 @@ public final class Call<Q, A> {
     var only = targets.size() == 1 ? newest : null;
     boolean mayHurry = kind.mayOverlap && waitAtNode == 0 && endpoints.count(task.view()) > 1;
     return mayHurry && only != null && only.exchange != null
-        ? Math.min(nextStart, endpoints.get(only.index).silentAt(only.waitsSince))
+        ? Math.min(
+            nextStart,
+            endpoints.get(only.index).silentAt(only.waitsSince + task.group().applyDelay()))
         : nextStart;
   }
 

@@ -48,6 +48,8 @@ public final class GroupState {
   /// The latest era that a header has shown, from 0.
   private long era;
 
+  private long applyDelay;
+
   GroupState(ClientCore core, String name) {
     this.core = core;
     this.view = View.DEFAULT.inGroup(name);
@@ -58,6 +60,12 @@ public final class GroupState {
 
   public History history() {
     return history;
+  }
+
+  /// The delay of the group's local reads, in nanoseconds. A write takes that much longer than the
+  /// reads from which the client has learnt the usual answer time.
+  long applyDelay() {
+    return applyDelay;
   }
 
   Route route() {
@@ -93,6 +101,7 @@ public final class GroupState {
     number = header.getGroup();
     history.onSeen(header.getRevision());
     era = Math.max(era, eraIn(header));
+    applyDelay = header.getLocalReadsMillis() * Loop.MILLISECOND;
     return true;
   }
 

@@ -14,6 +14,7 @@ public final class DrawnMessages {
       List.of(
           "etcdserverpb.ResponseHeader.disks",
           "etcdserverpb.ResponseHeader.former_cluster_id",
+          "etcdserverpb.ResponseHeader.local_reads_millis",
           "etcdserverpb.ResponseHeader.replica_urls");
   private static final long[] EDGES = {
     0, 1, -1, 127, 128, Integer.MAX_VALUE, Integer.MIN_VALUE, Long.MAX_VALUE, Long.MIN_VALUE
