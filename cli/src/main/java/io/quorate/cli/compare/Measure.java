@@ -133,6 +133,18 @@ public enum Measure {
       "ms",
       Better.LESS,
       "Linearizable reads from your farthest region"),
+  REGION_DELAYED_PUT(
+      Part.REGIONS,
+      "with local reads: put, mean of all nodes",
+      "ms",
+      Better.LESS,
+      "Writes to a group with local reads"),
+  REGION_LOCAL_GET(
+      Part.REGIONS,
+      "with local reads: linearizable get, mean of all nodes",
+      "ms",
+      Better.LESS,
+      "Local reads in all your regions"),
   REGION_TAKEOVER_PROCESS(
       Part.REGIONS,
       "time without writes when the leader's process ends",
@@ -205,7 +217,9 @@ public enum Measure {
     REGIONS(
         "In your regions, simulated",
         "The nodes are dealt to the regions in turn, and the leader is in the first region. Eight"
-            + " clients call one node at a time, and disks take no time. The verdict uses these"
+            + " clients call one node at a time, and disks take no time. Local reads have the"
+            + " delay that quorate status suggests, and their gets run beside one put per second."
+            + " The verdict uses these"
             + " figures instead of those for other distances."),
     REAL(
         "Real processes on this machine",

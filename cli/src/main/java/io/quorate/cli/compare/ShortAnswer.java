@@ -147,6 +147,8 @@ public record ShortAnswer(String protocol, List<Reason> strengths, List<Reason> 
           case REGION_PUT_SLOWEST -> "It answers a put in your farthest region %s.";
           case REGION_GET -> "It answers a linearizable read in your regions %s.";
           case REGION_GET_SLOWEST -> "It answers a linearizable read in your farthest region %s.";
+          case REGION_DELAYED_PUT -> "With local reads, it answers a put %s.";
+          case REGION_LOCAL_GET -> "With local reads, it answers a linearizable read %s.";
           case REGION_TAKEOVER_PROCESS ->
               "In your regions, it resumes writes %s after the leader's process ends.";
           case REGION_TAKEOVER_HOST ->

@@ -229,7 +229,8 @@ public final class SimulatedPart {
     }
   }
 
-  private record RegionTimes(LongSummaryStatistics puts, LongSummaryStatistics gets) {}
+  private record RegionTimes(
+      LongSummaryStatistics puts, LongSummaryStatistics gets, double delayedPut, double localGet) {}
 
   /// The runs with the user's round trips.
   private final class RegionRuns {
@@ -250,8 +251,11 @@ public final class SimulatedPart {
     }
 
     private static RegionTimes times(RegionCost cost) {
-      return new RegionTimes(
-          cost.measure(RegionCost.Call.PUT, CLIENTS), cost.measure(RegionCost.Call.GET, CLIENTS));
+      var puts = cost.measure(RegionCost.Call.PUT, CLIENTS);
+      var gets = cost.measure(RegionCost.Call.GET, CLIENTS);
+      cost.readLocally(gets.getMax());
+      double delayedPut = cost.measure(RegionCost.Call.PUT, CLIENTS).getAverage();
+      return new RegionTimes(puts, gets, delayedPut, cost.meanGetBesidePuts());
     }
 
     private static Experiment<Long> takeover(Takeover.Cause cause, Regions layout) {
@@ -264,6 +268,8 @@ public final class SimulatedPart {
       metric(Measure.REGION_PUT_SLOWEST, calls, times -> times.puts.getMax() / MILLISECOND);
       metric(Measure.REGION_GET, calls, times -> times.gets.getAverage() / MILLISECOND);
       metric(Measure.REGION_GET_SLOWEST, calls, times -> times.gets.getMax() / MILLISECOND);
+      metric(Measure.REGION_DELAYED_PUT, calls, times -> times.delayedPut / MILLISECOND);
+      metric(Measure.REGION_LOCAL_GET, calls, times -> times.localGet / MILLISECOND);
       metric(Measure.REGION_TAKEOVER_PROCESS, processEnds, nanos -> nanos / MILLISECOND);
       metric(Measure.REGION_TAKEOVER_HOST, hostIsCutOff, nanos -> nanos / MILLISECOND);
     }

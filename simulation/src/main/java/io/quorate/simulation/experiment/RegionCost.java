@@ -1,6 +1,7 @@
 package io.quorate.simulation.experiment;
 
 import io.quorate.consensus.Protocol;
+import io.quorate.services.directory.SuggestedDelay;
 import io.quorate.services.rpc.Consistency;
 import io.quorate.simulation.world.Regions;
 import java.util.ArrayList;
@@ -21,6 +22,8 @@ public final class RegionCost {
 
   private static final long SECOND = 1_000_000_000;
   private static final int CALLS_PER_CLIENT = 5;
+  private static final int MIXED_SECONDS = 3;
+  private static final int GETS_PER_SECOND = 300;
 
   /// The time between the starts of two clients, and between two calls of one.
   private static final long PAUSE = 1_700_000;
@@ -55,6 +58,37 @@ public final class RegionCost {
     return IntStream.range(0, testbed.nodes())
         .mapToLong(node -> measure(call, node, clients))
         .summaryStatistics();
+  }
+
+  /// Later calls go to a group with local reads, which has the suggested delay.
+  ///
+  /// @param slowestGet in nanoseconds, without local reads
+  public void readLocally(long slowestGet) {
+    testbed.readLocally(SuggestedDelay.millisFor(slowestGet));
+  }
+
+  /// The mean time of a get at all nodes in nanoseconds, while node 0 takes one put per second.
+  public double meanGetBesidePuts() {
+    var took = new LongSummaryStatistics();
+    long start = testbed.now();
+    // The first second does not count, because the first get at a node needs a round trip.
+    for (int second = 0; second <= MIXED_SECONDS; second++) {
+      var times = second == 0 ? new LongSummaryStatistics() : took;
+      testbed.at(start + second * SECOND, () -> testbed.put(0, "key", Cost.VALUE, (_, _) -> {}));
+      for (int i = 0; i < GETS_PER_SECOND; i++) {
+        int node = i % testbed.nodes();
+        long asked = start + second * SECOND + i * SECOND / GETS_PER_SECOND;
+        testbed.at(
+            asked,
+            () ->
+                testbed.get(
+                    node, "key", Consistency.LINEARIZABLE, (_, at) -> times.accept(at - asked)));
+      }
+    }
+    if (!testbed.runUntil(() -> took.getCount() == MIXED_SECONDS * GETS_PER_SECOND, 60 * SECOND)) {
+      throw new IllegalStateException("a call failed in a healthy cluster");
+    }
+    return took.getAverage();
   }
 
   private void next(Call call, int node, int left, List<Long> took) {

@@ -8,17 +8,21 @@ import com.google.protobuf.MessageLite;
 import io.quorate.api.PutRequest;
 import io.quorate.api.RangeRequest;
 import io.quorate.api.RangeResponse;
+import io.quorate.api.quorate.CreateGroupRequest;
+import io.quorate.api.quorate.MoveGroupLeaderRequest;
 import io.quorate.base.Bytes;
 import io.quorate.consensus.Protocol;
 import io.quorate.consensus.Self;
 import io.quorate.services.rpc.Consistency;
 import io.quorate.services.rpc.Rpc;
+import io.quorate.simulation.world.Caller;
 import io.quorate.simulation.world.NumberedCluster;
 import io.quorate.simulation.world.Regions;
 import io.quorate.simulation.world.SimulatedDisk;
 import io.quorate.simulation.world.SimulatedHost;
 import io.quorate.simulation.world.SimulatedNetwork;
 import io.quorate.simulation.world.Trace;
+import java.util.ArrayList;
 import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
@@ -68,6 +72,9 @@ public final class Testbed extends NumberedCluster {
 
   private final Tally tally;
 
+  /// Sends the puts and gets.
+  private Caller client = caller;
+
   /// Creates a cluster without starting its nodes.
   public Testbed(long seed, int nodes, Protocol protocol) {
     super(seed, nodes, protocol, Trace.NONE);
@@ -102,6 +109,36 @@ public final class Testbed extends NumberedCluster {
     run(ELECTION_TIMEOUT / 2);
     regions.spread(world);
     run(ELECTION_TIMEOUT); // until the nodes know their distances
+  }
+
+  /// Creates a group with local reads that node 0 leads. Later puts and gets go to that group.
+  public void readLocally(int delayMillis) {
+    var name = "local";
+    await(
+        "Create",
+        CreateGroupRequest.newBuilder().setName(name).setLocalReadsMillis(delayMillis).build());
+    run(2 * ELECTION_TIMEOUT);
+    await(
+        "MoveLeader",
+        MoveGroupLeaderRequest.newBuilder()
+            .setName(name)
+            .setNodeId(world.host(0).nodeId())
+            .build());
+    run(2 * ELECTION_TIMEOUT);
+    client = caller.in(name);
+  }
+
+  private void await(String method, MessageLite request) {
+    var successes = new ArrayList<Boolean>();
+    call(
+        0,
+        "quorate.v1.Groups/" + method,
+        Rpc.Metadata.NONE,
+        request,
+        response -> successes.add(response != null));
+    if (!runUntil(() -> successes.contains(true), 10 * ELECTION_TIMEOUT)) {
+      throw new IllegalStateException("the call %s failed in a healthy cluster".formatted(method));
+    }
   }
 
   /// Limits the bandwidth of each link.
@@ -148,7 +185,7 @@ public final class Testbed extends NumberedCluster {
             .setKey(ByteString.copyFromUtf8(key))
             .setValue(ByteString.copyFrom(new byte[bytes]))
             .build();
-    caller.call(
+    client.call(
         host,
         "etcdserverpb.KV/Put",
         Rpc.Metadata.NONE,
@@ -163,7 +200,7 @@ public final class Testbed extends NumberedCluster {
     var host = world.host(node);
     var request = RangeRequest.newBuilder().setKey(ByteString.copyFromUtf8(key)).build();
     var metadata = new Rpc.Metadata(false, consistency);
-    caller.call(
+    client.call(
         host,
         "etcdserverpb.KV/Range",
         metadata,

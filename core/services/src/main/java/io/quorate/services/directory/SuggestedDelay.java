@@ -7,7 +7,7 @@ import io.quorate.services.groups.ServedGroup;
 
 /// Suggests the delay for the local reads of a group, from the round trips between its replicas.
 
-final class SuggestedDelay {
+public final class SuggestedDelay {
   /// Below this round trip, a barrier costs little, and the pauses of a host may be all it shows.
   private static final long NOTABLE_NANOS = 5_000_000;
 
@@ -15,7 +15,7 @@ final class SuggestedDelay {
 
   private SuggestedDelay() {}
 
-  /// One and a half times the slowest barrier of a replica that is up; 0 for no suggestion.
+  /// The delay for the replicas that are up; 0 for no suggestion.
   static int millisFor(ServedGroup served) {
     var leader = served.group().leadership().leader();
     var distances = served.node().distances();
@@ -31,9 +31,12 @@ final class SuggestedDelay {
                 Math.max(distances.between(node, leader.node()), distances.toQuorum(node, era)))
             .max()
             .orElse(0);
-    long rounded = Math.round(1.5 * slowest / 1e6 / STEP_MILLIS) * STEP_MILLIS;
-    return slowest < NOTABLE_NANOS
-        ? 0
-        : (int) Math.min(rounded, Era.Options.MAX_LOCAL_READS_MILLIS);
+    return slowest < NOTABLE_NANOS ? 0 : millisFor(slowest);
+  }
+
+  /// One and a half times the slowest barrier, as a round number.
+  public static int millisFor(long barrierNanos) {
+    long rounded = Math.round(1.5 * barrierNanos / 1e6 / STEP_MILLIS) * STEP_MILLIS;
+    return Math.clamp(rounded, STEP_MILLIS, Era.Options.MAX_LOCAL_READS_MILLIS);
   }
 }
