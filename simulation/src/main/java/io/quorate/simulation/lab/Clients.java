@@ -9,6 +9,8 @@ import io.quorate.api.PutResponse;
 import io.quorate.api.RangeRequest;
 import io.quorate.api.RangeResponse;
 import io.quorate.api.TxnResponse;
+import io.quorate.api.quorate.CreateGroupRequest;
+import io.quorate.api.quorate.CreateGroupResponse;
 import io.quorate.api.quorate.SwitchGroupRequest;
 import io.quorate.api.quorate.SwitchGroupResponse;
 import io.quorate.base.Bytes;
@@ -166,6 +168,16 @@ final class Clients {
       case NO_LEADER, NO_LEADER_IN_TIME -> "the node reaches no leader";
       case null, default -> error.text().replaceFirst("^(etcdserver|quorate): ", "");
     };
+  }
+
+  static Request<CreateGroupResponse> create(CreateGroupRequest.Builder group) {
+    return new Request<>(
+        "create the group " + group.getName(),
+        "quorate.v1.Groups/Create",
+        Rpc.Metadata.NONE,
+        group.build(),
+        CreateGroupResponse.parser(),
+        _ -> "created");
   }
 
   static Request<SwitchGroupResponse> switchTo(String protocol) {

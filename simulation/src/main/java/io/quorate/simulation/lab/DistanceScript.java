@@ -4,13 +4,35 @@ import static io.quorate.simulation.lab.Names.N1;
 import static io.quorate.simulation.lab.Names.N2;
 import static io.quorate.simulation.lab.Names.N3;
 
+import io.quorate.api.quorate.CreateGroupRequest;
+import io.quorate.node.Node;
 import io.quorate.services.rpc.Consistency;
 
-/// The scene about the shortcuts between regions.
+/// The scene about the shortcuts between regions, and about local reads.
 final class DistanceScript {
+  private static final String CONFIG = "config";
+  private static final int CONFIG_NUMBER = Node.DEFAULT_GROUP + 1;
+  private static final int DELAY_MILLIS = 120;
+
   private DistanceScript() {}
 
   static void write(Stage stage) {
+    stage.script.at(-2_500).then(() -> createGroup(stage));
+    shortcuts(stage);
+    localReads(stage);
+  }
+
+  private static void createGroup(Stage stage) {
+    stage.recorder.names.nameGroup(CONFIG_NUMBER, CONFIG);
+    var group = CreateGroupRequest.newBuilder().setName(CONFIG).setLocalReadsMillis(DELAY_MILLIS);
+    stage.clients.send(
+        "A",
+        N1,
+        Clients.create(group),
+        _ -> stage.clients.send("A", N1, Clients.put("y", "1").in(CONFIG)));
+  }
+
+  private static void shortcuts(Stage stage) {
     var clients = stage.clients;
     stage
         .script
@@ -40,11 +62,42 @@ final class DistanceScript {
         .settle()
         .note(() ->
             "A linearizable read has a shortcut too. The leader answers n2 at once, without asking the others. It and n2 are a majority that knows no newer leader, so its answer holds. That took %s delays."
-                .formatted(clients.delaysOf("B")))
+                .formatted(clients.delaysOf("B")));
+  }
+
+  private static void localReads(Stage stage) {
+    var clients = stage.clients;
+    Runnable read =
+        () -> clients.send("B", N3, Clients.get("y", Consistency.LINEARIZABLE).in(CONFIG));
+    stage
+        .script
         .at(1_100)
+        .then(read)
+        .until(() -> clients.isServed("B"))
+        .settle()
+        .note(
+            "The group “config” has local reads: each node applies an entry %s ms after it learns of the decision. B’s first read still takes a round trip. From now on, n3 keeps asking what is decided."
+                .formatted(DELAY_MILLIS))
+        .at(1_200)
+        .then(() -> clients.send("A", N1, Clients.put("y", "2").in(CONFIG)))
+        .until(() -> stage.recorder.replica(N3, CONFIG_NUMBER).hasDecided("y=2"))
+        .then(read)
+        .until(() -> clients.isServed("B"))
+        .settle()
+        .note(() ->
+            "y=2 is decided, but B reads %s after %s delays. That is correct: a moment ago, n3 heard that nothing new was decided. So no node can have applied y=2 yet, and A is still waiting."
+                .formatted(clients.answerTo("B"), clients.delaysOf("B")))
+        .until(() -> clients.isServed("A"))
+        .then(read)
+        .until(() -> clients.isServed("B"))
+        .settle()
+        .note(() ->
+            "A has its answer after %s delays. What n3 had heard has expired by now, so n3 answers no read before it has applied y=2 too. B reads %s."
+                .formatted(clients.delaysOf("A"), clients.answerTo("B")))
+        .at(1_420)
         .lesson(
-            "A consistent call needs one round trip to the nearest majority, and no more. The node"
-                + " that takes the call can count that majority itself. This needs no clock, and"
-                + " works with each protocol.");
+            "A consistent call needs one round trip to the nearest majority, and no clock. With"
+                + " local reads, writes wait longer and most reads need no round trip. The clocks"
+                + " must then run at nearly the same rate, but need not show the same time.");
   }
 }

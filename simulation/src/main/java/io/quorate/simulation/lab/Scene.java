@@ -27,7 +27,7 @@ public enum Scene {
   TRANSACTION("A crash in a transaction", 3, 14_000),
   COMPARE("Three protocols, one task", 3, 1_000),
   PARTIAL("Which protocol to take", 5, 12_000),
-  DISTANCE("Across regions", 3, 1_300),
+  DISTANCE("Across regions", 3, 1_500),
   SLOW_LEADER("A slow leader", 3, 9_000),
   SWITCH("A switch of protocol", 3, 3_000),
   FREE("Free play", 3, 5_000);
@@ -134,7 +134,7 @@ public enum Scene {
               + " only one of them survives, and which should you take?";
       case DISTANCE ->
           "Each node is in another region, so each message is slow. Must a client far from the"
-              + " leader wait for two round trips?";
+              + " leader wait for two round trips? Must a read wait at all?";
       case SLOW_LEADER ->
           "The leader gets only a tenth of its CPU time, but it still sends heartbeats. Does the"
               + " whole cluster have to stay slow?";

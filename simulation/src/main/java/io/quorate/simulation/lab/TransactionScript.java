@@ -9,7 +9,6 @@ import io.quorate.api.RequestOp;
 import io.quorate.api.quorate.CommitRequest;
 import io.quorate.api.quorate.CommitResponse;
 import io.quorate.api.quorate.CreateGroupRequest;
-import io.quorate.api.quorate.CreateGroupResponse;
 import io.quorate.api.quorate.GroupPart;
 import io.quorate.api.quorate.OpenSessionRequest;
 import io.quorate.api.quorate.OpenSessionResponse;
@@ -176,13 +175,7 @@ final class TransactionScript {
   private void prepare() {
     stage.recorder.names.nameGroup(STOCK_NUMBER, STOCK);
     var create =
-        new Request<>(
-            "create the group " + STOCK,
-            "quorate.v1.Groups/Create",
-            Rpc.Metadata.NONE,
-            CreateGroupRequest.newBuilder().setName(STOCK).setProtocol(stage.protocol).build(),
-            CreateGroupResponse.parser(),
-            created -> "created");
+        Clients.create(CreateGroupRequest.newBuilder().setName(STOCK).setProtocol(stage.protocol));
     var grant =
         new Request<>(
             "grant a lease",

@@ -41,6 +41,20 @@ class ScenesTest {
   }
 
   @Test
+  void localReadMissesOnlyAWriteThatNobodyHasSeen() {
+    var run = run(Scene.DISTANCE);
+    assertThat(run.at("waited only 2 delays").answers()).endsWith("stored");
+    assertThat(run.at("B reads “1” after 0 delays").answers())
+        .endsWith("“1”")
+        .filteredOn("stored"::equals)
+        .hasSize(2);
+    assertThat(run.at("has expired by now").answers())
+        .endsWith("“2”")
+        .filteredOn("stored"::equals)
+        .hasSize(3);
+  }
+
+  @Test
   void oneWriteReachesAllThreeNodes() {
     var run = run(Scene.COPIES);
     assertThat(run.at("sends a copy").log(N1)).containsExactly("x=red?");

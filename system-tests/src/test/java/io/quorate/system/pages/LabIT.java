@@ -287,6 +287,9 @@ class LabIT {
     assertThat(browser.count(".round-trip")).isEqualTo(3);
     assertThat(browser.text(".round-trip")).contains("round trip 20 ms");
     browser.screenshot("lab-distance");
+    goTo(1_260);
+    assertThat(browser.text("body")).contains("no node can have applied y=2 yet");
+    browser.screenshot("lab-local-reads");
   }
 
   @Test
