@@ -235,6 +235,13 @@ class SimulationTest {
     checked(1000513);
   }
 
+  @Tag("slow")
+  @Test
+  void localReadsKeepThePromises() {
+    assertThat(runWith(6, Part.LOCAL_READS, Part.CHANGES, Part.REGIONS).coverage)
+        .containsKey("replica reads locally while an entry waits");
+  }
+
   private static Totals runWith(long seeds, Part... parts) {
     var totals = new Totals();
     Sweep.run(0, seeds, seed -> totals.add(checked(seed, parts)));

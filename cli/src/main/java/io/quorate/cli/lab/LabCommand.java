@@ -48,6 +48,7 @@ public final class LabCommand extends BaseCommand {
           "--trees",
           "--placement",
           "--regions",
+          "--local-reads",
           "--at");
 
   static final class SceneNames implements Iterable<String> {

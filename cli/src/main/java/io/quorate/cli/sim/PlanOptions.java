@@ -90,6 +90,11 @@ public final class PlanOptions {
   boolean regions;
 
   @Option(
+      names = "--local-reads",
+      description = "Give the groups of each run local reads, with clocks that drift by up to 1%%.")
+  boolean localReads;
+
+  @Option(
       names = "--archive",
       description = "Run a continuous backup in each run, and restore 100 of its moments.")
   boolean archive;
@@ -120,6 +125,7 @@ public final class PlanOptions {
               case MACHINES -> machines;
               case TREES -> trees;
               case REGIONS -> regions;
+              case LOCAL_READS -> localReads;
               case ARCHIVE -> archive;
               case PLACEMENT -> placement;
             })

@@ -247,10 +247,16 @@ public final class Group<R> {
   /// The age of this node's state, in nanoseconds: the state includes every write that was
   /// completed this time ago. Empty if no barrier has succeeded since the start.
   public OptionalLong stateAgeNanos() {
+    var age = barrierAgeNanos();
+    return age.isEmpty()
+        ? age
+        : OptionalLong.of(Math.max(0, age.getAsLong() - localReads.validNanos()));
+  }
+
+  /// The time since the latest barrier began whose index is applied.
+  public OptionalLong barrierAgeNanos() {
     var current = barriers.current();
-    return current == null
-        ? OptionalLong.empty()
-        : OptionalLong.of(Math.max(0, current.until(clocks.get()) - localReads.validNanos()));
+    return current == null ? OptionalLong.empty() : OptionalLong.of(current.until(clocks.get()));
   }
 
   /// The time after which a call without a result fails.

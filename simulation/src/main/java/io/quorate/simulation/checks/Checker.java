@@ -49,7 +49,7 @@ public interface Checker {
   /// A node has ended a turn with this replica.
   ///
   /// @param digest hashes the replica's state; empty if that holds a part of an entry
-  default void onTurn(long node, Group<?> group, Supplier<OptionalLong> digest) {}
+  default void onTurn(long node, long trueTime, Group<?> group, Supplier<OptionalLong> digest) {}
 
   /// The plan of a node after a turn, in a cluster that uses placement.
   default void onPlan(long node, ClusterPlan plan) {}

@@ -171,8 +171,8 @@ public final class ClusterChecker implements Checker {
   }
 
   @Override
-  public void onTurn(long node, Group<?> group, Supplier<OptionalLong> digest) {
-    group(group.number()).onTurn(node, group, digest);
+  public void onTurn(long node, long trueTime, Group<?> group, Supplier<OptionalLong> digest) {
+    group(group.number()).onTurn(node, trueTime, group, digest);
   }
 
   @Override

@@ -58,6 +58,9 @@ final class GroupChecker implements Checker {
 
     long term;
 
+    /// The true time of its latest step.
+    long stepTime;
+
     /// The era that added its latest replica; 0 before its first turn.
     long addedIn;
 
@@ -80,6 +83,7 @@ final class GroupChecker implements Checker {
   private final int number;
   private final ClusterChecker cluster;
   private final Coverage coverage;
+  private final DecisionTimes times;
   private final List<CheckedEra> eras = new ArrayList<>();
   private final Map<Long, Holder> holders = new TreeMap<>();
 
@@ -92,6 +96,7 @@ final class GroupChecker implements Checker {
     this.number = number;
     this.cluster = cluster;
     this.coverage = coverage;
+    this.times = new DecisionTimes(number);
   }
 
   int number() {
@@ -214,6 +219,7 @@ final class GroupChecker implements Checker {
 
   @Override
   public void onStepTime(long node, long trueTime) {
+    of(node).stepTime = trueTime;
     eraOf(node).checker.onStepTime(node, trueTime);
   }
 
@@ -277,6 +283,7 @@ final class GroupChecker implements Checker {
         entry.index(),
         era.era.number(),
         number);
+    times.onDecided(entry.index(), era.era, holder.stepTime);
     if (era.hasEnded() && entry.index() >= era.last()) {
       holder.ended = era.era.number();
     }
@@ -404,7 +411,7 @@ final class GroupChecker implements Checker {
   /// E7: nothing behind a stop-sign is applied in its era. E8: the term that clients see never
   /// falls while a node runs.
   @Override
-  public void onTurn(long node, Group<?> group, Supplier<OptionalLong> digest) {
+  public void onTurn(long node, long trueTime, Group<?> group, Supplier<OptionalLong> digest) {
     var holder = of(node);
     long era = group.replica().era().number();
     long applied = group.replica().applied();
@@ -433,6 +440,13 @@ final class GroupChecker implements Checker {
         node,
         holder.term,
         term);
+    times.checkDelay(node, holder.applied, applied, trueTime);
+    times.checkBarrier(node, group, trueTime);
+    if (group.replica().era().options().hasLocalReads()
+        && group.stateAgeNanos().orElse(1) == 0
+        && applied < decidedUpTo()) {
+      coverage.record("replica reads locally while an entry waits");
+    }
     holder.addedIn = group.replica().id().era();
     holder.applied = applied;
     holder.term = Math.max(holder.term, term);

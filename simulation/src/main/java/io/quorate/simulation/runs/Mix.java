@@ -88,6 +88,7 @@ final class Mix {
     offer(plan, Part.TREES, !isForMachine && new Draw(plan.seed() * 31).split().chance(0.1));
     offer(plan, Part.PLACEMENT, places);
     offer(plan, Part.ARCHIVE, false);
+    boolean readsLocally = plan.required().contains(Part.LOCAL_READS);
     boolean hasMachine = parts.contains(Part.MACHINES);
     boolean hasTree = parts.contains(Part.TREES);
     boolean changes = parts.contains(Part.CHANGES);
@@ -95,7 +96,7 @@ final class Mix {
     if (sharesGroups || hasMachine || hasTree) {
       groupOfKeys = draw.chance(0.4) && !isForMachine ? KEYS : null;
     } else {
-      groupOfKeys = draw.chance(changes ? 0.5 : 0.15) ? KEYS : GroupEntry.DEFAULT;
+      groupOfKeys = draw.chance(changes ? 0.5 : 0.15) || readsLocally ? KEYS : GroupEntry.DEFAULT;
     }
     var groups =
         new ArrayList<>(SimulatedCluster.GROUPS.subList(0, sharesGroups || changes ? 3 : 1));
@@ -127,6 +128,7 @@ final class Mix {
         new Operator.Habits(
             changes && draw.chance(0.25),
             options.leaseMillis() > 0 || (changes && draw.chance(0.2)),
+            readsLocally,
             needed > 0,
             placing);
 
@@ -177,7 +179,7 @@ final class Mix {
   long calm() {
     return protocols.size() == 1
         ? 2_000 * MILLISECOND
-        : 4_000 * MILLISECOND + 40 * (distance + flush);
+        : (habits.localReads() ? 2 : 1) * (4_000 * MILLISECOND + 40 * (distance + flush));
   }
 
   @Override
@@ -185,6 +187,7 @@ final class Mix {
     return "%s founders, groups %s, keys in %s, with %s"
             .formatted(
                 settings.nodes(), protocols, groupOfKeys == null ? "none" : groupOfKeys, parts)
+        + (habits.localReads() ? ", local reads" : "")
         + (placing == null ? "" : ", " + placing)
         + (regions == null ? "" : ", " + regions);
   }

@@ -47,9 +47,15 @@ final class Operator {
   ///
   /// @param autoJoin whether empty nodes join without a command
   /// @param leases whether it sets leader leases; then no clock may jump
+  /// @param localReads whether it changes the delay of local reads; then no clock may jump either
   /// @param quorums whether it sets quorum sizes; then it loses no disk
   /// @param placing null if it leaves each group on all nodes
-  record Habits(boolean autoJoin, boolean leases, boolean quorums, @Nullable Placing placing) {
+  record Habits(
+      boolean autoJoin,
+      boolean leases,
+      boolean localReads,
+      boolean quorums,
+      @Nullable Placing placing) {
     boolean losesDisks() {
       return !quorums && (placing == null || placing.isRedundant());
     }
@@ -379,6 +385,9 @@ final class Operator {
             .setLeaderlessReads(protocol.equals("paxos") && draw.chance(0.3))
             .setDecidingQuorum(deciding)
             .setElectingQuorum(deciding == 0 ? 0 : Math.max(least, voters - deciding + 1));
+    if (habits.localReads && cluster.numberOf(group) != Node.DEFAULT_GROUP) {
+      request.setLocalReadsMillis(draw.chance(0.25) ? 0 : LocalReading.delayMillis(draw));
+    }
     whenOver("group switched", calls.switchGroup(anyMember(), request), () -> {});
   }
 

@@ -42,13 +42,16 @@ public record Plan(
     PLACEMENT,
     /// Nodes in regions, with different distances between them.
     REGIONS,
+    /// Local reads in all groups but `default`. No seed draws them, because they rule out the jumps
+    /// of clocks.
+    LOCAL_READS,
     /// A continuous backup. No seed draws it, because its checks take longer than the rest of a
     /// run.
     ARCHIVE;
 
     /// The option of `quorate sim` that requires it.
     public String option() {
-      return "--" + name().toLowerCase(Locale.ROOT);
+      return "--" + name().toLowerCase(Locale.ROOT).replace('_', '-');
     }
   }
 

@@ -128,8 +128,11 @@ public final class Simulation {
     int hosts = world.hosts().size();
     long from = mix.calm();
     long until = from + plan.faults();
-    var all =
-        new ArrayList<>(profile.draw(draw, hosts, mix.mayLose, mix.habits.leases(), from, until));
+    boolean trustsClocks = mix.habits.leases() || mix.habits.localReads();
+    var all = new ArrayList<>(profile.draw(draw, hosts, mix.mayLose, trustsClocks, from, until));
+    if (mix.habits.localReads()) {
+      all.replaceAll(LocalReading::withinAssumption);
+    }
     if (mix.placing != null) {
       all.addAll(profile.drawZoneLosses(draw, cluster.hostsByZone(), from, until));
       all.sort(Comparator.comparingLong(Planned::time));
@@ -217,6 +220,9 @@ public final class Simulation {
     cluster.found(mix.protocols, mix.placing == null ? new TreeMap<>() : mix.placing.replicas());
     world.focusOn(cluster.numberOf(mix.focus));
     workloads.forEach(Workload::prepare);
+    if (mix.habits.localReads()) {
+      LocalReading.begin(cluster, new Draw(plan.seed() * 41).split());
+    }
     check(world.timeline().now() <= mix.calm(), "C16", "a new cluster is too slow");
     world.run(mix.calm() - world.timeline().now());
   }

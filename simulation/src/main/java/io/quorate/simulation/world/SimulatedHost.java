@@ -59,6 +59,12 @@ public final class SimulatedHost implements SimulatedNetwork.Host, SimulatedDisk
   private boolean turnPlanned;
   private long wakeAt = Long.MAX_VALUE;
   private long busyUntil;
+  private int readingsUntilPause = NEVER;
+  private long plannedPause;
+
+  /// When the node was paused within its present turn. Its machines still step as of that time.
+  private long turnPausedAt = Long.MAX_VALUE;
+
   private long stallUntil;
   private long diskHangsUntil;
   private long fixedFlushNanos;
@@ -318,6 +324,22 @@ public final class SimulatedHost implements SimulatedNetwork.Host, SimulatedDisk
     busyUntil = Math.max(busyUntil, world.timeline().now() + nanos);
   }
 
+  /// Pauses the node after this number of readings of its clock, which may be within a turn.
+  public void pauseAfterReadings(int readings, long nanos) {
+    readingsUntilPause = readings;
+    plannedPause = nanos;
+  }
+
+  /// The node reads its monotonic clock.
+  long readClock() {
+    if (readingsUntilPause != NEVER && readingsUntilPause-- == 0) {
+      readingsUntilPause = NEVER;
+      turnPausedAt = trueTime();
+      pause(plannedPause);
+    }
+    return clock.getAsLong();
+  }
+
   /// Lets the node run for only a tenth of each period, as a CPU limit does.
   ///
   /// @return ends the limit
@@ -450,6 +472,7 @@ public final class SimulatedHost implements SimulatedNetwork.Host, SimulatedDisk
 
   private void turn() {
     turnPlanned = false;
+    turnPausedAt = Long.MAX_VALUE;
     var running = node;
     if (running == null) {
       return;
@@ -588,7 +611,7 @@ public final class SimulatedHost implements SimulatedNetwork.Host, SimulatedDisk
 
       @Override
       public void onStep(List<Input> inputs, List<Emission> emissions, Status after) {
-        checker.onStepTime(nodeId(), trueTime());
+        checker.onStepTime(nodeId(), Math.min(trueTime(), turnPausedAt));
         checker.onStep(nodeId(), inputs, emissions, after);
         afterStep(inputs, emissions);
       }

@@ -274,7 +274,7 @@ public final class World {
                 network.portOf(host),
                 host.storage(),
                 host.reader(),
-                host.clock(),
+                host::readClock,
                 host.clock()::wallTime,
                 host.draw().generator(),
                 line -> trace.line(() -> "node %s says: %s".formatted(host, line))),
@@ -413,7 +413,7 @@ public final class World {
     }
     for (var group : node.groups()) {
       Supplier<OptionalLong> digest = () -> machines.digest(host, group.number());
-      checker.onTurn(node.id(), group, digest);
+      checker.onTurn(node.id(), host.trueTime(), group, digest);
       onReplicaTurn.accept(group, digest);
     }
   }

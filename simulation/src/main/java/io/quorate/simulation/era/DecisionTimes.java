@@ -1,0 +1,85 @@
+package io.quorate.simulation.era;
+
+import static io.quorate.simulation.checks.ViolationException.check;
+
+import io.quorate.consensus.Era;
+import io.quorate.node.Group;
+import java.util.ArrayList;
+import java.util.List;
+
+/// Knows the true time at which the first replica learnt each decision of a group, and checks what
+/// local reads rely on.
+
+final class DecisionTimes {
+  /// @param safeUntil no replica may apply the entry before this time
+  private record Decision(long at, long safeUntil) {}
+
+  private final int group;
+
+  /// By index, from 1.
+  private final List<Decision> decisions = new ArrayList<>();
+
+  DecisionTimes(int group) {
+    this.group = group;
+  }
+
+  /// A later report may have an earlier time, because a busy host is ahead of the world.
+  void onDecided(long index, Era era, long trueTime) {
+    // A clock may be 1 % fast, and rounds its readings.
+    long leastDelay = era.options().applyDelayNanos() * 100 / 101 - 1_000;
+    var decision =
+        new Decision(
+            trueTime, era.options().hasLocalReads() ? trueTime + leastDelay : Long.MIN_VALUE);
+    if (index > decisions.size()) {
+      decisions.add(decision);
+    } else if (trueTime < of(index).at) {
+      decisions.set((int) index - 1, decision);
+    }
+  }
+
+  private Decision of(long index) {
+    return decisions.get((int) index - 1);
+  }
+
+  /// LR2: nobody applies an entry until the delay of its era has passed since its first decision.
+  void checkDelay(long node, long appliedBefore, long applied, long trueTime) {
+    for (long index = appliedBefore + 1; index <= applied; index++) {
+      check(
+          trueTime >= of(index).safeUntil,
+          "LR2",
+          "node %x has applied entry %d of group %d only %d ns after its decision",
+          node,
+          index,
+          group,
+          trueTime - of(index).at);
+    }
+  }
+
+  /// LR1: a barrier covers each entry that any replica knew as decided when it began. LR3: a
+  /// replica is ready for local reads only while nobody may apply an entry that it lacks.
+  void checkBarrier(long node, Group<?> reader, long trueTime) {
+    long next = reader.replica().applied() + 1;
+    if (next > decisions.size() || reader.isStopped() || reader.barrierAgeNanos().isEmpty()) {
+      return;
+    }
+    long age = reader.barrierAgeNanos().getAsLong();
+    var lacking = of(next);
+    check(
+        lacking.at >= trueTime - age,
+        "LR1",
+        "node %x lacks entry %d of group %d, which was decided %d ns before its barrier began",
+        node,
+        next,
+        group,
+        trueTime - age - lacking.at);
+    check(
+        reader.stateAgeNanos().getAsLong() > 0
+            || trueTime <= Math.max(lacking.at, lacking.safeUntil),
+        "LR3",
+        "node %x would read locally without entry %d of group %d, which was decided %d ns ago",
+        node,
+        next,
+        group,
+        trueTime - lacking.at);
+  }
+}
