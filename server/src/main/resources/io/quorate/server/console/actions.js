@@ -161,11 +161,13 @@ export function configureGroup(group) {
 
 /** @param {Group} group */
 export function switchProtocol(group) {
-  const { request, flags } = group.options ? NO_OPTIONS : { request: {}, flags: [] };
+  // Local reads work with each protocol, so they stay.
+  const lost = group.options?.split(', ').filter((option) => !option.startsWith('local reads')).join(', ');
+  const { request, flags } = lost ? NO_OPTIONS : { request: {}, flags: [] };
   confirm({
     title: `Switch the protocol of ${group.name}`,
     effect: 'The group keeps its keys, leases and watches. Its writes wait for a moment.'
-      + (group.options ? ` It loses its options (${group.options}). To keep one, leave its flag out of the command.` : ''),
+      + (lost ? ` It loses its options (${lost}). To keep one, leave its flag out of the command.` : ''),
     verb: 'Switch protocol',
     fields: { protocol: { label: 'New protocol', options: CHOICES.filter(({ value }) => value !== group.protocol) } },
     command: ({ protocol }) => commandAt(['protocol', 'switch', protocol, ...flags], group.name),

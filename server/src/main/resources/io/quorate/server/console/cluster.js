@@ -9,6 +9,7 @@ import { eventTable, pastMoveTable } from './events.js';
 import { counted, number, size } from './format.js';
 import { GroupTable } from './groups.js';
 import { Live, shown } from './live.js';
+import { localReadsSection } from './local-reads.js';
 import { nodeTable } from './nodes.js';
 import { homeOf } from './overview.js';
 import { loadChanges } from './placement.js';
@@ -105,6 +106,7 @@ export class ClusterView extends Live {
       section('problems', 'Health', shown(overview, (data) => this.health(data, reports))),
       section('nodes', 'Nodes', shown(overview, (data) => nodeTable(data, reports, changes, this.devNodes.data ?? []))),
       changes && areFarApart(changes.distances) && section('distances', 'Round trips between zones', distanceTable(changes.distances)),
+      localReadsSection(overview.data?.groups ?? []),
       // The charts count the requests of all owners.
       !isOwner && section('rates', 'Requests', shown(this.activity, (activity) => h(Rates, { nodes: overview.data?.nodes ?? [], activity }))),
       section('groups', 'Groups', shown(overview, (data) => h(GroupTable, { overview: data, isRoot: changes !== undefined }))),

@@ -9,10 +9,12 @@ import { byName, hex } from './format.js';
  *   settings?: { quota_bytes?: string, owner?: string, replicas?: number,
  *     zones?: { names: string[] }, learner_zones?: { names: string[] }, leader_zone?: string },
  *   following?: { phase: string, endpoints: string[], revisions_behind?: string, millis_since_report?: string },
+ *   local_reads_millis?: number, suggested_local_reads_millis?: number,
  *   tree?: { sessions?: string, znodes?: string } }} GroupFacts
  * @typedef {GroupFacts & { voters?: string[], learners?: string[] }} ListedGroup
- * @typedef {{ group: string, calls_per_second?: number, is_machine?: boolean }} GroupActivity
- * @typedef {GroupFacts & { voters: string[], learners: string[], calls: number, isMachine: boolean }} Group
+ * @typedef {{ group: string, calls_per_second?: number, is_machine?: boolean, local_reads?: number, waiting_reads?: number }} GroupActivity
+ * @typedef {GroupFacts & { voters: string[], learners: string[], calls: number, isMachine: boolean,
+ *   localReads: number, waitingReads: number }} Group
  *   `calls` is the rate at all nodes
  * @typedef {{ group: string, age_millis?: string, from_nodes?: string[], to_nodes?: string[], cause: string }} Move
  * @typedef {{ id: string, name: string, is_connected?: boolean, has_reported?: boolean,
@@ -41,8 +43,8 @@ export async function loadOverview(signal) {
   nodes.sort((a, b) => byName(a.name, b.name));
   const activities = new Map(overview.groups?.map((each) => [each.group, each]));
   const groups = listed.groups.map((group) => {
-    const { calls_per_second = 0, is_machine = false } = activities.get(group.name) ?? {};
-    return { voters: [], learners: [], ...group, calls: calls_per_second, isMachine: is_machine };
+    const { calls_per_second = 0, is_machine = false, local_reads = 0, waiting_reads = 0 } = activities.get(group.name) ?? {};
+    return { voters: [], learners: [], ...group, calls: calls_per_second, isMachine: is_machine, localReads: local_reads, waitingReads: waiting_reads };
   });
   groups.sort((a, b) => Number(b.name === 'default') - Number(a.name === 'default') || byName(a.name, b.name));
   session.endpoints = nodes.flatMap((node) => node.urls.slice(0, 1));

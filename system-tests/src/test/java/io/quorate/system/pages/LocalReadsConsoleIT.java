@@ -1,0 +1,39 @@
+package io.quorate.system.pages;
+
+import static org.assertj.core.api.Assertions.assertThat;
+/// The console and `quorate status` show the local reads of a group.
+
+import io.quorate.client.GroupOptions;
+import io.quorate.client.QuorateClient;
+import io.quorate.embedded.EmbeddedCluster;
+import io.quorate.system.Cluster;
+import java.time.Duration;
+import java.util.stream.IntStream;
+import org.awaitility.Awaitility;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Test;
+
+class LocalReadsConsoleIT {
+  @AutoClose private final Browser browser = Browser.start();
+  @AutoClose private final EmbeddedCluster cluster = EmbeddedCluster.builder().nodes(1).start();
+  @AutoClose private final QuorateClient client = cluster.connect();
+
+  LocalReadsConsoleIT() throws Exception {}
+
+  @Test
+  void bothShowTheDelayAndTheShareOfLocalReads() throws Exception {
+    client.groups().create("config", "", GroupOptions.NONE.localReads(Duration.ofMillis(120)));
+    ConsolePage.of(browser, cluster).open("cluster");
+    var status = Cluster.quorate("status", "--endpoints=" + client.addresses().getFirst());
+    Awaitility.await()
+        .untilAsserted(() -> {
+          IntStream.range(0, 100).forEach(_ -> client.inGroup("config").get("key"));
+          assertThat(browser.text("#local-reads"))
+              .contains("config", "120 ms")
+              .containsPattern("[1-9]\\d+% of");
+          assertThat(Cluster.run(status).out())
+              .containsPattern("local reads in config: delay 120 ms; .* [1-9]\\d+% local");
+        });
+    browser.screenshot("console-local-reads");
+  }
+}
