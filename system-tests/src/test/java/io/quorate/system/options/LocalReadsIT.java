@@ -1,0 +1,161 @@
+package io.quorate.system.options;
+
+import static io.quorate.system.LocalNodes.await;
+import static org.assertj.core.api.Assertions.assertThat;
+/// Each way of turning local reads on, and the clients that gain from them.
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.quorate.client.GroupOptions;
+import io.quorate.client.ProtocolSwitch;
+import io.quorate.client.QuorateClient;
+import io.quorate.server.net.FreePorts;
+import io.quorate.system.Built;
+import io.quorate.system.Cluster;
+import io.quorate.system.LocalNodes;
+import io.quorate.system.Releases;
+import io.quorate.system.Suite;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.LinkedBlockingQueue;
+import org.apache.zookeeper.ZooKeeper;
+import org.awaitility.core.ThrowingRunnable;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class LocalReadsIT {
+  private static final Duration DELAY = Duration.ofMillis(400);
+  private static final GroupOptions OPTIONS = GroupOptions.NONE.localReads(DELAY);
+
+  private final Path directory;
+  @AutoClose private final LocalNodes nodes;
+
+  LocalReadsIT(@TempDir Path directory) throws IOException {
+    this.directory = directory;
+    nodes = new LocalNodes(directory, 1);
+  }
+
+  private static void awaitLocalRead(QuorateClient client, String group, ThrowingRunnable read) {
+    await()
+        .untilAsserted(() -> {
+          read.run();
+          assertThat(client.groups().localReads())
+              .anyMatch(each ->
+                  each.group().equals(group)
+                      && each.delay().equals(DELAY)
+                      && each.localReads() > 0);
+        });
+  }
+
+  private static void assertHasLocalReads(QuorateClient client, String group) {
+    long start = System.nanoTime();
+    client.inGroup(group).put("key", "");
+    assertThat(Duration.ofNanos(System.nanoTime() - start)).isGreaterThan(DELAY);
+    awaitLocalRead(client, group, () -> client.inGroup(group).get("key").orElseThrow());
+  }
+
+  @Test
+  void writesWaitAndReadsDoNot() throws Exception {
+    nodes.start();
+    for (var way : Way.values()) {
+      way.make(nodes, OPTIONS, "--local-reads=400ms");
+      assertHasLocalReads(nodes.client(1), way.group());
+      nodes.command("group", "set", way.group(), "--local-reads=0");
+    }
+    assertThat(nodes.client(1).groups().localReads()).isEmpty();
+  }
+
+  @Test
+  void switchOfProtocolSetsThem() throws Exception {
+    nodes.start();
+    var client = nodes.client(1);
+    List.of("a", "b").forEach(client.groups()::create);
+    nodes.command("protocol", "switch", "zab", "--group=a", "--local-reads=400ms");
+    client.groups().switchProtocol("b", ProtocolSwitch.to("paxos").localReads(DELAY));
+    List.of("a", "b").forEach(group -> assertHasLocalReads(client, group));
+  }
+
+  @Test
+  void restoreSetsThemAndAReplacementKeepsThem() throws Exception {
+    nodes.start();
+    var file = directory.resolve("snapshot").toString();
+    nodes.command("snapshot", "save", file);
+    nodes.command("group", "restore", "a", file, "--local-reads=400ms");
+    nodes.command("group", "restore", "a", file, "--replace");
+    assertHasLocalReads(nodes.client(1), "a");
+  }
+
+  @Test
+  void syncOfZooKeeperIsLocal() throws Exception {
+    var address = "127.0.0.1:" + FreePorts.next();
+    nodes.start("--listen-zookeeper-urls=tcp://%s/tree".formatted(address));
+    var client = nodes.client(1);
+    client.groups().create("tree", "zab", OPTIONS);
+    var zooKeeper = new ZooKeeper(address, 40_000, _ -> {});
+    try {
+      await().until(() -> zooKeeper.getState().isConnected());
+      awaitLocalRead(
+          client,
+          "tree",
+          () -> {
+            // Requests that are answered at once must not pile up on the node's stack.
+            var codes = new LinkedBlockingQueue<Integer>();
+            for (int i = 0; i < 5_000; i++) {
+              zooKeeper.sync("/", (code, _, _) -> codes.add(code), null);
+            }
+            zooKeeper.exists("/", false);
+            await().until(() -> codes.size() == 5_000);
+            assertThat(codes).containsOnly(0);
+          });
+    } finally {
+      zooKeeper.close();
+    }
+  }
+
+  /// One replica that applies at once would make the reads of the others stale.
+  @Test
+  @Tag(Suite.UPGRADE)
+  void earlierVersionIsKeptOutFromTheFirstUseOn() throws Exception {
+    var earlier = Releases.build("0.7.0");
+    try (var cluster = Cluster.of(3, "local-reads-upgrade").startAll();
+        var client = cluster.connect()) {
+      client.groups().create("config");
+      client.inGroup("config").put("old", "kept");
+      restart(cluster, earlier);
+      cluster.awaitReady(3);
+      client.only(2).inGroup("config").put("written", "by 0.7.0");
+      for (int endpoint : List.of(0, 2)) {
+        assertThatThrownBy(() ->
+                client
+                    .only(endpoint)
+                    .within(Duration.ofSeconds(10))
+                    .groups()
+                    .configure("config", OPTIONS))
+            .hasMessageContaining("version 0.8.0");
+      }
+
+      restart(cluster, Built.ROOT);
+      cluster.awaitReady(3);
+      cluster.awaitSuccess("group", "set", "config", "--local-reads=400ms");
+      assertHasLocalReads(client.only(2), "config");
+      assertThat(client.only(2).inGroup("config").get("written")).isPresent();
+
+      restart(cluster, earlier);
+      assertThat(cluster.awaitExit(3)).isNotZero();
+      restart(cluster, Built.ROOT);
+      cluster.awaitReady(3);
+      assertThat(client.only(2).inGroup("config").get("old")).isPresent();
+    }
+  }
+
+  private static void restart(Cluster cluster, Path build) throws Exception {
+    if (cluster.isUp(3)) {
+      cluster.terminate(3);
+    }
+    cluster.useBuild(3, build);
+    cluster.start(3);
+  }
+}
