@@ -6,11 +6,13 @@ import io.quorate.bench.report.Table;
 import io.quorate.bench.systems.Contender.Product;
 import io.quorate.bench.systems.Locker;
 import io.quorate.bench.systems.StoreClient;
+import io.quorate.client.GroupOptions;
 import io.quorate.client.QuorateClient;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
+import java.util.concurrent.Executors;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.regex.Pattern;
@@ -37,7 +39,27 @@ public final class Regions {
   private static final String PARENT = "/regions";
   private static final String KEY = PARENT + "/key";
   private static final byte[] VALUE = new byte[256];
-  private static final List<String> GROUPS = List.of("x", "y");
+  private static final Duration MIXED = Duration.ofSeconds(5);
+  private static final Duration GET_INTERVAL = Duration.ofMillis(7);
+
+  /// The groups in which rows are measured.
+  ///
+  /// @param title starts the names of the rows
+  /// @param keys takes all calls but transactions
+  /// @param pair the two groups of a transaction
+  private record Setting(String title, String keys, List<String> pair, GroupOptions options) {
+    static final Setting PLAIN = new Setting("", "default", List.of("x", "y"), GroupOptions.NONE);
+    static final Setting LOCAL_READS =
+        new Setting(
+            "with local reads: ",
+            "v",
+            List.of("v", "w"),
+            GroupOptions.NONE.localReads(Duration.ofMillis(120)));
+
+    String row(String call, int region) {
+      return "%s%s in %s, ms".formatted(title, call, (char) ('a' + region));
+    }
+  }
 
   private interface Step {
     void run() throws Exception;
@@ -73,12 +95,21 @@ public final class Regions {
         leadAtFirstEndpoint(client);
       }
     }
-    for (int region = 0; region < inRegions.size(); region++) {
-      calls(inRegions.get(region), " in %s, ms".formatted((char) ('a' + region)));
+    var settings =
+        system == Product.QUORATE
+            ? List.of(Setting.PLAIN, Setting.LOCAL_READS)
+            : List.of(Setting.PLAIN);
+    for (var setting : settings) {
+      if (hasGroups()) {
+        transactions(inRegions, setting);
+      }
+      for (int region = 0; region < inRegions.size(); region++) {
+        calls(inRegions.get(region), setting, region);
+      }
+      getsBesidePuts(inRegions, setting, 1);
+      getsBesidePuts(inRegions, setting, 50);
     }
-    if (hasGroups()) {
-      transactions(inRegions);
-    }
+    lostFollower(inRegions, settings.getLast(), nodes);
     if (rows.matcher(NARROW).find()) {
       narrowLinks(inRegions.get(1));
     }
@@ -110,23 +141,23 @@ public final class Regions {
     }
   }
 
-  private void calls(String address, String where) throws Exception {
-    try (var client = StoreClient.connect(system, address);
-        var locker = locker(address)) {
-      time("put" + where, () -> client.write(KEY, VALUE).get(), () -> {});
-      time("linearizable get" + where, () -> client.readUpToDate(KEY).get(), () -> {});
-      var readers = "linearizable get with 8 readers" + where;
+  private void calls(String address, Setting setting, int region) throws Exception {
+    try (var client = StoreClient.connect(system, address, setting.keys);
+        var locker = locker(address, setting.keys)) {
+      time(setting.row("put", region), () -> client.write(KEY, VALUE).get(), () -> {});
+      time(setting.row("linearizable get", region), () -> client.readUpToDate(KEY).get(), () -> {});
+      var readers = setting.row("linearizable get with 8 readers", region);
       if (rows.matcher(readers).find()) {
         var result =
             new Generator(8, Duration.ofMillis(3))
                 .run(sent -> sent < 8 * CALLS, _ -> () -> client.readUpToDate(KEY));
         table.report(readers, system, result.p50() / 1e3);
       }
-      time("lock" + where, locker::lock, locker::unlock);
+      time(setting.row("lock", region), locker::lock, locker::unlock);
       var events = new Semaphore(0);
       client.watch(PARENT, _ -> events.release());
       time(
-          "put until its watch event" + where,
+          setting.row("put until its watch event", region),
           () -> {
             var _ = client.write(KEY, VALUE);
             events.acquire();
@@ -135,29 +166,85 @@ public final class Regions {
     }
   }
 
-  private Locker locker(String address) {
+  /// The mean shows the few gets that wait for a put. They follow a timetable, so that a waiting
+  /// get does not hide those behind it. All regions read at once, and a takes the puts.
+  private void getsBesidePuts(List<String> inRegions, Setting setting, int putsPerSecond)
+      throws Exception {
+    var call = "mean linearizable get beside %s puts/s".formatted(putsPerSecond);
+    if (!rows.matcher(setting.row(call, 0)).find()) {
+      return;
+    }
+    try (var a = StoreClient.connect(system, inRegions.get(0), setting.keys);
+        var b = StoreClient.connect(system, inRegions.get(1), setting.keys);
+        var c = StoreClient.connect(system, inRegions.get(2), setting.keys);
+        var threads = Executors.newCachedThreadPool()) {
+      var readers = List.of(a, b, c);
+      readers.forEach(reader -> reader.readUpToDate(KEY).join());
+      var means =
+          readers.stream().map(reader -> threads.submit(() -> meanGetMillis(reader))).toList();
+      new Generator(64, Duration.ofSeconds(1).dividedBy(putsPerSecond))
+          .run(sent -> sent < MIXED.toSeconds() * putsPerSecond, _ -> () -> a.write(KEY, VALUE));
+      for (int region = 0; region < readers.size(); region++) {
+        table.report(setting.row(call, region), system, means.get(region).get());
+      }
+    }
+  }
+
+  private static double meanGetMillis(StoreClient client) throws InterruptedException {
+    var nanos = new LongAdder();
+    Generator.Request get =
+        () -> {
+          long start = System.nanoTime();
+          return client.readUpToDate(KEY).thenRun(() -> nanos.add(System.nanoTime() - start));
+        };
+    long count = new Generator(256, GET_INTERVAL).run(Generator.during(MIXED), _ -> get).count();
+    return nanos.sum() / 1e6 / count;
+  }
+
+  /// The node in c falls silent just after a read. No put needs it for its quorum.
+  private void lostFollower(List<String> inRegions, Setting setting, List<Integer> nodes)
+      throws Exception {
+    var row = setting.row("slowest put after the loss of c", 0);
+    if (!rows.matcher(row).find()) {
+      return;
+    }
+    try (var writer = StoreClient.connect(system, inRegions.getFirst(), setting.keys);
+        var reader = StoreClient.connect(system, inRegions.getLast(), setting.keys)) {
+      writer.write(KEY, VALUE).get();
+      reader.readUpToDate(KEY).get();
+      nodes.subList(0, 2).forEach(node -> links.lose(node + 1, nodes.getLast() + 1, 1));
+      // Of fewer than a hundred puts, p99 is the slowest.
+      var puts =
+          new Generator(1)
+              .run(Generator.during(Duration.ofSeconds(2)), _ -> () -> writer.write(KEY, VALUE));
+      table.report(row, system, puts.p99() / 1e3);
+    }
+    links.setAll(FAR, 0);
+  }
+
+  private Locker locker(String address, String group) {
     return switch (system) {
-      case QUORATE, BASELINE -> new Locker.OfQuorate(List.of(address), 0, "bench");
+      case QUORATE, BASELINE -> new Locker.OfQuorate(List.of(address), 0, group, "bench");
       case ETCD, ETCD_MLOCK -> new Locker.OfEtcd(address, "bench");
       case ZOOKEEPER -> new Locker.OfCurator(address, "bench");
     };
   }
 
-  private void transactions(List<String> inRegions) throws Exception {
+  private void transactions(List<String> inRegions, Setting setting) throws Exception {
     try (var client = QuorateClient.connect(inRegions)) {
-      GROUPS.forEach(group -> client.groups().create(group, "raft"));
-      GROUPS.forEach(group -> leadAtFirstEndpoint(client.inGroup(group)));
+      setting.pair.forEach(group -> client.groups().create(group, "raft", setting.options));
+      setting.pair.forEach(group -> leadAtFirstEndpoint(client.inGroup(group)));
     }
     for (int region = 0; region < inRegions.size(); region++) {
       try (var client = QuorateClient.connect(inRegions.get(region))) {
         time(
-            "transaction that writes two groups in %s, ms".formatted((char) ('a' + region)),
+            setting.row("transaction that writes two groups", region),
             () ->
                 client.atomically(transaction -> {
-                  GROUPS.forEach(group -> transaction.in(group).put(KEY, "both"));
+                  setting.pair.forEach(group -> transaction.in(group).put(KEY, "both"));
                   return true;
                 }),
-            () -> Thread.sleep(FAR.multipliedBy(2))); // until the groups have released the keys
+            () -> Thread.sleep(FAR.multipliedBy(3))); // until the groups have released the keys
       }
     }
   }

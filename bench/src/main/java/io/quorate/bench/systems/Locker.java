@@ -37,10 +37,14 @@ public interface Locker extends AutoCloseable {
 
     /// @param first the node that it calls
     public OfQuorate(List<String> addresses, int first, String name) {
+      this(addresses, first, "default", name);
+    }
+
+    public OfQuorate(List<String> addresses, int first, String group, String name) {
       var rotated = new ArrayList<>(addresses);
       Collections.rotate(rotated, -first);
       client = QuorateClient.connect(rotated);
-      lock = client.lock(name);
+      lock = client.inGroup(group).lock(name);
     }
 
     @Override

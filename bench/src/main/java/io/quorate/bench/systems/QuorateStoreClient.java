@@ -16,8 +16,8 @@ final class QuorateStoreClient implements StoreClient {
   private final AsyncClient linearizable;
   private final AsyncClient eventual;
 
-  QuorateStoreClient(String address) {
-    client = QuorateClient.connect(address);
+  QuorateStoreClient(String address, String group) {
+    client = QuorateClient.builder().endpoints(address).group(group).build();
     linearizable = client.async();
     eventual = client.reading(Consistency.eventual()).async();
   }

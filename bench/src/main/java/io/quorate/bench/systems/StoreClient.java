@@ -9,8 +9,13 @@ import java.util.function.Consumer;
 /// Keys are paths, such as `/data/7`.
 public interface StoreClient extends AutoCloseable {
   static StoreClient connect(Product system, String address) throws Exception {
+    return connect(system, address, "default");
+  }
+
+  /// @param group only Quorate has groups
+  static StoreClient connect(Product system, String address, String group) throws Exception {
     return switch (system) {
-      case QUORATE, BASELINE -> new QuorateStoreClient(address);
+      case QUORATE, BASELINE -> new QuorateStoreClient(address, group);
       case ETCD, ETCD_MLOCK -> new EtcdStoreClient(List.of(address));
       case ZOOKEEPER -> new ZooKeeperStoreClient(address);
     };
