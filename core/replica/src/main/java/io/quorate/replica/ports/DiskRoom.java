@@ -3,7 +3,9 @@ package io.quorate.replica.ports;
 /// The free space on a node's disk, as it was last measured, and what one group may take of it. Any
 /// thread may ask for the sizes.
 public interface DiskRoom {
-  /// What the reserve is for. Each purpose has a *grant*, for all groups of the node together.
+  /// What the reserve is for. Each purpose has a *grant*, for all groups of the node together. Only
+  /// [#DELETES] and [#MARKERS] are [charged][DiskRoom#charge], because only they are taken by many
+  /// groups at once.
   enum Purpose {
     /// The history of small deletes between two compactions, while puts are refused.
     DELETES(8),
@@ -11,7 +13,8 @@ public interface DiskRoom {
     /// The growth of `default` on a node that has stopped following its other groups.
     DIRECTORY(8),
 
-    /// The copy of one file of values. No file is larger than this grant.
+    /// The copy of one file of values. No file is larger than this grant, and a disk without room
+    /// has one copy under way at a time.
     VALUE_COPY(4),
 
     /// The engine's markers for removed entries, until it has rewritten their files. This grant
@@ -21,10 +24,10 @@ public interface DiskRoom {
     /// What copies leave for the journal and for the flushes of the engine.
     FLUSHES(8);
 
-    private final int part;
+    private final int divisor;
 
-    Purpose(int part) {
-      this.part = part;
+    Purpose(int divisor) {
+      this.divisor = divisor;
     }
   }
 
@@ -49,7 +52,7 @@ public interface DiskRoom {
   long reserveBytes();
 
   default long grantOf(Purpose purpose) {
-    return (purpose == Purpose.MARKERS ? freeBytes() : reserveBytes()) / purpose.part;
+    return (purpose == Purpose.MARKERS ? freeBytes() : reserveBytes()) / purpose.divisor;
   }
 
   /// The part of a grant that is this group's, whatever the other groups take. Half of each grant

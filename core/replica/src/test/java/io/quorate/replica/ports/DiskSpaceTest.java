@@ -5,7 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.quorate.journal.Disk;
 import io.quorate.journal.HeapDisk;
 import io.quorate.replica.ports.DiskRoom.Purpose;
+import java.util.List;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /// The account of a reserve, on a disk that has only its reserve left.
@@ -33,16 +35,18 @@ class DiskSpaceTest {
   }
 
   @Test
-  void allGrantsOfAllGroupsFitIntoTheReserve() {
-    assertThat(space.freeBytes()).isEqualTo(space.reserveBytes());
-    long total = 0;
-    for (var purpose : Purpose.values()) {
+  void groupsTogetherTakeNoMoreThanAChargedGrant() {
+    for (var purpose : List.of(Purpose.DELETES, Purpose.MARKERS)) {
       long taken = IntStream.range(0, GROUPS).mapToLong(group -> takeAll(group, purpose)).sum();
       assertThat(taken).isBetween(space.grantOf(purpose) * 9 / 10, space.grantOf(purpose));
-      total += taken;
     }
+  }
 
-    assertThat(total).isLessThan(space.reserveBytes());
+  @Test
+  void grantsFitIntoTheReserve() {
+    assertThat(space.freeBytes()).isEqualTo(space.reserveBytes());
+    assertThat(Stream.of(Purpose.values()).mapToLong(space::grantOf).sum())
+        .isLessThan(space.reserveBytes());
   }
 
   @Test

@@ -186,8 +186,9 @@ public final class ValueLog extends ValueView implements Engine {
   @Override
   public void tidy() {
     boolean hasEvacuated = evacuate();
-    // The space of an emptied file must return before the next file is copied.
-    while (owedBytes > 0 && evacuation != null) {
+    // The space of an emptied file must return before the next file is copied. Without room, that
+    // includes the files of other groups: their unfinished copies could use up the reserve.
+    while ((owedBytes > 0 || !sizes.disk.hasRoom()) && evacuation != null) {
       evacuate();
     }
     boolean hasSwept = sweep();

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.base.Bytes;
 import io.quorate.base.FeatureLevel;
+import io.quorate.replica.ports.DiskRoom;
 import io.quorate.store.storage.engine.Batch;
 import io.quorate.store.storage.engine.Engine;
 import io.quorate.store.storage.engine.Engine.Family;
@@ -20,6 +21,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Random;
 import java.util.function.LongPredicate;
+import java.util.function.LongSupplier;
 import java.util.function.UnaryOperator;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
@@ -154,6 +156,55 @@ class ValueLogTest {
     assertThatThrownBy(action::run)
         .isInstanceOfSatisfying(EngineException.class, e -> assertThat(e.isDamage()).isTrue())
         .hasMessageContaining("1.values");
+  }
+
+  /// The groups take turns, as on the storage thread. One step of each would exceed the grant.
+  @Test
+  void manyGroupsOnAFullDiskCopyOneFileAtATime() {
+    int groups = 60;
+    int perFile = 200;
+    var logs = new ArrayList<ValueLog>();
+    LongSupplier used =
+        () ->
+            logs.stream()
+                .map(ValueLog::folder)
+                .mapToLong(folder -> folder.list().stream().mapToLong(folder::length).sum())
+                .sum();
+    var disk =
+        new DiskRoom() {
+          @Override
+          public long freeBytes() {
+            return groups * (perFile + 10L) * RECORD + reserveBytes() - used.getAsLong();
+          }
+
+          @Override
+          public long reserveBytes() {
+            return 4L * perFile * RECORD;
+          }
+        };
+    for (int group = 0; group < groups; group++) {
+      log =
+          ValueLog.open(
+              new HeapEngines(medium).open("1"),
+              new ValueLog.Sizes(VALUE, 4 * VALUE, perFile * RECORD, disk),
+              PointerCache.small());
+      logs.add(log);
+      raise(FeatureLevel.VALUE_FILES);
+      put(0, perFile);
+      put(perFile, perFile + 10);
+      remove(perFile, revision -> revision % 4 != 0);
+    }
+    long before = used.getAsLong();
+
+    while (logs.stream().anyMatch(ValueLog::needsTidying)) {
+      for (var each : logs) {
+        each.tidy();
+        assertThat(used.getAsLong() - before).isLessThan(disk.grantOf(DiskRoom.Purpose.VALUE_COPY));
+      }
+    }
+
+    assertThat(used.getAsLong()).isLessThan(before / 3);
+    assertThat(logs).allMatch(each -> read(each).size() == perFile / 4 + 10);
   }
 
   @Test
