@@ -24,6 +24,9 @@ public final class DiskStates {
 
   private record Heard(GroupMessage.DiskState state, long at) {}
 
+  /// The log reports that a disk is no longer full after this time.
+  private static final long RECOVERY_NANOS = 30_000_000_000L;
+
   private final Node<?> node;
   private final DiskSpace space;
   private final Consumer<GroupMessage> toOthers;
@@ -43,6 +46,9 @@ public final class DiskStates {
 
   private long lastFrame;
   private long lastFrameAt;
+
+  /// When each disk was last full, until the log has reported the end.
+  private final Map<Long, Long> lastFullAt = new TreeMap<>();
 
   /// The delay of the work that is under way.
   private long delayNanos;
@@ -76,6 +82,9 @@ public final class DiskStates {
     boolean isFull = space.isFull();
     if (isFull != told.isFull() || !others.isEmpty() || !fullNodes.isEmpty()) {
       findFullNodes();
+    }
+    if (!lastFullAt.isEmpty()) {
+      logRecoveries(now);
     }
     if (isFull != told.isFull()
         || ((isFull || slowNanos > 0 || told.delayNanos() > 0)
@@ -113,12 +122,26 @@ public final class DiskStates {
     var before = fullNodes;
     fullNodes = Collections.unmodifiableSortedSet(found);
     found.stream()
-        .filter(each -> !before.contains(each))
+        .filter(each -> !lastFullAt.containsKey(each))
         .forEach(each -> node.log(describeFull(each) + ": " + REMEDY));
+    found.forEach(each -> lastFullAt.put(each, node.now()));
     for (long each : before) {
       if (!found.contains(each) && (each == node.id() || others.containsKey(each))) {
-        node.log(subjectOf(each) + " has room again");
         node.groups().forEach(group -> group.replica().onNodeUp());
+      } else if (!found.contains(each)) {
+        lastFullAt.remove(each); // the node is silent, so its disk may still be full
+      }
+    }
+  }
+
+  /// Near its reserve, a disk is full again and again. The log reports that as one event.
+  private void logRecoveries(long now) {
+    fullNodes.forEach(each -> lastFullAt.put(each, now));
+    for (var last = lastFullAt.entrySet().iterator(); last.hasNext(); ) {
+      var disk = last.next();
+      if (now - disk.getValue() > RECOVERY_NANOS) {
+        node.log(subjectOf(disk.getKey()) + " is no longer full");
+        last.remove();
       }
     }
   }
