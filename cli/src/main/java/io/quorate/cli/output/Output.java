@@ -3,11 +3,14 @@ package io.quorate.cli.output;
 import com.google.gson.JsonObject;
 import io.quorate.client.ByteSequence;
 import java.util.Locale;
+import java.util.function.Supplier;
 import picocli.CommandLine;
 import picocli.CommandLine.Option;
 
 /// Prints results, as a table or as JSON. Results go to stdout, everything else to stderr.
 public final class Output {
+  private static final long PROGRESS_NANOS = 2_000_000_000;
+
   enum Form {
     TABLE,
     JSON;
@@ -30,12 +33,22 @@ public final class Output {
               + " ${DEFAULT-VALUE}).")
   Form form = Form.TABLE;
 
+  private long progressShownAt = System.nanoTime();
+
   public boolean isJson() {
     return form == Form.JSON;
   }
 
   public void line(String text) {
     spec.commandLine().getOut().println(text);
+  }
+
+  /// Prints a line on stderr every few seconds, and so nothing for quick work.
+  public void progress(Supplier<String> line) {
+    if (System.nanoTime() - progressShownAt >= PROGRESS_NANOS) {
+      progressShownAt = System.nanoTime();
+      note(line.get());
+    }
   }
 
   /// Prints a value as it is. On a terminal, a value that is not text is printed in base 64.

@@ -13,7 +13,6 @@ import io.quorate.store.storage.engine.EngineException;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Clock;
-import java.time.Duration;
 import java.time.ZoneId;
 import java.util.List;
 import picocli.CommandLine.Mixin;
@@ -21,7 +20,6 @@ import picocli.CommandLine.Parameters;
 
 /// A command that reads an archive, and needs no cluster.
 abstract class ArchiveCommand extends BaseCommand {
-  private static final long PROGRESS_NANOS = Duration.ofSeconds(2).toNanos();
 
   @Mixin Output output = new Output();
   @Mixin ArchiveChoice choice = new ArchiveChoice();
@@ -34,8 +32,6 @@ abstract class ArchiveCommand extends BaseCommand {
           "The directory of quorate backup run, a copy of it, or its upload as"
               + " rclone:REMOTE:BUCKET/PATH.")
   String location = "";
-
-  private long progressShownAt = System.nanoTime();
 
   /// @param archives is not empty
   /// @return the exit code
@@ -90,12 +86,8 @@ abstract class ArchiveCommand extends BaseCommand {
     output.note("Warning: " + line + ".");
   }
 
-  /// Prints nothing for a small archive.
   void showProgress(String what, long done, long total) {
-    if (System.nanoTime() - progressShownAt >= PROGRESS_NANOS) {
-      progressShownAt = System.nanoTime();
-      output.note(
-          "%s: %s of %s".formatted(what, Table.bytes(done), Table.bytes(Math.max(done, total))));
-    }
+    output.progress(() ->
+        "%s: %s of %s".formatted(what, Table.bytes(done), Table.bytes(Math.max(done, total))));
   }
 }

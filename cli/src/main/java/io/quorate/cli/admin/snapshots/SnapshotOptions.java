@@ -8,7 +8,6 @@ import io.quorate.server.restore.SnapshotFile;
 import io.quorate.server.restore.zookeeper.ZooKeeperData;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
@@ -27,7 +26,7 @@ public final class SnapshotOptions {
 
   /// @param output shows the progress on stderr
   ClusterSnapshot snapshot(Output output) {
-    return new ClusterSnapshot(file, skipHashCheck, new ProgressLines(output));
+    return new ClusterSnapshot(file, skipHashCheck, progressOn(output));
   }
 
   /// The same for a command that takes only a single file.
@@ -37,14 +36,14 @@ public final class SnapshotOptions {
           "\"%s\" is a directory: name the file of one group, or the dataDir of a ZooKeeper"
               .formatted(file));
     }
-    return new SnapshotFile(file, skipHashCheck, new ProgressLines(output));
+    return new SnapshotFile(file, skipHashCheck, progressOn(output));
   }
 
   /// @param logs ZooKeeper's `dataLogDir`; null if it is the same directory
   public ZooKeeperData zooKeeperData(@Nullable Path logs, Output output) {
     try {
       return new ZooKeeperData(
-          file, logs == null || logs.toString().isBlank() ? null : logs, new ProgressLines(output));
+          file, logs == null || logs.toString().isBlank() ? null : logs, progressOn(output));
     } catch (OutOfMemoryError e) {
       throw new UsageException(
           "the znodes do not fit into memory: set QUORATE_JAVA_OPTS=-Xmx… to at least ZooKeeper's"
@@ -52,28 +51,12 @@ public final class SnapshotOptions {
     }
   }
 
-  /// Prints nothing for a small file.
-  private static final class ProgressLines implements Progress {
-    private static final long INTERVAL = Duration.ofSeconds(2).toNanos();
-
-    private final Output output;
-    private long shown = System.nanoTime();
-
-    ProgressLines(Output output) {
-      this.output = output;
-    }
-
-    @Override
-    public void onProgress(Step step, long done, long total) {
-      long now = System.nanoTime();
-      if (now - shown >= INTERVAL) {
-        shown = now;
-        output.note(
+  private static Progress progressOn(Output output) {
+    return (step, done, total) ->
+        output.progress(() ->
             "%s: %s %%"
                 .formatted(
                     step.name().toLowerCase(Locale.ROOT),
                     Math.min(100, 100 * done / Math.max(1, total))));
-      }
-    }
   }
 }
