@@ -51,7 +51,7 @@ final class NodeLifecycle {
 
   private final ServerConfig config;
   private final Parts parts;
-  private final Listener owner;
+  private final Listener listener;
   private final Optional<NodeControl> control;
   private final Shutdown shutdown;
   private final Started started;
@@ -68,12 +68,12 @@ final class NodeLifecycle {
   /// @param control empty unless the node belongs to `quorate dev`
   NodeLifecycle(
       ServerConfig config,
-      Listener owner,
+      Listener listener,
       Consumer<Throwable> failed,
       Optional<NodeControl> control)
       throws IOException, InterruptedException {
     this.config = config;
-    this.owner = owner;
+    this.listener = listener;
     this.control = control;
     parts = new Parts(config, failed);
     shutdown = new Shutdown(parts, config.consensus().electionMillis());
@@ -148,8 +148,8 @@ final class NodeLifecycle {
     }
     node.onEnd(why -> {
       switch (why) {
-        case JOINED -> owner.onJoined();
-        case REMOVED -> owner.onRemoved();
+        case JOINED -> listener.onJoined();
+        case REMOVED -> listener.onRemoved();
       }
     });
     node.onService(this::onService);
@@ -305,7 +305,7 @@ final class NodeLifecycle {
                   LOG.info(
                       "ready to serve client requests at {}",
                       Addresses.urls(config.urls().advertiseClient()));
-                  owner.onReady();
+                  listener.onReady();
                 },
                 why -> {
                   if (why != CallFailure.STOPPED) {

@@ -64,7 +64,7 @@ public final class Journal {
   private final Disk disk;
   private final Segments segments;
   private final Bytes diskId;
-  private final Listener owner;
+  private final Listener listener;
   private final long retentionBytes;
   private final Map<Integer, Long> neededFrom = new TreeMap<>();
 
@@ -89,12 +89,12 @@ public final class Journal {
   private long now;
 
   private Journal(
-      Disk disk, Segments segments, Bytes diskId, Options options, Listener owner, Scan scan) {
+      Disk disk, Segments segments, Bytes diskId, Options options, Listener listener, Scan scan) {
     this.retentionBytes = options.retentionBytes();
     this.disk = disk;
     this.segments = segments;
     this.diskId = diskId;
-    this.owner = owner;
+    this.listener = listener;
     this.nextFrame = scan.nextFrame();
     this.previous = scan.previous();
     this.durable = nextFrame - 1;
@@ -107,13 +107,14 @@ public final class Journal {
   /// Opens the journal of a disk and replays it. New frames follow the last complete one.
   ///
   /// @throws DamageException if durable data are damaged; the message names file and offset
-  public static Journal open(Disk disk, DiskId id, Options options, Replay replay, Listener owner)
+  public static Journal open(
+      Disk disk, DiskId id, Options options, Replay replay, Listener listener)
       throws DamageException {
     var diskId = id.bytes();
     var segments = new Segments(disk, diskId, options.segmentBytes());
     var scan = new Scan(disk, diskId, segments, replay);
     scan.run();
-    return new Journal(disk, segments, diskId, options, owner, scan);
+    return new Journal(disk, segments, diskId, options, listener, scan);
   }
 
   /// Begins an item. The caller writes the content to the returned writer and then calls [#end()].
@@ -239,7 +240,7 @@ public final class Journal {
     pending = underWay;
     pending.clear();
     pending.zeros(Frame.HEAD);
-    owner.onNewSegment();
+    listener.onNewSegment();
     checkpointBytes = pendingBytes();
     pending.raw(waited.array(), Frame.HEAD, waited.length() - Frame.HEAD);
     underWay = waited;
@@ -273,7 +274,7 @@ public final class Journal {
     proofDue = full ? now + PROOF_DELAY : NEVER;
     markDue = Math.min(markDue, now + MARK_DELAY);
     segments.prepareNext();
-    owner.onDurable();
+    listener.onDurable();
   }
 
   /// Keeps all records of a group until [#release].

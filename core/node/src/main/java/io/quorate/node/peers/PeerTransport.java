@@ -59,7 +59,7 @@ public final class PeerTransport implements Network.Listener {
   private final Network network;
   private final PeerDiskIds peerDiskIds;
   private final Handshake handshake;
-  private final Listener owner;
+  private final Listener listener;
   private final Consumer<String> log;
   private final Map<Long, WireWriter> frames = new TreeMap<>();
 
@@ -72,13 +72,13 @@ public final class PeerTransport implements Network.Listener {
       Network network,
       PeerDiskIds peerDiskIds,
       Handshake handshake,
-      Listener owner,
+      Listener listener,
       Consumer<String> log) {
     this.self = self;
     this.network = network;
     this.peerDiskIds = peerDiskIds;
     this.handshake = handshake;
-    this.owner = owner;
+    this.listener = listener;
     this.log = log;
   }
 
@@ -158,7 +158,7 @@ public final class PeerTransport implements Network.Listener {
     endMessage(frame);
     frame.u32At(0, checksum(frame.array(), HEADER_BYTES, frame.length() - HEADER_BYTES));
     network.send(node, Bytes.of(frame.array(), 0, frame.length()));
-    owner.onSent(node, frame.length());
+    listener.onSent(node, frame.length());
     frame.clear();
   }
 
@@ -172,7 +172,7 @@ public final class PeerTransport implements Network.Listener {
 
   @Override
   public void onFrame(long from, Bytes frame) {
-    owner.onReceived(from, frame.length());
+    listener.onReceived(from, frame.length());
     try {
       var in = new WireReader(frame);
       int expected = in.u32();
@@ -201,7 +201,7 @@ public final class PeerTransport implements Network.Listener {
     if (group == PeerDiskIds.NODE_GROUP && layer == NODE_LAYER) {
       peerDiskIds.onPeerDurable(from, in.count());
     } else {
-      owner.onMessage(group, layer, sender, receiver, in);
+      listener.onMessage(group, layer, sender, receiver, in);
     }
   }
 
@@ -220,7 +220,7 @@ public final class PeerTransport implements Network.Listener {
           @Override
           public void accept(long from, Bytes answer) {
             greeting.accept(from, answer);
-            owner.onLinkFrom(from);
+            listener.onLinkFrom(from);
           }
 
           @Override
@@ -233,17 +233,17 @@ public final class PeerTransport implements Network.Listener {
   @Override
   public boolean onAnswer(long from, Bytes answer) {
     boolean welcome = handshake.onAnswer(from, answer);
-    owner.onSuspicion(from, welcome ? Suspicion.WITHDRAWN : Suspicion.BROKEN);
+    listener.onSuspicion(from, welcome ? Suspicion.WITHDRAWN : Suspicion.BROKEN);
     return welcome;
   }
 
   @Override
   public void onLinkBroken(long node) {
-    owner.onSuspicion(node, Suspicion.BROKEN);
+    listener.onSuspicion(node, Suspicion.BROKEN);
   }
 
   @Override
   public void onLinkRefused(long node) {
-    owner.onSuspicion(node, Suspicion.REFUSED);
+    listener.onSuspicion(node, Suspicion.REFUSED);
   }
 }

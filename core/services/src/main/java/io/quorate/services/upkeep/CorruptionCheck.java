@@ -155,7 +155,7 @@ public final class CorruptionCheck {
         following.phase().isClosed() ? following.position().completeRevision() : store.revision();
     return requireNonNullElse(
         served.checkProgress().next(),
-        Piece.first(store.compacted(), last, store.limits().flushBytes()));
+        Piece.first(store.compacted(), last, store.limits().checkPieceBytes()));
   }
 
   /// A replica is corrupt if it differs from a majority of the voters.

@@ -31,7 +31,13 @@ public record StoreLimits(
 
   public static final StoreLimits DEFAULT =
       new StoreLimits(
-          16 << 20, VERSION_CACHE_BYTES, 16 << 20, 1024, 1 << 20, MIN_RESPONSE_BYTES, 1000);
+          /* memtableBytes= */ 16 << 20,
+          VERSION_CACHE_BYTES,
+          /* valueCacheBytes= */ 16 << 20,
+          /* flushCommands= */ 1024,
+          /* flushBytes= */ 1 << 20,
+          MIN_RESPONSE_BYTES,
+          /* loopKeys= */ 1000);
 
   public StoreLimits {
     if (responseBytes > MAX_RESPONSE_BYTES) {
@@ -68,6 +74,11 @@ public record StoreLimits(
   /// The work of a short read, in steps of a cursor. By default, it takes less than a millisecond.
   public long shortReadSteps() {
     return 64L + loopKeys;
+  }
+
+  /// How much the corruption check hashes at a time: about as much work as one flush.
+  public long checkPieceBytes() {
+    return flushBytes;
   }
 
   CacheShares.Size caches() {

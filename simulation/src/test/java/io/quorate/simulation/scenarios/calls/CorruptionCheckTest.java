@@ -119,7 +119,7 @@ class CorruptionCheckTest {
 
   /// Adds keys for many pieces, and compacts them.
   private void fill() {
-    var value = "x".repeat((int) scenario.store(scenario.leader()).limits().flushBytes());
+    var value = "x".repeat((int) scenario.store(scenario.leader()).limits().checkPieceBytes());
     for (int i = 0; i < 30; i++) {
       scenario.call(scenario.leader(), "etcdserverpb.KV/Put", put("k" + i, value), NOBODY_WAITS);
       world.run(SECOND / 20);
