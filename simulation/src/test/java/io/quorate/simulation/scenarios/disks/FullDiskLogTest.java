@@ -31,7 +31,7 @@ class FullDiskLogTest {
       end.run();
       world.run(2 * SECOND);
     }
-    assertThat(lines).filteredOn(line -> line.contains(" is full: ")).hasSize(3);
+    assertThat(lines).filteredOn(line -> line.contains(" is full (")).hasSize(3);
     assertThat(lines).noneMatch(line -> line.contains("is no longer full"));
 
     world.run(30 * SECOND);
