@@ -32,6 +32,7 @@ function counts(file) {
   if (reads_all_tests) return 1
   if (file ~ /^(\.github\/|\.build\/budgets$)/) return 0
   if (file ~ /^compat\/etcd\/judge\//) return part == "judge"
+  if (file ~ /^models\//) return part == "models"
   # This part also builds the tests of the Spring modules and of the examples, as other projects would.
   if (file ~ /^(java\/spring[^\/]*|examples\/[^\/]*)\/src\/test\// && part == "consumers") return 1
   if (file !~ /\/src\/test\// || file ~ /^compat\//) return 1

@@ -50,6 +50,7 @@ class CheckCommandsIT {
     write("pom.xml", "<module>cli</module>");
     write("cli/src/main/java/Main.java", "");
     write("docs/images/plot.svg", "");
+    write("models/search.py", "");
     write(PAGE, "");
     write(UNIT_TESTS + "QuickTest.java", "");
     write(UNIT_TESTS + "SlowTest.java", "@Tag(\"slow\")");
@@ -68,7 +69,7 @@ class CheckCommandsIT {
             """
             mkdir -p bin .build packaging/bin compat/etcd && cp -r '%s' . && chmod +x stand-in
             for each in bin/mvn quorate; do cp stand-in $each; done
-            for each in .ci/tools .build/report compat/etcd/check; do cp /bin/true $each; done
+            for each in .ci/tools .build/report compat/etcd/check models/lint models/run; do cp /bin/true $each; done
             printf '#!/bin/sh\\necho jdk' >packaging/bin/find-jdk && chmod +x packaging/bin/find-jdk
             mkdir jdk && echo 25 >jdk/release
             printf '%%s\\n' target jdk '*.log' >.gitignore
@@ -109,11 +110,11 @@ class CheckCommandsIT {
   void commandsShareOneBuildAndTheirResults() throws Exception {
     assertThat(partsRunBy(".ci/run")).isEqualTo("build lint sources verify doors");
     assertThat(partsRunBy(".ci/full"))
-        .isEqualTo("unit mutants seeds manual system faults judge upgrade");
+        .isEqualTo("unit models mutants seeds manual system faults judge upgrade");
     assertThat(partsRunBy(".ci/release")).isEqualTo("soak consumers zookeeper deployment");
     assertThat(calls()).filteredOn(call -> call.endsWith(" package")).hasSize(1);
 
-    assertThat(shell(".ci/release").success()).endsWith("All 17 parts passed.");
+    assertThat(shell(".ci/release").success()).endsWith("All 18 parts passed.");
     assertThat(calls()).isEmpty();
     assertThat(partsRunBy(".ci/full --again judge")).isEqualTo("judge");
   }
@@ -130,6 +131,7 @@ class CheckCommandsIT {
     "KillIT.java, build lint sources faults",
     "Ledger.java, build lint sources faults",
     "NamedTest.java, build lint sources verify mutants",
+    "search.py, build lint sources models",
     "M01.txt, build lint sources mutants"
   })
   void editVoidsOnlyThePartsThatReadTheFile(String file, String parts) throws Exception {
@@ -205,7 +207,7 @@ class CheckCommandsIT {
     assertThat(calls()).isEmpty();
     assertThat(shell(".ci/full").success())
         .containsPattern("seeds .* passed, but failed before with the same inputs")
-        .endsWith("All 13 parts passed.");
+        .endsWith("All 14 parts passed.");
     assertThat(calls()).as("the seeds are fixed").hasSize(4).isSubsetOf(calls);
     assertThat(clone.resolve("target/checks/seeds.previous.log")).exists();
   }

@@ -35,6 +35,8 @@ class ScriptsIT {
         "compat/released/build",
         "compat/kubernetes/rig",
         "compat/zookeeper/c/build",
+        "models/lint",
+        "models/run",
         "packaging/archive",
         "packaging/build",
         "packaging/install",
