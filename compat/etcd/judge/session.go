@@ -24,6 +24,10 @@ const (
 	callsPerSecond   = 200
 	compactionPeriod = 3 * time.Second
 
+	// A read is local only if its replica holds no older write back, so the writes must leave gaps.
+	sparseCallsPerSecond = 10
+	readerPause          = 20 * time.Millisecond
+
 	// Longer than in etcd's tests, because each call without an answer multiplies the orders that Porcupine tries.
 	callTimeout = 3 * time.Second
 
@@ -35,11 +39,12 @@ var errWatcherBehind = errors.New("a watcher has not caught up within a minute")
 
 // A session is one run of the traffic.
 type session struct {
-	endpoints []string
-	load      traffic.Traffic
-	group     string
-	user      string
-	isControl bool
+	endpoints   []string
+	load        traffic.Traffic
+	group       string
+	user        string
+	isControl   bool
+	mostlyReads bool
 }
 
 // record sends the traffic until meanwhile returns, and reports what each client has seen. Once the traffic has run, it
@@ -136,6 +141,17 @@ func (s session) requireEmpty(ctx context.Context, callers *client.ClientSet) er
 // begin starts the clients that call, watch and compact.
 func (s session) begin(ctx context.Context, running *sync.WaitGroup, callers *client.ClientSet, finish <-chan struct{}) error {
 	pace := rate.NewLimiter(callsPerSecond, callsPerSecond/4)
+	watchPace := pace
+	if s.mostlyReads {
+		pace, watchPace = rate.NewLimiter(sparseCallsPerSecond, 1), rate.NewLimiter(sparseCallsPerSecond, 1)
+		for _, endpoint := range s.endpoints {
+			reader, err := callers.NewClient([]string{endpoint})
+			if err != nil {
+				return err
+			}
+			running.Go(func() { keepReading(ctx, reader, finish) })
+		}
+	}
 	keys, objects := traffic.NewKeyStore(10, "key"), traffic.NewKubernetesStorage()
 	clients := traffic.KeyValue{MemberClientCount: len(s.endpoints), ClusterClientCount: 2}
 	err := traffic.SimulateKeyValueTraffic(ctx, running, &clients, s.endpoints, callers, s.load, traffic.RunTrafficLoopParam{
@@ -151,7 +167,7 @@ func (s session) begin(ctx context.Context, running *sync.WaitGroup, callers *cl
 		return err
 	}
 	err = traffic.SimulateWatchTraffic(ctx, running, &traffic.WatchDefault, s.endpoints, callers, s.load, traffic.RunWatchLoopParam{
-		Config: traffic.WatchDefault, QPSLimiter: pace, KeyStore: keys, Storage: objects, Finish: finish, Logger: zap.NewNop(),
+		Config: traffic.WatchDefault, QPSLimiter: watchPace, KeyStore: keys, Storage: objects, Finish: finish, Logger: zap.NewNop(),
 	})
 	// A compactor asks its first endpoint for the status, which a node without the replica refuses. So there are two.
 	for _, endpoints := range [][]string{s.endpoints, s.endpoints[1:]} {
@@ -161,6 +177,21 @@ func (s session) begin(ctx context.Context, running *sync.WaitGroup, callers *cl
 		}
 	}
 	return err
+}
+
+// keepReading reads one key. The model checks the revision of each answer, so it notices a missed write of any key.
+func keepReading(ctx context.Context, reader *client.RecordingClient, finish <-chan struct{}) {
+	defer reader.Close()
+	for {
+		select {
+		case <-finish:
+			return
+		case <-time.After(readerPause):
+			limited, cancel := context.WithTimeout(ctx, callTimeout)
+			_, _ = reader.Get(limited, "key0") // The client records the result.
+			cancel()
+		}
+	}
 }
 
 // putLast ends the history with a put that succeeds. Its revision follows that of each write that has taken effect.

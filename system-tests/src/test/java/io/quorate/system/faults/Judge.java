@@ -45,6 +45,15 @@ final class Judge implements AutoCloseable {
     assertThat(process.isAlive()).as("%s%s", Files.readString(out), Files.readString(err)).isTrue();
   }
 
+  /// Checks a file of [RecordedTransactions]. After a failure, the picture is saved beside it.
+  static Cluster.Ran ofTransactions(Path program, Path history)
+      throws IOException, InterruptedException {
+    var command =
+        new ProcessBuilder(
+            program.toString(), "-transactions=" + history, "-evidence=" + history.getParent());
+    return Cluster.run(command, VERDICT_TIME);
+  }
+
   /// Ends the traffic, and waits for the checks.
   Cluster.Ran verdict() throws IOException, InterruptedException {
     process.getOutputStream().close();

@@ -36,10 +36,22 @@ class JudgeIT {
     "HOME, kubernetes, zab",
     "DISTANT, etcd, raft",
     "DISTANT, etcd, paxos",
-    "DISTANT, etcd, zab"
+    "DISTANT, etcd, zab",
+    "LOCAL_READS, etcd, raft",
+    "LOCAL_READS, etcd, paxos",
+    "LOCAL_READS, etcd, zab"
   })
   void etcdsModelAcceptsAllAnswers(JudgeRun.Layout subject, String traffic, String protocol)
       throws Exception {
+    run(subject, traffic, protocol);
+  }
+
+  @Test
+  void replicaThatDoesNotWaitIsWrong() throws Exception {
+    run(JudgeRun.Layout.ONE_DOES_NOT_WAIT, "etcd", "raft");
+  }
+
+  private void run(JudgeRun.Layout subject, String traffic, String protocol) throws Exception {
     var ran =
         PrivateNetwork.run(
             Duration.ofMinutes(5 + 5L * ROUNDS),

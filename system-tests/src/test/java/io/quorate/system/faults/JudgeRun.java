@@ -34,6 +34,11 @@ final class JudgeRun {
   /// The writes that have to succeed before the next fault.
   private static final int PROGRESS = 30;
 
+  /// The same in a group with local reads, whose traffic has few writes.
+  private static final int SLOW_PROGRESS = 5;
+
+  private static final int DELAY_MILLIS = 120;
+
   /// Long enough for a sick leader to hand over.
   private static final Duration SICKNESS = Duration.ofSeconds(9);
 
@@ -45,7 +50,11 @@ final class JudgeRun {
     /// On three of the four nodes, so that one node forwards.
     PLACED("judged", "-group=judged"),
     /// Also on three nodes. Its owner logs in, and names no group.
-    HOME("home", "-user=%s:%s".formatted(OWNER, Homes.PASSWORD));
+    HOME("home", "-user=%s:%s".formatted(OWNER, Homes.PASSWORD)),
+    /// With local reads, a voter in each of three regions, and a learner.
+    LOCAL_READS("judged", "-group=judged"),
+    /// The same without faults, but one voter runs [BrokenBuild#NO_DELAY]. The judge must object.
+    ONE_DOES_NOT_WAIT("judged", "-group=judged");
 
     private final String group;
     private final String flag;
@@ -57,6 +66,19 @@ final class JudgeRun {
     Layout(String group, String flag) {
       this.group = group;
       this.flag = flag;
+    }
+
+    private boolean hasLocalReads() {
+      return this == LOCAL_READS || this == ONE_DOES_NOT_WAIT;
+    }
+
+    private boolean meets(Fault fault) {
+      return switch (this) {
+        case DEFAULT, PLACED, HOME -> fault != Fault.CHANGE_DELAY;
+        case DISTANT -> fault.isOfTheNetwork();
+        case LOCAL_READS -> !EnumSet.of(Fault.SWITCH, Fault.DRAIN, Fault.REPLACE).contains(fault);
+        case ONE_DOES_NOT_WAIT -> false;
+      };
     }
   }
 
@@ -71,6 +93,7 @@ final class JudgeRun {
     MUTE,
     SEPARATE,
     SWITCH,
+    CHANGE_DELAY,
     DRAIN,
     REPLACE;
 
@@ -81,12 +104,15 @@ final class JudgeRun {
 
   private final long start = System.nanoTime();
   private final Cluster cluster;
+  private final LocalReadCounts localReads;
   private final Layout subject;
   private final Random random;
   private final QuorateClient root;
 
-  private JudgeRun(Cluster cluster, Layout subject, String protocol, Random random) {
+  private JudgeRun(
+      Cluster cluster, LocalReadCounts localReads, Layout subject, String protocol, Random random) {
     this.cluster = cluster;
+    this.localReads = localReads;
     this.subject = subject;
     this.random = random;
     var options = GroupOptions.NONE.replicas(3);
@@ -97,6 +123,13 @@ final class JudgeRun {
       options = options.owner(OWNER);
     } else {
       root = cluster.connect();
+    }
+    if (subject.hasLocalReads()) {
+      options =
+          options
+              .zones("z1", "z2", "z3")
+              .learnerZones("z4")
+              .localReads(Duration.ofMillis(DELAY_MILLIS));
     }
     if (!subject.group.equals("default")) {
       root.groups().create(subject.group, protocol, options);
@@ -121,10 +154,9 @@ final class JudgeRun {
             Suite.DEFAULT_TIMEOUT,
             "--protocol=" + protocol,
             "--snapshot-bytes=1048576")) {
-      if (subject == Layout.DISTANT) {
-        PrivateNetwork.spreadOverRegions();
-      }
-      var run = new JudgeRun(cluster.onPrivateNetwork().startAll(), subject, protocol, random);
+      arrange(cluster, subject);
+      var localReads = new LocalReadCounts(cluster.onPrivateNetwork());
+      var run = new JudgeRun(cluster.startAll(), localReads, subject, protocol, random);
       run.judge(Path.of(arguments[0]), traffic, Integer.parseInt(arguments[5]));
       System.exit(0);
     } catch (Exception | AssertionError e) {
@@ -133,12 +165,29 @@ final class JudgeRun {
     }
   }
 
+  private static void arrange(Cluster cluster, Layout subject) throws Exception {
+    if (subject == Layout.DISTANT || subject.hasLocalReads()) {
+      PrivateNetwork.spreadOverRegions();
+    }
+    if (subject.hasLocalReads()) {
+      for (int node = 1; node <= NODES; node++) {
+        cluster.addFlag(node, "--zone=z" + node);
+      }
+    }
+    if (subject == Layout.ONE_DOES_NOT_WAIT) {
+      BrokenBuild.NO_DELAY.install(cluster, 2);
+    }
+  }
+
   private void judge(Path program, String traffic, int rounds) throws Exception {
     var directory = cluster.data(1).getParent();
-    var flags = List.of("-traffic=" + traffic, subject.flag);
+    var flags =
+        List.of("-traffic=" + traffic, subject.flag, "-mostly-reads=" + subject.hasLocalReads());
     try (var judge = new Judge(program, directory, cluster.endpoints(), flags)) {
       try {
+        awaitLocalReads();
         disturb(rounds);
+        awaitLocalReads();
       } catch (Exception | AssertionError e) {
         PrivateNetwork.heal();
         say("%s", judge.verdict().out()); // the history may explain the failure
@@ -146,6 +195,11 @@ final class JudgeRun {
       }
       var verdict = judge.verdict();
       say("%s", verdict.out().lines().toList().getLast());
+      if (subject == Layout.ONE_DOES_NOT_WAIT) {
+        assertThat(verdict.exit()).as("%s", verdict).isEqualTo(Judge.WRONG);
+        assertThat(verdict.out()).contains("calls Failure", "watches Success");
+        return;
+      }
       assertThat(verdict.exit()).as("%s%n%s", verdict.out(), verdict.err()).isEqualTo(Judge.RIGHT);
       // Kubernetes' traffic reads old revisions only in the later pages of a list.
       var needed = traffic.equals("etcd") ? "compactions|watches|old reads" : "compactions|watches";
@@ -153,9 +207,15 @@ final class JudgeRun {
     }
   }
 
+  private void awaitLocalReads() {
+    if (subject.hasLocalReads()) {
+      say("local reads since each node's start: %s", localReads.awaitAtEachNode(100));
+    }
+  }
+
   private void disturb(int rounds) throws Exception {
     var faults = new ArrayList<>(List.of(Fault.values()));
-    faults.removeIf(fault -> subject == Layout.DISTANT && !fault.isOfTheNetwork());
+    faults.removeIf(fault -> !subject.meets(fault));
     for (int round = 0; round < rounds; round++) {
       Collections.shuffle(faults, random);
       for (var fault : faults) {
@@ -194,6 +254,7 @@ final class JudgeRun {
         var next = others.get(random.nextInt(others.size()));
         command("protocol", "switch", next, "--group=" + subject.group);
       }
+      case CHANGE_DELAY -> changeDelay();
       case DRAIN -> {
         command("member", "drain", "n" + node);
         awaitProgress();
@@ -205,6 +266,15 @@ final class JudgeRun {
         cluster.awaitLog(node, "quorate member replace n" + node);
         command("member", "replace", "n" + node);
       }
+    }
+  }
+
+  /// Raises and lowers the delay, and turns local reads off and on.
+  private void changeDelay() throws Exception {
+    var protocol = status().protocol();
+    for (var delay : List.of("500ms", "40ms", "300ms", "0", DELAY_MILLIS + "ms")) {
+      awaitProgress();
+      command("protocol", "switch", protocol, "--group=" + subject.group, "--local-reads=" + delay);
     }
   }
 
@@ -254,11 +324,12 @@ final class JudgeRun {
             .atMost(PATIENCE.multipliedBy(2))
             .ignoreExceptionsInstanceOf(QuorateException.class);
     long before = patient.until(this::status, status -> status.revision() > 0).revision();
+    int writes = subject.hasLocalReads() ? SLOW_PROGRESS : PROGRESS;
     patient.untilAsserted(() -> {
       var changes = root.membership().changes();
       assertThat(changes.isSettled()).as("%s", changes).isTrue();
       assertThat(changes.nodes()).hasSize(NODES).allMatch(node -> node.isUp());
-      assertThat(status().revision()).isGreaterThan(before + PROGRESS);
+      assertThat(status().revision()).isGreaterThan(before + writes);
     });
   }
 
