@@ -4,9 +4,9 @@ import io.quorate.api.quorate.SwitchGroupRequest;
 import io.quorate.simulation.faults.Fault;
 import io.quorate.simulation.faults.Planned;
 import io.quorate.simulation.world.Draw;
-/// What a run with local reads draws.
 import io.quorate.simulation.world.SimulatedCluster;
 
+/// What a run with local reads draws.
 final class LocalReading {
   /// The drift of clocks that local reads allow for.
   private static final long MAX_DRIFT_PPM = 10_000;

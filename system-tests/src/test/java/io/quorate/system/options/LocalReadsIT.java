@@ -2,7 +2,6 @@ package io.quorate.system.options;
 
 import static io.quorate.system.LocalNodes.await;
 import static org.assertj.core.api.Assertions.assertThat;
-/// Each way of turning local reads on, and the clients that gain from them.
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.client.GroupOptions;
@@ -26,6 +25,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+/// Each way of turning local reads on, and the clients that gain from them.
 class LocalReadsIT {
   private static final Duration DELAY = Duration.ofMillis(400);
   private static final GroupOptions OPTIONS = GroupOptions.NONE.localReads(DELAY);

@@ -1,7 +1,6 @@
 package io.quorate.system.pages;
 
 import static org.assertj.core.api.Assertions.assertThat;
-/// The console and `quorate status` show the local reads of a group.
 
 import io.quorate.client.GroupOptions;
 import io.quorate.client.QuorateClient;
@@ -13,6 +12,7 @@ import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 
+/// The console and `quorate status` show the local reads of a group.
 class LocalReadsConsoleIT {
   @AutoClose private final Browser browser = Browser.start();
   @AutoClose private final EmbeddedCluster cluster = EmbeddedCluster.builder().nodes(1).start();

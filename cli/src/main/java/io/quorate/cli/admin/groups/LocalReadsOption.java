@@ -4,12 +4,12 @@ import io.quorate.consensus.Era;
 import io.quorate.server.config.GoDuration;
 import io.quorate.server.config.UsageException;
 import java.time.Duration;
-/// The option `--local-reads`.
 import java.util.Locale;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
+/// The option `--local-reads`.
 final class LocalReadsOption {
   private static final Duration MAX_DELAY = Duration.ofMillis(Era.Options.MAX_LOCAL_READS_MILLIS);
 

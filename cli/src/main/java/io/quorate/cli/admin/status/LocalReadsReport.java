@@ -8,9 +8,9 @@ import io.quorate.cli.output.Text;
 import io.quorate.client.LocalReadsStatus;
 import java.util.ArrayList;
 import java.util.List;
-/// Shows how well the local reads of groups work, and suggests their delay.
 import java.util.TreeMap;
 
+/// Shows how well the local reads of groups work, and suggests their delay.
 record LocalReadsReport(List<LocalReadsStatus> groups) {
   /// Groups without local reads share a line for each suggested delay.
   List<String> lines() {

@@ -1,6 +1,9 @@
 package io.quorate.node.requests;
 
 import java.util.LinkedHashSet;
+import java.util.SequencedSet;
+import java.util.function.Supplier;
+
 /// Serves linearizable reads without a round trip, in a group with local reads. See
 /// `docs/decisions/0023-local-reads-wait-at-the-write.md`.
 ///
@@ -8,9 +11,6 @@ import java.util.LinkedHashSet;
 /// began. So nobody knew the decision of the next entry then, and nobody applies that entry until
 /// its [delay][io.quorate.replica.apply.ApplyDelay] has passed. For that time, this replica's state
 /// includes all that any client has seen.
-import java.util.SequencedSet;
-import java.util.function.Supplier;
-
 public final class LocalReads {
   /// This clock may be 1 % slow, and that of another replica 1 % fast: 0.99 / 1.01 is above 0.98.
   private static final int VALID_PERCENT = 98;

@@ -1,7 +1,6 @@
 package io.quorate.simulation.scenarios.client;
 
 import static io.quorate.simulation.scenarios.fixtures.Scenario.MILLISECOND;
-/// The Java client in a group with local reads.
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.api.PutRequest;
@@ -13,6 +12,7 @@ import io.quorate.simulation.scenarios.fixtures.ClientScenario;
 import io.quorate.simulation.workloads.clients.ClientNetwork;
 import org.junit.jupiter.api.Test;
 
+/// The Java client in a group with local reads.
 class ClientLocalReadsTest extends ClientScenario {
   private static final View CONFIG = View.DEFAULT.inGroup("config").writingOnce();
 

@@ -4,12 +4,12 @@ import static io.quorate.simulation.scenarios.fixtures.ChangeScenario.GROUP_A;
 import static io.quorate.simulation.scenarios.fixtures.ChangeScenario.MILLISECOND;
 import static io.quorate.simulation.scenarios.fixtures.ChangeScenario.SECOND;
 import static org.assertj.core.api.Assertions.assertThat;
-/// A leader with a lease answers a barrier as of the start of its turn.
 
 import io.quorate.consensus.raft.Raft;
 import io.quorate.simulation.scenarios.fixtures.ChangeScenario;
 import org.junit.jupiter.api.Test;
 
+/// A leader with a lease answers a barrier as of the start of its turn.
 class BarrierDateTest extends LocalReadsFixture {
   BarrierDateTest() {
     super(Raft.PROTOCOL);

@@ -4,7 +4,6 @@ import static io.quorate.simulation.scenarios.fixtures.ChangeScenario.GROUP_A;
 import static io.quorate.simulation.scenarios.fixtures.ChangeScenario.MILLISECOND;
 import static io.quorate.simulation.scenarios.fixtures.ChangeScenario.SECOND;
 import static org.assertj.core.api.Assertions.assertThat;
-/// Three nodes that are 40 ms apart. Node 1 leads the group `a`, and node 2 leads `default`.
 
 import com.google.protobuf.ByteString;
 import io.quorate.api.RangeRequest;
@@ -22,6 +21,7 @@ import io.quorate.simulation.world.Site;
 import java.util.ArrayList;
 import java.util.List;
 
+/// Three nodes that are 40 ms apart. Node 1 leads the group `a`, and node 2 leads `default`.
 abstract class LocalReadsFixture {
   static final long ROUND_TRIP = 40 * MILLISECOND;
   static final int DELAY_MILLIS = 120;

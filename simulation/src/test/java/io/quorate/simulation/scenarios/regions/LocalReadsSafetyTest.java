@@ -4,7 +4,6 @@ import static io.quorate.simulation.scenarios.fixtures.ChangeScenario.GROUP_A;
 import static io.quorate.simulation.scenarios.fixtures.ChangeScenario.MILLISECOND;
 import static io.quorate.simulation.scenarios.fixtures.ChangeScenario.SECOND;
 import static org.assertj.core.api.Assertions.assertThat;
-/// Tries to make a local read stale. The invariants LR1 to LR3 are checked after each turn too.
 
 import io.quorate.consensus.Protocol;
 import io.quorate.simulation.scenarios.fixtures.Variants;
@@ -12,6 +11,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedClass;
 
+/// Tries to make a local read stale. The invariants LR1 to LR3 are checked after each turn too.
 @ParameterizedClass
 @Variants.OneProtocol
 class LocalReadsSafetyTest extends LocalReadsFixture {

@@ -3,7 +3,6 @@ package io.quorate.simulation.scenarios.regions;
 import static io.quorate.simulation.scenarios.fixtures.ChangeScenario.MILLISECOND;
 import static io.quorate.simulation.scenarios.fixtures.ChangeScenario.SECOND;
 import static org.assertj.core.api.Assertions.assertThat;
-/// What local reads gain and cost.
 
 import io.quorate.api.quorate.ListGroupsRequest;
 import io.quorate.api.quorate.ListGroupsResponse;
@@ -18,6 +17,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedClass;
 
+/// What local reads gain and cost.
 @ParameterizedClass
 @Variants.OneProtocol
 class LocalReadsTest extends LocalReadsFixture {
