@@ -53,7 +53,7 @@ class LocalReadsTest extends LocalReadsFixture {
   void steadyWritesDelayNeitherEachOtherNorReadsByTheWholeDelay() {
     readLocally(400);
     for (int i = 0; i < 200; i++) {
-      scenario.world.timeline().in(i * 10 * MILLISECOND, () -> put(2));
+      scenario.world.timeline().in(i * 10L * MILLISECOND, () -> put(2));
     }
     run(SECOND / 2);
     assertThat(timeOf(put(2))).isLessThan(500 * MILLISECOND);

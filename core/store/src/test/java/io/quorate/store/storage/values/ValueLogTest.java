@@ -186,7 +186,7 @@ class ValueLogTest {
       log =
           ValueLog.open(
               new HeapEngines(medium).open("1"),
-              new ValueLog.Sizes(VALUE, 4 * VALUE, perFile * RECORD, disk),
+              new ValueLog.Sizes(VALUE, 4 * VALUE, (long) perFile * RECORD, disk),
               PointerCache.small());
       logs.add(log);
       raise(FeatureLevel.VALUE_FILES);
