@@ -37,10 +37,11 @@ public final class Markdown {
     return dead;
   }
 
-  /// The anchors that GitHub gives the headings of a page.
+  /// The anchors that GitHub gives the headings of a page, and those that renamed headings keep.
   private static List<String> anchors(Path page) throws IOException {
     return prose(page)
         .lines()
+        .map(line -> line.replaceFirst("^<a id=\"([a-z0-9-]+)\"></a>$", "# $1"))
         .filter(line -> line.matches("#+ .*"))
         .map(line -> line.replaceFirst("#+ ", "").toLowerCase(Locale.ROOT))
         .map(heading -> heading.replaceAll("[^\\p{L}\\p{N}_ -]", "").replace(' ', '-'))
