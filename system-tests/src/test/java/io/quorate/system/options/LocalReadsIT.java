@@ -54,7 +54,7 @@ class LocalReadsIT {
     long start = System.nanoTime();
     client.inGroup(group).put("key", "");
     assertThat(Duration.ofNanos(System.nanoTime() - start)).isGreaterThan(DELAY);
-    awaitLocalRead(client, group, () -> client.inGroup(group).get("key").orElseThrow());
+    awaitLocalRead(client, group, () -> assertThat(client.inGroup(group).get("key")).isPresent());
   }
 
   @Test
