@@ -73,12 +73,16 @@ public final class SicknessTrial {
   private final String setting;
   private final Sickness sickness;
 
+  /// It varies, so that the sickness meets the pings and timers in any phase.
+  private final long onsetNanos;
+
   public SicknessTrial(long seed, int nodes, Protocol protocol, Sickness sickness) {
     var settings = World.Settings.ofProduction(nodes, protocol);
     this.cluster =
         new SimulatedCluster(seed, settings, SimulatedStores.ofProduction(), 0, Trace.NONE);
     this.world = cluster.world;
     this.sickness = sickness;
+    this.onsetNanos = 5 * SECOND + new Draw(seed).below(8 * SECOND);
     this.setting = "with %s, %s nodes and %s".formatted(protocol.name(), nodes, sickness);
     var groups = new LinkedHashMap<String, String>();
     SimulatedCluster.GROUPS.forEach(group -> groups.put(group, protocol.name()));
@@ -93,7 +97,7 @@ public final class SicknessTrial {
 
   /// Makes the leader of `default` sick, while a client writes at another node.
   public void run() {
-    world.run(5 * SECOND);
+    world.run(onsetNanos);
     var sick = requireNonNull(world.leader());
     var client =
         cluster.sites().stream().filter(site -> !site.host.equals(sick)).findFirst().orElseThrow();

@@ -79,7 +79,7 @@ public final class Lags {
   }
 
   private static boolean isNotable(GroupMessage.Delays delays) {
-    return delays.flushNanos() > NOTABLE_NANOS
+    return Math.max(delays.loopNanos(), delays.flushNanos()) > NOTABLE_NANOS
         || delays.links().values().stream().anyMatch(lag -> lag > NOTABLE_NANOS);
   }
 
@@ -115,9 +115,14 @@ public final class Lags {
     if (leader == voter) {
       return 0;
     }
-    long there = reportOf(leader).links().getOrDefault(voter, 0L);
-    long back = reportOf(voter).links().getOrDefault(leader, 0L);
-    return Math.max(there, back) + reportOf(voter).flushNanos();
+    return Math.max(ofLink(leader, voter), ofLink(voter, leader)) + reportOf(voter).flushNanos();
+  }
+
+  /// A late loop delays all its links. Pings may miss that for seconds, because they are rare until
+  /// one of them is late.
+  private long ofLink(long from, long to) {
+    var report = reportOf(from);
+    return Math.max(report.loopNanos(), report.links().getOrDefault(to, 0L));
   }
 
   /// A slow loop also sees its flushes end late, so it comes first.

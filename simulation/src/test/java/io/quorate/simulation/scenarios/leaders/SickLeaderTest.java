@@ -100,6 +100,17 @@ class SickLeaderTest {
     assertThat(isLeftWithin(first.host, IN_TIME + lost)).isTrue();
   }
 
+  /// Each ping happens to arrive while the node runs.
+  @Test
+  void lateLoopCountsAlthoughNoPingIsLate() {
+    begin();
+    world.network().showLags(false);
+
+    strike(Sickness.SLOW_CPU);
+
+    assertThat(isLeftWithin(first.host, IN_TIME)).isTrue();
+  }
+
   @ParameterizedTest
   @EnumSource
   void leadershipComesToRest(Sickness sickness) {
