@@ -1,11 +1,13 @@
 package io.quorate.server.net;
 
 import java.util.ArrayDeque;
-import java.util.Collections;
 
 /// The round trip of an idle link, from its pings: the shortest of the recent ones. So a pause of a
 /// node does not count as distance. Neither does a queue, because a ping on a busy link can only
 /// lower the result.
+///
+/// If the nodes lack CPU time, even the shortest ping is late. Such pings scatter, unlike those on
+/// a longer route. So the result rises only by more than they scatter.
 final class RoundTrip {
   private static final int SAMPLES = 16;
 
@@ -25,7 +27,16 @@ final class RoundTrip {
         samples.removeFirst();
       }
       samples.addLast(tookNanos);
-      nanos = Collections.min(samples);
+      update();
+    }
+  }
+
+  private void update() {
+    var sorted = samples.stream().sorted().toList();
+    long shortest = sorted.getFirst();
+    long scatter = sorted.get(3 * sorted.size() / 4) - shortest;
+    if (shortest < nanos || shortest - nanos > scatter) {
+      nanos = shortest;
     }
   }
 

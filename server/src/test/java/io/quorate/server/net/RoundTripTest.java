@@ -24,6 +24,24 @@ class RoundTripTest {
   }
 
   @Test
+  void lackOfCpuTimeIsNoDistance() {
+    roundTrip.onPing(30, 0);
+    for (int ping = 0; ping < 100; ping++) {
+      roundTrip.onPing(80 + 40 * (ping % 7), 0);
+    }
+    assertThat(roundTrip.nanos()).isEqualTo(30);
+  }
+
+  @Test
+  void longerRouteIsNoticedDespiteJitterAndPauses() {
+    roundTrip.onPing(30, 0);
+    for (int ping = 0; ping < 16; ping++) {
+      roundTrip.onPing(ping % 8 == 7 ? 900 : 80 + ping, 0);
+    }
+    assertThat(roundTrip.nanos()).isEqualTo(80);
+  }
+
+  @Test
   void longerRouteIsNoticed() {
     roundTrip.onPing(30, 0);
     for (int ping = 0; ping < 16; ping++) {
