@@ -35,6 +35,7 @@ final class SlowLeaderScript {
         .note(() ->
             "n1 is still slow, but n2 and n3 are a quorum without it. B’s write took %s delays."
                 .formatted(clients.delaysOf("B")))
+        .after(20)
         .lesson(
             "A quorum outruns a slow follower, but not a slow leader, and no timeout notices one."
                 + " So the nodes compare their delays, and a slow leader hands over by itself.");

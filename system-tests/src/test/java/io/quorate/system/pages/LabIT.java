@@ -186,13 +186,14 @@ class LabIT {
   }
 
   @Test
-  void leaderThatIsSlowedDownHandsOver() {
+  void leaderThatIsSlowedDownHandsOver() throws IOException {
     click(".diagram [data-node='0']");
     click(".inspector .slow");
     browser.awaitText(".sentence", "n1 gets only a tenth of its CPU time.");
     goTo(5_000);
     assertThat(browser.count(".node.leader[data-node='0']")).isOne();
-    goTo(10_000);
+    goTo(8_000);
+    browser.screenshot("lab-slow-leader");
     assertThat(browser.count(".node.leader:not([data-node='0'])")).isOne();
   }
 
