@@ -124,7 +124,11 @@ final class Connections {
       }
       silentHosts.watch(now, leaders);
     }
+    int silent = silentHosts.nodes().size();
     silentHosts.turn(now);
+    if (silentHosts.nodes().size() > silent) {
+      node.leaderSpread().onLivenessChange();
+    }
   }
 
   private void onLiveness(long other, boolean isDown) {

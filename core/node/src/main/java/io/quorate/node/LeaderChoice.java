@@ -57,6 +57,13 @@ public final class LeaderChoice {
     return isWellPlaced(group, other) && !isAvoided(other);
   }
 
+  /// Whether a node suits with a margin, which a move needs that only balances the leaders.
+  boolean suitsClearly(Group<?> group, long other) {
+    return suits(group, other)
+        && !node.sickNodes().isSuspect(node.now(), other)
+        && (hasLeaderZone(group) || node.distances().isCentral(other, group.replica().era()));
+  }
+
   /// See [SickNodes#isAvoided].
   boolean isAvoided(long other) {
     return node.sickNodes().isAvoided(node.now(), other);

@@ -383,7 +383,7 @@ final class LeaderSpread<R> {
   }
 
   private boolean canLead(Group<R> group, long other) {
-    return node.leaderChoice().suits(group, other) && obstacleToLead(group, other) == null;
+    return node.leaderChoice().suitsClearly(group, other) && obstacleToLead(group, other) == null;
   }
 
   /// Why another node should not take a group over, as a cause for [Setbacks]; null if it may.

@@ -108,6 +108,9 @@ public final class SimulatedNetwork {
     /// What the sender's kernel says about acknowledgements.
     final Overridable<Acknowledgements> acknowledgements = new Overridable<>(Acknowledgements.TRUE);
 
+    /// The error in the round trip that the sender measures.
+    final Overridable<Long> overestimate = new Overridable<>(0L);
+
     /// When the link was cut.
     long cutAt;
 
@@ -395,6 +398,14 @@ public final class SimulatedNetwork {
     measuredAtMost = nanos;
   }
 
+  /// Lets a node measure too long a round trip to another one, as it does if all its pings wait for
+  /// a CPU.
+  ///
+  /// @return ends the error
+  public Runnable overestimate(long from, long to, long nanos) {
+    return linkState(from, to).overestimate.begin(nanos);
+  }
+
   /// Lets all links seem to have no lag, or ends that.
   public void showLags(boolean isShown) {
     showsLags = isShown;
@@ -576,7 +587,8 @@ public final class SimulatedNetwork {
       var link = linkTo(host, node);
       return link == null || !isOpen(link)
           ? 0
-          : Math.min(measuredAtMost, roundTrip(host.id(), link.to.id()));
+          : Math.min(measuredAtMost, roundTrip(host.id(), link.to.id()))
+              + linkState(host.id(), link.to.id()).overestimate.now();
     }
 
     @Override

@@ -78,7 +78,11 @@ public final class Distances implements Proximity {
 
   /// Whether a leader or a call should move, because one round trip is clearly the longer one.
   public static boolean isMuchFarther(long roundTrip, long than) {
-    return roundTrip > than + than / 2 + NOISE_NANOS;
+    return roundTrip > than + tolerance(than);
+  }
+
+  private static long tolerance(long roundTrip) {
+    return roundTrip / 2 + NOISE_NANOS;
   }
 
   /// When a small request may follow one that is still under way; `Long.MAX_VALUE` if it should
@@ -140,19 +144,20 @@ public final class Distances implements Proximity {
     return node == self.getAsLong() ? 0 : own.getOrDefault(node, longest);
   }
 
+  /// The shorter of the round trips that the two ends have measured. So all nodes agree on it, and
+  /// none hands a group to a node that would hand it back.
   public long between(long one, long other) {
     if (one == other) {
       return 0;
     } else if (!areLinked(one, other)) {
       return longest;
-    } else if (other == self.getAsLong()) {
-      return to(one);
     }
-    var row = rowOf(one);
-    var reverse = rowOf(other);
-    return row != null
-        ? row.getOrDefault(other, longest)
-        : reverse == null ? longest : reverse.getOrDefault(one, longest);
+    return Math.min(measuredBy(one, other), measuredBy(other, one));
+  }
+
+  private long measuredBy(long from, long to) {
+    var row = rowOf(from);
+    return row == null ? longest : row.getOrDefault(to, longest);
   }
 
   /// Null if the node has not sent its row lately.
@@ -232,11 +237,22 @@ public final class Distances implements Proximity {
 
   /// Whether a voter that is up is much nearer to a quorum than this one, and so a better leader.
   public boolean isRemote(long node, Era era) {
+    return hasRival(node, era, best -> isMuchFarther(toQuorum(node, era), best));
+  }
+
+  /// Whether a voter is less than halfway to being [remote][#isRemote]. Then a small change of the
+  /// round trips does not take its groups away again.
+  public boolean isCentral(long node, Era era) {
+    return !hasRival(node, era, best -> toQuorum(node, era) > best + tolerance(best) / 2);
+  }
+
+  /// @param isBetter takes the round trip from another voter to a quorum
+  private boolean hasRival(long node, Era era, LongPredicate isBetter) {
     return hasFar()
         && era.voters().stream()
             .filter(voter -> isReachable.test(voter.node()))
             .anyMatch(voter ->
-                isMuchFarther(toQuorum(node, era), toQuorum(voter.node(), era))
+                isBetter.test(toQuorum(voter.node(), era))
                     && reachOf(voter.node(), era) >= reachOf(node, era));
   }
 

@@ -55,6 +55,7 @@ public final class SickNodes {
   private static final class Patient {
     long lagNanos;
     long laggingSince = NEVER;
+    long suspectUntil = Long.MIN_VALUE;
 
     /// Null unless the node is slow.
     @Nullable Cause cause;
@@ -120,6 +121,9 @@ public final class SickNodes {
 
   private void judge(long now, long node, Patient patient, boolean isLagging) {
     patient.laggingSince = isLagging ? Math.min(patient.laggingSince, now) : NEVER;
+    if (isLagging) {
+      patient.suspectUntil = now + SLOW_TIMEOUTS * timeoutNanos;
+    }
     if (isLagging && now - patient.laggingSince >= SLOW_TIMEOUTS * timeoutNanos) {
       boolean isNew = patient.cause == null;
       patient.cause = lags.causeOf(node, patient.lagNanos);
@@ -193,6 +197,12 @@ public final class SickNodes {
   /// `Long.MAX_VALUE` if it shows none.
   public long symptomsSince() {
     return Math.min(own().laggingSince, missingSince);
+  }
+
+  /// Whether a node has lagged in the last seconds, even if too briefly to count as slow.
+  public boolean isSuspect(long now, long node) {
+    var patient = patients.get(node);
+    return patient != null && now < patient.suspectUntil;
   }
 
   /// Whether a node is slow, or was so lately. It may only look healthy because it leads nothing.
