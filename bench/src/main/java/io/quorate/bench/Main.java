@@ -92,6 +92,7 @@ public final class Main implements Callable<Integer> {
           if (links != null) {
             turn.regions(links);
             turn.sickLeaders(links);
+            turn.calmClusters(links);
           }
         } finally {
           Sample.write(table.samples(), options.dataFile); // a failure does not lose them

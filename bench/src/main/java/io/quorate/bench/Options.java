@@ -44,7 +44,7 @@ final class Options {
       split = ",",
       description =
           "Comma-separated scenes, of ${COMPLETION-CANDIDATES} (default: all but light, small,"
-              + " neighbours, owners, bulk, size, backup, move, znodes, regions and sick).")
+              + " neighbours, owners, bulk, size, backup, move, znodes, regions, sick and calm).")
   Set<Scene> scenes =
       EnumSet.complementOf(
           EnumSet.of(
@@ -58,7 +58,8 @@ final class Options {
               Scene.MOVE,
               Scene.ZNODES,
               Scene.REGIONS,
-              Scene.SICK));
+              Scene.SICK,
+              Scene.CALM));
 
   @Option(
       names = "--once",
@@ -93,7 +94,7 @@ final class Options {
       paramLabel = "REGEX",
       description =
           "Measure only the rows whose names match, such as 'random keys', in the scenes objects,"
-              + " clients, small, load, members, bulk, size, backup, move, regions, sick and"
+              + " clients, small, load, members, bulk, size, backup, move, regions, sick, calm and"
               + " neighbours.")
   Pattern rows = Pattern.compile("");
 
@@ -256,7 +257,7 @@ final class Options {
 
   /// Whether a scene needs hosts with links of their own.
   boolean needsHosts() {
-    return scenes.contains(Scene.REGIONS) || scenes.contains(Scene.SICK);
+    return Stream.of(Scene.REGIONS, Scene.SICK, Scene.CALM).anyMatch(scenes::contains);
   }
 
   boolean hasColumn(Column wanted) {

@@ -55,6 +55,8 @@ enum Scene {
   REGIONS,
   /// Puts at a healthy node while the leader is silent, slow or half connected.
   SICK,
+  /// Changes of leader in a hundred groups under CPU hogs, pauses and lost packets.
+  CALM,
   /// Locks, also of ZooKeeper.
   LOCKS;
 

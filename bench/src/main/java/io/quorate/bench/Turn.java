@@ -10,6 +10,7 @@ import io.quorate.bench.report.Column;
 import io.quorate.bench.report.Table;
 import io.quorate.bench.scenes.BackupUpload;
 import io.quorate.bench.scenes.Bulk;
+import io.quorate.bench.scenes.CalmCluster;
 import io.quorate.bench.scenes.ContinuousBackup;
 import io.quorate.bench.scenes.GroupLoad;
 import io.quorate.bench.scenes.LargeStore;
@@ -116,6 +117,22 @@ final class Turn {
         }
       }
     }
+  }
+
+  void calmClusters(DistantLinks links) throws Exception {
+    if (!scenes.contains(Scene.CALM) || system.isEtcd() || system == Product.ZOOKEEPER) {
+      return;
+    }
+    var length = Duration.ofSeconds(options.secondsOr(600));
+    for (var layout : CalmCluster.Layout.values()) {
+      if (options.selectsAny(List.of(layout.title))) {
+        layout.spread(links);
+        try (var nodes = Contender.onHosts(system, options.withoutQuota(system), DATA)) {
+          new CalmCluster(links, nodes, table).measure(layout, options.warmUp(), length);
+        }
+      }
+    }
+    links.setAll(Duration.ZERO, 0);
   }
 
   /// The number of Quorate's elections during the scene `load`.

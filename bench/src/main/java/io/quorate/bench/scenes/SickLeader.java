@@ -7,6 +7,7 @@ import io.quorate.bench.report.Table;
 import io.quorate.bench.systems.Contender;
 import io.quorate.bench.systems.Contender.Product;
 import io.quorate.bench.systems.StoreClient;
+import io.quorate.bench.systems.Throttle;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Collection;
@@ -101,7 +102,7 @@ public final class SickLeader {
   private AutoCloseable strike(Fault fault, int sickHost, int clientHost, long pid)
       throws IOException {
     if (fault == Fault.SLOW_CPU) {
-      return throttle(pid);
+      return new Throttle(pid);
     }
     for (int other = 1; other <= Contender.NODES; other++) {
       switch (fault) {
@@ -113,18 +114,6 @@ public final class SickLeader {
       }
     }
     return () -> links.setAll(Duration.ZERO, 0);
-  }
-
-  /// Lets a process run for 20 of each 200 ms. Unlike a cgroup, signals need no privileges.
-  private static AutoCloseable throttle(long pid) throws IOException {
-    var script =
-        "trap 'kill -CONT $0; exit' TERM;"
-            + " while kill -STOP $0 && sleep 0.18 && kill -CONT $0; do sleep 0.02; done";
-    var shell = new ProcessBuilder("sh", "-c", script, Long.toString(pid)).start();
-    return () -> {
-      shell.destroy();
-      shell.waitFor();
-    };
   }
 
   private void report(Fault fault, List<Put> puts, long start) {

@@ -116,6 +116,10 @@ public final class Contender extends ConnectedCluster {
     return hosts().stream().mapToLong(each -> each.process().process().pid()).toArray();
   }
 
+  public List<String> logs() {
+    return hosts().stream().map(each -> each.process().log()).toList();
+  }
+
   /// Reads all data files once. A virtual machine may evict the cached pages of an idle cluster,
   /// and its next rows would then measure the disk.
   public void cacheFiles() throws IOException {
