@@ -88,6 +88,18 @@ class CalmLeadersTest {
     assertThat(getsGroupWithin(host, 10 * SECOND)).isFalse();
   }
 
+  @Test
+  void nodeThatWasSlowGetsItsGroupsBackAfterAMinute() {
+    var host = scenario.site(1).host;
+    host.throttle(200 * MILLISECOND);
+    world.run(10 * SECOND);
+
+    host.heal();
+
+    assertThat(getsGroupWithin(host, 60 * SECOND)).isFalse();
+    assertThat(getsGroupWithin(host, 15 * SECOND)).isTrue();
+  }
+
   /// Its links may lose packets, which the pings do not show yet.
   @Test
   void hostThatWasSilentGetsItsGroupsBackLater() {
