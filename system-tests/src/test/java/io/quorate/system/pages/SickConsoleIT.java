@@ -27,7 +27,7 @@ class SickConsoleIT {
       try (var _ = new Throttle(cluster.pid(sick))) {
         cluster.awaitLog(healthy, "n%s is slow (by ".formatted(sick));
         browser.awaitText("#problems", warning);
-        browser.awaitText("#problems", "slow-nodes.md");
+        browser.awaitText("#problems", "slow-nodes");
         page.looksRight("sick-node");
         await()
             .untilAsserted(
