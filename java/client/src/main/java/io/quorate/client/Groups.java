@@ -143,17 +143,17 @@ public final class Groups {
   /// Changes the owner, the limits or the zones of a group. A former owner has lost its rights at
   /// all nodes when the call returns. The call can be repeated.
   ///
-  /// A change of local reads is a [switch][#switchProtocol], which precedes the other changes.
+  /// Local reads change last, by a [switch][#switchProtocol], because their first use prevents a
+  /// rollback to 0.7.0. If only that step fails, the other changes have taken effect.
   public void configure(String name, GroupOptions options) {
+    if (options.localReadsMillis.isEmpty()
+        || !options.settings.equals(GroupOptions.NONE.settings)) {
+      var request = ConfigureGroupRequest.newBuilder().setName(name).setSettings(options.settings);
+      var response = calls.write(GroupsGrpc.getConfigureMethod(), request.build());
+      requireZones(response.getHasZones(), name, options);
+    }
     options.localReadsMillis.ifPresent(millis ->
         switchProtocol(name, ProtocolSwitch.to("").localReads(Duration.ofMillis(millis))));
-    if (options.localReadsMillis.isPresent()
-        && options.settings.equals(GroupOptions.NONE.settings)) {
-      return;
-    }
-    var request = ConfigureGroupRequest.newBuilder().setName(name).setSettings(options.settings);
-    var response = calls.write(GroupsGrpc.getConfigureMethod(), request.build());
-    requireZones(response.getHasZones(), name, options);
   }
 
   /// Deletes a group with all its data. Refused with `NOT_FOUND` if there is none.

@@ -69,6 +69,16 @@ class LocalReadsIT {
   }
 
   @Test
+  void rejectedSettingLeavesThemOff() throws Exception {
+    nodes.start();
+    var groups = nodes.client(1).groups();
+    groups.create("a");
+    assertThatThrownBy(() -> groups.configure("a", OPTIONS.zones("x").leaderZone("y")))
+        .hasMessageContaining("leader zone");
+    assertThat(groups.localReads()).isEmpty();
+  }
+
+  @Test
   void switchOfProtocolSetsThem() throws Exception {
     nodes.start();
     var client = nodes.client(1);

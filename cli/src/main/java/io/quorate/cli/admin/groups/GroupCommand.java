@@ -113,6 +113,13 @@ public final class GroupCommand extends CommandGroup {
         print(output, name, "changed");
         settings.explain(client, name, output);
         return 0;
+      } catch (QuorateException e) {
+        if (settings.takesTwoSteps()) {
+          output.note(
+              "--local-reads is set last, so the other options may have taken effect: see quorate"
+                  + " group list.");
+        }
+        throw e;
       }
     }
   }

@@ -93,16 +93,16 @@ public final class GroupSettingOptions {
   @Nullable String mode;
 
   boolean isEmpty() {
-    return Stream.of(
-            owner,
-            replicas,
-            zones,
-            learnerZones,
-            leaderZone,
-            localReads.text,
-            quota,
-            retention,
-            mode)
+    return localReads.text == null && hasNoSettings();
+  }
+
+  /// Whether a change takes two calls, so that it can fail in between.
+  boolean takesTwoSteps() {
+    return localReads.text != null && !hasNoSettings();
+  }
+
+  private boolean hasNoSettings() {
+    return Stream.of(owner, replicas, zones, learnerZones, leaderZone, quota, retention, mode)
         .allMatch(Objects::isNull);
   }
 

@@ -19,7 +19,8 @@ final class LocalReadsOption {
       description =
           "Let each replica serve linearizable reads without a round trip. Each write takes DELAY"
               + " longer: from 1ms to 500ms, or 0 for off. quorate status suggests a delay. All"
-              + " clocks must run within 1%% of true time, but need not be synchronized.")
+              + " clocks must run within 1%% of true time, but need not be synchronized. Not for"
+              + " the group default. The first use prevents a rollback to 0.7.0.")
   @Nullable String text;
 
   /// A number without a unit counts milliseconds, as for `--leader-lease`.
