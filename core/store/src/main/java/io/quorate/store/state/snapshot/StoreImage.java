@@ -23,6 +23,7 @@ import io.quorate.store.storage.engine.Engine;
 import io.quorate.store.storage.engine.EngineView;
 import io.quorate.store.storage.memtable.RecordType;
 import io.quorate.store.storage.mvcc.Keys;
+import io.quorate.store.storage.mvcc.LivePositions;
 import io.quorate.store.storage.mvcc.Meta;
 import io.quorate.store.storage.mvcc.RetainedChanges;
 import io.quorate.store.storage.mvcc.StoreView;
@@ -32,6 +33,7 @@ import org.jspecify.annotations.Nullable;
 /// An image in the [ImageFormat], read from an engine snapshot.
 public final class StoreImage extends EngineImage {
   private final ImageFormat.Head head;
+  private final LivePositions live;
   private Records records;
   private RetainedChanges content;
 
@@ -67,6 +69,7 @@ public final class StoreImage extends EngineImage {
         head.at().appliedCommands() == 0, "the engine contains a part of an entry: %s", head.at());
     this.records = new Records(snapshot);
     this.content = content(state);
+    this.live = new LivePositions(state.keys(), head.revisions().compacted());
   }
 
   private RetainedChanges content(StoreView state) {
@@ -128,7 +131,7 @@ public final class StoreImage extends EngineImage {
     if (records.writeNext(out)) {
       return;
     }
-    if (content.next()) {
+    if (content.next(live)) {
       count++;
       out.u8(ImageFormat.CHANGE);
       out.varint(content.mod());
@@ -205,6 +208,7 @@ public final class StoreImage extends EngineImage {
 
   @Override
   void closeCursors() {
+    live.close();
     records.close();
     content.close();
   }

@@ -45,6 +45,19 @@ public final class RetainedChanges implements AutoCloseable {
     return false;
   }
 
+  /// Like [#next()], with fewer seeks for a caller that passes the whole store.
+  ///
+  /// @param live at the compacted revision
+  public boolean next(LivePositions live) {
+    while (nextStored()) {
+      boolean isCovered = !isRemoved && mod() < compacted && live.covers(mod(), sub());
+      if (isCovered ? live.contains(mod(), sub()) : isRetained()) {
+        return true;
+      }
+    }
+    return false;
+  }
+
   /// Moves to the next change, even if a compaction has discarded it. A caller that bounds its
   /// steps needs this, because millions of those may follow each other.
   ///

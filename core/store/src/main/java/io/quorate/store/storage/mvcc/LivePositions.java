@@ -1,0 +1,118 @@
+package io.quorate.store.storage.mvcc;
+
+import java.util.Arrays;
+import org.jspecify.annotations.Nullable;
+
+/// The positions of the versions that were live at a revision, for a reader that passes all changes
+/// in order. One scan of the index replaces a seek for each change.
+///
+/// Memory holds one slice of the positions, and each further slice needs another scan. A scan
+/// advances a little with each call of [#covers], so that no call takes long. Until the scan is
+/// complete, the reader has to seek.
+public final class LivePositions implements AutoCloseable {
+  /// This many positions take 8 MiB.
+  private static final int CAPACITY = 1 << 20;
+
+  private static final int STEP_KEYS = 64;
+
+  /// With more slices, the scans would cost as much as the seeks.
+  private static final int MAX_SLICES = 16;
+
+  /// A position is one number: the distance of its revision from [#firstRevision], and these bits
+  /// for its place in the revision.
+  private static final int SUB_BITS = Integer.SIZE - 1;
+
+  private final Keys keys;
+  private final long revision;
+  private final int capacity;
+
+  private Keys.@Nullable Walk scan;
+  private long scannedKeys;
+
+  // The slice has the positions from `start` to `end`, which is exclusive.
+  private long firstRevision;
+  private long start;
+  private long end;
+  private long[] positions = new long[1];
+  private int count;
+
+  public LivePositions(Keys keys, long revision) {
+    this(keys, revision, CAPACITY);
+  }
+
+  LivePositions(Keys keys, long revision, int capacity) {
+    this.keys = keys;
+    this.revision = revision;
+    this.capacity = capacity;
+  }
+
+  /// Whether [#contains] knows the answer for this change. If not, the scan takes a step.
+  boolean covers(long mod, int sub) {
+    if (scan == null && isInSlice(positionOf(mod, sub))) {
+      return true;
+    }
+    if (scannedKeys <= (long) MAX_SLICES * capacity) {
+      advance(scan == null ? beginSlice(mod, sub) : scan);
+    }
+    return false;
+  }
+
+  boolean contains(long mod, int sub) {
+    return Arrays.binarySearch(positions, 0, count, positionOf(mod, sub)) >= 0;
+  }
+
+  /// @return -1 if the revision is before the slice, or too far from its start
+  private long positionOf(long mod, int sub) {
+    long distance = mod - firstRevision;
+    return distance < 0 || distance > Integer.MAX_VALUE ? -1 : (distance << SUB_BITS) | sub;
+  }
+
+  private boolean isInSlice(long position) {
+    return position >= start && position < end;
+  }
+
+  private Keys.Walk beginSlice(long mod, int sub) {
+    firstRevision = mod;
+    start = sub;
+    end = Long.MAX_VALUE;
+    count = 0;
+    scannedKeys = 0;
+    scan = keys.walk(KeyRange.ALL, revision);
+    return scan;
+  }
+
+  private void advance(Keys.Walk walk) {
+    for (int i = 0; i < STEP_KEYS; i++) {
+      if (!walk.next()) {
+        walk.close();
+        scan = null;
+        Arrays.sort(positions, 0, count);
+        return;
+      }
+      scannedKeys++;
+      long position = positionOf(walk.version().mod(), walk.version().sub());
+      if (isInSlice(position)) {
+        add(position);
+      }
+    }
+  }
+
+  /// A full slice leaves its last quarter to the next one.
+  private void add(long position) {
+    positions[count++] = position;
+    if (count == capacity) {
+      Arrays.sort(positions);
+      count -= capacity / 4;
+      end = positions[count];
+    } else if (count == positions.length) {
+      positions = Arrays.copyOf(positions, Math.min(capacity, 2 * count));
+    }
+  }
+
+  @Override
+  public void close() {
+    if (scan != null) {
+      scan.close();
+    }
+  }
+}
