@@ -125,6 +125,10 @@ final class FakeEtcd {
   }
 
   void put(String key) {
+    put(key, "v" + (revision + 1));
+  }
+
+  void put(String key, String value) {
     var old =
         keysAt(revision).stream().filter(kv -> kv.getKey().toStringUtf8().equals(key)).findFirst();
     revision++;
@@ -135,7 +139,7 @@ final class FakeEtcd {
             old.map(KeyValue::getCreateRevision).orElse(revision),
             old.map(KeyValue::getVersion).orElse(0L) + 1,
             0);
-    history.add(new KeyChange(version, Bytes.utf8(key), Bytes.utf8("v" + revision)));
+    history.add(new KeyChange(version, Bytes.utf8(key), Bytes.utf8(value)));
   }
 
   void delete(String key) {

@@ -52,12 +52,18 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.IntConsumer;
 
 /// A node of Quorate with the real store, which takes over the addresses of all members of etcd.
 final class FakeGroup implements FakeServer {
   final StoreHarness store = new StoreHarness();
   final Set<String> users = new TreeSet<>();
   boolean hasAuth;
+  int maxStepBytes = 2 << 20;
+
+  /// Takes the size of each step, even of one that is too large.
+  IntConsumer onStep = _ -> {};
+
   boolean demandsCertificate;
   boolean hasGateway = true;
 
@@ -164,6 +170,10 @@ final class FakeGroup implements FakeServer {
   }
 
   private MoveStepResponse apply(Url url, CommandType type, MoveStepRequest step) {
+    onStep.accept(step.getSerializedSize());
+    if (step.getSerializedSize() > maxStepBytes) {
+      throw refusal(url, Failure.MESSAGE_TOO_LARGE);
+    }
     var command = Command.of(type, Bytes.of(step.getStep().toByteArray())).encode();
     var failure = store.entry(List.of(command)).getFirst().failure();
     if (failure != null) {

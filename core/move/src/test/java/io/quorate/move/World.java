@@ -59,6 +59,7 @@ final class World implements Clock, Scratch, StopCommand {
   List<Url> endpoints = List.of(NODE);
 
   int steps;
+  int snapshotReads;
   IntConsumer beforeStep = _ -> {};
   IntConsumer afterStep = _ -> {};
 
@@ -255,6 +256,7 @@ final class World implements Clock, Scratch, StopCommand {
 
       @Override
       public Content read(String work, Consumer<KeyChange> changes) {
+        snapshotReads++;
         image.history().forEach(changes);
         var users = image.users().stream().map(FakeEtcd::user).toList();
         return new Content(

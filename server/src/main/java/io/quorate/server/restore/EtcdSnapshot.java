@@ -67,12 +67,12 @@ public final class EtcdSnapshot {
   }
 
   /// The SHA-256 at the end of the file.
-  public Bytes checksum() throws IOException {
+  Bytes checksum() throws IOException {
     return BoltFile.read(file, length, SnapshotFormat.TRAILER);
   }
 
   /// Computes the SHA-256 of the data.
-  public Bytes hash(Progress progress) throws IOException {
+  Bytes hash(Progress progress) throws IOException {
     var digest = SnapshotFormat.digest();
     for (long done = 0; done < length; done += CHUNK) {
       progress.onProgress(Progress.Step.HASHING, done, length);

@@ -30,11 +30,17 @@ public record History(Position from, List<KeyChange> changes, Position to) {
     private Position from;
     private Position to;
     private long bytes;
+    private int maxBytes = SIZE.bytes();
 
     public Cutter(Position from, Consumer<History> pieces) {
       this.from = from;
       this.to = from;
       this.pieces = pieces;
+    }
+
+    /// Sets the size of the next pieces. Above the default, a node may refuse them.
+    public void setMaxBytes(int limit) {
+      maxBytes = limit;
     }
 
     /// The position of the last change, or the end of its revision.
@@ -49,7 +55,7 @@ public record History(Position from, List<KeyChange> changes, Position to) {
         return;
       }
       long size = (long) change.key().length() + change.value().length();
-      if (changes.size() == SIZE.items() || bytes + size > SIZE.bytes()) {
+      if (changes.size() == SIZE.items() || bytes + size > maxBytes) {
         flush();
       }
       changes.add(change);

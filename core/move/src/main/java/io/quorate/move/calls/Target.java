@@ -196,7 +196,10 @@ public final class Target implements AutoCloseable {
       if (e.is(Failure.MESSAGE_TOO_LARGE)) {
         throw new MoveException(
             "a value of etcd is too large for Quorate: start all nodes with etcd's"
-                + " --max-request-bytes");
+                + " --max-request-bytes",
+            MoveException.Kind.FINAL,
+            e.sign(),
+            Failure.MESSAGE_TOO_LARGE);
       } else if (e.is(Failure.NO_SPACE)) {
         throw new MoveException(
             "the group %s has no space left: quorate status says what to do".formatted(group),

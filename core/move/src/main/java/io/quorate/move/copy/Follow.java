@@ -139,7 +139,7 @@ public final class Follow {
     try (var feeder = new Feeder(migration, revision)) {
       feeder.requireNotBehind(revision);
       try (var snapshot = downloads.next()) {
-        copyUsers(new SnapshotCopy(target, snapshot).run().users());
+        copyUsers(new SnapshotCopy(migration, snapshot, revision).run().users());
       }
       verify(feeder);
       target.change(Phase.FOLLOWING, source.withUsers(users));

@@ -1,12 +1,17 @@
 package io.quorate.move.copy;
 
+import io.quorate.api.errors.Failure;
 import io.quorate.base.Bytes;
 import io.quorate.move.calls.History;
 import io.quorate.move.calls.Target;
+import io.quorate.move.ports.Clock;
+import io.quorate.move.ports.MoveException;
 import io.quorate.move.ports.Scratch;
 import io.quorate.store.cluster.following.Position;
 import io.quorate.store.cluster.restore.LoadPart.KeyChange;
+import io.quorate.store.state.snapshot.PartWriter;
 import io.quorate.store.storage.mvcc.Version;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.LinkedHashSet;
@@ -27,9 +32,20 @@ import java.util.zip.CRC32C;
 final class SnapshotCopy {
   private record Done(Bytes key, boolean isDelete) {}
 
+  /// Each part costs a round of consensus, so larger parts make the copy faster. This size fits
+  /// into a request with the default `--max-request-bytes`.
+  private static final int LARGE_PART_BYTES = 1 << 20;
+
+  /// A large part follows only after one that took less than this time. On a narrow link, it would
+  /// time out.
+  private static final Duration QUICK_PART = Duration.ofMillis(500);
+
   private final Target target;
+  private final Clock clock;
+  private final History.Cutter cutter;
   private final Scratch.Snapshot snapshot;
   private final Position start;
+  private final long sourceRevision;
 
   /// The first revision of which the group lacks changes.
   private final long gap;
@@ -38,17 +54,61 @@ final class SnapshotCopy {
   private final Set<Done> doneInGap = new LinkedHashSet<>();
 
   private int nextSub;
+  private boolean refusesLargeParts;
 
-  SnapshotCopy(Target target, Scratch.Snapshot snapshot) {
-    this.target = target;
+  /// @param sourceRevision a revision that etcd had shortly before the snapshot
+  SnapshotCopy(Migration migration, Scratch.Snapshot snapshot, long sourceRevision) {
+    this.target = migration.target();
+    this.clock = migration.clock();
+    this.sourceRevision = sourceRevision;
     this.snapshot = snapshot;
     this.start = target.state().position();
     this.gap = start.completeRevision() + 1;
     this.nextSub = start.isEndOfRevision() ? 0 : start.sub() + 1;
+    this.cutter = new History.Cutter(start, this::send);
   }
 
   /// @return what the snapshot contains
   Scratch.Snapshot.Content run() {
+    // An empty group has no keys to delete.
+    boolean isOvertaken = !start.equals(Position.START) && deleteSuperseded();
+    var content =
+        snapshot.read(
+            "copying",
+            change -> {
+              if (isOvertaken && change.version().mod() == gap) {
+                addToGap(change);
+              } else {
+                cutter.add(change);
+              }
+            });
+    var revisions = content.revisions();
+    cutter.reach(Position.endOf(revisions.newest()));
+    cutter.flush();
+    target.feed(List.of(), Math.max(0, revisions.compacted()), revisions.newest());
+    return content;
+  }
+
+  private void send(History part) {
+    long began = clock.nanos();
+    try {
+      target.feed(part, sourceRevision);
+    } catch (MoveException e) {
+      if (!e.is(Failure.MESSAGE_TOO_LARGE)) {
+        throw e;
+      }
+      refusesLargeParts = true;
+      var small = new History.Cutter(part.from(), each -> target.feed(each, sourceRevision));
+      part.changes().forEach(small::add);
+      small.reach(part.to());
+      small.flush();
+    }
+    boolean staysSmall = refusesLargeParts || clock.hasPassed(QUICK_PART, began);
+    cutter.setMaxBytes(staysSmall ? PartWriter.Size.DEFAULT.bytes() : LARGE_PART_BYTES);
+  }
+
+  /// @return false if no compaction has overtaken the group, so that there is nothing to delete
+  private boolean deleteSuperseded() {
     var kept = LongStream.builder();
     var content =
         snapshot.read(
@@ -58,28 +118,13 @@ final class SnapshotCopy {
                 kept.add(hash(change.key(), change.version().mod()));
               }
             });
-    var revisions = content.revisions();
-    var cutter = new History.Cutter(start, piece -> target.feed(piece, revisions.newest()));
-    boolean isOvertaken = gap <= revisions.compacted() && !start.equals(Position.START);
-    if (isOvertaken) {
-      for (var key : superseded(kept.build().sorted().toArray())) {
-        addToGap(new KeyChange(Version.deleted(gap, 0), key, Bytes.EMPTY), cutter);
-      }
+    if (gap > content.revisions().compacted()) {
+      return false;
     }
-    var _ =
-        snapshot.read(
-            "copying",
-            change -> {
-              if (isOvertaken && change.version().mod() == gap) {
-                addToGap(change, cutter);
-              } else {
-                cutter.add(change);
-              }
-            });
-    cutter.reach(Position.endOf(revisions.newest()));
-    cutter.flush();
-    target.feed(List.of(), Math.max(0, revisions.compacted()), revisions.newest());
-    return content;
+    for (var key : superseded(kept.build().sorted().toArray())) {
+      addToGap(new KeyChange(Version.deleted(gap, 0), key, Bytes.EMPTY));
+    }
+    return true;
   }
 
   /// The comparison that follows would find the result of a collision.
@@ -110,7 +155,7 @@ final class SnapshotCopy {
   }
 
   /// The added deletes take positions in this revision, so its own changes get later ones.
-  private void addToGap(KeyChange change, History.Cutter cutter) {
+  private void addToGap(KeyChange change) {
     var was = change.version();
     if (doneInGap.add(new Done(change.key(), was.isDelete()))) {
       cutter.add(

@@ -8,16 +8,34 @@ import io.quorate.move.ports.Scratch;
 import io.quorate.server.restore.EtcdSnapshot;
 import io.quorate.server.restore.Progress;
 import io.quorate.store.cluster.restore.LoadPart.KeyChange;
+import io.quorate.store.state.snapshot.SnapshotFormat;
 import io.quorate.store.state.snapshot.StoreImport;
 import io.quorate.store.storage.mvcc.Version;
 import java.io.IOException;
-import java.nio.channels.FileChannel;
+import java.nio.channels.SeekableByteChannel;
+import java.security.MessageDigest;
 import java.util.function.Consumer;
 
-/// A snapshot of etcd in a file.
-record DiskSnapshot(SpoolDirectory directory, FileChannel file) implements Scratch.Snapshot {
+/// A snapshot of etcd in a file. It is hashed while it arrives.
+final class DiskSnapshot implements Scratch.Snapshot {
+  private final SpoolDirectory directory;
+  private final SeekableByteChannel file;
+  private final MessageDigest digest = SnapshotFormat.digest();
+
+  /// The last bytes are not hashed yet, because they may be the checksum.
+  private ByteString trailer = ByteString.EMPTY;
+
+  DiskSnapshot(SpoolDirectory directory, SeekableByteChannel file) {
+    this.directory = directory;
+    this.file = file;
+  }
+
   @Override
   public void append(ByteString piece) {
+    var unhashed = trailer.concat(piece);
+    int data = Math.max(0, unhashed.size() - SnapshotFormat.TRAILER);
+    unhashed.substring(0, data).asReadOnlyByteBufferList().forEach(digest::update);
+    trailer = unhashed.substring(data);
     try {
       for (var buffer = piece.asReadOnlyByteBuffer(); buffer.hasRemaining(); ) {
         file.write(buffer);
@@ -30,8 +48,8 @@ record DiskSnapshot(SpoolDirectory directory, FileChannel file) implements Scrat
   @Override
   public void verify() {
     try {
-      var snapshot = new EtcdSnapshot(file);
-      if (!snapshot.hash(progressOf("checking")).equals(snapshot.checksum())) {
+      var _ = new EtcdSnapshot(file); // checks the format and the length
+      if (!trailer.equals(ByteString.copyFrom(digest.digest()))) {
         throw new MalformedException("its SHA-256 checksum does not match");
       }
     } catch (IOException e) {
