@@ -50,6 +50,9 @@
 # Kubernetes copies this label from the machine. A zone in flags or env overrides it.
 - name: QUORATE_DEFAULT_ZONE
   valueFrom: {fieldRef: {fieldPath: "metadata.labels['topology.kubernetes.io/zone']"}}
+{{- if eq (.Values.compiler | default "") "quick" }}
+- {name: QUORATE_COMPILER, value: quick}
+{{- end }}
 {{- if (.Values.zones).configMap }}
 - {name: ZONES, value: /zones}
 - name: MACHINE

@@ -23,6 +23,7 @@ final class Flags {
   private static final Set<String> NO_FLAGS =
       Set.of(
           "QUORATE_JAVA_OPTS",
+          "QUORATE_COMPILER",
           "QUORATE_ENDPOINTS",
           "QUORATE_DEFAULT_ENDPOINTS",
           "QUORATE_GROUP",

@@ -274,6 +274,7 @@ class FlagsTest {
             "QUORATE_WAL_DIR", "/wal",
             "ETCD_DATA_DIRR", "/d",
             "QUORATE_JAVA_OPTS", "-Xmx1g",
+            "QUORATE_COMPILER", "quick",
             "QUORATE_NOTHING", "");
     assertThat(read(environment).warnings())
         .containsExactly(

@@ -58,6 +58,15 @@ class ChartIT {
   }
 
   @Test
+  void compilerIsPassedToTheNodes() throws Exception {
+    assertThat(render("compiler=quick", "statefulset.yaml"))
+        .contains("{name: QUORATE_COMPILER, value: quick}");
+    assertThat(render("compiler=optimizing", "statefulset.yaml"))
+        .doesNotContain("QUORATE_COMPILER");
+    assertThat(render("compiler=null", "statefulset.yaml")).doesNotContain("QUORATE_COMPILER");
+  }
+
+  @Test
   void zooKeeperPortsAreOpened() throws Exception {
     var values =
         "tls.serverSecret=s,zookeeper[0].port=2181,zookeeper[0].group=solr,zookeeper[1].port=2281,zookeeper[1].group=hdfs,zookeeper[1].tls=true,zookeeper[1].user=a"

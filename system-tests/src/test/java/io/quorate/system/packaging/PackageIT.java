@@ -167,6 +167,22 @@ class PackageIT {
   }
 
   @Test
+  void quickCompilerIsAChoiceOnlyForNodes() throws Exception {
+    assertThat(flagsWithCompiler("quick", "server")).containsPattern(" TieredStopAtLevel += 1 ");
+    assertThat(flagsWithCompiler("optimizing", "server"))
+        .containsPattern(" TieredStopAtLevel += 4 ");
+    assertThat(flagsWithCompiler("", "server")).containsPattern(" TieredStopAtLevel += 4 ");
+    assertThat(flagsWithCompiler("quick", "snapshot")).containsPattern(" TieredStopAtLevel += 4 ");
+    assertThat(Cluster.run(launch(Map.of("QUORATE_COMPILER", "fast"), "server", "--help")).err())
+        .contains("set it to optimizing or quick");
+  }
+
+  private String flagsWithCompiler(String compiler, String command) throws Exception {
+    var options = Map.of("QUORATE_COMPILER", compiler, "QUORATE_JAVA_OPTS", "-XX:+PrintFlagsFinal");
+    return Cluster.run(launch(options, command, "--help")).out();
+  }
+
+  @Test
   void archiveIsMappedAtARandomAddress() throws Exception {
     var options = Map.of("QUORATE_JAVA_OPTS", "-XX:+PrintFlagsFinal");
     assertThat(Cluster.run(launch(options, "server", "--version")).out())
