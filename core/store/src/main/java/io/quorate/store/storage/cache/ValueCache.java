@@ -98,8 +98,19 @@ final class ValueCache {
   }
 
   /// A key has changed. Replaces its value if it is cached.
+  ///
+  /// Watchers may need the previous value at each change. So the key becomes frequent if that
+  /// segment could hold one such value for each revision since the key's last change.
   void onChange(Bytes key, Version version, Bytes keyValue) {
-    if (frequent.entries.containsKey(key) || recent.entries.containsKey(key)) {
+    var earlier = recent.entries.get(key);
+    long revisions = earlier == null ? 0 : version.mod() - earlier.version.mod();
+    if (earlier != null
+        && revisions > 0
+        && !version.isDelete()
+        && revisions <= frequent.capacityBytes / earlier.bytes()) {
+      onRead(key);
+    }
+    if (earlier != null || frequent.entries.containsKey(key)) {
       put(version, keyValue);
     }
   }

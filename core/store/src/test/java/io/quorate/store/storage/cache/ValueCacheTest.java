@@ -71,4 +71,17 @@ class ValueCacheTest {
     cache.onChange(key(0), version(2), record(0, 2));
     assertThat(has(0, 2)).isFalse();
   }
+
+  @Test
+  void keyThatChangesOftenNeedsNoFurtherFetch() {
+    put(0, 1);
+    put(1, 2);
+    cache.onChange(key(0), version(100), record(0, 100));
+    cache.onChange(key(1), version(1_000), record(1, 1_000));
+    for (int i = 2; i < 100; i++) {
+      put(i, 1_000 + i);
+    }
+    assertThat(has(0, 100)).isTrue();
+    assertThat(has(1, 1_000)).as("a key that changes rarely").isFalse();
+  }
 }
