@@ -33,6 +33,10 @@ final class FileFolder implements Folder, AutoCloseable {
   /// The JDK copies through a direct buffer, and keeps the largest one of each thread.
   private static final int STEP = 256 << 10;
 
+  /// Takes an extent in one read, in place of the JDK's buffer. A larger extent takes two reads.
+  private static final ThreadLocal<ByteBuffer> BUFFER =
+      ThreadLocal.withInitial(() -> ByteBuffer.allocateDirect(32 << 10));
+
   private final Path directory;
   private final int maxOpenFiles;
   private final Map<String, FileChannel> open = new ConcurrentHashMap<>();
@@ -129,22 +133,38 @@ final class FileFolder implements Folder, AutoCloseable {
 
   @Override
   public Bytes read(String name, long position, int count) {
-    var bytes = new byte[count];
-    int at = 0;
-    while (at < count) {
-      int read = read(name, position + at, ByteBuffer.wrap(bytes, at, Math.min(STEP, count - at)));
-      if (read < 0) {
-        break;
+    var bytes = ByteBuffer.allocate(count);
+    fill(name, position, bytes);
+    return Bytes.of(bytes.array(), 0, bytes.position());
+  }
+
+  /// @return false if the file has ended before the buffer was full
+  private boolean fill(String name, long position, ByteBuffer into) {
+    long offset = position - into.position();
+    for (int end = into.limit(); into.position() < end; ) {
+      into.limit(into.position() + Math.min(STEP, end - into.position()));
+      if (read(name, offset + into.position(), into) < 0) {
+        return false;
       }
-      at += read;
     }
-    return Bytes.of(bytes, 0, at);
+    return true;
   }
 
   @Override
   public List<Bytes> readAll(List<Extent> extents) {
-    return ParallelReads.SHARED.readAll(
-        extents, each -> read(each.name(), each.position(), each.count()));
+    return ParallelReads.SHARED.readAll(extents, this::read);
+  }
+
+  private Bytes read(Extent extent) {
+    var buffer = BUFFER.get().clear();
+    if (extent.count() <= buffer.capacity()) {
+      fill(extent.name(), extent.position(), buffer.limit(extent.count()));
+      return extent.fill(buffer.flip());
+    }
+    var head = read(extent.name(), extent.position(), extent.headLength());
+    var body =
+        ByteBuffer.wrap(extent.body().array(), extent.body().offset(), extent.body().length());
+    return fill(extent.name(), extent.position() + extent.headLength(), body) ? head : Bytes.EMPTY;
   }
 
   /// @return the number of bytes, which may be 0; negative at the end of the file

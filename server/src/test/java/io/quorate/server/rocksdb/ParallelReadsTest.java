@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 
 class ParallelReadsTest {
   private static final List<Extent> EXTENTS =
-      IntStream.range(0, 100).mapToObj(i -> new Extent("file" + i, 0, 1)).toList();
+      IntStream.range(0, 100).mapToObj(i -> new Extent("file" + i, 0, 1, Bytes.EMPTY)).toList();
 
   private final AtomicLong clock = new AtomicLong();
   private final ParallelReads slowDisk = new ParallelReads(() -> clock.addAndGet(1_000_000));

@@ -73,6 +73,13 @@ public final class ProtoWriter {
     varint(length);
   }
 
+  /// Adds a message field, and returns the place that the caller has to fill with its bytes.
+  public Bytes reserve(int field, int length) {
+    begin(field, length);
+    at += length;
+    return Bytes.of(array, at - length, length);
+  }
+
   public void raw(Bytes bytes) {
     System.arraycopy(bytes.array(), bytes.offset(), array, at, bytes.length());
     at += bytes.length();

@@ -1,5 +1,7 @@
 package io.quorate.store.etcd.query;
 
+import static io.quorate.base.InvariantException.require;
+
 import io.quorate.base.Bytes;
 import io.quorate.base.proto.ProtoWriter;
 import io.quorate.store.etcd.request.Request;
@@ -12,13 +14,12 @@ import java.util.List;
 import java.util.function.Consumer;
 
 /// The `mvccpb.KeyValue` records of a response. They are read in batches. A batch of small records
-/// is encoded at once, and large records are kept as they were read.
+/// is encoded at once, and large records are read straight into the response.
 public final class ResponseRecords {
   private static final int PART = 256;
   private static final long PART_BYTES = 1 << 20;
 
-  /// Records of this size are kept as they were read. Joining them would cost a copy, and hardly
-  /// save memory.
+  /// Records of this size are read last. Until then, their keys take less memory than they would.
   private static final long LARGE = 512;
 
   private final Keys keys;
@@ -27,7 +28,7 @@ public final class ResponseRecords {
   private final boolean withLeases;
   private final ResponseBudget budget;
 
-  /// Each writes a batch that has been read.
+  /// Each writes a batch.
   private final List<Consumer<ProtoWriter>> done = new ArrayList<>();
 
   private final List<Found> part = new ArrayList<>();
@@ -35,6 +36,10 @@ public final class ResponseRecords {
   private int count;
   private long size;
   private long partSize;
+
+  // The records of earlier batches that are not read yet.
+  private int deferredCount;
+  private long deferredSize;
 
   private ResponseRecords(
       Keys keys, int field, boolean withValues, boolean withLeases, ResponseBudget budget) {
@@ -91,28 +96,60 @@ public final class ResponseRecords {
     return size;
   }
 
-  /// Reads the remaining records, and returns what writes all of them. Call it before the buffer of
-  /// the response exists, because a short read may be aborted here.
+  /// Returns what writes all records. Call it before the buffer of the response exists, because a
+  /// short read may be aborted here.
   Consumer<ProtoWriter> readAll() {
-    var last = readPart();
+    if (deferredCount > 0) {
+      keys.expectValues((long) deferredCount + part.size(), deferredSize);
+    }
+    var last = isLarge() ? deferPart() : readPart();
     return out -> {
       done.forEach(batch -> batch.accept(out));
       last.accept(out);
     };
   }
 
+  private boolean isLarge() {
+    return withValues && partSize >= LARGE * part.size();
+  }
+
   private void endPart() {
-    var records = readPart();
-    if (withValues && partSize >= LARGE * part.size()) {
-      done.add(records);
+    if (isLarge()) {
+      done.add(deferPart());
+      deferredCount += part.size();
+      deferredSize += partSize;
     } else {
       var encoder = new ProtoWriter((int) partSize);
-      records.accept(encoder);
+      readPart().accept(encoder);
       var encoded = encoder.done();
       done.add(out -> out.raw(encoded));
     }
     part.clear();
     partSize = 0;
+  }
+
+  private Consumer<ProtoWriter> deferPart() {
+    var batch = List.copyOf(part);
+    return out -> {
+      var places = new ArrayList<Bytes>(batch.size());
+      batch.forEach(found -> places.add(out.reserve(field, found.version().size())));
+      var keyValues = keys.keyValues(batch, places::get).iterator();
+      places.forEach(place -> complete(place, keyValues.next()));
+    };
+  }
+
+  /// Only values from files are in their places already.
+  @SuppressWarnings("ReferenceEquality") // asks for the same memory, not for equal bytes
+  private static void complete(Bytes place, Bytes keyValue) {
+    if (keyValue.array() != place.array()) {
+      require(
+          keyValue.length() == place.length(),
+          "a record has %s bytes instead of %s",
+          keyValue.length(),
+          place.length());
+      System.arraycopy(
+          keyValue.array(), keyValue.offset(), place.array(), place.offset(), place.length());
+    }
   }
 
   private Consumer<ProtoWriter> readPart() {

@@ -2,6 +2,7 @@ package io.quorate.store.storage.engine;
 
 import io.quorate.base.Bytes;
 import java.util.List;
+import java.util.function.IntFunction;
 import org.jspecify.annotations.Nullable;
 
 /// Read access to an [Engine]: to its latest state or to a snapshot.
@@ -10,6 +11,13 @@ public interface EngineView {
 
   /// The values of many keys, in the order of the keys; null where there is none.
   List<@Nullable Bytes> getAll(Engine.Family family, List<Bytes> keys);
+
+  /// The same, but a value may be read straight into its place, if that has the right length. The
+  /// result then has that place. The other places may be overwritten with anything.
+  default List<@Nullable Bytes> getAll(
+      Engine.Family family, List<Bytes> keys, IntFunction<Bytes> places) {
+    return getAll(family, keys);
+  }
 
   /// A cursor over one consistent state, positioned on the first key that is not less than `from`.
   ///

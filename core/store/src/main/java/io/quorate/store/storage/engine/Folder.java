@@ -1,6 +1,7 @@
 package io.quorate.store.storage.engine;
 
 import io.quorate.base.Bytes;
+import java.nio.ByteBuffer;
 import java.util.List;
 
 /// Append-only files that belong to an [Engine], and are deleted with it: a port.
@@ -26,12 +27,32 @@ public interface Folder {
   /// Reads `count` bytes, and fewer only at the end of the file.
   Bytes read(String name, long position, int count);
 
-  /// Some bytes of a file.
-  record Extent(String name, long position, int count) {}
+  /// Some bytes of a file: a head of this length, and then a body.
+  ///
+  /// @param body its bytes are overwritten by a read
+  record Extent(String name, long position, int headLength, Bytes body) {
+    public int count() {
+      return headLength + body.length();
+    }
 
-  /// Like [#read] for each extent. A disk may read them in parallel.
+    /// Copies the body to its place.
+    ///
+    /// @return the head; empty if the bytes are incomplete
+    public Bytes fill(ByteBuffer bytes) {
+      if (bytes.remaining() < count()) {
+        return Bytes.EMPTY;
+      }
+      var head = new byte[headLength];
+      bytes.get(head).get(body.array(), body.offset(), body.length());
+      return Bytes.of(head);
+    }
+  }
+
+  /// [Fills][Extent#fill] each extent, and returns the heads. A disk may read them in parallel.
   default List<Bytes> readAll(List<Extent> extents) {
-    return extents.stream().map(each -> read(each.name, each.position, each.count)).toList();
+    return extents.stream()
+        .map(each -> each.fill(read(each.name, each.position, each.count()).asByteBuffer()))
+        .toList();
   }
 
   /// Deletes a file durably.

@@ -3,6 +3,7 @@ package io.quorate.store.storage.engine;
 import io.quorate.base.Bytes;
 import java.util.List;
 import java.util.function.BooleanSupplier;
+import java.util.function.IntFunction;
 import org.jspecify.annotations.Nullable;
 
 /// A view that allows a limited amount of work, so that a read can be tried as a short one.
@@ -54,6 +55,13 @@ public final class LimitedView implements EngineView {
     }
   }
 
+  /// The same if it is going to read these values.
+  public void expectValues(long count, long bytes) {
+    if (VALUE_STEPS * count + bytes / STEP_BYTES > stepsLeft) {
+      throw new ExceededException();
+    }
+  }
+
   private void take(long steps) {
     stepsLeft -= steps;
     if (stepsLeft < 0 || isAbandoned.getAsBoolean()) {
@@ -75,8 +83,14 @@ public final class LimitedView implements EngineView {
 
   @Override
   public List<@Nullable Bytes> getAll(Engine.Family family, List<Bytes> keys) {
+    return getAll(family, keys, _ -> Bytes.EMPTY);
+  }
+
+  @Override
+  public List<@Nullable Bytes> getAll(
+      Engine.Family family, List<Bytes> keys, IntFunction<Bytes> places) {
     take((long) VALUE_STEPS * keys.size());
-    var values = view.getAll(family, keys);
+    var values = view.getAll(family, keys, places);
     values.forEach(this::charge);
     return values;
   }

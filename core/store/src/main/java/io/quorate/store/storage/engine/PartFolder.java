@@ -64,7 +64,8 @@ final class PartFolder implements Folder {
   public List<Bytes> readAll(List<Extent> extents) {
     return shared.readAll(
         extents.stream()
-            .map(each -> new Extent(start + each.name(), each.position(), each.count()))
+            .map(each ->
+                new Extent(start + each.name(), each.position(), each.headLength(), each.body()))
             .toList());
   }
 

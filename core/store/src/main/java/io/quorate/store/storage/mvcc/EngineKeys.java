@@ -4,8 +4,10 @@ import io.quorate.base.Bytes;
 import io.quorate.store.storage.engine.Engine.Family;
 import io.quorate.store.storage.engine.EngineException;
 import io.quorate.store.storage.engine.EngineView;
+import io.quorate.store.storage.engine.LimitedView;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.IntFunction;
 import org.jspecify.annotations.Nullable;
 
 /// Reads keys from an engine: from its latest state or from a snapshot.
@@ -164,21 +166,39 @@ public class EngineKeys implements Keys {
     var keyValues = new ArrayList<Bytes>(found.size());
     for (int from = 0; from < found.size(); from += VALUE_BATCH) {
       var part = found.subList(from, Math.min(from + VALUE_BATCH, found.size()));
-      var values = retainedKeyValues(part);
-      for (int i = 0; i < part.size(); i++) {
-        keyValues.add(required(values.get(i), part.get(i).key(), part.get(i).version()));
-      }
+      keyValues.addAll(keyValues(part, _ -> Bytes.EMPTY));
     }
     return keyValues;
   }
 
+  @Override
+  public List<Bytes> keyValues(List<Found> found, IntFunction<Bytes> places) {
+    var keyValues = new ArrayList<Bytes>(found.size());
+    for (var value : view.getAll(Family.REV, revisionsOf(found), places)) {
+      var each = found.get(keyValues.size());
+      keyValues.add(required(value, each.key(), each.version()));
+    }
+    return keyValues;
+  }
+
+  @Override
+  public void expectValues(long count, long bytes) {
+    if (view instanceof LimitedView limited) {
+      limited.expectValues(count, bytes);
+    }
+  }
+
   /// Like [#keyValues], but null stands for a version that a compaction has discarded.
   public List<@Nullable Bytes> retainedKeyValues(List<Found> found) {
+    return view.getAll(Family.REV, revisionsOf(found));
+  }
+
+  private static List<Bytes> revisionsOf(List<Found> found) {
     var revisions = new ArrayList<Bytes>(found.size());
     for (var each : found) {
       revisions.add(Layout.revision(each.version().mod(), each.version().sub()));
     }
-    return view.getAll(Family.REV, revisions);
+    return revisions;
   }
 
   @Override

@@ -1,7 +1,10 @@
 package io.quorate.store.storage.mvcc;
 
 import io.quorate.base.Bytes;
+import io.quorate.store.storage.engine.Engine;
+import io.quorate.store.storage.engine.EngineView;
 import java.util.List;
+import java.util.function.IntFunction;
 import org.jspecify.annotations.Nullable;
 
 /// Read access to the keys of a store, at the newest and at every retained revision.
@@ -49,6 +52,15 @@ public interface Keys {
 
   /// The same for many versions, in their order.
   List<Bytes> keyValues(List<Found> found);
+
+  /// The same for one batch, whose values may be read straight into their places: see
+  /// [EngineView#getAll(Engine.Family, List, IntFunction)].
+  default List<Bytes> keyValues(List<Found> found, IntFunction<Bytes> places) {
+    return keyValues(found);
+  }
+
+  /// Ends a short read at once if these values are too much for it.
+  default void expectValues(long count, long bytes) {}
 
   /// Iterates over all stored changes from a revision on, in order. They may include changes that a
   /// compaction has discarded.

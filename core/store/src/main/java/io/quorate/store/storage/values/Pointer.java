@@ -45,8 +45,10 @@ record Pointer(long file, long position, int length) {
     return folder.read(ValueFiles.nameOf(file), position + Records.HEAD, bytes);
   }
 
-  Folder.Extent extent() {
-    return new Folder.Extent(ValueFiles.nameOf(file), position, length);
+  /// @param place for the value. Unless it has the right length, the value gets a new array
+  Folder.Extent extent(Bytes place) {
+    var body = place.length() == valueLength() ? place : Bytes.of(new byte[Math.max(0, valueLength())]);
+    return new Folder.Extent(ValueFiles.nameOf(file), position, Records.HEAD, body);
   }
 
   /// @throws EngineException if this place does not have the key's value intact

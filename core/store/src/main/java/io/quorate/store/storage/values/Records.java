@@ -32,12 +32,13 @@ final class Records {
     out.u32(value.length());
     out.raw(key);
     out.raw(value);
-    out.u32At(start, checksum(Bytes.of(out.array(), start, out.length() - start)));
+    out.u32At(start, checksum(Bytes.of(out.array(), start, HEAD), value));
   }
 
-  private static int checksum(Bytes record) {
+  private static int checksum(Bytes head, Bytes value) {
     var crc = new CRC32C();
-    crc.update(record.array(), record.offset() + LENGTH, record.length() - LENGTH);
+    crc.update(head.array(), head.offset() + LENGTH, HEAD - LENGTH);
+    crc.update(value.array(), value.offset(), value.length());
     return (int) crc.getValue();
   }
 
@@ -85,9 +86,14 @@ final class Records {
 
   /// Whether these bytes are exactly one undamaged record, which has this key.
   static boolean isIntact(Bytes record, Bytes key) {
-    return record.length() >= HEAD
-        && length(record) == record.length()
-        && key(record).equals(key)
-        && number(record, 0) == checksum(record);
+    return record.length() >= HEAD && isIntact(record.slice(0, HEAD), value(record), key);
+  }
+
+  /// The same for a record in two parts.
+  static boolean isIntact(Bytes head, Bytes value, Bytes key) {
+    return head.length() == HEAD
+        && length(head) - HEAD == value.length()
+        && key(head).equals(key)
+        && number(head, 0) == checksum(head, value);
   }
 }

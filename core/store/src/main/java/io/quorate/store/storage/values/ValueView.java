@@ -7,6 +7,7 @@ import io.quorate.store.storage.engine.EngineView;
 import io.quorate.store.storage.engine.Folder;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.IntFunction;
 import org.jspecify.annotations.Nullable;
 
 /// Reads an inner engine or its snapshot, and replaces pointers by their values.
@@ -32,6 +33,11 @@ class ValueView implements EngineView {
 
   @Override
   public List<@Nullable Bytes> getAll(Family family, List<Bytes> keys) {
+    return getAll(family, keys, _ -> Bytes.EMPTY);
+  }
+
+  @Override
+  public List<@Nullable Bytes> getAll(Family family, List<Bytes> keys, IntFunction<Bytes> places) {
     if (family != Family.REV) {
       return view.getAll(family, keys);
     }
@@ -39,14 +45,16 @@ class ValueView implements EngineView {
     try {
       var hints = new ArrayList<@Nullable Pointer>(keys.size());
       keys.forEach(key -> hints.add(hintFor(key)));
-      var values = readAll(keys, hints);
+      var values = readAll(keys, hints, places);
       var missed = new ArrayList<Bytes>();
+      var missedPlaces = new ArrayList<Bytes>();
       for (int i = 0; i < keys.size(); i++) {
         if (values.get(i) == null) {
           missed.add(keys.get(i));
+          missedPlaces.add(places.apply(i));
         }
       }
-      var found = byEngine(missed).iterator();
+      var found = byEngine(missed, missedPlaces::get).iterator();
       for (int i = 0; i < keys.size(); i++) {
         if (values.get(i) == null) {
           values.set(i, found.next());
@@ -64,13 +72,13 @@ class ValueView implements EngineView {
     return hint != null && sources.files.isLive(hint.file()) ? hint : null;
   }
 
-  private List<@Nullable Bytes> byEngine(List<Bytes> keys) {
+  private List<@Nullable Bytes> byEngine(List<Bytes> keys, IntFunction<Bytes> places) {
     var stored = view.getAll(Family.REV, keys);
     var pointers = new ArrayList<@Nullable Pointer>(keys.size());
     for (var entry : stored) {
       pointers.add(Pointer.in(entry));
     }
-    var values = readAll(keys, pointers);
+    var values = readAll(keys, pointers, places);
     for (int i = 0; i < keys.size(); i++) {
       var pointer = pointers.get(i);
       if (pointer == null) {
@@ -85,17 +93,22 @@ class ValueView implements EngineView {
   }
 
   /// The value of each key; null if it has no pointer, or if that place does not have it intact.
-  private List<@Nullable Bytes> readAll(List<Bytes> keys, List<@Nullable Pointer> pointers) {
+  private List<@Nullable Bytes> readAll(
+      List<Bytes> keys, List<@Nullable Pointer> pointers, IntFunction<Bytes> places) {
     var extents = new ArrayList<Folder.Extent>();
+    var values = new ArrayList<@Nullable Bytes>(keys.size());
     for (var pointer : pointers) {
       if (pointer != null) {
-        extents.add(pointer.extent());
+        extents.add(pointer.extent(places.apply(values.size())));
       }
+      values.add(pointer == null ? null : extents.getLast().body());
     }
-    var records = sources.folder.readAll(extents).iterator();
-    var values = new ArrayList<@Nullable Bytes>(keys.size());
+    var heads = sources.folder.readAll(extents).iterator();
     for (int i = 0; i < keys.size(); i++) {
-      values.add(pointers.get(i) == null ? null : Records.intactValue(records.next(), keys.get(i)));
+      var value = values.get(i);
+      if (value != null && !Records.isIntact(heads.next(), value, keys.get(i))) {
+        values.set(i, null);
+      }
     }
     return values;
   }
