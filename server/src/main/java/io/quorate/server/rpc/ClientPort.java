@@ -9,7 +9,6 @@ import io.grpc.netty.NettyServerBuilder;
 import io.grpc.protobuf.services.HealthStatusManager;
 import io.grpc.protobuf.services.ProtoReflectionService;
 import io.grpc.protobuf.services.ProtoReflectionServiceV1;
-import io.netty.buffer.ByteBufAllocator;
 import io.netty.channel.ChannelFactory;
 import io.netty.channel.ChannelHandler;
 import io.netty.channel.ChannelOption;
@@ -83,8 +82,8 @@ public final class ClientPort {
             // Netty logs a warning for each option that a Unix socket lacks. So the
             // listeners set those of TCP.
             .withChildOption(ChannelOption.SO_KEEPALIVE, null)
-            // The same as for other nodes, so that one metric shows all buffers.
-            .withChildOption(ChannelOption.ALLOCATOR, ByteBufAllocator.DEFAULT)
+            // The same pool as for other nodes, so that one metric shows all buffers.
+            .withChildOption(ChannelOption.ALLOCATOR, KeptBuffers.ALLOCATOR)
             .withChildOption(ChannelOption.RECVBUF_ALLOCATOR, oneRead())
             .protocolNegotiator(firstBytes)
             .handshakeTimeout(Long.MAX_VALUE, TimeUnit.MILLISECONDS) // FirstBytes has one

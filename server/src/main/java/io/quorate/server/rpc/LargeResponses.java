@@ -7,16 +7,21 @@ import io.grpc.ServerMethodDefinition;
 import io.grpc.Status;
 import java.io.InputStream;
 import java.time.Duration;
-import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
 /// Copies large responses of unary calls to the network buffers outside the loops, where other
-/// calls would wait for that. The thread exists only while it is in use.
+/// calls would wait for that. The thread and its buffers exist only while they are in use.
 final class LargeResponses {
   /// Copying less takes about as long as waking the thread.
   private static final int LARGE_BYTES = 512 << 10;
 
-  private final Executor thread = new OnDemandThread("quorate-responses", Duration.ofSeconds(2));
+  private final OnDemandThread thread =
+      new OnDemandThread("quorate-responses", Duration.ofSeconds(2));
+
+  LargeResponses() {
+    var threads = thread.getThreadFactory();
+    thread.setThreadFactory(life -> threads.newThread(() -> KeptBuffers.keepDuring(life)));
+  }
 
   ServerMethodDefinition<InputStream, Response> around(
       ServerMethodDefinition<InputStream, Response> method) {
