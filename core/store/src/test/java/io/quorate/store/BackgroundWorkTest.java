@@ -60,6 +60,12 @@ class BackgroundWorkTest {
                 if (method.getName().equals("append")) {
                   appendedBytes += ((Bytes) arguments[2]).length();
                 }
+                if (method.getName().equals("readAll")) {
+                  for (var each : (List<?>) arguments[0]) {
+                    readBytes += ((Folder.Extent) each).body().length();
+                    fileBytes += ((Folder.Extent) each).body().length();
+                  }
+                }
                 var result = method.invoke(target, arguments);
                 var found = result instanceof List<?> list ? list : Collections.singleton(result);
                 for (var each : found) {
@@ -110,6 +116,15 @@ class BackgroundWorkTest {
     assertThat(large.fileBytes)
         .as("only the heads of the changed values")
         .isBetween(1L, (long) VALUE);
+  }
+
+  @Test
+  void purgeReadsNoValueThatHasCreatedItsKey() {
+    var store = new Counted(8);
+    store.change(800);
+    store.compact();
+    assertThat(store.harness.store.disk().purgedVersions()).isEqualTo(8);
+    assertThat(store.fileBytes).as("the heads of the overwrites").isBetween(1L, (long) VALUE);
   }
 
   /// Values stay in the engine below the level of value files, and after a restore.

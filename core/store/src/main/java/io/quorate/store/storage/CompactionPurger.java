@@ -209,9 +209,13 @@ final class CompactionPurger extends BackgroundJob {
           && looked < STEP
           && bytes < maxBytes
           && valueBytes < STEP_VALUE_BYTES) {
+        looked++;
+        if (changes.isKnownCreation() && Layout.mod(changes.key()) < from.target()) {
+          changes.next(); // see findDiscarded
+          continue;
+        }
         var change = ChangeHead.at(changes, index);
         var version = change.version();
-        looked++;
         bytes += change.escaped().length();
         int supersededSize = findDiscarded(change, index, from.target(), discarded);
         valueBytes += change.isInFile() ? 0 : version.size() + supersededSize;

@@ -44,6 +44,11 @@ public interface EngineView {
       return value();
     }
 
+    /// Whether the value is in a file, and is known without a read to have created its key.
+    default boolean isKnownCreation() {
+      return false;
+    }
+
     /// Moves to the next key.
     void next();
 

@@ -71,6 +71,15 @@ public final class KeyValues {
     }
   }
 
+  /// Whether these bytes are the message of a change that has created its key.
+  public static boolean isCreation(Bytes keyValue) {
+    try {
+      return version(keyValue, 0).isCreation();
+    } catch (MalformedException e) {
+      return false;
+    }
+  }
+
   /// The version in a message that the store has written.
   public static Version ofStored(Bytes keyValue) {
     try {

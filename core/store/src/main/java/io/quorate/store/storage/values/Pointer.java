@@ -8,31 +8,51 @@ import io.quorate.store.storage.engine.EngineException;
 import io.quorate.store.storage.engine.Folder;
 import org.jspecify.annotations.Nullable;
 
-/// The place of a record in a file. Its encoding begins with 00, which no protobuf message does.
+/// The place of a record in a file. Its encoding begins with 00, which no protobuf message does. A
+/// last byte 01 marks a change that has created its key. That mark is optional: versions up to
+/// 0.7.0 neither write nor read it.
 ///
 /// @param length the length of the whole record
 record Pointer(long file, long position, int length) {
   private static final int MAX_LENGTH = 32;
+  private static final int CREATION = 1;
 
   /// Decodes an entry of `REV`; null if it is missing or the value itself.
   static @Nullable Pointer in(@Nullable Bytes stored) {
-    if (stored == null || stored.isEmpty() || stored.at(0) != 0) {
-      return null;
+    return stored != null && isPointer(stored) ? decode(new WireReader(stored.from(1))) : null;
+  }
+
+  private static boolean isPointer(Bytes stored) {
+    return !stored.isEmpty() && stored.at(0) == 0;
+  }
+
+  /// Whether an entry of `REV` is a pointer with the mark of a creation.
+  static boolean marksCreation(Bytes stored) {
+    if (!isPointer(stored)) {
+      return false;
     }
+    var in = new WireReader(stored.from(1));
+    var _ = decode(in);
+    return in.remaining() == 1 && stored.at(stored.length() - 1) == CREATION;
+  }
+
+  private static Pointer decode(WireReader in) {
     try {
-      var in = new WireReader(stored.from(1));
       return new Pointer(in.count(), in.count(), (int) in.count());
     } catch (MalformedException e) {
       throw EngineException.damage("corrupt pointer to a value: " + e.getMessage());
     }
   }
 
-  Bytes encode() {
+  Bytes encode(boolean isCreation) {
     var out = new WireWriter(MAX_LENGTH);
     out.u8(0);
     out.varint(file);
     out.varint(position);
     out.varint(length);
+    if (isCreation) {
+      out.u8(CREATION);
+    }
     return out.toBytes();
   }
 
@@ -47,7 +67,8 @@ record Pointer(long file, long position, int length) {
 
   /// @param place for the value. Unless it has the right length, the value gets a new array
   Folder.Extent extent(Bytes place) {
-    var body = place.length() == valueLength() ? place : Bytes.of(new byte[Math.max(0, valueLength())]);
+    var body =
+        place.length() == valueLength() ? place : Bytes.of(new byte[Math.max(0, valueLength())]);
     return new Folder.Extent(ValueFiles.nameOf(file), position, Records.HEAD, body);
   }
 

@@ -10,6 +10,7 @@ import io.quorate.store.storage.engine.Engine;
 import io.quorate.store.storage.engine.Engine.Family;
 import io.quorate.store.storage.engine.EngineException;
 import io.quorate.store.storage.engine.Folder;
+import io.quorate.store.storage.mvcc.KeyValues;
 import io.quorate.store.storage.mvcc.Layout;
 import io.quorate.store.storage.mvcc.Meta;
 import io.quorate.store.storage.mvcc.Meta.ValueFile;
@@ -131,7 +132,7 @@ final class ValueFiles {
           new Pointer(number, file.length() + out.length(), Records.HEAD + value.bytes.length());
       Records.write(value.key, value.bytes, out);
       cache.put(value.key, pointer);
-      batch.put(Family.REV, value.key, pointer.encode());
+      batch.put(Family.REV, value.key, pointer.encode(KeyValues.isCreation(value.bytes)));
     }
     folder.append(nameOf(number), file.length(), Bytes.of(out.array(), 0, out.length()));
     if (file.length() + out.length() >= fileBytes) {

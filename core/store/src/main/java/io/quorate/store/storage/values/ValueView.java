@@ -176,6 +176,11 @@ class ValueView implements EngineView {
           : pointer.readHead(bytes, sources.folder);
     }
 
+    @Override
+    public boolean isKnownCreation() {
+      return Pointer.marksCreation(stored());
+    }
+
     private Bytes stored() {
       if (stored == null) {
         stored = cursor.value();
