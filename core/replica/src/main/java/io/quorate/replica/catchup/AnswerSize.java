@@ -6,7 +6,8 @@ import io.quorate.replica.messages.ReplicaMessage;
 /// under way, so that must cross the link well within an election timeout.
 ///
 /// From a far source, this window comes as several pieces. Each stored piece asks for another one,
-/// so the link is not idle while a request travels.
+/// so the link is not idle while a request travels. So does a large window from a near source,
+/// which then reads one piece while another one travels.
 final class AnswerSize {
   private static final int MIN_BYTES = 8 << 10;
   private static final int FIRST_BYTES = 64 << 10;
@@ -14,6 +15,9 @@ final class AnswerSize {
 
   /// One more piece may be under way for each such part of a round trip.
   private static final long NANOS_PER_PIECE = 10_000_000;
+
+  /// A near source sends several pieces if each has at least this size.
+  private static final int NEAR_PIECE_BYTES = 1 << 20;
 
   /// When an answer was asked for, and how many bytes had arrived by then.
   record Request(long at, long receivedBytes) {}
@@ -39,6 +43,10 @@ final class AnswerSize {
   ///
   /// @param most the limit of the source
   int pieces(int most) {
+    return Math.clamp(window / NEAR_PIECE_BYTES, piecesForDistance(most), most);
+  }
+
+  private int piecesForDistance(int most) {
     return Math.clamp(Math.min(1 + fastestNanos / NANOS_PER_PIECE, window / FIRST_BYTES), 1, most);
   }
 
@@ -66,7 +74,7 @@ final class AnswerSize {
           Math.clamp(
               Math.min(fitting, grown),
               MIN_BYTES,
-              pieces(ReplicaMessage.MAX_PIECES) * ReplicaMessage.MAX_PIECE_BYTES);
+              piecesForDistance(ReplicaMessage.MAX_PIECES) * ReplicaMessage.MAX_PIECE_BYTES);
     }
   }
 

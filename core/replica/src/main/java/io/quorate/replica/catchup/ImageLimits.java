@@ -43,6 +43,13 @@ public final class ImageLimits {
 
   private record Shortage(long neededBytes, long at) {}
 
+  /// The next pieces may make up for this much delay. Otherwise each fsync and each late timer
+  /// would keep an image further below its rate.
+  private static final long MAX_CREDIT_NANOS = 100_000_000;
+
+  /// After a longer delay, the pieces begin anew without credit.
+  private static final long PAUSE_NANOS = 1_000_000_000;
+
   private final long bytesPerSecond;
   private final DiskSpace space;
 
@@ -188,7 +195,9 @@ public final class ImageLimits {
   /// @return the earliest time to ask for the next piece
   long onPiece(long now, int bytes) {
     receivedBytes += bytes;
-    nextPieceAt = Math.max(nextPieceAt, now) + bytes * 1_000_000_000L / bytesPerSecond;
+    boolean hasPaused = nextPieceAt < now - PAUSE_NANOS;
+    long start = hasPaused ? now : Math.max(nextPieceAt, now - MAX_CREDIT_NANOS);
+    nextPieceAt = start + bytes * 1_000_000_000L / bytesPerSecond;
     return nextPieceAt;
   }
 

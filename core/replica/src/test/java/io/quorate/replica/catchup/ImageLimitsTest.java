@@ -91,4 +91,13 @@ class ImageLimitsTest {
         .isEqualTo(61 * SECOND);
     assertThat(limits.receivedBytes()).isEqualTo(2_000);
   }
+
+  @Test
+  void nextPiecesMakeUpForAShortDelay() {
+    assertThat(limits.onPiece(0, 1_000)).isEqualTo(SECOND);
+    assertThat(limits.onPiece(SECOND + SECOND / 20, 1_000)).isEqualTo(2 * SECOND);
+    assertThat(limits.onPiece(2 * SECOND + SECOND / 2, 600))
+        .as("at most for a tenth of a second")
+        .isEqualTo(3 * SECOND);
+  }
 }
