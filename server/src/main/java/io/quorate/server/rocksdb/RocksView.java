@@ -16,6 +16,8 @@ import org.rocksdb.Snapshot;
 
 /// Reads the newest state of a database or the state of a snapshot.
 class RocksView implements EngineView {
+  private static final int READAHEAD_BYTES = 256 << 10;
+
   private final RocksEngine engine;
   private final @Nullable Snapshot snapshot;
   private final ReadOptions options;
@@ -84,7 +86,16 @@ class RocksView implements EngineView {
 
   @Override
   public Cursor cursor(Family family, Bytes from, @Nullable Bytes to) {
-    var cursor = new RocksCursor(family, to);
+    return cursor(family, from, to, false);
+  }
+
+  @Override
+  public Cursor scan(Family family, Bytes from, @Nullable Bytes to) {
+    return cursor(family, from, to, true);
+  }
+
+  private Cursor cursor(Family family, Bytes from, @Nullable Bytes to, boolean isScan) {
+    var cursor = new RocksCursor(family, to, isScan);
     cursor.seek(from);
     return cursor;
   }
@@ -109,9 +120,12 @@ class RocksView implements EngineView {
     private boolean isKnownValid;
     private @Nullable Bytes key;
 
-    RocksCursor(Family family, @Nullable Bytes to) {
+    RocksCursor(Family family, @Nullable Bytes to, boolean isScan) {
       engine.enter();
       bounded = options(snapshot);
+      if (isScan) {
+        bounded.setFillCache(false).setReadaheadSize(READAHEAD_BYTES);
+      }
       end = to == null ? null : new Slice(exact(to));
       if (end != null) {
         bounded.setIterateUpperBound(end);

@@ -132,7 +132,7 @@ public final class BulkImage extends EngineImage {
   /// Adds the next entry of the family, or moves on to the next family.
   private void addEntry(WireWriter out) {
     if (entries == null) {
-      entries = state.entries().cursor(FAMILIES.get(family), Bytes.EMPTY, null);
+      entries = state.entries().scan(FAMILIES.get(family), Bytes.EMPTY, null);
     }
     if (!entries.isValid()) {
       entries.close();

@@ -24,6 +24,11 @@ public interface EngineView {
   /// @param to exclusive upper bound; null for none
   Cursor cursor(Engine.Family family, Bytes from, @Nullable Bytes to);
 
+  /// A [#cursor] for one pass over many entries. It may read ahead, and need not fill a cache.
+  default Cursor scan(Engine.Family family, Bytes from, @Nullable Bytes to) {
+    return cursor(family, from, to);
+  }
+
   /// A position in a family: on a key, or past the end.
   interface Cursor extends AutoCloseable {
     /// Whether the cursor is on a key. If not, only [#seek] and [#close] may be called.

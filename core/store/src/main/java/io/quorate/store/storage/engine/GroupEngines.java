@@ -177,8 +177,16 @@ public final class GroupEngines {
 
     @Override
     public Cursor cursor(Engine.Family family, Bytes from, @Nullable Bytes to) {
-      var end = to == null ? after(prefix) : prefix.concat(to);
-      return new PartCursor(view.cursor(family, prefix.concat(from), end), prefix);
+      return new PartCursor(view.cursor(family, prefix.concat(from), endOf(to)), prefix);
+    }
+
+    @Override
+    public Cursor scan(Engine.Family family, Bytes from, @Nullable Bytes to) {
+      return new PartCursor(view.scan(family, prefix.concat(from), endOf(to)), prefix);
+    }
+
+    private Bytes endOf(@Nullable Bytes to) {
+      return to == null ? after(prefix) : prefix.concat(to);
     }
   }
 
