@@ -75,7 +75,7 @@ public final class KvStore implements StateMachine<Outcome>, KeyView, LeaseView,
     this.shared =
         new KvState.Shared(
             ports, limits, disk, new WriteCounts(), observers, () -> isDeleted ? whyDeleted : null);
-    this.state = new KvState(shared, engine, Spans::new);
+    this.state = new KvState(shared, engine, Spans::new, false);
   }
 
   /// Opens the store in a directory, or creates an empty one.
@@ -180,7 +180,9 @@ public final class KvStore implements StateMachine<Outcome>, KeyView, LeaseView,
     }
     var replaced = state;
     purgedBefore = purgedVersions();
-    state = new KvState(shared, installation.take(), installation.spans()::toSpans);
+    state =
+        new KvState(
+            shared, installation.take(), installation.spans()::toSpans, installation.isInBulk());
     replaced.retire(true);
     state.announce();
   }

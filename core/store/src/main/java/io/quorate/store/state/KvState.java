@@ -51,7 +51,9 @@ public final class KvState {
       Supplier<@Nullable Failure> deletion) {}
 
   /// @param spans makes the spans of the engine from its newest revision
-  public KvState(Shared shared, SharedEngine engine, LongFunction<Spans> spans) {
+  /// @param isCatchingUp see [Storage#start]
+  public KvState(
+      Shared shared, SharedEngine engine, LongFunction<Spans> spans, boolean isCatchingUp) {
     var limits = shared.limits;
     this.storage =
         new Storage(shared.ports, limits, shared.disk, engine, spans, shared.counts::addDeletes);
@@ -62,7 +64,7 @@ public final class KvState {
     var fetcher = new Fetcher(engine, reader, storage.layers().cache(), limits.loopKeys());
     this.gate = new ApplyGate(context, fetcher);
     this.reads = new KvReads(context, fetcher, shared.deletion);
-    storage.start();
+    storage.start(isCatchingUp);
   }
 
   public Storage storage() {

@@ -94,7 +94,7 @@ public final class Storage {
     var recount = new Recount(engine, worker, account);
     this.jobs =
         List.of(deletes, recount, purger, cacheLoader, spanScanner, new Tidier(engine, worker));
-    this.disk = new StoreDisk(layers, worker, limits, space, deletes, purger);
+    this.disk = new StoreDisk(layers, worker, limits, space, deletes, purger, cacheLoader::tick);
   }
 
   private Layers layersOf(SpaceAccount account, Spans spans) {
@@ -127,7 +127,12 @@ public final class Storage {
   }
 
   /// Starts the background jobs.
-  public void start() {
+  ///
+  /// @param isCatchingUp whether the state has just come from another replica
+  public void start(boolean isCatchingUp) {
+    if (isCatchingUp) {
+      cacheLoader.postpone();
+    }
     jobs.forEach(BackgroundJob::startIfNeeded);
   }
 

@@ -20,6 +20,7 @@ public final class StoreDisk {
   private final DeleteWriter deletes;
   private final CompactionPurger purger;
   private final StoreSpace space;
+  private final Runnable onTick;
 
   /// The callers who wait for a defragmentation.
   private final List<Consumer<Optional<String>>> defragmenting = new ArrayList<>();
@@ -34,7 +35,9 @@ public final class StoreDisk {
       StoreLimits limits,
       DeleteWriter.Space ofDeletes,
       DeleteWriter deletes,
-      CompactionPurger purger) {
+      CompactionPurger purger,
+      Runnable onTick) {
+    this.onTick = onTick;
     this.layers = layers;
     this.storage = storage;
     this.limits = limits;
@@ -110,10 +113,11 @@ public final class StoreDisk {
     return isDeleted ? Optional.empty() : deletes.waitForRoom();
   }
 
-  /// Continues the work that waits for space on the disk. Call it about once a second.
+  /// Continues the work that is postponed, or waits for disk space. Call it about once a second.
   public void retryWaitingWork() {
     ofDeletes.pacer().tick();
     deletes.resume();
+    onTick.run();
   }
 
   /// The size of the deletions at the compacted revision, as far as it is known. They stay until

@@ -256,6 +256,11 @@ public final class StoreInstallation implements Installation, ImageReader.Sink {
     engine().sync();
   }
 
+  /// Whether the image is a [BulkImage], which only a replica sends.
+  public boolean isInBulk() {
+    return bulk != null;
+  }
+
   /// The spans that the image has brought.
   public SpanCopy.Reader spans() {
     return spans;

@@ -24,6 +24,9 @@ public final class VersionCacheLoader extends BackgroundJob {
   /// A step also ends after this many bytes of keys, because a key may be as long as a request.
   private static final long STEP_BYTES = 1 << 20;
 
+  /// After an image, a replica usually catches up with its group within this many ticks.
+  private static final int POSTPONED_TICKS = 5;
+
   /// The result of a step.
   ///
   /// @param next the start of the next step; null after the last one
@@ -32,6 +35,7 @@ public final class VersionCacheLoader extends BackgroundJob {
   private final SharedEngine engine;
   private final Worker reader;
   private final LiveKeyCache cache;
+  private int ticksToWait;
 
   public VersionCacheLoader(SharedEngine engine, Worker reader, LiveKeyCache cache) {
     this.engine = engine;
@@ -39,9 +43,21 @@ public final class VersionCacheLoader extends BackgroundJob {
     this.cache = cache;
   }
 
+  /// Leaves the next seconds to more urgent work.
+  public void postpone() {
+    ticksToWait = POSTPONED_TICKS;
+  }
+
+  /// Is called about once a second.
+  public void tick() {
+    if (ticksToWait > 0 && --ticksToWait == 0) {
+      startIfNeeded();
+    }
+  }
+
   @Override
   protected boolean isNeeded() {
-    return cache.needsLoading();
+    return ticksToWait == 0 && cache.needsLoading();
   }
 
   @Override

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.quorate.base.Bytes;
 import io.quorate.base.FeatureLevel;
 import io.quorate.store.StoreHarness;
+import io.quorate.store.storage.StoreLimits;
 import io.quorate.store.storage.engine.Engine;
 import io.quorate.store.storage.engine.Engines;
 import io.quorate.store.storage.engine.Folder;
@@ -156,6 +157,28 @@ class BulkImageTest {
     public int batchesFound(int written) {
       return 0;
     }
+  }
+
+  @Test
+  void receiverFillsItsCacheOnlyAfterSomeSeconds() throws Exception {
+    var medium = new CountedReads();
+    var other = new StoreHarness(new HeapEngines(medium), StoreLimits.DEFAULT);
+    other.settle();
+    var installation = other.store.install("2");
+    for (var piece : store.imageForReplica(PIECE)) {
+      installation.add(piece);
+    }
+    installation.finish();
+    other.store.switchTo(installation);
+
+    medium.reads = 0;
+    for (int second = 0; second < 5; second++) {
+      other.reader.work();
+      assertThat(medium.reads).isZero();
+      other.store.disk().retryWaitingWork();
+    }
+    other.reader.work();
+    assertThat(medium.reads).as("a step for each key").isGreaterThan(60);
   }
 
   /// The storage worker, which would scan the spans, does not run before the count.
