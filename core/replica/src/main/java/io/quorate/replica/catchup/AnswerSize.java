@@ -42,8 +42,10 @@ final class AnswerSize {
   /// How many pieces to ask for. A narrow link gets one, although its answers are slow too.
   ///
   /// @param most the limit of the source
-  int pieces(int most) {
-    return Math.clamp(window / NEAR_PIECE_BYTES, piecesForDistance(most), most);
+  /// @param imageBytes as offered. Only the distance splits an image that fits into the window
+  int pieces(int most, long imageBytes) {
+    int overlapping = imageBytes > window ? window / NEAR_PIECE_BYTES : 1;
+    return Math.clamp(overlapping, piecesForDistance(most), most);
   }
 
   private int piecesForDistance(int most) {

@@ -521,7 +521,7 @@ public final class CatchUp implements ImageLimits.Receiver {
   }
 
   private ReplicaMessage.PullPiece nextPieces(Download download) {
-    int count = answerSize.pieces(download.offer.maxPieces());
+    int count = answerSize.pieces(download.offer.maxPieces(), download.offer.bytes());
     for (long number = download.nextPiece; number < download.nextPiece + count; number++) {
       if (!download.early.containsKey(number)) {
         download.awaited.putIfAbsent(number, answerSize.onRequest(clock.getAsLong()));
