@@ -2,6 +2,7 @@ package io.quorate.store.storage.engine;
 
 import io.quorate.base.Bytes;
 import java.util.List;
+import java.util.function.IntFunction;
 import org.jspecify.annotations.Nullable;
 
 /// Read access to an [Engine]: to its latest state or to a snapshot.
@@ -11,10 +12,22 @@ public interface EngineView {
   /// The values of many keys, in the order of the keys; null where there is none.
   List<@Nullable Bytes> getAll(Engine.Family family, List<Bytes> keys);
 
+  /// The same, but a value may be read straight into its place, if that has the right length. The
+  /// result then has that place. The other places may be overwritten with anything.
+  default List<@Nullable Bytes> getAll(
+      Engine.Family family, List<Bytes> keys, IntFunction<Bytes> places) {
+    return getAll(family, keys);
+  }
+
   /// A cursor over one consistent state, positioned on the first key that is not less than `from`.
   ///
   /// @param to exclusive upper bound; null for none
   Cursor cursor(Engine.Family family, Bytes from, @Nullable Bytes to);
+
+  /// A [#cursor] for one pass over many entries. It may read ahead, and need not fill a cache.
+  default Cursor scan(Engine.Family family, Bytes from, @Nullable Bytes to) {
+    return cursor(family, from, to);
+  }
 
   /// A position in a family: on a key, or past the end.
   interface Cursor extends AutoCloseable {
@@ -34,6 +47,11 @@ public interface EngineView {
     /// covered them.
     default Bytes valueHead(int bytes) {
       return value();
+    }
+
+    /// Whether the value is in a file, and is known without a read to have created its key.
+    default boolean isKnownCreation() {
+      return false;
     }
 
     /// Moves to the next key.
