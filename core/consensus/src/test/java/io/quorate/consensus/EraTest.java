@@ -28,7 +28,7 @@ class EraTest {
               A,
               12,
               3,
-              new Era.Options(1, 2, 900, 3, true))
+              new Era.Options(1, 2, 900, 3, true, 120))
           .withOrigin(Long.MAX_VALUE);
 
   @Test
@@ -68,7 +68,7 @@ class EraTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"0, 1", "7, 1", "9223372036854775807, 1"})
+  @CsvSource({"0, 1", "8, 1", "9223372036854775807, 1"})
   void anUnknownOptionIsRefused(long seat, long value) {
     assertThatThrownBy(() -> Era.CODEC.decode(withOption(seat, value)))
         .isInstanceOf(MalformedException.class)
