@@ -92,7 +92,7 @@ class LeavingTest {
     scenario.withhold(first, GROUP_A);
     scenario.join(joining);
     scenario.until("it votes in `b`", () -> scenario.voters(GROUP_B).size() == 2);
-    scenario.world.run(SECOND);
+    scenario.world.run(7 * SECOND); // until its cache of versions is filled
     joining.host.hangStorage(15 * SECOND); // so that it installs no further image
     scenario.restart(first);
     scenario.world.run(3 * SECOND);
