@@ -219,10 +219,10 @@ public final class Simulation {
     slowDisks();
     cluster.found(mix.protocols, mix.placing == null ? new TreeMap<>() : mix.placing.replicas());
     world.focusOn(cluster.numberOf(mix.focus));
-    workloads.forEach(Workload::prepare);
     if (mix.habits.localReads()) {
       LocalReading.begin(cluster, new Draw(plan.seed() * 41).split());
     }
+    workloads.forEach(Workload::prepare);
     check(world.timeline().now() <= mix.calm(), "C16", "a new cluster is too slow");
     world.run(mix.calm() - world.timeline().now());
   }
