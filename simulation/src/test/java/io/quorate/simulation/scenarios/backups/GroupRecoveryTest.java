@@ -710,4 +710,20 @@ class GroupRecoveryTest {
 
     assertThat(scenario.world.coverage().counts()).containsKey("group recovered");
   }
+
+  @Test
+  void recoveredGroupKeepsItsLocalReads() {
+    place(3, 3);
+    calls.await(
+        calls.switchGroup(
+            scenario.site(1), ChangeScenario.switching("a", "").setLocalReadsMillis(120)));
+    calls.await(calls.put(scenario.site(1), "a", "delayed", ""));
+    lose(GROUP_A, 1);
+    recover("a");
+
+    scenario.until(
+        "it has the delay",
+        () -> scenario.cluster.checker.era(RECOVERED).options().localReadsMillis() == 120);
+    assertThat(content("a")).containsKey("delayed");
+  }
 }

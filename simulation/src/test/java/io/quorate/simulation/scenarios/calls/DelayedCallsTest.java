@@ -2,15 +2,17 @@ package io.quorate.simulation.scenarios.calls;
 
 import static io.quorate.simulation.scenarios.fixtures.Scenario.MILLISECOND;
 import static io.quorate.simulation.scenarios.fixtures.Scenario.SECOND;
-import io.quorate.api.quorate.CreateGroupResponse;
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.quorate.api.quorate.CreateGroupRequest;
-import io.quorate.services.rpc.SlowCalls;
+import io.quorate.api.quorate.CreateGroupResponse;
 import io.quorate.consensus.raft.Raft;
-import io.quorate.simulation.scenarios.fixtures.Scenario;
+import io.quorate.services.rpc.SlowCalls;
 import io.quorate.simulation.scenarios.fixtures.GroupFixture;
+import io.quorate.simulation.scenarios.fixtures.Scenario;
 import java.util.List;
 import org.junit.jupiter.api.Test;
-import static org.assertj.core.api.Assertions.assertThat;
+
 class DelayedCallsTest extends GroupFixture {
   private final List<String> lines;
 
