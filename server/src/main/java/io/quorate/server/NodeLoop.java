@@ -35,8 +35,8 @@ final class NodeLoop {
   /// A longer delay is logged, because other nodes may soon consider this one dead.
   private static final long LATE = 300_000_000;
 
-  /// A loop is idle if its last two turns were further apart.
-  private static final long IDLE = 20_000_000;
+  /// The timer is postponed at most this often.
+  private static final long POSTPONE_INTERVAL = 20_000_000;
 
   private static final long MILLISECOND = 1_000_000;
 
@@ -48,7 +48,7 @@ final class NodeLoop {
   private boolean stopped = true;
   private boolean broken;
   private long lastTurn;
-  private boolean isIdle;
+  private long postponedAt = System.nanoTime();
   private long wakeAt = NEVER;
   private @Nullable ScheduledFuture<?> wake;
 
@@ -151,7 +151,6 @@ final class NodeLoop {
       return;
     }
     long start = System.nanoTime();
-    isIdle = start - lastTurn > IDLE;
     lastTurn = start;
     try {
       if (!node.turn()) {
@@ -179,15 +178,16 @@ final class NodeLoop {
     if (wake != null) {
       wake.cancel(false);
     }
+    postponedAt = deadline > wakeAt ? lastTurn : postponedAt;
     wakeAt = deadline;
     long wait = Math.max(0, deadline - System.nanoTime());
     wake = loop.schedule(this::wake, wait, TimeUnit.NANOSECONDS);
   }
 
   /// Each heartbeat of a leader moves a follower's deadline, so an idle follower would wake up in
-  /// vain after each. A busy loop leaves its timer alone, because it is awake anyway.
+  /// vain after each. A busy loop moves its deadline in each turn, so the rate is limited.
   private boolean mayPostponeWake(long deadline) {
-    return deadline - wakeAt > IDLE && isIdle;
+    return deadline > wakeAt && lastTurn - postponedAt > POSTPONE_INTERVAL;
   }
 
   private void wake() {

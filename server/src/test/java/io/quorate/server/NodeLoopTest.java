@@ -11,6 +11,7 @@ import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.DefaultEventLoop;
 import io.netty.channel.SingleThreadEventLoop;
 import io.netty.util.ReferenceCountUtil;
+import io.netty.util.concurrent.ScheduledFuture;
 import io.quorate.base.InvariantException;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -20,6 +21,7 @@ import java.net.Socket;
 import java.util.ArrayList;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
@@ -189,5 +191,34 @@ class NodeLoopTest {
         assertThat(turned.await(PATIENCE_SECONDS, TimeUnit.SECONDS)).isTrue();
       }
     }.allTurnsCome();
+  }
+
+  /// Otherwise an idle follower would wake up at the earlier deadline, and have nothing to do.
+  @Test
+  void timerFollowsADeadlineThatMovesOnlyALittle() throws Exception {
+    var scheduled = new Semaphore(0);
+    var counting =
+        new DefaultEventLoop() {
+          @Override
+          public ScheduledFuture<?> schedule(Runnable task, long delay, TimeUnit unit) {
+            scheduled.release();
+            return super.schedule(task, delay, unit);
+          }
+        };
+    long first = System.nanoTime() + TimeUnit.HOURS.toNanos(1);
+    var nodeLoop =
+        new NodeLoop(
+            counting,
+            new Scripted(() -> first, () -> first + MILLISECOND),
+            failure -> fail(failure));
+    try {
+      counting.execute(nodeLoop::start);
+      assertThat(scheduled.tryAcquire(PATIENCE_SECONDS, TimeUnit.SECONDS)).isTrue();
+      Thread.sleep(30);
+      counting.execute(nodeLoop::onInput);
+      assertThat(scheduled.tryAcquire(PATIENCE_SECONDS, TimeUnit.SECONDS)).isTrue();
+    } finally {
+      counting.shutdownGracefully(0, 1, TimeUnit.SECONDS);
+    }
   }
 }
