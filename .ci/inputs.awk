@@ -91,7 +91,7 @@ function read_tags(class,    file, text, tag) {
 # Whether the part may run a test of the class.
 function runs(class,    is_unit) {
   is_unit = class ~ /(Test|Tests|TestCase|\.Test[^.]*)$/ # as for Surefire
-  if (!is_unit && class !~ /IT$/) return 0
+  if (part == "models" || (!is_unit && class !~ /IT$/)) return 0
   if (part == "verify") return is_unit ? class_tags[class] !~ / slow / : tags[class] ~ / smoke /
   if (part != "unit" && part != "system") return index(tags[class], " " tag_of[part] " ")
   if (class_tags[class] ~ has_own_part) return 0

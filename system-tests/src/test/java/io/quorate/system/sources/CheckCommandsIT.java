@@ -199,7 +199,7 @@ class CheckCommandsIT {
     assertThat(ran.out())
         .containsPattern("seeds +%s +1000000 +0:\\d\\d:\\d\\d +FAILED".formatted(commit))
         .containsPattern("upgrade +%s +- +\\S+ +passed".formatted(commit))
-        .endsWith("Parts that passed: 12, failed: 1, did not run: 0.");
+        .endsWith("Parts that passed: 13, failed: 1, did not run: 0.");
     var calls = calls();
     assertThat(calls).anyMatch(call -> call.contains("--placement"));
 
@@ -208,7 +208,7 @@ class CheckCommandsIT {
     assertThat(shell(".ci/full").success())
         .containsPattern("seeds .* passed, but failed before with the same inputs")
         .endsWith("All 14 parts passed.");
-    assertThat(calls()).as("the seeds are fixed").hasSize(4).isSubsetOf(calls);
+    assertThat(calls()).as("the seeds are fixed").hasSize(5).isSubsetOf(calls);
     assertThat(clone.resolve("target/checks/seeds.previous.log")).exists();
   }
 
@@ -216,7 +216,7 @@ class CheckCommandsIT {
   void interruptedRunIsContinued() throws Exception {
     var ran = shell("STOPS=judge.seed exec .ci/full");
     assertThat(ran.exit()).isOne();
-    assertThat(ran.out()).endsWith("Parts that passed: 11, failed: 0, did not run: 2.");
+    assertThat(ran.out()).endsWith("Parts that passed: 12, failed: 0, did not run: 2.");
 
     assertThat(partsRunBy(".ci/full --continue")).isEqualTo("judge upgrade");
   }
@@ -243,7 +243,7 @@ class CheckCommandsIT {
     var ran = shell("CALLS=soak.seed CALLED='rm -r target' .ci/release unit soak");
 
     assertThat(ran.exit()).isOne();
-    assertThat(ran.out()).endsWith("did not run: 16.");
+    assertThat(ran.out()).endsWith("did not run: 17.");
   }
 
   @ParameterizedTest
@@ -290,9 +290,9 @@ class CheckCommandsIT {
     assertThat(shell("SEED=8 .ci/search --continue judge").err()).contains("has the seed 7");
     assertThat(shell("SEED=08 .ci/search").err()).contains("without leading zeros");
     shell(".ci/search --continue judge").success();
-    assertThat(calls()).hasSize(5).allMatch(call -> call.matches(".*(from[ =]|seed=)7( .*)?"));
+    assertThat(calls()).hasSize(6).allMatch(call -> call.matches(".*(from[ =]|seed=)7( .*)?"));
     shell(".ci/search seeds").success();
-    assertThat(calls()).hasSize(4).allMatch(call -> call.matches(".*from[ =]\\d{13}( .*)?"));
+    assertThat(calls()).hasSize(5).allMatch(call -> call.matches(".*from[ =]\\d{13}( .*)?"));
     assertThat(partsRunBy(".ci/full judge")).as("a search keeps its results apart").isEmpty();
   }
 }
