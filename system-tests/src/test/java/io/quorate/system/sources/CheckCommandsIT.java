@@ -243,7 +243,7 @@ class CheckCommandsIT {
     var ran = shell("CALLS=soak.seed CALLED='rm -r target' .ci/release unit soak");
 
     assertThat(ran.exit()).isOne();
-    assertThat(ran.out()).endsWith("did not run: 17.");
+    assertThat(ran.out()).endsWith("did not run: 18.");
   }
 
   @ParameterizedTest
