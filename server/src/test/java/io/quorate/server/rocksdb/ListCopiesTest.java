@@ -21,7 +21,7 @@ class ListCopiesTest {
   @TempDir Path directory;
 
   @ParameterizedTest
-  @ValueSource(ints = {15_000, 300_000})
+  @ValueSource(ints = {15_000, 120_000, 300_000})
   void listAllocatesLittleMoreThanItsResponse(int valueBytes) throws Exception {
     try (var engines = new RocksEngines(directory)) {
       var store = new StoreHarness(engines, StoreLimits.DEFAULT);

@@ -99,7 +99,7 @@ public final class ResponseRecords {
   /// Returns what writes all records. Call it before the buffer of the response exists, because a
   /// short read may be aborted here.
   Consumer<ProtoWriter> readAll() {
-    if (deferredCount > 0) {
+    if (deferredCount > 0 || (isLarge() && !part.isEmpty())) {
       keys.expectValues((long) deferredCount + part.size(), deferredSize);
     }
     var last = isLarge() ? deferPart() : readPart();
