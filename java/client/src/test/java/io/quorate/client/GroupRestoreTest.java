@@ -1,5 +1,6 @@
 package io.quorate.client;
 
+import static java.util.concurrent.TimeUnit.MILLISECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -15,16 +16,22 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 class GroupRestoreTest {
-  /// Takes parts of one byte in their order. It lets the next part overtake the fifth.
+  /// Takes parts of one byte in their order. It holds each part back for a later one to overtake
+  /// it, until that has happened once.
   private static final class Service extends GroupsGrpc.GroupsImplBase {
+    /// A client whose window is full sends no later part, so a held part needs a time limit.
+    private static final Executor SOON = CompletableFuture.delayedExecutor(200, MILLISECONDS);
+
     private final List<Integer> stored = new ArrayList<>();
     private final Status failureOfLast;
-    private @Nullable Runnable delayed;
-    private boolean hasDelayed;
+    private @Nullable Runnable held;
+    private boolean wasOvertaken;
     private int storedAtFinish = -1;
 
     Service(Status failureOfLast) {
@@ -42,20 +49,25 @@ class GroupRestoreTest {
     public synchronized void continueRestore(
         ContinueRestoreRequest request, StreamObserver<RestoreResponse> answer) {
       int part = request.getPart().byteAt(0);
-      if (part == 4 && !hasDelayed) {
-        hasDelayed = true;
-        delayed = () -> store(part, answer);
-        return;
+      if (part == stored.size() && !wasOvertaken) {
+        held = () -> store(part, answer);
+        SOON.execute(this::release);
+      } else {
+        store(part, answer);
+        release();
       }
-      store(part, answer);
-      if (delayed != null) {
-        delayed.run();
-        delayed = null;
+    }
+
+    private synchronized void release() {
+      if (held != null) {
+        held.run();
+        held = null;
       }
     }
 
     private void store(int part, StreamObserver<RestoreResponse> answer) {
       if (part != stored.size()) {
+        wasOvertaken = true;
         answer.onError(Status.INVALID_ARGUMENT.asException());
       } else if (part == 19 && !failureOfLast.isOk()) {
         answer.onError(failureOfLast.asException());
@@ -89,6 +101,7 @@ class GroupRestoreTest {
   void partThatHasOvertakenIsSentAgain() throws Exception {
     var service = new Service(Status.OK);
     restore(service);
+    assertThat(service.wasOvertaken).isTrue();
     assertThat(service.storedAtFinish).isEqualTo(20);
   }
 
