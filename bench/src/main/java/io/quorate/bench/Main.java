@@ -6,6 +6,7 @@ import io.quorate.bench.network.DistantLinks;
 import io.quorate.bench.network.Hosts;
 import io.quorate.bench.report.CompileTime;
 import io.quorate.bench.report.Plots;
+import io.quorate.bench.report.PublishedPage;
 import io.quorate.bench.report.Report;
 import io.quorate.bench.report.Sample;
 import io.quorate.bench.report.Table;
@@ -43,7 +44,9 @@ public final class Main implements Callable<Integer> {
 
   @Override
   public Integer call() throws Exception {
-    if (options.draw != null) {
+    if (options.writesTables) {
+      return writeTables();
+    } else if (options.draw != null) {
       draw(options.draw);
     } else {
       options.check();
@@ -113,6 +116,16 @@ public final class Main implements Callable<Integer> {
   /// The order alternates, because the speed of a machine drifts.
   static <T> List<T> inOrderOf(int round, List<T> systems) {
     return round % 2 == 1 ? systems : systems.reversed();
+  }
+
+  private static int writeTables() {
+    try {
+      new PublishedPage(Path.of("docs")).update();
+      return 0;
+    } catch (IOException | IllegalArgumentException e) {
+      System.err.println("bench/run: cannot write the tables: " + e.getMessage());
+      return 1;
+    }
   }
 
   private void draw(Path file) {

@@ -179,6 +179,13 @@ final class Options {
           "Measure nothing. Print the table of a data file, and draw its plots beside it.")
   @Nullable Path draw;
 
+  @Option(
+      names = "--tables",
+      description =
+          "Measure nothing. Write the tables of docs/BENCHMARKS.md from the data files in"
+              + " docs/benchmarks.")
+  boolean writesTables;
+
   @Spec(Spec.Target.MIXEE)
   @Nullable CommandSpec spec;
 

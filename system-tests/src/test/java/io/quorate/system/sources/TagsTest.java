@@ -88,7 +88,7 @@ class TagsTest {
       if (name.matches("simulation/.*Test.java") && tagsOf(source).contains("slow")) {
         allowed.addAll(OF_THE_SIMULATOR);
       }
-      if (name.matches("(core|server|cli|system-tests)/.*Test.java")) {
+      if (name.matches("(bench|core|server|cli|system-tests)/.*Test.java")) {
         allowed.add(Suite.SOURCES);
       }
       assertThat(tagsOf(source)).as("%s", file).isSubsetOf(allowed);
