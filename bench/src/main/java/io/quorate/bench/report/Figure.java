@@ -10,7 +10,7 @@ import java.util.regex.Pattern;
 /// One figure in a cell of a published table.
 ///
 /// @param system the system whose value is shown, or with which Quorate is compared; empty for the
-///     mode of etcd that is better in this row
+///   mode of etcd that is better in this row
 record Figure(Kind kind, Optional<Product> system, Column column, String row) {
   enum Kind {
     MEDIAN,

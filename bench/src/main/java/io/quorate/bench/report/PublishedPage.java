@@ -3,7 +3,6 @@ package io.quorate.bench.report;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.regex.Matcher;
