@@ -388,9 +388,13 @@ final class Turn {
       }
     }
     int values = options.bulkKeys() / 100 * 8;
-    if (options.selectsAny(List.of(MemberChanges.mediumReplacementName(values)))) {
-      try (var contender = new Contender(system, program, DATA)) {
-        new MemberChanges(contender, table, 1, rowSeconds).replacementWithMediumValues(values);
+    for (boolean isInOtherGroup : List.of(false, true)) {
+      if (options.selectsAny(
+          List.of(MemberChanges.mediumReplacementName(values, isInOtherGroup)))) {
+        try (var contender = new Contender(system, program, DATA)) {
+          new MemberChanges(contender, table, 1, rowSeconds)
+              .replacementWithMediumValues(values, isInOtherGroup);
+        }
       }
     }
   }

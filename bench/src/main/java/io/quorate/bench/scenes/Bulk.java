@@ -80,7 +80,7 @@ public final class Bulk {
 
   /// One request deletes all keys.
   public void delete() throws Exception {
-    fill(contender, data.keys, data::putInOrder);
+    fill(contender.channel(contender.awaitLeader()), data.keys, data::putInOrder);
     var all =
         DeleteRangeRequest.newBuilder().setKey(Dataset.key(0)).setRangeEnd(Dataset.key(data.keys));
     besidePuts(
@@ -99,7 +99,7 @@ public final class Bulk {
         LeaseGrpc.newBlockingStub(contender.channel(contender.awaitLeader()))
             .leaseGrant(grant)
             .getID();
-    fill(contender, data.keys, data.withLease(lease)::putInOrder);
+    fill(contender.channel(contender.awaitLeader()), data.keys, data.withLease(lease)::putInOrder);
     var revoke = LeaseRevokeRequest.newBuilder().setID(lease).build();
     besidePuts(
         leaseRows(data.keys), leader -> LeaseGrpc.newBlockingStub(leader).leaseRevoke(revoke));
@@ -127,15 +127,14 @@ public final class Bulk {
 
   /// Needs a single node.
   public void restart() throws Exception {
-    fill(contender, data.keys, data::putInOrder);
+    fill(contender.channel(contender.awaitLeader()), data.keys, data::putInOrder);
     long memory = Usage.ownBytes(contender.pids()[0]);
     var restart = Restart.measure(contender, contender.channel(0), data);
     report(restartRows(data.keys), memory / 1e6, restart.getSeconds(), restart.countSeconds());
   }
 
   /// The nodes need [#TXN_FLAG].
-  static void fill(Contender contender, int keys, Batches.Puts puts) throws Exception {
-    var leader = contender.channel(contender.awaitLeader());
+  static void fill(Channel leader, int keys, Batches.Puts puts) throws InterruptedException {
     double seconds = BATCHES.write(leader, keys, puts);
     System.err.printf(Locale.ROOT, "  %,d keys are loaded in %.1f s%n", keys, seconds);
   }

@@ -25,6 +25,7 @@ import java.util.Locale;
 import java.util.SplittableRandom;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /// Measures how [Writers] at the leader fare while the protocol is switched, and while a node is
 /// replaced.
@@ -55,6 +56,9 @@ public final class MemberChanges {
   private final Table table;
   private final Duration warmUp;
   private final Duration row;
+
+  /// The group with the data of a replacement; null for `default`.
+  private @Nullable String group;
 
   public MemberChanges(Contender contender, Table table, int warmUpSeconds, int seconds) {
     this.contender = contender;
@@ -112,9 +116,13 @@ public final class MemberChanges {
   }
 
   /// Starts the names of the rows of [#replacementWithMediumValues].
-  public static String mediumReplacementName(int keys) {
+  public static String mediumReplacementName(int keys, boolean isInOtherGroup) {
     return String.format(
-        Locale.ROOT, "replacing a node with %,d medium values, %s writers: ", keys, FEW_WRITERS);
+        Locale.ROOT,
+        "replacing a node with %,d medium values%s, %s writers: ",
+        keys,
+        isInOtherGroup ? " in another group" : "",
+        FEW_WRITERS);
   }
 
   /// With large values, under full load.
@@ -135,17 +143,33 @@ public final class MemberChanges {
 
   /// With small values, under a light load.
   public void replacementWithSmallKeys(int keys) throws Exception {
-    Bulk.fill(contender, keys, new Dataset(keys, SMALL_VALUE_BYTES)::putInOrder);
+    Bulk.fill(
+        channel(contender.awaitLeader()), keys, new Dataset(keys, SMALL_VALUE_BYTES)::putInOrder);
     contender.awaitSync();
     replacement(smallReplacementName(keys), leader -> new Writers(leader, 1, LIGHT_PACE));
   }
 
   /// With values that are just too small for value files, under some load.
-  public void replacementWithMediumValues(int keys) throws Exception {
-    Bulk.fill(contender, keys, new Dataset(keys, MEDIUM_VALUE_BYTES)::putInOrder);
+  ///
+  /// @param isInOtherGroup whether Quorate has the data in another group than `default`
+  public void replacementWithMediumValues(int keys, boolean isInOtherGroup) throws Exception {
+    int leader = contender.awaitLeader();
+    if (isInOtherGroup && !contender.system.isEtcd()) {
+      group = "large";
+      try (var client = connect(leader)) {
+        client.groups().create(group);
+      }
+    }
+    Bulk.fill(channel(leader), keys, new Dataset(keys, MEDIUM_VALUE_BYTES)::putInOrder);
     contender.awaitSync();
     replacement(
-        mediumReplacementName(keys), leader -> new Writers(leader, FEW_WRITERS, Duration.ZERO));
+        mediumReplacementName(keys, isInOtherGroup),
+        channel -> new Writers(channel, FEW_WRITERS, Duration.ZERO));
+  }
+
+  private Channel channel(int node) {
+    var channel = contender.channel(node);
+    return group == null ? channel : GroupLoad.inGroup(channel, group);
   }
 
   /// Kills a follower and deletes its data. The time runs from the first command until the empty
@@ -155,7 +179,7 @@ public final class MemberChanges {
     int victim = (leader + 1) % Contender.NODES;
     long id = contender.status(victim).getHeader().getMemberId();
     try (var client = connect(leader);
-        var writers = load.apply(contender.channel(leader))) {
+        var writers = load.apply(channel(leader))) {
       Thread.sleep(warmUp);
       writers.lap();
       Thread.sleep(row);
@@ -182,9 +206,8 @@ public final class MemberChanges {
   private void countAllKeys(int node) throws InterruptedException {
     var zero = ByteString.copyFrom(new byte[1]);
     var all = RangeRequest.newBuilder().setKey(zero).setRangeEnd(zero).setCountOnly(true).build();
-    var channel = contender.channel(node);
-    channel.resetConnectBackoff();
-    var stub = KVGrpc.newBlockingStub(channel).withWaitForReady().withDeadlineAfter(PATIENCE);
+    contender.channel(node).resetConnectBackoff();
+    var stub = KVGrpc.newBlockingStub(channel(node)).withWaitForReady().withDeadlineAfter(PATIENCE);
     while (true) {
       try {
         stub.range(all);
