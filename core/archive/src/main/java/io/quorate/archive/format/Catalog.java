@@ -67,7 +67,7 @@ public record Catalog(
     var lastName = archive.name(FileKind.LOG, lastIndexed);
     // The index may be newer than the listing.
     if (lastIndexed > lastNumber && !archive.files().list().containsKey(lastName)) {
-      problems.add(new Problem(lastIndexed, lastName + " is missing"));
+      problems.add(missing(archive, FileKind.LOG, lastIndexed));
       lastNumber = lastIndexed;
     }
     var unfinished = archive.among(listing, FileKind.PART);
@@ -75,14 +75,14 @@ public record Catalog(
       long named = head.newestBase();
       // The retention has deleted the bases before the first log file.
       if (named >= logs.firstKey() && !bases.containsKey(named) && !unfinished.containsKey(named)) {
-        problems.add(new Problem(named, archive.name(FileKind.BASE, named) + " is missing"));
+        problems.add(missing(archive, FileKind.BASE, named));
       }
     }
     var generations = new ArrayList<Generation>();
     for (var base : bases.entrySet()) {
       long number = base.getKey();
       if (number > scan.lastNumber || logs.floorKey(number) == null) {
-        problems.add(new Problem(number, archive.name(FileKind.LOG, number) + " is missing"));
+        problems.add(missing(archive, FileKind.LOG, number));
       }
       try {
         var generation = generation(archive, number, base.getValue(), scan.stretches);
@@ -91,13 +91,17 @@ public record Catalog(
         }
         generations.add(generation);
       } catch (DamagedFileException e) {
-        problems.add(new Problem(number, String.valueOf(e.getMessage())));
+        problems.add(new Problem(FileKind.BASE, number, String.valueOf(e.getMessage())));
       }
     }
     var expiring = archive.among(listing, FileKind.EXPIRING);
     problems.removeIf(each -> expiring.higherKey(each.file()) != null);
     return new Catalog(
         archive, generations, scan.stretches, scan.heads, List.copyOf(problems), lastNumber);
+  }
+
+  private static Problem missing(Archive archive, FileKind kind, long number) {
+    return new Problem(kind, number, archive.name(kind, number) + " is missing");
   }
 
   private static Generation generation(

@@ -147,7 +147,7 @@ final class LogScan {
 
   private void onDamage(long number, String what) throws IOException {
     endStretch(what);
-    problems.add(new Problem(number, what));
+    problems.add(new Problem(FileKind.LOG, number, what));
   }
 
   /// @param damage why the next file cannot follow; null if none is expected
@@ -157,7 +157,7 @@ final class LogScan {
       var marks = readMarks(head);
       if (marks.damage != null) {
         why = marks.damage;
-        problems.add(new Problem(head.number(), why));
+        problems.add(new Problem(FileKind.LOG, head.number(), why));
       }
       if (marks.head == null) {
         head = files.isEmpty() ? null : files.pollLastEntry().getValue().head();

@@ -7,7 +7,6 @@ import java.util.NavigableMap;
 import org.jspecify.annotations.Nullable;
 
 /// Reads the marks of some log files in their order.
-
 public final class MarkReader implements Closeable {
   private final Archive archive;
   private final Iterator<Stretch.File> files;
@@ -52,6 +51,10 @@ public final class MarkReader implements Closeable {
       return null;
     }
     var mark = frames.next(Mark.CODEC);
+    if (!positions.areContinuedBy(mark)) {
+      throw new DamagedFileException(
+          file(), "mark %s does not continue the marks before it".formatted(point.marks() + 1));
+    }
     point = new LogPoint(point.file(), point.marks() + 1);
     positions.add(mark);
     time = mark.time();

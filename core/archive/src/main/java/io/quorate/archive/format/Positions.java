@@ -25,6 +25,20 @@ public final class Positions {
     this.lastGroup = lastGroup;
   }
 
+  /// Whether a mark can follow these positions: each of its chunks moves its group forward, and it
+  /// knows all groups so far. The writer checks that before a write, and the reader after its read.
+  public boolean areContinuedBy(Mark mark) {
+    var reached = new TreeMap<Integer, Position>();
+    for (var chunk : mark.chunks()) {
+      var earlier = reached.put(chunk.group(), chunk.end());
+      var before = earlier == null ? groups.get(chunk.group()) : earlier;
+      if (before != null && chunk.end().index() <= before.index()) {
+        return false;
+      }
+    }
+    return mark.lastGroup() >= lastGroup;
+  }
+
   public void add(Mark mark) {
     while (lastGroup < mark.lastGroup()) {
       groups.put(++lastGroup, Position.START);

@@ -4,4 +4,4 @@ package io.quorate.archive.format;
 ///
 /// @param file its number
 /// @param text a sentence that names the file
-public record Problem(long file, String text) {}
+public record Problem(FileKind kind, long file, String text) {}

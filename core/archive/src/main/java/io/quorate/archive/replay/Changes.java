@@ -64,7 +64,6 @@ public final class Changes implements Replay.Observer {
 
   private boolean hasReplayed;
   private boolean hasGroup;
-  private @Nullable Generation generation;
   private @Nullable Replay replay;
 
   private Changes(Query query, Consumer<Change> receiver) {
@@ -137,18 +136,13 @@ public final class Changes implements Replay.Observer {
   private long replay(Replay.Ports ports, Catalog catalog, Generation from, LogPoint until)
       throws IOException {
     try (var opened = new Replay(ports, from, new Selection(query.group, 0), this)) {
-      generation = from;
       replay = opened;
       try {
         opened.installBase();
         hasReplayed = true;
         opened.advance(until, () -> false);
       } catch (DamagedFileException e) {
-        if (catalog.hasExpired(from)) {
-          ports
-              .progress()
-              .warn("the retention has deleted generation %s meanwhile".formatted(from.number()));
-        } else {
+        if (!ports.warnIfExpired(catalog, from)) {
           ports.progress().onDamage(String.valueOf(e.getMessage()));
         }
       }
@@ -203,14 +197,13 @@ public final class Changes implements Replay.Observer {
       Kind kind,
       Bytes key) {
     if (arrival.time() >= query.since && arrival.time() <= query.until) {
-      var from = requireNonNull(generation);
-      var ofGroup = from.at(requireNonNull(replay).point()).ofGroup(group.number(), before);
+      var present = requireNonNull(replay);
       receiver.accept(
           new Change(
               arrival.time(),
               arrival.before(),
-              from.at(arrival.pointBefore()),
-              ofGroup,
+              present.idAt(arrival.pointBefore()),
+              present.id().ofGroup(group.number(), before),
               revision,
               kind,
               key));

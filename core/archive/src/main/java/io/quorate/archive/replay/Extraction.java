@@ -39,7 +39,7 @@ public final class Extraction implements Closeable {
   private final Catalog catalog;
   private final Generation generation;
   private final Replay replay;
-  private MomentId id;
+  private final MomentId id;
   private boolean hasEndedTransactions;
 
   /// See [#continueAbove].
@@ -117,15 +117,13 @@ public final class Extraction implements Closeable {
           id.hasAllGroups() || generation.number() >= id.base() ? id.point() : LogPoint.END,
           () -> false);
     } catch (DamagedFileException e) {
-      throw Moments.endingAt(
-          String.valueOf(e.getMessage()), generation.at(replay.point()), replay.time());
+      throw Moments.endingAt(String.valueOf(e.getMessage()), replay.id(), replay.time());
     }
     boolean fits = id.hasAllGroups() ? !replay.isBaseAhead() : hasRevision();
     if (!fits && !isOwnBase) {
       return false;
     } else if (id.hasAllGroups() && replay.point().isBefore(id.point())) {
-      throw Moments.endingAt(
-          new Moments(catalog).lacks(id), generation.at(replay.point()), replay.time());
+      throw Moments.endingAt(new Moments(catalog).lacks(id), replay.id(), replay.time());
     } else if (replay.named().isEmpty() && id.group() != 0 && group != null) {
       throw new ArchiveException(
           "the id names group number %s, which was not %s: check the id, and leave out --group"
@@ -175,17 +173,14 @@ public final class Extraction implements Closeable {
       return of(ports, catalog, revisions.find(), group);
     }
     // Only one group can fit, so no search is needed.
-    var extraction = of(ports, catalog, candidates.getFirst().last().ofGroup(0, revision), group);
-    int number = extraction.replay.named().getFirst().number();
-    extraction.id = extraction.generation.at(extraction.replay.point()).ofGroup(number, revision);
-    return extraction;
+    return of(ports, catalog, candidates.getFirst().last().ofGroup(0, revision), group);
   }
 
   private void reportDoubts() {
     // The replay has done without a newer base, which is missing or damaged.
     catalog.problems().stream()
         .filter(each -> each.file() > generation.number() && each.file() <= replay.point().file())
-        .filter(each -> each.text().startsWith(catalog.archive().name(FileKind.BASE, each.file())))
+        .filter(each -> each.kind() == FileKind.BASE)
         .forEach(each -> ports.progress().onDamage(each.text()));
     if (replay.lagMillis() > USUAL_LAG_MILLIS && id.hasAllGroups()) {
       ports
@@ -232,7 +227,10 @@ public final class Extraction implements Closeable {
 
   /// The id of the extracted moment.
   public MomentId id() {
-    return id;
+    // A request for a revision knows neither the number of the group nor the mark.
+    return id.group() == 0 && id.revision() != 0
+        ? replay.id().ofGroup(replay.named().getFirst().number(), id.revision())
+        : id;
   }
 
   /// When the moment reached the archive.

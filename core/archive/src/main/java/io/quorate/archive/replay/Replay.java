@@ -3,12 +3,14 @@ package io.quorate.archive.replay;
 import static java.util.Objects.requireNonNull;
 
 import io.quorate.archive.format.ArchiveException;
+import io.quorate.archive.format.Catalog;
 import io.quorate.archive.format.DamagedFileException;
 import io.quorate.archive.format.Frames;
 import io.quorate.archive.format.Generation;
 import io.quorate.archive.format.LogPoint;
 import io.quorate.archive.format.Mark;
 import io.quorate.archive.format.MarkReader;
+import io.quorate.archive.format.MomentId;
 import io.quorate.archive.format.Position;
 import io.quorate.archive.format.Stretch;
 import io.quorate.base.FeatureLevel;
@@ -61,7 +63,19 @@ public final class Replay implements Closeable {
   private record Waiting(Entry entry, long revision, Arrival arrival) {}
 
   /// What the replays of an archive have in common.
-  public record Ports(Workspace.Factory workspaces, Progress progress) {}
+  public record Ports(Workspace.Factory workspaces, Progress progress) {
+    /// A file that the retention has deleted during a replay looks like damage, but is none.
+    ///
+    /// @return whether the generation has expired
+    boolean warnIfExpired(Catalog catalog, Generation generation) throws IOException {
+      boolean hasExpired = catalog.hasExpired(generation);
+      if (hasExpired) {
+        progress.warn(
+            "the retention has deleted generation %s meanwhile".formatted(generation.number()));
+      }
+      return hasExpired;
+    }
+  }
 
   private static final String EMPTY = "1";
   private static final String INSTALLED = "2";
@@ -110,10 +124,28 @@ public final class Replay implements Closeable {
           install(entry.number(), entry.name(), entry.firstEra());
         }
       }
+      requireBaseMeetsLog();
       groups.values().forEach(this::name);
       directory.restores().pending().values().forEach(begun -> begin(begun.group()));
     } catch (MalformedException e) {
       throw new DamagedFileException(generation.baseName(), e.getMessage());
+    }
+  }
+
+  /// A base is saved after its first log file has begun. An older one that was copied in its place
+  /// would pass for the state of a later moment.
+  private void requireBaseMeetsLog() throws IOException, DamagedFileException, MalformedException {
+    try (var head = new MarkReader(generation.archive(), generation.files(), point.file(), point)) {
+      var _ = head.next();
+      for (var group : groups.values()) {
+        long logged =
+            head.positions().groups().getOrDefault(group.number(), Position.START).index();
+        if (group.applied() < logged) {
+          throw new MalformedException(
+              "it is older than its log: it ends with entry %s of group %s, and the log begins after entry %s"
+                  .formatted(group.applied(), group.name(), logged));
+        }
+      }
     }
   }
 
@@ -332,6 +364,15 @@ public final class Replay implements Closeable {
 
   LogPoint point() {
     return point;
+  }
+
+  /// The id of the moment at [#point].
+  MomentId id() {
+    return idAt(point);
+  }
+
+  MomentId idAt(LogPoint other) {
+    return generation.at(other);
   }
 
   /// The time of the last mark, even if the base is newer.

@@ -104,7 +104,7 @@ final class Revisions {
   }
 
   private void search(Generation generation) throws IOException {
-    var search = new Search(generation);
+    var search = new Search();
     try (var replay = new Replay(ports, generation, new Selection(name, 0), search)) {
       search.replay = replay;
       replay.installBase();
@@ -120,15 +120,10 @@ final class Revisions {
   }
 
   private final class Search implements Replay.Observer {
-    private final Generation generation;
     private @Nullable Replay replay;
 
     /// The numbers of the groups that have not passed the revision yet.
     private final Set<Integer> before = new TreeSet<>();
-
-    Search(Generation generation) {
-      this.generation = generation;
-    }
 
     @Override
     public void onNamed(ReplayedGroup group) {
@@ -146,7 +141,7 @@ final class Revisions {
     private void note(ReplayedGroup group) {
       if (group.store().revision() >= revision && before.remove(group.number())) {
         var present = requireNonNull(replay);
-        found = generation.at(present.point()).ofGroup(group.number(), revision);
+        found = present.id().ofGroup(group.number(), revision);
         var description =
             "group number %s, at %s".formatted(group.number(), Archive.time(present.time()));
         choices.put(group.number(), Moments.choice(found, description));

@@ -95,18 +95,14 @@ public final class Verification {
                   generation.number(),
                   generation.from(),
                   replay.time(),
-                  generation.at(replay.point()),
+                  replay.id(),
                   replay.lagMillis(),
                   comparison.matches));
         }
       }
     } catch (DamagedFileException e) {
-      if (catalog.hasExpired(generation)) {
+      if (ports.warnIfExpired(catalog, generation)) {
         intervals.removeIf(each -> each.generation() == generation.number());
-        ports
-            .progress()
-            .warn(
-                "the retention has deleted generation %s meanwhile".formatted(generation.number()));
       } else {
         problems.add(e.getMessage());
       }

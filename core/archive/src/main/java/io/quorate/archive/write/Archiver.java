@@ -1,5 +1,6 @@
 package io.quorate.archive.write;
 
+import static io.quorate.base.InvariantException.require;
 import static java.util.Objects.requireNonNull;
 
 import com.google.protobuf.ByteString;
@@ -235,6 +236,7 @@ public final class Archiver {
     if (mark == null) {
       return false;
     }
+    require(readers.marked().areContinuedBy(mark), "a mark does not continue the archive");
     long completeAt = loop.elapsed() - mark.lagMillis();
     try {
       // A new chain needs no entries from before its base.

@@ -9,11 +9,14 @@ import io.quorate.archive.format.Catalog;
 import io.quorate.archive.format.FileKind;
 import io.quorate.archive.format.Frames;
 import io.quorate.archive.format.LogPoint;
+import io.quorate.archive.format.Mark;
 import io.quorate.archive.format.MomentId;
+import io.quorate.archive.format.Position;
 import io.quorate.archive.replay.Verification;
 import io.quorate.archive.write.Archiver;
 import io.quorate.base.Bytes;
 import io.quorate.base.WireWriter;
+import io.quorate.node.Node;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
@@ -93,6 +96,26 @@ class DamageTest extends ArchiveScenario {
     }
   }
 
+  /// Each frame has a valid checksum, so only the positions show that a mark is out of place.
+  @Test
+  void markThatGoesBackIsFound() throws Exception {
+    var newest = newestLog();
+    int lastGroup = requireNonNull(backup.catalog().open()).positions().lastGroup();
+    var back = new Mark.Chunk(Node.DEFAULT_GROUP, new Position(1, 0, 0), 0, Bytes.EMPTY);
+    var mark =
+        new Mark(
+            requireNonNull(backup.catalog().open()).until(),
+            0,
+            lastGroup,
+            List.of(back),
+            List.of());
+    var frame = Frames.encode(Mark.CODEC.encode(mark), backup.catalog().archive().compression());
+    replace(newest, requireNonNull(intact.get(newest)).concat(frame));
+    assertThat(backup.problems())
+        .isNotEmpty()
+        .allMatch(problem -> problem.contains(newest) && problem.contains("does not continue"));
+  }
+
   /// Nothing can tell that the newest file is missing.
   @Test
   void missingOrShortenedFileIsFound() throws Exception {
@@ -169,6 +192,14 @@ class DamageTest extends ArchiveScenario {
       assertThat(lastValues()).isEqualTo("a=3");
       assertThat(backup.log).anyMatch(line -> line.startsWith("skipped: " + newest));
     }
+  }
+
+  @Test
+  void olderBaseInPlaceOfANewerOneIsNamedAndSkipped() throws Exception {
+    var bases = files(FileKind.BASE);
+    replace(bases.getLast(), intact.get(bases.getFirst()));
+    assertIsNamedAndHarmless(bases.getLast());
+    assertThat(lastValues()).isEqualTo("a=3");
   }
 
   @Test
