@@ -496,11 +496,7 @@ public final class Replica<R> {
   /// it lacks. That takes long, and the image may not fit on its disk.
   private boolean lacksFew(Status.Peer peer) {
     long nextToSend = peer.matched() + entriesUnderWay(peer.id()) + 1;
-    return peer.matched() >= decided() - allowedLag(peer.id()) && nextToSend >= parts.index.first();
-  }
-
-  private long allowedLag(ReplicaId other) {
-    return MAX_LAG + entriesUnderWay(other);
+    return nextToSend > decided() - MAX_LAG && nextToSend >= parts.index.first();
   }
 
   /// Estimates the entries of one round trip to a member.
@@ -517,7 +513,7 @@ public final class Replica<R> {
         && consensus().isMember()
         && leader != null
         && !parts.catchUp.isInstalling()
-        && parts.catchUp.target() - decided() + backlog() <= allowedLag(leader)
+        && parts.catchUp.target() - decided() + backlog() <= MAX_LAG + entriesUnderWay(leader)
         && backlog() <= MAX_LAG;
   }
 
