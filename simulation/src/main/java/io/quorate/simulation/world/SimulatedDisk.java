@@ -1,6 +1,7 @@
 package io.quorate.simulation.world;
 
 import static io.quorate.simulation.checks.ViolationException.check;
+import static java.util.Objects.requireNonNull;
 
 import io.quorate.base.Bytes;
 import io.quorate.journal.Disk;
@@ -196,9 +197,9 @@ public final class SimulatedDisk implements Disk {
 
   /// The bytes by which the files of a directory exceed a length, summed over those files.
   public long bytesBeyond(String directory, long length) {
-    return names.entrySet().stream()
-        .filter(file -> file.getKey().startsWith(directory + "/"))
-        .mapToLong(file -> Math.max(0, file.getValue().written.length - length))
+    return files(directory).stream()
+        .map(name -> requireNonNull(names.get(directory + "/" + name)))
+        .mapToLong(file -> Math.max(0, file.written.length - length))
         .sum();
   }
 
