@@ -19,6 +19,21 @@ function bytesIn({ live_bytes = '0', history_bytes = '0' }) {
   return Number(live_bytes) + Number(history_bytes);
 }
 
+/**
+ * What the rows leave out, such as many small keys without a slash. Only a prefix that ends with a slash contains other rows.
+ * @param {Size} total @param {Size[]} rows @returns {Size}
+ */
+function rest(total, rows) {
+  const folders = rows.map((each) => bytesOf(each.prefix)).filter((prefix) => prefix.endsWith('/'));
+  const outermost = rows.filter((each) => {
+    const prefix = bytesOf(each.prefix);
+    return !folders.some((folder) => folder !== prefix && prefix.startsWith(folder));
+  });
+  /** @param {Exclude<keyof Size, 'prefix'>} field */
+  const left = (field) => String(outermost.reduce((sum, each) => sum - Number(each[field] ?? 0), Number(total[field] ?? 0)));
+  return { keys: left('keys'), live_bytes: left('live_bytes'), old_versions: left('old_versions'), history_bytes: left('history_bytes') };
+}
+
 /** @param {unknown} error */
 function explained(error) {
   if (hasCode(error, Code.PERMISSION_DENIED)) return 'Only root and the owner of the group may measure it.';
@@ -60,24 +75,32 @@ export class Sizes extends Component {
   /** @param {string} order @param {Size[] | undefined} largest @param {Result} result */
   ranking(order, largest, { total, is_tree }) {
     const { view, group } = this.props.route;
-    const rows = largest?.map((each) => {
+    if (!largest) return undefined;
+    /** @param {Size} each */
+    const figures = (each) => [
+      order === 'bytes' ? meter(bytesIn(each), bytesIn(total), size(bytesIn(each))) : size(bytesIn(each)),
+      size(each.live_bytes),
+      size(each.history_bytes),
+      order === 'bytes' ? number(each.keys) : meter(Number(each.keys), Number(total.keys), number(each.keys)),
+      number(each.old_versions),
+    ];
+    /** @type {Parameters<typeof table>[1]} */
+    const rows = largest.map((each) => {
       const prefix = bytesOf(each.prefix);
       const name = shortened(prefix);
       return {
         key: prefix,
         cells: [
           h('a', { href: href({ view, group, prefix }), onClick: () => scrollTo(0, 0) }, code(name)),
-          order === 'bytes' ? meter(bytesIn(each), bytesIn(total), size(bytesIn(each))) : size(bytesIn(each)),
-          size(each.live_bytes),
-          size(each.history_bytes),
-          order === 'bytes' ? number(each.keys) : meter(Number(each.keys), Number(total.keys), number(each.keys)),
-          number(each.old_versions),
+          ...figures(each),
           prefix.endsWith('/') && button('Look below', () => this.measure(prefix), name),
         ],
       };
     });
+    const others = rest(total, largest);
+    if (Number(others.keys) + Number(others.old_versions) > 0) rows.push({ key: '', cells: ['(in none of these rows)', ...figures(others), ''] });
     const headings = ['Prefix', 'Size', 'Live', 'History', is_tree ? 'Znodes' : 'Keys', 'Old versions', ''];
-    return rows && h('div', { class: `by-${order}` }, h('h3', null, `Largest by ${order}`), table(headings, rows));
+    return h('div', { class: `by-${order}` }, h('h3', null, `Largest by ${order}`), table(headings, rows));
   }
 
   /** @param {Result} result */

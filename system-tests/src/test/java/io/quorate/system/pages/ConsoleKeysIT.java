@@ -140,6 +140,21 @@ class ConsoleKeysIT {
   }
 
   @Test
+  void smallKeysWithoutAPrefixHaveARowTogether() throws Exception {
+    client.groups().create("flat");
+    var group = client.inGroup("flat");
+    for (int i = 0; i < 3; i++) {
+      group.put("/large/" + i, "x".repeat(1_000));
+    }
+    for (int i = 0; i < 37; i++) {
+      group.put("small" + i, "");
+    }
+    page.open("keys?group=flat");
+    browser.click("#sizes button", "Measure the group");
+    page.awaitRow("#sizes .by-keys", "(in none of these rows)", "37");
+  }
+
+  @Test
   void changesAppearLiveAndHistoryShowsDifferences() throws Exception {
     page.open("keys?prefix=app/");
     browser.awaitText("#feed", "✓ watching");
