@@ -17,7 +17,7 @@ import picocli.CommandLine.Command;
 
 @Command(
     name = "alarm",
-    description = "Lists or ends alarms. While one is raised, some requests are refused.",
+    description = "Lists or ends alarms. While one is raised, some requests are rejected.",
     subcommands = {AlarmCommand.ListAll.class, AlarmCommand.Disarm.class})
 public final class AlarmCommand extends CommandGroup {
   private static int print(Output output, List<GroupAlarm> alarms, String none) {

@@ -7,7 +7,7 @@ import picocli.CommandLine.Command;
 @Command(
     name = "defrag",
     description = {
-      "Releases storage that deleted data still occupy, at one node after another.",
+      "Defragments one node after another, to release the space of deleted data.",
       "Asks all members unless --endpoints is given. Large stores need a longer --timeout."
     },
     exitCodeList = {"0:done at every endpoint", "1:an endpoint failed", "2:wrong usage"})

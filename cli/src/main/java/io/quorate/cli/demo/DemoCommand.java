@@ -23,7 +23,7 @@ import picocli.CommandLine.Option;
 
 @Command(
     name = "demo",
-    description = "Shows what Quorate can do, on a cluster of its own with temporary data.",
+    description = "Shows what Quorate can do, on a temporary cluster.",
     subcommands = DemoCommand.BankDemo.class)
 public final class DemoCommand extends CommandGroup {
   @Command(

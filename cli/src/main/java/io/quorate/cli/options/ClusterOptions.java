@@ -49,7 +49,7 @@ public final class ClusterOptions {
       paramLabel = "NAME",
       description =
           "The group whose data to use (default: QUORATE_GROUP, else default). See quorate group"
-              + " --help. A command that concerns all groups refuses it.")
+              + " --help. A command that concerns all groups rejects it.")
   public String group = "";
 
   @Mixin SecurityOptions security = new SecurityOptions();

@@ -49,10 +49,10 @@ final class RocksLibrary {
     } catch (RuntimeException e) {
       // RocksDB has no exception of its own for a jar that lacks the library.
       throw new DiskException(
-          ("cannot load RocksDB's library (%s): an embedded node needs the rocksdbjni jar of its"
-               + " platform; the package of a release needs glibc, the architecture in its name,"
-               + " and its launcher bin/quorate, so for another system, build a package there with"
-               + " mvn package -Pdist")
+          ("cannot load RocksDB's library (%s). An embedded node needs the rocksdbjni jar of its"
+               + " platform. A release package must be started with bin/quorate, on a system with"
+               + " glibc and the architecture in the package's name. On any other system, build a"
+               + " package with mvn package -Pdist")
               .formatted(e.getMessage()),
           e);
     }

@@ -5,7 +5,7 @@ import picocli.CommandLine.Command;
 
 @Command(
     name = "backup",
-    description = "Archives all writes continuously, and restores any moment from the archive.",
+    description = "Runs a continuous backup of all writes, for point-in-time recovery.",
     subcommands = {
       BackupRunCommand.class,
       BackupBaseCommand.class,

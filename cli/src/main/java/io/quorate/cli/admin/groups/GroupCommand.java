@@ -22,7 +22,7 @@ import picocli.CommandLine.Parameters;
     name = "group",
     description = {
       "Creates, lists, changes, measures, restores, recovers or deletes groups.",
-      "Each group has data of its own, replicated by a protocol of its own. Other commands use it"
+      "Each group has separate data, and its own consensus protocol. Other commands use it"
           + " with --group NAME."
     },
     subcommands = {

@@ -62,7 +62,7 @@ final class GroupRestoreCommand extends ClusterCommand {
       names = "--replace",
       description =
           "Delete a group with this name when the new one is complete. The new one keeps its"
-              + " protocol, owner, replicas, local reads and limits, unless options name others.")
+              + " protocol, owner, replicas, local reads and limits, unless options override them.")
   boolean replaces;
 
   @Option(

@@ -35,7 +35,8 @@ public final class GroupSettingOptions {
       names = "--owner",
       paramLabel = "USER",
       description =
-          "A user without roles, who then sees this group as an etcd of its own. \"\" for none.")
+          "The tenant: a user without roles, who then sees this group as a separate etcd. \"\" for"
+              + " none.")
   @Nullable String owner;
 
   @Option(
@@ -74,8 +75,8 @@ public final class GroupSettingOptions {
       names = "--quota",
       paramLabel = "SIZE",
       description =
-          "The size from which puts are refused, such as 512MiB. \"none\" for no limit, \"default\""
-              + " for the quota in the nodes' flags.")
+          "The size from which puts are rejected, such as 512MiB. \"none\" for no limit,"
+              + " \"default\" for the quota in the nodes' flags.")
   @Nullable String quota;
 
   @Option(

@@ -25,7 +25,7 @@ public final class ProtocolCommand extends CommandGroup {
       description = {
         "Switches one group to a protocol, and waits until it uses it.",
         "Watches, leases, locks, sessions and open transactions continue. Options that you leave"
-            + " out stay as they are. To change only options, name the present protocol."
+            + " out stay as they are. To change only options, specify the current protocol."
       },
       exitCodeList = {"0:the group uses the protocol and the options", "1:failed", "2:wrong usage"})
   static final class Switch extends ClusterCommand {

@@ -5,9 +5,7 @@ import picocli.CommandLine.Command;
 
 @Command(
     name = "move",
-    description =
-        "Moves the data and the clients of a running etcd to Quorate, without a restart of the"
-            + " clients.",
+    description = "Migrates from a running etcd to Quorate, without restarting its clients.",
     subcommands = {
       MoveFollowCommand.class,
       MoveCompareCommand.class,

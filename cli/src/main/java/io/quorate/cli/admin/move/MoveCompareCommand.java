@@ -15,15 +15,15 @@ import picocli.CommandLine.Command;
     description = {
       "Compares all keys of etcd and of the group that follows it, at the newest revision of the"
           + " group.",
-      "It compares values, versions, revisions and leases of keys, and names the first difference."
-          + " Both sides keep working."
+      "It compares values, versions, revisions and leases of keys, and reports the first"
+          + " difference. Both sides keep working."
     },
     exitCodeList = {"0:equal", "1:different, or failed", "2:wrong usage"})
 final class MoveCompareCommand extends MoveStep {
   @Override
   int run(Target target, ProgressLog log) {
     if (target.load().phase() == Phase.OPEN) {
-      throw new MoveException("the move is over, so there is nothing to compare");
+      throw new MoveException("the migration is complete, so there is nothing to compare");
     }
     requireCopy(target);
     try (var etcd = connectToEtcd(target)) {

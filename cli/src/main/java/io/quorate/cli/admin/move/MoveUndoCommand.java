@@ -14,8 +14,8 @@ import picocli.CommandLine.Option;
 @Command(
     name = "undo",
     description = {
-      "Cancels a move: ends a cut-over that has not opened the group, lets etcd take writes again,"
-          + " and deletes the group.",
+      "Rolls back a migration: ends a cut-over that has not opened the group, lets etcd take writes"
+          + " again, and deletes the group.",
       "The group default cannot be deleted. It stays closed until you delete its cluster."
     },
     exitCodeList = {"0:etcd serves", "1:failed, or Quorate serves already", "2:wrong usage"})

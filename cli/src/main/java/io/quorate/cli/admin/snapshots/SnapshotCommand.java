@@ -5,7 +5,7 @@ import picocli.CommandLine.Command;
 
 @Command(
     name = "snapshot",
-    description = "Saves, inspects and restores snapshots.",
+    description = "Saves, inspects and restores snapshots, for backups and disaster recovery.",
     subcommands = {
       SnapshotSaveCommand.class,
       SnapshotStatusCommand.class,

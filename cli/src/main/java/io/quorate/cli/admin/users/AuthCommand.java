@@ -11,7 +11,7 @@ import picocli.CommandLine.Command;
 
 @Command(
     name = "auth",
-    description = "Turns authentication on or off.",
+    description = "Turns authentication and role-based access control (RBAC) on or off.",
     subcommands = {AuthCommand.Enable.class, AuthCommand.Disable.class, AuthCommand.Status.class})
 public final class AuthCommand extends CommandGroup {
   static final String ROOT = "root";

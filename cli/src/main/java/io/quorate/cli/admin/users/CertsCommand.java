@@ -26,7 +26,7 @@ import picocli.CommandLine.Option;
 @Command(
     name = "certs",
     description = {
-      "Makes a CA and certificates for nodes and clients.",
+      "Creates a CA and TLS certificates for nodes and clients.",
       "Writes NAME.crt and NAME.key. A client also gets both as NAME.p12, which browsers import."
           + " The first run also makes ca.crt, ca.key and the revocation list ca.crl, and later"
           + " runs use that CA. Only the owner can read the keys. No key or certificate is"

@@ -137,7 +137,7 @@ public final class Target implements AutoCloseable {
       return Following.CODEC.decode(Bytes.of(response.getState().toByteArray()));
     } catch (MalformedException e) {
       throw new MoveException(
-          "this command cannot read the state of the move: use the version of the nodes");
+          "this command cannot read the state of the migration: use the version of the nodes");
     }
   }
 
