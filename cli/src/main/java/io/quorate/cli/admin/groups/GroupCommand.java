@@ -108,6 +108,7 @@ public final class GroupCommand extends CommandGroup {
                 + " --local-reads, --quota or --auto-compaction-retention");
       }
       var options = settings.parse();
+      settings.requireSuitableFor(name);
       try (var client = cluster.connectToAllGroups()) {
         client.groups().configure(name, options);
         print(output, name, "changed");
@@ -116,8 +117,9 @@ public final class GroupCommand extends CommandGroup {
       } catch (QuorateException e) {
         if (settings.takesTwoSteps()) {
           output.note(
-              "--local-reads is set last, so the other options may have taken effect: see quorate"
-                  + " group list.");
+              "The options are applied in two steps, with --local-reads last. If only that step"
+                  + " failed, the other options have taken effect. It is safe to repeat the"
+                  + " command.");
         }
         throw e;
       }

@@ -102,6 +102,15 @@ public final class GroupSettingOptions {
     return localReads.text != null && !hasNoSettings();
   }
 
+  /// The node would reject the delay too, but only after the other options have taken effect.
+  void requireSuitableFor(String group) {
+    if (group.equals(GroupEntry.DEFAULT)
+        && localReads.delay().filter(Duration::isPositive).isPresent()) {
+      throw new UsageException(
+          "the group default cannot have local reads: create another group for these keys");
+    }
+  }
+
   private boolean hasNoSettings() {
     return Stream.of(owner, replicas, zones, learnerZones, leaderZone, quota, retention, mode)
         .allMatch(Objects::isNull);
@@ -115,6 +124,7 @@ public final class GroupSettingOptions {
     }
     zoneWarnings(client, name).forEach(output::note);
     showLimits(client, name, output);
+    localReads.delay().map(LocalReadsOption::describe).ifPresent(output::note);
   }
 
   /// A zone may get its nodes later, so a lack of nodes is only a warning.
@@ -290,7 +300,7 @@ public final class GroupSettingOptions {
       case "none" -> -1;
       case BY_FLAGS -> 0;
       default -> {
-        if (text.matches("-.*|0*|.*,.*|[0-9.]+[eE][0-9+]+")) {
+        if (text.matches("[^0-9.+].*|0*|.*,.*|[0-9.]+[eE][0-9+]+")) {
           throw UsageException.mustBe("quota", "a size such as 512MiB, none or default", text);
         }
         yield Quantities.bytes("quota", text, 1, Long.MAX_VALUE);

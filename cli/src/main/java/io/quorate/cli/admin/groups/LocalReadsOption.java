@@ -18,10 +18,18 @@ final class LocalReadsOption {
       paramLabel = "DELAY",
       description =
           "Let each replica serve linearizable reads without a round trip. Each write takes DELAY"
-              + " longer: from 1ms to 500ms, or 0 for off. quorate status suggests a delay. All"
-              + " clocks must run within 1%% of true time, but need not be synchronized. Not for"
-              + " the group default. The first use prevents a rollback to 0.7.0.")
+              + " longer: from 1ms to 500ms, or 0 for off. A plain number counts ms. quorate status"
+              + " suggests a delay. All clocks must run within 1%% of true time, but need not be"
+              + " synchronized. Not for the group default. The first use prevents a rollback to"
+              + " 0.7.0.")
   @Nullable String text;
+
+  /// Confirms a delay with its unit, because the option takes a number without one too.
+  static String describe(Duration delay) {
+    return delay.isZero()
+        ? "Local reads are off."
+        : "Local reads are on. Each write takes %s ms longer.".formatted(delay.toMillis());
+  }
 
   /// A number without a unit counts milliseconds, as for `--leader-lease`.
   ///

@@ -18,12 +18,14 @@ class LocalReadsOptionTest {
   @ValueSource(strings = {"120ms", "120", "0.12s", " 120 MS\r"})
   void takesADelayAsPeopleTypeIt(String text) {
     assertThat(parse(text)).hasMillis(120);
+    assertThat(LocalReadsOption.describe(parse(text))).contains("120 ms longer");
   }
 
   @ParameterizedTest
   @ValueSource(strings = {"0", "0ms", "Off"})
   void turnsLocalReadsOff(String text) {
     assertThat(parse(text)).isZero();
+    assertThat(LocalReadsOption.describe(parse(text))).contains("off");
   }
 
   @ParameterizedTest
