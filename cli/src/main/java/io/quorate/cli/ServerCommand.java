@@ -44,7 +44,8 @@ import picocli.CommandLine.Unmatched;
           + " start if a setting has both a flag and a variable.",
       "etcd's flags that are not listed below are accepted only for compatibility, and cause a"
           + " warning. Those that request a missing feature, such as discovery, are refused.",
-      "QUORATE_JAVA_OPTS sets JVM options."
+      "QUORATE_JAVA_OPTS sets JVM options. QUORATE_COMPILER=quick saves CPU time in a new cluster"
+          + " with a light load."
     },
     customSynopsis = "quorate server [--FLAG VALUE ...]",
     exitCodeList = {

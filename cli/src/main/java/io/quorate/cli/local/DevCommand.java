@@ -46,7 +46,8 @@ import picocli.CommandLine.Parameters;
     name = "dev",
     description = {
       "Runs a cluster on this machine until Ctrl-C. The data are kept for the next start.",
-      "QUORATE_JAVA_OPTS sets JVM options."
+      "QUORATE_JAVA_OPTS sets JVM options. QUORATE_COMPILER=quick saves CPU time in a new cluster"
+          + " with a light load."
     },
     exitCodeList = {"0:ended by Ctrl-C", "1:failed", "2:wrong usage"})
 public final class DevCommand extends BaseCommand {

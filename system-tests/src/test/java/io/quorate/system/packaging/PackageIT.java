@@ -169,6 +169,7 @@ class PackageIT {
   @Test
   void quickCompilerIsAChoiceOnlyForNodes() throws Exception {
     assertThat(flagsWithCompiler("quick", "server")).containsPattern(" TieredStopAtLevel += 1 ");
+    assertThat(flagsWithCompiler(" Quick\r", "server")).containsPattern(" TieredStopAtLevel += 1 ");
     assertThat(flagsWithCompiler("optimizing", "server"))
         .containsPattern(" TieredStopAtLevel += 4 ");
     assertThat(flagsWithCompiler("", "server")).containsPattern(" TieredStopAtLevel += 4 ");
