@@ -140,22 +140,26 @@ class TreeTest {
     assertThat(store().revision()).isEqualTo(revision);
   }
 
+  /// The abandoned write races against the client's next reconnect, so one attempt may miss it.
   @Test
   void writeBehindAnAbandonedReconnectHasNoEffect() {
     start();
     var client = clientAt(follower);
     client.beEager();
-    client.reconnect(SECOND);
-    client.send(create("/late"));
-    client.holdRequests(SECOND + 100 * MILLISECOND); // the end of the connection follows
-    client.use(leader.host);
-    client.reconnect(0);
-    scenario.until("it has reconnected", client::isIdle);
     long session = client.session();
+    for (int attempt = 0; attempt < 10; attempt++) {
+      client.use(follower.host);
+      client.reconnect(SECOND);
+      client.send(create("/late"));
+      client.holdRequests(SECOND + 100 * MILLISECOND); // the end of the connection follows
+      client.use(leader.host);
+      client.reconnect(0);
+      scenario.until("it has reconnected", client::isIdle);
 
-    world.run(3 * SECOND);
+      world.run(3 * SECOND);
+      scenario.until("it is connected", client::isIdle);
+    }
 
-    scenario.until("it is connected", client::isIdle);
     assertThat(world.coverage().counts())
         .doesNotContainKey("write behind an abandoned reconnect applied");
     int answered = client.answered();

@@ -81,8 +81,9 @@ class StarvationTest extends TransactionScenario {
   @Test
   void rangeIsServedAmongWriters() {
     keepCommitting(CLIENTS, (key, value) -> writing("b", key, value));
-    for (int node = 0; node < 3; node++) {
-      assertThat(timeOf(list(node))).isLessThan(SECOND / 2);
+    // A few lists may all find a gap between the locks, even without a claim.
+    for (int i = 0; i < 12; i++) {
+      assertThat(timeOf(list(i % 3))).isLessThan(SECOND / 4);
     }
   }
 
