@@ -90,7 +90,8 @@ class ExperimentsTest {
             .toArray();
     assertThat(ended[ended.length / 2]).as("median").isBetween(1L, (long) (100 * MILLISECOND));
     assertThat(Takeover.measure(1, 3, protocol, Cause.HOST_IS_CUT_OFF))
-        .isBetween((long) (500 * MILLISECOND), Partitions.FOUR_TIMEOUTS);
+        .as("more than a heartbeat, and well below the election timeout")
+        .isBetween((long) (100 * MILLISECOND), (long) (500 * MILLISECOND));
   }
 
   /// C16 with slow messages or slow forced writes. With both at their limits, Zab's election alone
