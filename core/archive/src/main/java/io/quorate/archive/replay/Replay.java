@@ -395,10 +395,12 @@ public final class Replay implements Closeable {
     return lagMillis;
   }
 
-  /// The groups that were asked for and have a name now, in the order of their numbers.
+  /// The groups that were asked for and have a name now, in the order of their numbers. A group
+  /// that has reached the wanted revision counts even if it is deleted, because its last entries
+  /// may reach the archive together with its deletion, or after it.
   public List<ReplayedGroup> named() {
     return groups.values().stream()
-        .filter(each -> directory.exists(each.number()) && isWanted(each))
+        .filter(each -> (directory.exists(each.number()) || each.hasEnded()) && isWanted(each))
         .toList();
   }
 

@@ -117,6 +117,31 @@ class ExtractionTest extends ArchiveScenario {
     assertThat(valuesAtRevision("a", 4)).isEqualTo("a=old3");
   }
 
+  /// One mark has the last two puts and the deletion, which comes first as an entry of `default`.
+  @Test
+  void changeJustBeforeTheDeletionOfItsGroupCanBeUndone() throws Exception {
+    start(ONE_BASE);
+    // The readers pause between their calls, so only some attempts get all that into one mark.
+    for (int attempt = 0; attempt < 12; attempt++) {
+      write("a", "old");
+      List.of("new", "good", "ruined").forEach(value -> done(put(0, "a", "k", value)));
+      world.run(attempt * SECOND / 30);
+      done(delete("a"));
+      create("a", "raft");
+    }
+    awaitMark();
+
+    var lastPuts =
+        changes("a", KeyRange.ALL).stream()
+            .filter(each -> each.kind() == Changes.Kind.PUT && each.revision() == 5)
+            .toList();
+
+    assertThat(lastPuts).isNotEmpty();
+    for (var change : lastPuts) {
+      assertThat(valuesAt(change.groupBefore())).isEqualTo("a=good");
+    }
+  }
+
   /// The base has a write that reaches the log only afterwards.
   @Test
   void baseThatIsAheadOfTheLogDoesNotServeEarlierMoments() throws Exception {
