@@ -322,9 +322,9 @@ public final class Simulation {
 
   /// Zab has no leader before a quorum has its history, and a proposer of Multi-Paxos does not lead
   /// before it has caught up. If a voter needs an image for that, each piece takes a round trip, so
-  /// no number of election timeouts bounds the wait across regions.
+  /// no number of election timeouts bounds the wait if the nodes are far apart.
   private boolean awaitsImage(int number) {
-    return mix.regions != null
+    return mix.distance > 0
         && world.leaderOf(number) == null
         && world.hosts().stream()
             .filter(host -> World.hasBegun(host, number))
