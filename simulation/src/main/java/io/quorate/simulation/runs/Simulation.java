@@ -300,7 +300,7 @@ public final class Simulation {
       new OutageTrial(cluster, draw.split()).run();
     }
     if (mix.placing != null && draw.chance(0.4)) {
-      new RecoveryTrial(cluster, draw.split()).run();
+      new RecoveryTrial(cluster, draw.split(), mix.regions != null).run();
     } else if (draw.chance(0.08)) {
       new FullDiskTrial(cluster).run(draw.split());
     }

@@ -25,11 +25,13 @@ public final class RecoveryTrial {
   private final SimulatedCluster cluster;
   private final World world;
   private final Draw draw;
+  private final boolean hasRegions;
 
   private final Set<String> acknowledged = new TreeSet<>();
   private int writes;
 
-  public RecoveryTrial(SimulatedCluster cluster, Draw draw) {
+  public RecoveryTrial(SimulatedCluster cluster, Draw draw, boolean hasRegions) {
+    this.hasRegions = hasRegions;
     this.cluster = cluster;
     this.world = cluster.world;
     this.draw = draw;
@@ -105,6 +107,11 @@ public final class RecoveryTrial {
     for (var site : old) {
       site.host.onLoop(
           () -> Objects.requireNonNull(site.host.node()).group().replica().withhold(true));
+    }
+    if (hasRegions) {
+      // Old voters in one region reach each other a round trip before they reach the others, and
+      // may serve the old group for that long. See decision 14.
+      world.run(SECOND / 2);
     }
     for (long time = 0; time < 4 * SECOND; time += 100 * MILLISECOND) {
       write(draw.pick(draw.chance(0.7) ? old : cluster.sites(Site.Use.MEMBER)));

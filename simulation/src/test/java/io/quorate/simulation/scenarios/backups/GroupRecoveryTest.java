@@ -706,7 +706,7 @@ class GroupRecoveryTest {
   void trialOfTheSeedsPasses(long seed) {
     place(3, 3);
 
-    new RecoveryTrial(scenario.cluster, new Draw(seed)).run();
+    new RecoveryTrial(scenario.cluster, new Draw(seed), false).run();
 
     assertThat(scenario.world.coverage().counts()).containsKey("group recovered");
   }
