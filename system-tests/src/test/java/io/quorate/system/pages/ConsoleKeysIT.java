@@ -106,8 +106,14 @@ class ConsoleKeysIT {
     browser.awaitText("#matches", "80 matches. 10,001 keys searched.");
   }
 
+  /// It includes those of the other tests, which share the browser.
+  private long measurements() {
+    return browser.requests().stream().filter(url -> url.endsWith("/Prefixes")).count();
+  }
+
   @Test
   void largestPrefixesAreMeasuredOnlyOnRequest() throws Exception {
+    long earlier = measurements();
     client.groups().create("sizes");
     var group = client.inGroup("sizes");
     for (int i = 0; i < 6; i++) {
@@ -136,7 +142,7 @@ class ConsoleKeysIT {
 
     group.put("/registry/pods/shop/web-10", "");
     browser.awaitText("#listing", "2 keys in all");
-    assertThat(browser.requests()).filteredOn(url -> url.endsWith("/Prefixes")).hasSize(3);
+    assertThat(measurements() - earlier).isEqualTo(3);
   }
 
   @Test
