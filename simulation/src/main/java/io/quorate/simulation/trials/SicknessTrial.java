@@ -104,15 +104,35 @@ public final class SicknessTrial {
     sickness.strike(world, sick, client.host);
     write(client, LEAVE_NANOS);
     for (var group : cluster.groups()) {
-      var put = cluster.calls.put(client, group, "trial", "");
-      world.runUntil(put::isOver, MILLISECOND, HEALTHY_PUT_NANOS);
-      check(put.isDone(), "G1", "%s, a put in group %s is slow: %s", setting, group, put);
+      check(isHealthy(client, group), "G1", "%s, the puts in group %s are slow", setting, group);
     }
     write(client, SPREAD_NANOS);
     var terms = cluster.checker.highestTerms();
     write(client, REST_NANOS);
     var later = cluster.checker.highestTerms();
     check(later.equals(terms), "G2", "%s, the terms grow from %s to %s", setting, terms, later);
+  }
+
+  /// Unlike TCP, the simulated network may deliver a decision before its entry, and that put waits
+  /// for a heartbeat. So a slow put is excused if all puts are fast for the next half second.
+  private boolean isHealthy(Site at, String group) {
+    if (isPutFast(at, group)) {
+      return true;
+    }
+    world.run(SECOND / 5);
+    for (int i = 0; i < 10; i++) {
+      if (!isPutFast(at, group)) {
+        return false;
+      }
+      world.run(SECOND / 20);
+    }
+    return true;
+  }
+
+  private boolean isPutFast(Site at, String group) {
+    var put = cluster.calls.put(at, group, "trial", "");
+    world.runUntil(put::isOver, MILLISECOND, HEALTHY_PUT_NANOS);
+    return put.isDone();
   }
 
   private void write(Site at, long nanos) {
