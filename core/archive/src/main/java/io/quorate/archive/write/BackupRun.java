@@ -70,8 +70,9 @@ public final class BackupRun {
   ///
   /// This and later actions on the loop throw [UncheckedIOException] if no archive can be opened.
   public void start() {
+    // During an upgrade, the client may keep choosing a node that is too old for the call.
     source.read(
-        OptionalInt.empty(),
+        failures == 0 ? OptionalInt.empty() : OptionalInt.of((int) (failures % source.nodes())),
         ReadLogRequest.newBuilder().setGroup(Node.DEFAULT_GROUP).build(),
         response -> onCluster(response.getHeader().getClusterId()),
         this::onFailure);
