@@ -126,7 +126,11 @@ final class SimulatedCommand implements Loop, Source {
       after(100, () -> failed.accept("the test has stalled the bases"));
       return;
     }
+    // As the real client does, it skips the nodes that are down.
     var host = world.host(preferred % nodes());
+    for (int next = 1; next < nodes() && !host.isUp(); next++) {
+      host = world.host((preferred + next) % nodes());
+    }
     var stream = new Save(new Call(host, SAVE_MILLIS, failed), writer, then);
     caller.open(
         host,
