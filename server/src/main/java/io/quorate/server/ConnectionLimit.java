@@ -28,7 +28,7 @@ final class ConnectionLimit {
   /// The part of them that is not for storage. The JVM opens some 60 jars.
   private static final long OTHERS = 110;
 
-  /// Most nodes have two: one for the group `default`, and one for all others.
+  /// One share is for the engine of `default`, and one for the engines of all other groups.
   private static final int ENGINES = 2;
 
   private static final int MIN_FILES = 20;

@@ -29,7 +29,7 @@ import io.quorate.services.rpc.Unread;
 import io.quorate.store.etcd.request.Outcome;
 import io.quorate.store.storage.StoreLimits;
 import io.quorate.store.storage.StorePorts;
-import io.quorate.store.storage.engine.GroupEngines;
+import io.quorate.store.storage.groups.GroupEngines;
 import io.quorate.store.storage.values.PointerCache;
 import java.security.SecureRandom;
 import java.util.List;
@@ -116,7 +116,8 @@ final class Parts {
                 readers.readers(),
                 null,
                 new PointerCache(config.storage().caches().pointers()).of(Node.DEFAULT_GROUP)),
-            new GroupEngines(engines.in(config.dataDir().resolve("groups"))),
+            new GroupEngines(
+                engines.in(config.dataDir().resolve("groups")), GroupEngines.Limits.DEFAULT),
             StoreLimits.forHeap(Runtime.getRuntime().maxMemory())
                 .withCaches(
                     config.storage().caches().versions(), config.storage().caches().values()),

@@ -65,15 +65,14 @@ public enum FeatureLevel {
   /// A group may follow a running etcd.
   FOLLOWING(23, "0.7.0"),
   /// An era may have local reads, for which each replica delays applying its entries.
-  LOCAL_READS(24, "0.8.0");
+  LOCAL_READS(24, "0.8.0"),
+
+  /// A large group has a separate engine, whose files its images may hold.
+  SEPARATE_ENGINES(25, "0.8.0");
 
   /// The number of the highest level that this version supports. A node does not join an era, nor
   /// open a state, with a higher one.
   public static final int UNDERSTOOD = values()[values().length - 1].number;
-
-  /// The number of the highest level that a cluster reaches by itself. It reaches a later one when
-  /// an operator first uses that feature, so it can be rolled back until then.
-  public static final int AUTOMATIC = FOLLOWING.number;
 
   private final int number;
   private final String release;
@@ -90,12 +89,6 @@ public enum FeatureLevel {
   /// The first release that supports this level.
   public String release() {
     return release;
-  }
-
-  /// What a node logs when it has raised the cluster to a level.
-  public static String logLine(long level) {
-    return "the cluster has feature level %s: versions that do not support it can no longer open its data"
-        .formatted(level);
   }
 
   /// Whether a state whose level has this number has the feature.

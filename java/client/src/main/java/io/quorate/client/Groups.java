@@ -143,8 +143,8 @@ public final class Groups {
   /// Changes the owner, the limits or the zones of a group. A former owner has lost its rights at
   /// all nodes when the call returns. The call can be repeated.
   ///
-  /// Local reads change last, by a [switch][#switchProtocol], because their first use prevents a
-  /// rollback to 0.7.0. If only that step fails, the other changes have taken effect.
+  /// Local reads change last, by a [switch][#switchProtocol], so an invalid setting changes
+  /// nothing. If only that step fails, the other changes have taken effect.
   public void configure(String name, GroupOptions options) {
     if (options.localReadsMillis.isEmpty()
         || !options.settings.equals(GroupOptions.NONE.settings)) {

@@ -28,7 +28,7 @@ import io.quorate.store.state.snapshot.SnapshotReader.Restored;
 import io.quorate.store.storage.StoreLimits;
 import io.quorate.store.storage.StorePorts;
 import io.quorate.store.storage.engine.EngineException;
-import io.quorate.store.storage.engine.GroupEngines;
+import io.quorate.store.storage.groups.GroupEngines;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

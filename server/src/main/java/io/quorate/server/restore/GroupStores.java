@@ -15,7 +15,7 @@ import io.quorate.store.state.snapshot.SnapshotReader;
 import io.quorate.store.state.snapshot.SnapshotReader.Restored;
 import io.quorate.store.state.snapshot.StoreImport;
 import io.quorate.store.storage.engine.Engines;
-import io.quorate.store.storage.engine.GroupEngines;
+import io.quorate.store.storage.groups.GroupEngines;
 import io.quorate.store.storage.mvcc.Meta;
 import java.io.IOException;
 import java.nio.file.Path;

@@ -27,6 +27,7 @@ import org.rocksdb.ColumnFamilyHandle;
 import org.rocksdb.CompactRangeOptions;
 import org.rocksdb.CompactRangeOptions.BottommostLevelCompaction;
 import org.rocksdb.FlushOptions;
+import org.rocksdb.MutableDBOptions;
 import org.rocksdb.Options;
 import org.rocksdb.Range;
 import org.rocksdb.ReadOptions;
@@ -109,6 +110,7 @@ final class RocksEngine implements Engine {
   private final AtomicBoolean released = new AtomicBoolean();
   private boolean defersCompactions;
   private int stuckChecks;
+  private int openTables;
   private @Nullable Thread defragmenting;
 
   /// The keys whose files are rewritten. Null stands for an open end.
@@ -130,6 +132,7 @@ final class RocksEngine implements Engine {
     this.settings = settings;
     this.times = times;
     this.defersCompactions = settings.defersCompactions();
+    this.openTables = settings.openTables(1);
     this.folder = new FileFolder(path.resolve("values"), settings.openValueFiles());
     var families =
         List.of(
@@ -532,6 +535,25 @@ final class RocksEngine implements Engine {
         .getLiveFilesMetaData()
         .forEach(file -> files.add(Path.of(file.path(), file.fileName())));
     return files;
+  }
+
+  boolean isOpenIn(Path parent) {
+    return !isClosed() && parent.equals(path.getParent());
+  }
+
+  /// Changes how many of its tables RocksDB keeps open. One thread at a time may call it.
+  void limitOpenTables(int tables) {
+    if (tables == openTables || !tryEnter()) {
+      return;
+    }
+    try {
+      database.setDBOptions(MutableDBOptions.builder().setMaxOpenFiles(tables).build());
+      openTables = tables;
+    } catch (RocksDBException e) {
+      LOG.warn("cannot change the limit of open files of {}: {}", path, e.getMessage());
+    } finally {
+      leave();
+    }
   }
 
   boolean isClosed() {

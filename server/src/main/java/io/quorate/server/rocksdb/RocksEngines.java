@@ -34,6 +34,9 @@ public final class RocksEngines implements Engines, AutoCloseable {
   /// The engines that may still be open, including the engines of [#in].
   private final Set<RocksEngine> opened;
 
+  /// Whether the engines here together keep only as many tables open as one engine may.
+  private final boolean sharesOpenFiles;
+
   /// Engines with small limits, for work on the data of a node that is not running.
   public RocksEngines(Path root) {
     this(root, OPEN_FILES, CACHE_BYTES);
@@ -49,6 +52,7 @@ public final class RocksEngines implements Engines, AutoCloseable {
     settings = new RocksSettings(openFiles, cacheBytes, spaceOf(root));
     times = new StorageTimes();
     opened = ConcurrentHashMap.newKeySet();
+    sharesOpenFiles = false;
   }
 
   /// The space of the file system that will hold a directory.
@@ -67,9 +71,11 @@ public final class RocksEngines implements Engines, AutoCloseable {
     settings = sharing.settings;
     times = sharing.times;
     opened = sharing.opened;
+    sharesOpenFiles = true;
   }
 
-  /// Manages engines in another directory, which share memory and threads with those here.
+  /// Manages engines in another directory, which share memory and threads with those here. Together
+  /// they keep as many files open as one engine here.
   public Engines in(Path other) {
     return new RocksEngines(other, this);
   }
@@ -82,9 +88,17 @@ public final class RocksEngines implements Engines, AutoCloseable {
       var engine = new RocksEngine(path, settings, times);
       opened.removeIf(RocksEngine::isClosed);
       opened.add(engine);
+      divideOpenFiles();
       return engine;
     } catch (IOException | RocksDBException e) {
       throw RocksErrors.of("cannot open the store in " + path, e);
+    }
+  }
+
+  private synchronized void divideOpenFiles() {
+    if (sharesOpenFiles) {
+      var here = opened.stream().filter(engine -> engine.isOpenIn(root)).toList();
+      here.forEach(engine -> engine.limitOpenTables(settings.openTables(here.size())));
     }
   }
 
@@ -153,6 +167,7 @@ public final class RocksEngines implements Engines, AutoCloseable {
     var path = root.resolve(directory);
     try {
       Directories.delete(path);
+      divideOpenFiles();
     } catch (IOException e) {
       throw new EngineException(
           "cannot delete the store in %s: %s".formatted(path, e.getMessage()), e);

@@ -72,7 +72,11 @@ final class RocksSettings implements AutoCloseable {
   /// Value files get this fraction of the open files.
   private static final int VALUE_FILES_PART = 3;
 
+  /// RocksDB raises a lower limit to this one.
+  private static final int MIN_OPEN_TABLES = 20;
+
   private final int openValueFiles;
+  private final int openTables;
   private final long memtableBytes;
   private final long rewriteBytes;
   private final boolean defersCompactions;
@@ -91,6 +95,7 @@ final class RocksSettings implements AutoCloseable {
     defersCompactions = !hasRoomForCompactions(disk.free());
     memtableBytes = Math.clamp(rewriteBytes / MEMTABLES_PER_REWRITE, MIN_MEMTABLE, MAX_MEMTABLE);
     openValueFiles = Math.max(1, openFiles / VALUE_FILES_PART);
+    openTables = openFiles - openValueFiles;
     int shards = Math.clamp(cacheBytes / CACHE_SHARD, 1, MAX_CACHE_SHARDS);
     int shardBits = Integer.numberOfTrailingZeros(Integer.highestOneBit(shards));
     cache = new LRUCache(cacheBytes, shardBits, /* strictCapacityLimit= */ false, PROTECTED);
@@ -111,7 +116,7 @@ final class RocksSettings implements AutoCloseable {
             .setWriteBufferManager(memtables)
             .setMaxBackgroundJobs(compactions + 1)
             .setMaxSubcompactions(compactions)
-            .setMaxOpenFiles(openFiles - openValueFiles)
+            .setMaxOpenFiles(openTables)
             .setBytesPerSync(SYNC_STEP)
             .setSkipStatsUpdateOnDbOpen(true)
             .setStatsDumpPeriodSec(0)
@@ -177,6 +182,11 @@ final class RocksSettings implements AutoCloseable {
 
   int openValueFiles() {
     return openValueFiles;
+  }
+
+  /// The limit for each of this many engines that share the descriptors of one.
+  int openTables(int engines) {
+    return Math.max(MIN_OPEN_TABLES, openTables / engines);
   }
 
   DBOptions database() {

@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.quorate.base.Bytes;
 import io.quorate.store.storage.engine.Batch;
 import io.quorate.store.storage.engine.Engine.Family;
-import io.quorate.store.storage.engine.GroupEngines;
+import io.quorate.store.storage.groups.GroupEngines;
 import java.nio.file.Path;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;

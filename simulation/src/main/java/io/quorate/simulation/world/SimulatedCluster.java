@@ -121,7 +121,7 @@ public final class SimulatedCluster {
 
   private boolean supportsGroups() {
     return stores(GroupEntry.DEFAULT).stream()
-        .allMatch(store -> store.featureLevel() >= FeatureLevel.AUTOMATIC);
+        .allMatch(store -> store.featureLevel() >= FeatureLevel.UNDERSTOOD);
   }
 
   public void createGroups(SequencedMap<String, String> protocols) {

@@ -21,8 +21,8 @@ import io.quorate.store.etcd.request.Outcome;
 import io.quorate.store.storage.StoreLimits;
 import io.quorate.store.storage.StorePorts;
 import io.quorate.store.storage.engine.Engines;
-import io.quorate.store.storage.engine.GroupEngines;
 import io.quorate.store.storage.engine.HeapEngines;
+import io.quorate.store.storage.groups.GroupEngines;
 import io.quorate.store.storage.values.PointerCache;
 import io.quorate.store.storage.values.ValueLog;
 import io.quorate.store.zookeeper.TreeRead;
@@ -43,6 +43,9 @@ public final class SimulatedStores {
       new StoreLimits(
           4 << 10, 2 << 10, 8 << 10, 4, 1 << 10, 1 << 20, 2, new ValueLog.Sizes(24, 64, 512));
 
+  /// Most groups migrate to a separate engine, and the others stay in the shared one.
+  private static final GroupEngines.Limits SMALL_GROUPS = new GroupEngines.Limits(2 << 10, 256, 2);
+
   /// The limit of a node for unread responses.
   public static final long UNREAD_BYTES = 4 << 20;
 
@@ -53,6 +56,7 @@ public final class SimulatedStores {
       new TreeService.Settings(40_000, "", 700_000_000, TreeRead.USUAL_CLIENT_BYTES);
 
   private final StoreLimits limits;
+  private final GroupEngines.Limits groupLimits;
 
   /// Negative: none.
   private long quotaBytes = -1;
@@ -84,15 +88,16 @@ public final class SimulatedStores {
 
   /// Stores with little memory, so that all of their storage code is used.
   public SimulatedStores() {
-    this(SMALL);
+    this(SMALL, SMALL_GROUPS);
   }
 
-  private SimulatedStores(StoreLimits limits) {
+  private SimulatedStores(StoreLimits limits, GroupEngines.Limits groupLimits) {
+    this.groupLimits = groupLimits;
     this.limits = limits;
   }
 
   public static SimulatedStores ofProduction() {
-    return new SimulatedStores(StoreLimits.DEFAULT);
+    return new SimulatedStores(StoreLimits.DEFAULT, GroupEngines.Limits.DEFAULT);
   }
 
   /// Sets the zones of the hosts, and the time after which a node counts as dead. Each node then
@@ -186,7 +191,8 @@ public final class SimulatedStores {
 
   private GroupEngines storageOfOthers(SimulatedHost host) {
     return new GroupEngines(
-        groupEngines.computeIfAbsent(host.id(), id -> new HeapEngines(mediumOf(host))));
+        groupEngines.computeIfAbsent(host.id(), id -> new HeapEngines(mediumOf(host))),
+        groupLimits);
   }
 
   /// The storage is on the host's disk and sometimes flushes by itself.

@@ -308,6 +308,8 @@ class FullDiskIT {
       cluster.command("del", "--prefix", "fill/"); // the node may stop before it answers
       // That release does not always stop by itself. The delete is in its journal in either case.
       cluster.kill(1);
+      // It may also have used its last byte and its spare file, and then no version can start.
+      disks.getFirst().resize(DISK_MEBIBYTES + 1 + "m");
 
       cluster.useBuild(1, Built.ROOT);
       cluster.start(1);

@@ -128,14 +128,14 @@ class LocalReadsIT {
   /// One replica that applies at once would make the reads of the others stale.
   @Test
   @Tag(Suite.UPGRADE)
-  void earlierVersionIsKeptOutFromTheFirstUseOn() throws Exception {
+  void optionWaitsUntilTheEarlierVersionIsKeptOut() throws Exception {
     var earlier = Releases.build("0.7.0");
-    try (var cluster = Cluster.of(3, "local-reads-upgrade").startAll();
+    var mixed = Cluster.of(3, "local-reads-upgrade");
+    mixed.useBuild(3, earlier);
+    try (var cluster = mixed.startAll();
         var client = cluster.connect()) {
       client.groups().create("config");
       client.inGroup("config").put("old", "kept");
-      restart(cluster, earlier);
-      cluster.awaitReady(3);
       client.only(2).inGroup("config").put("written", "by 0.7.0");
       for (int endpoint : List.of(0, 2)) {
         assertThatThrownBy(() ->

@@ -6,7 +6,7 @@ import io.quorate.server.rocksdb.RocksEngines;
 import io.quorate.services.groups.KvStores;
 import io.quorate.store.storage.StoreLimits;
 import io.quorate.store.storage.StorePorts;
-import io.quorate.store.storage.engine.GroupEngines;
+import io.quorate.store.storage.groups.GroupEngines;
 import java.io.IOException;
 import java.nio.file.Path;
 

@@ -20,8 +20,7 @@ final class LocalReadsOption {
           "Let each replica serve linearizable reads without a round trip. Each write takes DELAY"
               + " longer: from 1ms to 500ms, or 0 for off. A plain number counts ms. quorate status"
               + " suggests a delay. All clocks must run within 1%% of true time, but need not be"
-              + " synchronized. Not for the group default. The first use prevents a rollback to"
-              + " 0.7.0.")
+              + " synchronized. Not for the group default.")
   @Nullable String text;
 
   /// Confirms a delay with its unit, because the option takes a number without one too.

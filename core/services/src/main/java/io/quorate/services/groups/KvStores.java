@@ -7,7 +7,7 @@ import io.quorate.store.etcd.request.Outcome;
 import io.quorate.store.storage.SharedMemory;
 import io.quorate.store.storage.StoreLimits;
 import io.quorate.store.storage.StorePorts;
-import io.quorate.store.storage.engine.GroupEngines;
+import io.quorate.store.storage.groups.GroupEngines;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.BiConsumer;
@@ -56,7 +56,7 @@ public final class KvStores implements Node.StateMachines<Outcome> {
     boolean isDefault = group == Node.DEFAULT_GROUP;
     var own =
         new StorePorts(
-            isDefault ? ports.engines() : ofOthers.of(group),
+            isDefault ? ports.engines() : ofOthers.of(group, disk),
             ports.storage(),
             isDefault ? ports.readers() : ports.readers().rotated(group),
             isDefault ? shared.ofDefault() : shared,

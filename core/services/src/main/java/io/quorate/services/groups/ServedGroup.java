@@ -20,7 +20,6 @@ import io.quorate.services.rpc.MethodTable;
 import io.quorate.services.rpc.Rpc;
 import io.quorate.services.rpc.RpcMethods;
 import io.quorate.store.KvStore;
-import io.quorate.store.cluster.directory.DirectoryCommands;
 import io.quorate.store.cluster.directory.GroupEntry;
 import io.quorate.store.etcd.command.Authority;
 import io.quorate.store.etcd.command.Command;
@@ -451,27 +450,12 @@ public final class ServedGroup {
     }
   }
 
-  /// Continues once the cluster supports the options of an era. The first use of local reads raises
-  /// its feature level. Only for the group `default`.
+  /// Continues once the cluster supports the options of an era. Only for the group `default`.
   public void whenSupported(Era.Options options, Callback<Outcome> call, Runnable then) {
-    int level = options.neededLevel();
-    var refusal = new Outcome.Failed(Failure.NO_LOCAL_READS_YET);
-    Consumer<Outcome> onRaised =
-        _ -> {
-          if (store.featureLevel() < level) {
-            call.onResult(refusal); // a node has not published its version yet
-          } else {
-            log(FeatureLevel.logLine(level));
-            then.run();
-          }
-        };
-    if (store.featureLevel() >= level) {
-      then.run();
-    } else if (!node.allSupport(level)) {
-      call.onResult(refusal);
+    if (options.hasLocalReads()) {
+      whenSupported(FeatureLevel.LOCAL_READS, Failure.NO_LOCAL_READS_YET, call, then);
     } else {
-      var raise = Command.ofNumber(DirectoryCommands.RAISE_LEVEL, level).encode();
-      group.propose(raise, Callback.of(onRaised, call::onFailure));
+      then.run();
     }
   }
 

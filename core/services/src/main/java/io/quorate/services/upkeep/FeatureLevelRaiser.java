@@ -35,7 +35,7 @@ public final class FeatureLevelRaiser {
 
   public void addTo(GroupTasks tasks) {
     tasks.whenever(
-        () -> store.featureLevel() < FeatureLevel.AUTOMATIC && group.isLeader(), this::raise);
+        () -> store.featureLevel() < FeatureLevel.UNDERSTOOD && group.isLeader(), this::raise);
   }
 
   private void raise(GroupTasks.Done done) {
@@ -68,8 +68,8 @@ public final class FeatureLevelRaiser {
   private long commonLevel() {
     long most =
         group.number() == Node.DEFAULT_GROUP
-            ? FeatureLevel.AUTOMATIC
-            : Math.min(FeatureLevel.AUTOMATIC, node.group().replica().featureLevel());
+            ? FeatureLevel.UNDERSTOOD
+            : node.group().replica().featureLevel();
     long level =
         Math.min(
             most, store.directory().stream().mapToLong(NodeEntry::understands).min().orElse(0));
@@ -85,7 +85,9 @@ public final class FeatureLevelRaiser {
         Callback.of(
             _ -> {
               if (store.featureLevel() >= level) {
-                log.accept(FeatureLevel.logLine(store.featureLevel()));
+                log.accept(
+                    "the cluster has feature level %s: versions that do not support it can no longer open its data"
+                        .formatted(store.featureLevel()));
               }
               done.after(GroupTasks.RETRY_NANOS);
             },

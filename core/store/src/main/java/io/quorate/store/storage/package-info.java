@@ -7,6 +7,7 @@
 /// | `spans` | counts of live keys, by which reads skip most of a range |
 /// | `space` | the counted size, and the size on disk |
 /// | `values` | files for large values, beside the engine |
+/// | `groups` | the engine that small groups share, and the separate engines of large ones |
 /// | `mvcc`, `engine` | the multi-version key index, and the storage port below it |
 ///
 /// A delete of more than 1,000 keys only stores a *pending delete*, which hides the keys.

@@ -82,7 +82,7 @@ class GroupUpgradeTest extends GroupFixture {
     decide(1, TransactionCommands.CLOSE, Bytes.EMPTY);
     restartAll();
     world.run(20 * SECOND);
-    assertThat(level()).isEqualTo(FeatureLevel.AUTOMATIC);
+    assertThat(level()).isEqualTo(FeatureLevel.UNDERSTOOD);
     assertThat(get(0, "orders")).isEqualTo("kept");
 
     delete(0, "orders");

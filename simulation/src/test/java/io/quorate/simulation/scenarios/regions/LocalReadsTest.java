@@ -8,7 +8,6 @@ import io.quorate.api.quorate.ListGroupsRequest;
 import io.quorate.api.quorate.ListGroupsResponse;
 import io.quorate.api.quorate.OverviewRequest;
 import io.quorate.api.quorate.OverviewResponse;
-import io.quorate.base.FeatureLevel;
 import io.quorate.consensus.Protocol;
 import io.quorate.simulation.scenarios.fixtures.ChangeScenario;
 import io.quorate.simulation.scenarios.fixtures.Variants;
@@ -109,18 +108,12 @@ class LocalReadsTest extends LocalReadsFixture {
   }
 
   @Test
-  void onlyTheFirstUseRaisesTheFeatureLevel() {
-    var store = scenario.cluster.stores("default").getFirst();
+  void invalidSettingsAreRefused() {
     var ofDefault = ChangeScenario.switching("default", "").setLocalReadsMillis(DELAY_MILLIS);
     assertThat(scenario.errorOf(scenario.calls.switchGroup(site(1), ofDefault)))
         .contains("default cannot have local reads");
     assertThat(scenario.errorOf(beginChange(501))).contains("from 1 to 500 ms");
     assertThat(scenario.errorOf(beginChange(-1))).contains("from 1 to 500 ms");
-    readLocally(0);
-    assertThat(store.featureLevel()).isLessThan(FeatureLevel.LOCAL_READS.number());
-
-    readLocally(DELAY_MILLIS);
-    assertThat(store.featureLevel()).isEqualTo(FeatureLevel.LOCAL_READS.number());
   }
 
   @Test

@@ -178,7 +178,10 @@ public final class ValueLog extends ValueView implements Engine {
 
   @Override
   public boolean needsTidying() {
-    return hasWork || nextCopyBytes < sizes.disk.rewritableBytes() || pins.mayHaveFreeFiles();
+    return hasWork
+        || nextCopyBytes < sizes.disk.rewritableBytes()
+        || pins.mayHaveFreeFiles()
+        || engine.needsTidying();
   }
 
   /// Evacuations and sweeps both take a step, so that neither starves the other. Evacuations take
@@ -203,6 +206,7 @@ public final class ValueLog extends ValueView implements Engine {
       sync();
       engine.defragment(failure -> waiting.forEach(done -> done.accept(failure)));
     }
+    engine.tidy();
     noteWork();
   }
 

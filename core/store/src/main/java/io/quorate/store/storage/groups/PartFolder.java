@@ -1,6 +1,7 @@
-package io.quorate.store.storage.engine;
+package io.quorate.store.storage.groups;
 
 import io.quorate.base.Bytes;
+import io.quorate.store.storage.engine.Folder;
 import java.util.HexFormat;
 import java.util.List;
 

@@ -1,9 +1,14 @@
-package io.quorate.store.storage.engine;
+package io.quorate.store.storage.groups;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.base.Bytes;
+import io.quorate.store.storage.engine.Batch;
+import io.quorate.store.storage.engine.Engine;
 import io.quorate.store.storage.engine.Engine.Family;
+import io.quorate.store.storage.engine.EngineSuite;
+import io.quorate.store.storage.engine.Engines;
+import io.quorate.store.storage.engine.HeapEngines;
 import org.junit.jupiter.api.Test;
 
 class GroupEnginesTest extends EngineSuite {

@@ -1,0 +1,266 @@
+package io.quorate.store.storage.groups;
+
+import static io.quorate.base.InvariantException.require;
+
+import io.quorate.base.Bytes;
+import io.quorate.base.FeatureLevel;
+import io.quorate.replica.ports.DiskRoom;
+import io.quorate.store.storage.engine.Batch;
+import io.quorate.store.storage.engine.Engine;
+import io.quorate.store.storage.engine.Folder;
+import io.quorate.store.storage.mvcc.Meta;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/// The engine of one directory of a group. Its entries are in the shared engine until they are
+/// large, and then migrate to a separate one. Its value files stay where they are.
+final class GroupEngine implements Engine {
+  /// The entries are measured each time this fraction of the limit has been written.
+  private static final int MEASUREMENTS = 16;
+
+  private final Location location;
+  private final Part part;
+  private final SeparateEngines separate;
+  private final DiskRoom disk;
+
+  /// The engine that has the entries: `part` or a separate one.
+  private volatile Engine entries;
+
+  private volatile @Nullable Migration migration;
+
+  /// The size of the entries if they should migrate, or else 0.
+  private volatile long dueBytes;
+
+  /// Whether a crash has left migrated entries in the shared engine.
+  private volatile boolean hasRemains;
+
+  private long measuredBytes;
+  private long unmeasuredBytes;
+
+  GroupEngine(
+      Location location, Part part, Engine entries, SeparateEngines separate, DiskRoom disk) {
+    this.location = location;
+    this.part = part;
+    this.entries = entries;
+    this.separate = separate;
+    this.disk = disk;
+    this.measuredBytes = part.entryBytes();
+    if (isShared()) {
+      noteWhetherDue();
+    } else {
+      hasRemains = measuredBytes >= GroupEngines.MIN_RECLAIMED_BYTES || hasChanges(part);
+    }
+  }
+
+  private static boolean hasChanges(Part part) {
+    try (var changes = part.cursor(Family.REV, Bytes.EMPTY, null)) {
+      return changes.isValid();
+    }
+  }
+
+  @SuppressWarnings("ReferenceEquality")
+  private boolean isShared() {
+    return entries == part;
+  }
+
+  // The migration
+
+  private void noteWhetherDue() {
+    boolean isDue =
+        measuredBytes >= separate.limits().largeBytes()
+            && FeatureLevel.SEPARATE_ENGINES.isReachedAt(Meta.featureLevel(part));
+    dueBytes = isDue ? measuredBytes : 0;
+  }
+
+  private void onWritten(Batch batch) {
+    var running = migration;
+    if (running != null) {
+      running.onWritten(batch);
+      return;
+    }
+    for (var change : batch.changes()) {
+      unmeasuredBytes += Migration.bytesOf(change);
+    }
+    if (unmeasuredBytes >= separate.limits().largeBytes() / MEASUREMENTS) {
+      unmeasuredBytes = 0;
+      measuredBytes = part.entryBytes();
+    }
+    noteWhetherDue();
+  }
+
+  private boolean mayBegin() {
+    long bytes = dueBytes;
+    return bytes > 0 && separate.admitsMigration() && DiskRoom.withMargin(bytes) < disk.roomBytes();
+  }
+
+  @Override
+  public boolean needsTidying() {
+    return migration != null || hasRemains || mayBegin();
+  }
+
+  @Override
+  public void tidy() {
+    var running = migration;
+    if (hasRemains) {
+      removeRemains();
+    } else if (running == null) {
+      if (mayBegin()) {
+        part.syncMarker();
+        migration = new Migration(part, separate.beginMigration(location));
+      }
+    } else if (!disk.hasRoom()) {
+      abandonMigration(); // the next one waits until all entries fit
+    } else if (running.isDone()) {
+      switchTo(running.target());
+    } else {
+      running.step(separate.limits().stepBytes());
+    }
+  }
+
+  private void switchTo(Engine target) {
+    target.sync();
+    part.mark(Location.SEPARATE);
+    part.sync();
+    entries = target;
+    migration = null;
+    dueBytes = 0;
+    separate.endMigration();
+    removeRemains();
+  }
+
+  private void removeRemains() {
+    vacate(part);
+    part.defragment(_ -> {});
+    hasRemains = false;
+  }
+
+  /// Durably removes the entries of a part. A feature level stays in their place, because an
+  /// earlier version would otherwise see an empty store, and delete its value files.
+  static void vacate(Part part) {
+    var level = new Batch();
+    Meta.putFeatureLevel(level, FeatureLevel.SEPARATE_ENGINES.number());
+    part.clear(Family.META);
+    part.write(level);
+    part.clear(Family.IDX);
+    part.clear(Family.REV);
+    part.sync();
+  }
+
+  private void abandonMigration() {
+    var running = migration;
+    if (running != null) {
+      migration = null;
+      running.target().close();
+      separate.delete(location);
+      separate.endMigration();
+    }
+  }
+
+  // Reads
+
+  /// Reads on another thread may meet the end of the migration, and miss the entries that it
+  /// removes from the shared engine. Such a read is repeated in the separate engine.
+  @SuppressWarnings("ReferenceEquality")
+  private <T extends @Nullable Object> T read(Function<Engine, T> read, Consumer<T> discard) {
+    var before = entries;
+    var result = read.apply(before);
+    if (before == entries) {
+      return result;
+    }
+    discard.accept(result);
+    return read.apply(entries);
+  }
+
+  @Override
+  public @Nullable Bytes get(Family family, Bytes key) {
+    return this.<@Nullable Bytes>read(from -> from.get(family, key), _ -> {});
+  }
+
+  @Override
+  public List<@Nullable Bytes> getAll(Family family, List<Bytes> keys) {
+    return read(from -> from.getAll(family, keys), _ -> {});
+  }
+
+  @Override
+  public Cursor cursor(Family family, Bytes from, @Nullable Bytes to) {
+    return read(in -> in.cursor(family, from, to), Cursor::close);
+  }
+
+  @Override
+  public Cursor scan(Family family, Bytes from, @Nullable Bytes to) {
+    return read(in -> in.scan(family, from, to), Cursor::close);
+  }
+
+  @Override
+  public Snapshot snapshot() {
+    return read(Engine::snapshot, Snapshot::close);
+  }
+
+  @Override
+  public @Nullable Bytes durable(Bytes key) {
+    return this.<@Nullable Bytes>read(from -> from.durable(key), _ -> {});
+  }
+
+  // The rest of an engine
+
+  @Override
+  public void write(Batch batch) {
+    entries.write(batch);
+    if (isShared()) {
+      onWritten(batch);
+    }
+  }
+
+  /// Only the receiver of an image loads entries, and it tidies nothing meanwhile.
+  @Override
+  public Loader load(Family family) {
+    require(migration == null, "entries are loaded into %s while it migrates", location);
+    unmeasuredBytes = separate.limits().largeBytes() / MEASUREMENTS;
+    return entries.load(family);
+  }
+
+  @Override
+  public @Nullable Export export() {
+    return entries.export();
+  }
+
+  @Override
+  public void sync() {
+    entries.sync();
+  }
+
+  @Override
+  public void defragment(Consumer<Optional<String>> done) {
+    entries.defragment(done);
+  }
+
+  @Override
+  public void defragment(Bytes from, Bytes to, Consumer<Optional<String>> done) {
+    entries.defragment(from, to, done);
+  }
+
+  @Override
+  public Folder folder() {
+    return part.folder();
+  }
+
+  /// Leaves out the second copy of a migration, which must not count against a quota.
+  @Override
+  public long bytesOnDisk() {
+    return entries.bytesOnDisk();
+  }
+
+  @Override
+  public long bytesUnflushed() {
+    return entries.bytesUnflushed();
+  }
+
+  @Override
+  public void close() {
+    abandonMigration();
+    entries.close();
+  }
+}

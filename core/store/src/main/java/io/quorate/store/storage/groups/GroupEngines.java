@@ -1,0 +1,166 @@
+package io.quorate.store.storage.groups;
+
+import io.quorate.base.Bytes;
+import io.quorate.replica.ports.DiskRoom;
+import io.quorate.store.storage.engine.Engine;
+import io.quorate.store.storage.engine.Engine.Family;
+import io.quorate.store.storage.engine.Engines;
+import io.quorate.store.storage.engine.Folder;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.jspecify.annotations.Nullable;
+
+/// The engines of a node's groups, except for `default`: see [io.quorate.store.storage.groups].
+///
+/// Thread-safe as far as an [Engine] is.
+public final class GroupEngines {
+  /// Which groups migrate to a separate engine.
+  ///
+  /// @param largeBytes the size of the entries, without value files, from which a group does
+  /// @param stepBytes how much one step of a migration copies
+  /// @param maxSeparate no migration begins on a node with this many separate engines, because all
+  ///   engines share the memory for write buffers
+  public record Limits(long largeBytes, int stepBytes, int maxSeparate) {
+    public static final Limits DEFAULT = new Limits(64 << 20, 2 << 20, 8);
+
+    /// For work on the data of a node that is not running.
+    static final Limits NO_MIGRATION = new Limits(Long.MAX_VALUE, 0, 0);
+  }
+
+  /// Less space is left to the engine's own compactions, because reclaiming it also rewrites data
+  /// of other groups.
+  static final long MIN_RECLAIMED_BYTES = 64 << 10;
+
+  private static final String SHARED = "1";
+
+  private final Engines engines;
+  private final SeparateEngines separate;
+  private @Nullable Engine engine;
+
+  /// Whether something was written to the shared engine since its last sync.
+  private final AtomicBoolean isDirty = new AtomicBoolean();
+
+  /// Engines whose groups stay where they are.
+  public GroupEngines(Engines engines) {
+    this(engines, Limits.NO_MIGRATION);
+  }
+
+  /// @param engines creates the shared engine at its first use. The engine stays open until their
+  ///   owner closes it, so it can reclaim the space of the last group
+  public GroupEngines(Engines engines, Limits limits) {
+    this.engines = engines;
+    this.separate = new SeparateEngines(engines, limits);
+  }
+
+  /// The engines of one group.
+  public Engines of(int group) {
+    return of(group, DiskRoom.UNLIMITED);
+  }
+
+  /// @param disk a migration waits for room on it
+  public Engines of(int group, DiskRoom disk) {
+    return new OfGroup(group, disk);
+  }
+
+  /// Deletes the remains of the groups with numbers from `from` to `to`, which is exclusive.
+  public void deleteRemains(int from, int to) {
+    var start = Location.prefixOf(from);
+    var end = Location.prefixOf(to);
+    if (!between(start, end).isEmpty() || shared().bytesOnDisk(start, end) >= MIN_RECLAIMED_BYTES) {
+      remove(start, end);
+    }
+  }
+
+  /// The directories in a range of prefixes.
+  private List<Location> between(Bytes from, Bytes to) {
+    var all = new ArrayList<Location>();
+    try (var markers =
+        shared().cursor(Family.META, Location.MARKERS.concat(from), Location.MARKERS.concat(to))) {
+      for (; markers.isValid(); markers.next()) {
+        all.add(Location.ofMarker(markers.key()));
+      }
+    }
+    return all;
+  }
+
+  /// Removes the directories in a range of prefixes. Their markers go last, so that a start after a
+  /// crash finds the rest.
+  private void remove(Bytes from, Bytes to) {
+    var shared = shared();
+    long bytes = shared.bytesOnDisk(from, to);
+    for (var family : Family.values()) {
+      shared.removeRange(family, from, to);
+    }
+    var withEngines = between(from, to).stream().filter(separate::exists).toList();
+    withEngines.forEach(location -> partAt(location).mark(Bytes.EMPTY));
+    var files = PartFolder.between(shared.folder(), from, to);
+    if (!files.isEmpty() || !withEngines.isEmpty()) {
+      shared.sync(); // no crash may bring back keys or markers without their files
+      files.forEach(shared.folder()::delete);
+      withEngines.forEach(separate::delete);
+    }
+    shared.removeRange(Family.META, Location.MARKERS.concat(from), Location.MARKERS.concat(to));
+    isDirty.set(true);
+    if (bytes >= MIN_RECLAIMED_BYTES) {
+      shared.defragment(from, to, _ -> {});
+    }
+  }
+
+  private synchronized Engine shared() {
+    if (engine == null) {
+      engine = engines.open(SHARED);
+    }
+    return engine;
+  }
+
+  private Part partAt(Location location) {
+    return new Part(shared(), isDirty, location);
+  }
+
+  private final class OfGroup implements Engines {
+    private final int group;
+    private final DiskRoom disk;
+
+    OfGroup(int group, DiskRoom disk) {
+      this.group = group;
+      this.disk = disk;
+    }
+
+    @Override
+    public Engine open(String directory) {
+      var location = new Location(group, directory);
+      var part = partAt(location);
+      var marker = shared().get(Family.META, location.marker());
+      if (marker == null) {
+        part.mark(Bytes.EMPTY);
+      } else if (marker.equals(Location.SEPARATE)) {
+        return new GroupEngine(location, part, separate.open(location), separate, disk);
+      } else if (separate.exists(location)) {
+        separate.delete(location); // a crash has interrupted its migration
+      }
+      return new GroupEngine(location, part, part, separate, disk);
+    }
+
+    @Override
+    public void delete(String directory) {
+      var prefix = new Location(group, directory).prefix();
+      remove(prefix, PartView.after(prefix));
+    }
+
+    @Override
+    public Folder replaceFiles(String directory) {
+      var location = new Location(group, directory);
+      var part = partAt(location);
+      part.mark(Location.SEPARATE);
+      GroupEngine.vacate(part);
+      return separate.replaceFiles(location);
+    }
+
+    @Override
+    public List<String> list() {
+      var from = Location.prefixOf(group);
+      return between(from, PartView.after(from)).stream().map(Location::directory).toList();
+    }
+  }
+}

@@ -1,0 +1,84 @@
+package io.quorate.store.storage.groups;
+
+import io.quorate.base.Bytes;
+import io.quorate.store.storage.engine.Batch;
+import io.quorate.store.storage.engine.Engine;
+import io.quorate.store.storage.engine.Engine.Family;
+import io.quorate.store.storage.engine.EngineView;
+import java.util.List;
+
+/// Copies the entries of an engine to another one in steps, while the first one is being written.
+/// Belongs to the thread that writes.
+final class Migration {
+  private static final List<Family> FAMILIES = List.of(Family.values());
+
+  private final EngineView source;
+  private final Engine target;
+
+  // The engines are equal in the families before this one, and in this one below the key `next`.
+  private int family;
+  private Bytes next = Bytes.EMPTY;
+
+  /// What was written beyond `next` since the last step. The next step copies that much more, so
+  /// the migration ends under any load.
+  private long owedBytes;
+
+  /// @param target an empty engine
+  Migration(EngineView source, Engine target) {
+    this.source = source;
+    this.target = target;
+  }
+
+  Engine target() {
+    return target;
+  }
+
+  boolean isDone() {
+    return family == FAMILIES.size();
+  }
+
+  /// Repeats those changes of the source that concern copied keys.
+  void onWritten(Batch batch) {
+    var repeated = new Batch();
+    for (var change : batch.changes()) {
+      int order = Integer.compare(FAMILIES.indexOf(change.family()), family);
+      if (order < 0 || (order == 0 && change.key().compareTo(next) < 0)) {
+        repeated.add(change);
+      } else {
+        owedBytes += bytesOf(change);
+      }
+    }
+    if (!repeated.isEmpty()) {
+      target.write(repeated);
+    }
+  }
+
+  static long bytesOf(Batch.Operation change) {
+    var value = change.value();
+    return (long) change.key().length() + (value == null ? 0 : value.length());
+  }
+
+  /// Copies about this many bytes, or the rest of a family.
+  void step(int bytes) {
+    var batch = new Batch();
+    long left = bytes + owedBytes;
+    owedBytes = 0;
+    try (var entries = source.scan(FAMILIES.get(family), next, null)) {
+      for (; entries.isValid() && left > 0; entries.next()) {
+        var key = entries.key();
+        var value = entries.value();
+        batch.put(FAMILIES.get(family), key, value);
+        left -= key.length() + value.length();
+      }
+      if (entries.isValid()) {
+        next = entries.key();
+      } else {
+        family++;
+        next = Bytes.EMPTY;
+      }
+    }
+    if (!batch.isEmpty()) {
+      target.write(batch);
+    }
+  }
+}

@@ -1,0 +1,156 @@
+package io.quorate.store.storage.groups;
+
+import io.quorate.base.Bytes;
+import io.quorate.store.storage.engine.Batch;
+import io.quorate.store.storage.engine.Engine;
+import io.quorate.store.storage.engine.Folder;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/// The keys and value files of one directory in the shared engine.
+final class Part extends PartView implements Engine {
+  private final Engine shared;
+  private final AtomicBoolean isDirty;
+  private final Location location;
+  private final Folder folder;
+
+  /// @param isDirty whether any group has written since the last sync
+  Part(Engine shared, AtomicBoolean isDirty, Location location) {
+    super(shared, location.prefix());
+    this.shared = shared;
+    this.isDirty = isDirty;
+    this.location = location;
+    this.folder = new PartFolder(shared.folder(), prefix, this::syncMarker);
+  }
+
+  /// Files are durable at once. Without the marker, no start after a crash would delete them.
+  void syncMarker() {
+    if (shared.durable(location.marker()) == null) {
+      shared.sync();
+    }
+  }
+
+  /// Sets the value of the directory's marker.
+  void mark(Bytes value) {
+    var batch = new Batch();
+    batch.put(Family.META, location.marker(), value);
+    isDirty.set(true);
+    shared.write(batch);
+  }
+
+  /// Removes all entries of a family.
+  void clear(Family family) {
+    isDirty.set(true);
+    shared.removeRange(family, prefix, after(prefix));
+  }
+
+  @Override
+  public Loader load(Family family) {
+    syncMarker();
+    return new PartLoader(shared.load(family), prefix);
+  }
+
+  @Override
+  public Folder folder() {
+    return folder;
+  }
+
+  @Override
+  public void write(Batch batch) {
+    var prefixed = new Batch();
+    for (var change : batch.changes()) {
+      var key = prefix.concat(change.key());
+      if (change.value() == null) {
+        prefixed.remove(change.family(), key);
+      } else {
+        prefixed.put(change.family(), key, change.value());
+      }
+    }
+    isDirty.set(true);
+    shared.write(prefixed);
+  }
+
+  @Override
+  public Snapshot snapshot() {
+    return new PartSnapshot(shared.snapshot(), prefix);
+  }
+
+  /// Makes all groups durable, so the next one has less to do.
+  @Override
+  public void sync() {
+    if (isDirty.getAndSet(false)) {
+      shared.sync();
+    }
+  }
+
+  @Override
+  public @Nullable Bytes durable(Bytes key) {
+    return shared.durable(prefix.concat(key));
+  }
+
+  /// Covers all directories of the group, because a crash may leave the dead space of an earlier
+  /// one.
+  @Override
+  public void defragment(Consumer<Optional<String>> done) {
+    var ofGroup = Location.prefixOf(location.group());
+    shared.defragment(ofGroup, after(ofGroup), done);
+  }
+
+  @Override
+  public void defragment(Bytes from, Bytes to, Consumer<Optional<String>> done) {
+    shared.defragment(prefix.concat(from), prefix.concat(to), done);
+  }
+
+  /// Covers the same as [#defragment(Consumer)].
+  @Override
+  public long bytesOnDisk() {
+    var ofGroup = Location.prefixOf(location.group());
+    return shared.bytesOnDisk(ofGroup, after(ofGroup));
+  }
+
+  /// The size of the entries of this directory alone.
+  long entryBytes() {
+    return shared.bytesOnDisk(prefix, after(prefix));
+  }
+
+  @Override
+  public long bytesUnflushed() {
+    return Math.min(shared.bytesUnflushed(), bytesOnDisk());
+  }
+
+  @Override
+  public void close() {}
+
+  private record PartLoader(Engine.Loader loader, Bytes prefix) implements Engine.Loader {
+    @Override
+    public void add(Bytes key, Bytes value) {
+      loader.add(prefix.concat(key), value);
+    }
+
+    @Override
+    public void finish() {
+      loader.finish();
+    }
+
+    @Override
+    public void close() {
+      loader.close();
+    }
+  }
+
+  private static final class PartSnapshot extends PartView implements Engine.Snapshot {
+    private final Engine.Snapshot snapshot;
+
+    PartSnapshot(Engine.Snapshot snapshot, Bytes prefix) {
+      super(snapshot, prefix);
+      this.snapshot = snapshot;
+    }
+
+    @Override
+    public void close() {
+      snapshot.close();
+    }
+  }
+}

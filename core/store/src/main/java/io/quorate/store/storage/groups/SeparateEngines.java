@@ -1,0 +1,91 @@
+package io.quorate.store.storage.groups;
+
+import io.quorate.store.storage.engine.Engine;
+import io.quorate.store.storage.engine.EngineException;
+import io.quorate.store.storage.engine.Engines;
+import io.quorate.store.storage.engine.Folder;
+import java.util.HashSet;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/// The separate engines of a node's large groups. Only one of them is being filled by a migration
+/// at a time, so that the room which that migration has found on the disk is its own. Thread-safe.
+final class SeparateEngines {
+  private final Engines engines;
+  private final GroupEngines.Limits limits;
+
+  /// The directories on the disk, or null before the first use.
+  private @Nullable Set<String> names;
+
+  private volatile boolean isMigrating;
+  private volatile boolean isFull;
+
+  SeparateEngines(Engines engines, GroupEngines.Limits limits) {
+    this.engines = engines;
+    this.limits = limits;
+  }
+
+  GroupEngines.Limits limits() {
+    return limits;
+  }
+
+  synchronized boolean exists(Location location) {
+    return names().contains(location.separateName());
+  }
+
+  private Set<String> names() {
+    if (names == null) {
+      names = new HashSet<>(engines.list());
+      names.removeIf(name -> !name.startsWith(Location.SEPARATE_NAMES));
+      isFull = names.size() >= limits.maxSeparate();
+    }
+    return names;
+  }
+
+  private synchronized void setExists(Location location, boolean exists) {
+    if (exists) {
+      names().add(location.separateName());
+    } else {
+      names().remove(location.separateName());
+    }
+    isFull = names().size() >= limits.maxSeparate();
+  }
+
+  /// Opens an existing engine. An empty one in its place would disown the group's value files.
+  Engine open(Location location) {
+    if (!exists(location)) {
+      throw EngineException.damage(
+          "the directory groups/%s is missing".formatted(location.separateName()));
+    }
+    return engines.open(location.separateName());
+  }
+
+  private Engine create(Location location) {
+    setExists(location, true);
+    return engines.open(location.separateName());
+  }
+
+  Folder replaceFiles(Location location) {
+    create(location).close();
+    return engines.replaceFiles(location.separateName());
+  }
+
+  void delete(Location location) {
+    engines.delete(location.separateName());
+    setExists(location, false);
+  }
+
+  boolean admitsMigration() {
+    return !isMigrating && !isFull;
+  }
+
+  /// @return an empty engine
+  Engine beginMigration(Location location) {
+    isMigrating = true;
+    return create(location);
+  }
+
+  void endMigration() {
+    isMigrating = false;
+  }
+}
