@@ -13,7 +13,7 @@ final class Segments {
   /// node, or the flushes of its first writes.
   private static final long FIRST_BYTES = 4 << 20;
 
-  /// The free space that a start needs.
+  /// Less free space than this counts as none.
   private static final long SPARE_BYTES = 512 << 10;
 
   private final Disk disk;
@@ -131,11 +131,13 @@ final class Segments {
     return inUse.size();
   }
 
-  /// Prepares the next segment at a start, if it fits. On a disk without any space, it deletes that
-  /// segment instead, because the node could not even open its other files.
+  /// Prepares the next segment at a start, if it fits. Otherwise it deletes that segment, because
+  /// the storage needs space to open: several megabytes if it has many files or long keys.
   void prepareNextIfRoom() {
     isDeferring = disk.space().free() < capacityBytes + SPARE_BYTES;
-    giveUpSpare();
+    if (isDeferring && prepared) {
+      deleteSpare();
+    }
     prepareNext();
   }
 
@@ -146,10 +148,14 @@ final class Segments {
     if (!prepared || disk.space().free() >= SPARE_BYTES) {
       return false;
     }
+    deleteSpare();
+    return true;
+  }
+
+  private void deleteSpare() {
     prepared = false;
     isDeferring = true;
     disk.delete(Segment.name(current().number + 1));
-    return true;
   }
 
   /// Creates the next segment in the background, unless it exists.

@@ -193,6 +193,18 @@ class SegmentsTest {
   }
 
   @Test
+  void startOnANearlyFullDiskDeletesTheSpareSegment() {
+    segments.prepareNext();
+    disk.workInBackground();
+    disk.setSpace(new Disk.Space(1 << 30, 512 << 10));
+
+    segments.prepareNextIfRoom();
+
+    disk.workInBackground();
+    assertThat(disk.list("journal")).containsExactly("0000000000000001");
+  }
+
+  @Test
   void spareSegmentGoesOnlyWithoutAnySpaceAndReturnsWhenItFits() {
     segments.prepareNext();
     disk.workInBackground();

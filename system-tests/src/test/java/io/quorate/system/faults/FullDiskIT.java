@@ -308,8 +308,9 @@ class FullDiskIT {
       cluster.command("del", "--prefix", "fill/"); // the node may stop before it answers
       // That release does not always stop by itself. The delete is in its journal in either case.
       cluster.kill(1);
-      // It may also have used its last byte and its spare file, and then no version can start.
-      disks.getFirst().resize(DISK_MEBIBYTES + 1 + "m");
+      // It may have used the last byte. With such long keys, RocksDB's new manifest then needs more
+      // space than the spare file of this small journal has.
+      disks.getFirst().resize(DISK_MEBIBYTES + 4 + "m");
 
       cluster.useBuild(1, Built.ROOT);
       cluster.start(1);
