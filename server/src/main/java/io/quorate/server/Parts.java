@@ -117,7 +117,9 @@ final class Parts {
                 null,
                 new PointerCache(config.storage().caches().pointers()).of(Node.DEFAULT_GROUP)),
             new GroupEngines(
-                engines.in(config.dataDir().resolve("groups")), GroupEngines.Limits.DEFAULT),
+                engines.in(config.dataDir().resolve("groups")),
+                GroupEngines.Limits.DEFAULT,
+                LOG::info),
             StoreLimits.forHeap(Runtime.getRuntime().maxMemory())
                 .withCaches(
                     config.storage().caches().versions(), config.storage().caches().values()),

@@ -10,6 +10,7 @@ import io.quorate.store.storage.engine.Engines;
 import io.quorate.store.storage.engine.Folder;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.file.FileVisitOption;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
@@ -85,6 +86,7 @@ public final class RocksEngines implements Engines, AutoCloseable {
     var path = root.resolve(directory);
     try {
       create(path.toAbsolutePath());
+      requireWholeOrNew(path);
       var engine = new RocksEngine(path, settings, times);
       opened.removeIf(RocksEngine::isClosed);
       opened.add(engine);
@@ -92,6 +94,20 @@ public final class RocksEngines implements Engines, AutoCloseable {
       return engine;
     } catch (IOException | RocksDBException e) {
       throw RocksErrors.of("cannot open the store in " + path, e);
+    }
+  }
+
+  /// Without the file `CURRENT`, RocksDB creates an empty database. Its store would then delete the
+  /// data that are left.
+  private static void requireWholeOrNew(Path database) throws IOException {
+    var current = database.resolve("CURRENT");
+    if (Files.notExists(current)) {
+      try (var files = Files.walk(database, FileVisitOption.FOLLOW_LINKS)) {
+        if (files.anyMatch(RocksEngines::isImmutable)) {
+          throw EngineException.damage(
+              current + " is missing: put the files back if you have moved them");
+        }
+      }
     }
   }
 

@@ -1,6 +1,7 @@
 package io.quorate.server.rocksdb;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.base.Bytes;
 import io.quorate.base.FeatureLevel;
@@ -45,11 +46,11 @@ class LargeGroupTest {
   void imageHoldsTheCompressedFiles() throws Exception {
     try (var engines = new RocksEngines(root.resolve("store"))) {
       var shared = filled(new GroupEngines(engines.in(root.resolve("shared"))), 2);
-      var large = filled(new GroupEngines(engines.in(root.resolve("sender")), LIMITS), 2);
+      var large = filled(new GroupEngines(engines.in(root.resolve("sender")), LIMITS, _ -> {}), 2);
       var image = large.imageForReplica(1 << 20);
       assertThat(bytes(image)).isLessThan(bytes(shared.imageForReplica(1 << 20)) * 4 / 5);
 
-      var groups = new GroupEngines(engines.in(root.resolve("receiver")), LIMITS);
+      var groups = new GroupEngines(engines.in(root.resolve("receiver")), LIMITS, _ -> {});
       var receiver = new StoreHarness(groups.of(2), StoreLimits.DEFAULT);
       receiver.install(image, "2");
       assertThat(root.resolve("receiver/group-2-2")).isDirectory();
@@ -68,6 +69,19 @@ class LargeGroupTest {
       separate.close();
       groups.delete("separate");
       assertThat(openTables("shared")).isEqualTo(200);
+    }
+  }
+
+  @Test
+  void databaseWithoutItsOwnFilesKeepsItsValueFiles() throws Exception {
+    try (var engines = new RocksEngines(root)) {
+      try (var engine = engines.open("1")) {
+        engine.folder().append("1.values", 0, Bytes.utf8("a value"));
+      }
+      engines.replaceFiles("1");
+      assertThatThrownBy(() -> new StoreHarness(engines, StoreLimits.DEFAULT))
+          .hasMessageContaining("CURRENT is missing");
+      assertThat(root.resolve("1/values/1.values")).exists();
     }
   }
 

@@ -192,7 +192,8 @@ public final class SimulatedStores {
   private GroupEngines storageOfOthers(SimulatedHost host) {
     return new GroupEngines(
         groupEngines.computeIfAbsent(host.id(), id -> new HeapEngines(mediumOf(host))),
-        groupLimits);
+        groupLimits,
+        _ -> {});
   }
 
   /// The storage is on the host's disk and sometimes flushes by itself.

@@ -7,6 +7,7 @@ import io.quorate.base.FeatureLevel;
 import io.quorate.replica.ports.DiskRoom;
 import io.quorate.store.storage.engine.Batch;
 import io.quorate.store.storage.engine.Engine;
+import io.quorate.store.storage.engine.EngineException;
 import io.quorate.store.storage.engine.Folder;
 import io.quorate.store.storage.mvcc.Meta;
 import java.util.List;
@@ -36,6 +37,9 @@ final class GroupEngine implements Engine {
 
   /// Whether a crash has left migrated entries in the shared engine.
   private volatile boolean hasRemains;
+
+  /// Whether a migration has met damaged entries. It would meet them again.
+  private boolean isDamaged;
 
   private long measuredBytes;
   private long unmeasuredBytes;
@@ -70,8 +74,17 @@ final class GroupEngine implements Engine {
 
   private void noteWhetherDue() {
     boolean isDue =
-        measuredBytes >= separate.limits().largeBytes()
+        !isDamaged
+            && measuredBytes >= separate.limits().largeBytes()
             && FeatureLevel.SEPARATE_ENGINES.isReachedAt(Meta.featureLevel(part));
+    if (isDue && dueBytes == 0 && separate.isFull()) {
+      separate.log(
+          location,
+          "waits, because this node has %s such databases"
+              .formatted(separate.limits().maxSeparate()));
+    } else if (isDue && dueBytes == 0 && !fits(measuredBytes)) {
+      separate.log(location, "waits for room on the disk");
+    }
     dueBytes = isDue ? measuredBytes : 0;
   }
 
@@ -93,7 +106,11 @@ final class GroupEngine implements Engine {
 
   private boolean mayBegin() {
     long bytes = dueBytes;
-    return bytes > 0 && separate.admitsMigration() && DiskRoom.withMargin(bytes) < disk.roomBytes();
+    return bytes > 0 && separate.admitsMigration() && fits(bytes);
+  }
+
+  private boolean fits(long bytes) {
+    return DiskRoom.withMargin(bytes) < disk.roomBytes();
   }
 
   @Override
@@ -108,27 +125,45 @@ final class GroupEngine implements Engine {
       removeRemains();
     } else if (running == null) {
       if (mayBegin()) {
+        separate.log(location, "begins, and copies about %s MiB".formatted(dueBytes >> 20));
         part.syncMarker();
         migration = new Migration(part, separate.beginMigration(location));
       }
     } else if (!disk.hasRoom()) {
-      abandonMigration(); // the next one waits until all entries fit
+      abandonMigration();
+      separate.log(location, "is cancelled, and begins again when the disk has room for all of it");
     } else if (running.isDone()) {
       switchTo(running.target());
     } else {
+      step(running);
+    }
+  }
+
+  /// Damage stops a node only when a client or a command needs the damaged data.
+  private void step(Migration running) {
+    try {
       running.step(separate.limits().stepBytes());
+    } catch (EngineException e) {
+      if (!e.isDamage()) {
+        throw e;
+      }
+      isDamaged = true;
+      dueBytes = 0;
+      abandonMigration();
+      separate.log(location, "is cancelled until the next start: " + e.getMessage());
     }
   }
 
   private void switchTo(Engine target) {
     target.sync();
+    migration = null; // once the marker may be durable, no failure may delete the target
     part.mark(Location.SEPARATE);
     part.sync();
     entries = target;
-    migration = null;
     dueBytes = 0;
     separate.endMigration();
     removeRemains();
+    separate.log(location, "is complete");
   }
 
   private void removeRemains() {

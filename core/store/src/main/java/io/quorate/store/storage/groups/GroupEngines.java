@@ -9,6 +9,7 @@ import io.quorate.store.storage.engine.Folder;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /// The engines of a node's groups, except for `default`: see [io.quorate.store.storage.groups].
@@ -43,14 +44,15 @@ public final class GroupEngines {
 
   /// Engines whose groups stay where they are.
   public GroupEngines(Engines engines) {
-    this(engines, Limits.NO_MIGRATION);
+    this(engines, Limits.NO_MIGRATION, _ -> {});
   }
 
   /// @param engines creates the shared engine at its first use. The engine stays open until their
   ///   owner closes it, so it can reclaim the space of the last group
-  public GroupEngines(Engines engines, Limits limits) {
+  /// @param log takes a line about a migration, on any thread
+  public GroupEngines(Engines engines, Limits limits, Consumer<String> log) {
     this.engines = engines;
-    this.separate = new SeparateEngines(engines, limits);
+    this.separate = new SeparateEngines(engines, limits, log);
   }
 
   /// The engines of one group.

@@ -1,11 +1,13 @@
 package io.quorate.store.storage.groups;
 
+import io.quorate.base.Bytes;
 import io.quorate.store.storage.engine.Engine;
 import io.quorate.store.storage.engine.EngineException;
 import io.quorate.store.storage.engine.Engines;
 import io.quorate.store.storage.engine.Folder;
 import java.util.HashSet;
 import java.util.Set;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /// The separate engines of a node's large groups. Only one of them is being filled by a migration
@@ -13,6 +15,7 @@ import org.jspecify.annotations.Nullable;
 final class SeparateEngines {
   private final Engines engines;
   private final GroupEngines.Limits limits;
+  private final Consumer<String> log;
 
   /// The directories on the disk, or null before the first use.
   private @Nullable Set<String> names;
@@ -20,13 +23,21 @@ final class SeparateEngines {
   private volatile boolean isMigrating;
   private volatile boolean isFull;
 
-  SeparateEngines(Engines engines, GroupEngines.Limits limits) {
+  SeparateEngines(Engines engines, GroupEngines.Limits limits, Consumer<String> log) {
+    this.log = log;
     this.engines = engines;
     this.limits = limits;
   }
 
   GroupEngines.Limits limits() {
     return limits;
+  }
+
+  /// @param event what happens to the migration
+  void log(Location location, String event) {
+    log.accept(
+        "the migration of a large group to the database groups/%s %s"
+            .formatted(location.separateName(), event));
   }
 
   synchronized boolean exists(Location location) {
@@ -53,14 +64,25 @@ final class SeparateEngines {
 
   /// Opens an existing engine. An empty one in its place would disown the group's value files.
   Engine open(Location location) {
-    if (!exists(location)) {
-      throw EngineException.damage(
-          "the directory groups/%s is missing".formatted(location.separateName()));
+    if (exists(location)) {
+      var engine = engines.open(location.separateName());
+      try (var records = engine.cursor(Engine.Family.META, Bytes.EMPTY, null)) {
+        if (records.isValid()) {
+          return engine;
+        }
+      }
+      engine.close();
     }
-    return engines.open(location.separateName());
+    throw EngineException.damage(
+        "the database groups/%s is missing or empty: put its files back if you have moved them"
+            .formatted(location.separateName()));
   }
 
+  /// An engine may be left from before the loss of the shared one, which had its marker.
   private Engine create(Location location) {
+    if (exists(location)) {
+      engines.delete(location.separateName());
+    }
     setExists(location, true);
     return engines.open(location.separateName());
   }
@@ -73,6 +95,10 @@ final class SeparateEngines {
   void delete(Location location) {
     engines.delete(location.separateName());
     setExists(location, false);
+  }
+
+  boolean isFull() {
+    return isFull;
   }
 
   boolean admitsMigration() {

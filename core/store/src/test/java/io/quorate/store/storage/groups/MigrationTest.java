@@ -70,15 +70,16 @@ class MigrationTest {
   }
 
   private final Disk disk = new Disk();
+  private final List<String> log = new ArrayList<>();
   private HeapEngines engines = new HeapEngines(disk);
-  private GroupEngines groups = new GroupEngines(engines, LIMITS);
+  private GroupEngines groups = new GroupEngines(engines, LIMITS, log::add);
 
   private Engine open(int group) {
     return groups.of(group, disk).open("1");
   }
 
   private Engine afterCrash() {
-    groups = new GroupEngines(engines, LIMITS);
+    groups = new GroupEngines(engines, LIMITS, log::add);
     return open(7);
   }
 
@@ -253,6 +254,10 @@ class MigrationTest {
     tidy(engine);
     assertThat(isSeparate(engine)).isTrue();
     assertThat(entries(engine)).isEqualTo(before);
+    assertThat(log)
+        .extracting(line -> line.replaceAll(".*" + SEPARATE + " |,.*", ""))
+        .containsExactly(
+            "waits for room on the disk", "begins", "is cancelled", "begins", "is complete");
   }
 
   @Test
@@ -305,12 +310,46 @@ class MigrationTest {
     }
   }
 
-  @Test
-  void missingEngineIsDamage() {
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void missingOrEmptyEngineIsDamage(boolean isEmpty) {
     tidy(filled(open(7), LEVEL));
     engines.delete(SEPARATE);
+    if (isEmpty) {
+      engines.open(SEPARATE).close();
+    }
     assertThatThrownBy(this::afterCrash)
         .isInstanceOfSatisfying(EngineException.class, e -> assertThat(e.isDamage()).isTrue())
         .hasMessageContaining("groups/" + SEPARATE);
+  }
+
+  @Test
+  void engineThatHasOutlivedItsMarkerIsNotReused() {
+    var first = filled(open(7), LEVEL);
+    first.write(changes(new Random(1), 50));
+    tidy(first);
+    engines.delete("1");
+
+    var replayed = filled(afterCrash(), LEVEL);
+    var before = entries(replayed);
+    tidy(replayed);
+    assertThat(isSeparate(replayed)).isTrue();
+    assertThat(entries(replayed)).isEqualTo(before);
+  }
+
+  @Test
+  void damageCancelsOnlyTheMigration() {
+    var engine = filled(open(7), LEVEL);
+    engine.tidy();
+    disk.beforeRead =
+        () -> {
+          throw EngineException.damage("a bad block");
+        };
+    tidy(engine);
+    engine.write(changes(new Random(1), 50));
+
+    assertThat(engine.needsTidying()).isFalse();
+    assertThat(engines.list()).containsExactly("1");
+    assertThat(log.getLast()).endsWith("is cancelled until the next start: a bad block");
   }
 }
