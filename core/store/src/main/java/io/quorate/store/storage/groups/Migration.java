@@ -19,7 +19,7 @@ final class Migration {
   private int family;
   private Bytes next = Bytes.EMPTY;
 
-  /// What was written beyond `next` since the last step. The next step copies that much more, so
+  /// The bytes written beyond `next` since the last step. The next step copies that much more, so
   /// the migration ends under any load.
   private long owedBytes;
 

@@ -62,7 +62,7 @@ final class SeparateEngines {
     isFull = names().size() >= limits.maxSeparate();
   }
 
-  /// Opens an existing engine. An empty one in its place would disown the group's value files.
+  /// Opens an existing engine. The store of an empty one would delete the group's value files.
   Engine open(Location location) {
     if (exists(location)) {
       var engine = engines.open(location.separateName());
