@@ -92,6 +92,7 @@ class SimulationTest {
           "era entered beyond its base",
           "era skipped by an image",
           "group created",
+          "group migrated to a separate engine",
           "leader removed",
           "learner promoted",
           "member replaced",

@@ -369,6 +369,9 @@ public final class Simulation {
   private Report report(@Nullable Violation violation) {
     var coverage = new TreeMap<>(world.coverage().counts());
     cluster.checker.coverage().forEach((what, times) -> coverage.merge(what, times, Integer::sum));
+    if (cluster.machines.migratedReplicas() > 0) {
+      coverage.put("group migrated to a separate engine", cluster.machines.migratedReplicas());
+    }
     return new Report(
         plan,
         violation,

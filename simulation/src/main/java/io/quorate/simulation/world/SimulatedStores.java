@@ -83,6 +83,7 @@ public final class SimulatedStores {
   private BiConsumer<SimulatedHost, String> slowLog = (_, _) -> {};
   private boolean servesOnDemand;
   private boolean autoJoin;
+  private int migratedReplicas;
   private Function<SimulatedHost, PlacerTask.Settings> placement = _ -> PlacerTask.Settings.DEFAULT;
   private Function<SimulatedHost, String> clientUrl = _ -> "http://client";
 
@@ -193,7 +194,12 @@ public final class SimulatedStores {
     return new GroupEngines(
         groupEngines.computeIfAbsent(host.id(), id -> new HeapEngines(mediumOf(host))),
         groupLimits,
-        _ -> {});
+        line -> migratedReplicas += line.endsWith("is complete") ? 1 : 0);
+  }
+
+  /// How often a replica has migrated to a separate engine.
+  public int migratedReplicas() {
+    return migratedReplicas;
   }
 
   /// The storage is on the host's disk and sometimes flushes by itself.
