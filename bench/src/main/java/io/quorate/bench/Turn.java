@@ -347,12 +347,12 @@ final class Turn {
   private void security() throws Exception {
     Map<String, Double> plain;
     try (var contender = newCluster()) {
-      var leader = contender.channel(contender.awaitLeader());
+      var leader = contender.leaderChannel();
       plain = smallRequests(contender, table).putsAndGets(leader, "plain");
     }
     try (var contender =
         new Contender(system, options.program(system), DATA, Contender.NODES, true)) {
-      var leader = Security.logIn(contender.channel(contender.awaitLeader()));
+      var leader = Security.logIn(contender.leaderChannel());
       var how = "mutual TLS and a user";
       var secure = smallRequests(contender, table).putsAndGets(leader, how);
       plain.forEach((name, rate) ->

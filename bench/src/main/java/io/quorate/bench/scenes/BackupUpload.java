@@ -52,7 +52,7 @@ public final class BackupUpload {
     var directory = contender.directory();
     var server = new NodeProcess(directory.resolve("s3.log"));
     var command = new NodeProcess(directory.resolve("upload.log"));
-    var channel = contender.channel(contender.awaitLeader());
+    var channel = contender.leaderChannel();
     try {
       Files.createDirectories(directory.resolve("s3/bucket"));
       server.start(

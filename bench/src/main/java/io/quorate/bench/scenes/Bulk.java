@@ -80,7 +80,7 @@ public final class Bulk {
 
   /// One request deletes all keys.
   public void delete() throws Exception {
-    fill(contender.channel(contender.awaitLeader()), data.keys, data::putInOrder);
+    fill(contender.leaderChannel(), data.keys, data::putInOrder);
     var all =
         DeleteRangeRequest.newBuilder().setKey(Dataset.key(0)).setRangeEnd(Dataset.key(data.keys));
     besidePuts(
@@ -95,11 +95,8 @@ public final class Bulk {
   /// One request revokes the lease of all keys.
   public void endLease() throws Exception {
     var grant = LeaseGrantRequest.newBuilder().setTTL(PATIENCE.toSeconds()).build();
-    long lease =
-        LeaseGrpc.newBlockingStub(contender.channel(contender.awaitLeader()))
-            .leaseGrant(grant)
-            .getID();
-    fill(contender.channel(contender.awaitLeader()), data.keys, data.withLease(lease)::putInOrder);
+    long lease = LeaseGrpc.newBlockingStub(contender.leaderChannel()).leaseGrant(grant).getID();
+    fill(contender.leaderChannel(), data.keys, data.withLease(lease)::putInOrder);
     var revoke = LeaseRevokeRequest.newBuilder().setID(lease).build();
     besidePuts(
         leaseRows(data.keys), leader -> LeaseGrpc.newBlockingStub(leader).leaseRevoke(revoke));
@@ -127,7 +124,7 @@ public final class Bulk {
 
   /// Needs a single node.
   public void restart() throws Exception {
-    fill(contender.channel(contender.awaitLeader()), data.keys, data::putInOrder);
+    fill(contender.leaderChannel(), data.keys, data::putInOrder);
     long memory = Usage.ownBytes(contender.pids()[0]);
     var restart = Restart.measure(contender, contender.channel(0), data);
     report(restartRows(data.keys), memory / 1e6, restart.getSeconds(), restart.countSeconds());

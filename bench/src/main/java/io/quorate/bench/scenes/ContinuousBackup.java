@@ -71,7 +71,7 @@ public final class ContinuousBackup {
 
   /// The rate with the backup is compared with the mean of the rates before and after it.
   public void writers(Duration warmUp, Duration lap) throws Exception {
-    var channel = contender.channel(contender.awaitLeader());
+    var channel = contender.leaderChannel();
     var data = new Dataset(KEYS, VALUE_BYTES);
     var generator = new Generator(IN_FLIGHT);
     generator.call(channel, Generator.during(warmUp), _ -> data.put());
@@ -159,7 +159,7 @@ public final class ContinuousBackup {
         new Dataset(Math.toIntExact(megabytes * 1_000_000L / LARGE_VALUE_BYTES), LARGE_VALUE_BYTES);
     new Generator(4)
         .call(
-            contender.channel(contender.awaitLeader()),
+            contender.leaderChannel(),
             sent -> (sent + 1) * PUTS_TOGETHER <= data.keys,
             sent -> data.putInOrder(sent * PUTS_TOGETHER, PUTS_TOGETHER));
     try {

@@ -223,7 +223,7 @@ public final class MemberChanges {
 
   /// The values are random, so that no system can compress them.
   private void fill(int megabytes) throws Exception {
-    var leader = contender.channel(contender.awaitLeader());
+    var leader = contender.leaderChannel();
     var random = new SplittableRandom(42);
     int keys = Math.toIntExact(megabytes * 1_000_000L / VALUE_BYTES);
     Batches.of(VALUE_BYTES).write(leader, keys, (first, count) -> puts(first, count, random));

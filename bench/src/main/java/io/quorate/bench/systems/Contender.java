@@ -1,6 +1,7 @@
 package io.quorate.bench.systems;
 
 import io.grpc.InsecureChannelCredentials;
+import io.grpc.ManagedChannel;
 import io.quorate.api.MaintenanceGrpc.MaintenanceBlockingStub;
 import io.quorate.bench.network.Hosts;
 import io.quorate.server.disk.Directories;
@@ -132,5 +133,10 @@ public final class Contender extends ConnectedCluster {
         }
       }
     }
+  }
+
+  /// Waits until there is a leader.
+  public ManagedChannel leaderChannel() throws IOException, InterruptedException {
+    return channel(awaitLeader());
   }
 }
