@@ -185,19 +185,23 @@ final class LogScan {
       LogHead whole = null;
       int count = 0;
       long until = file.time();
+      long length = 0;
       String damage = null;
       try {
         whole = frames.next(LogHead.CODEC);
-        for (; frames.hasNext(); count++) {
+        for (length = frames.position(); frames.hasNext(); length = frames.position()) {
           var mark = frames.next(Mark.CODEC);
-          whole.positions().add(mark);
+          whole.positions().addChecked(mark, name(file.number()), count + 1);
+          count++;
           endedRevision = Math.max(endedRevision, whole.positions().endedRevision());
           until = mark.time();
         }
       } catch (DamagedFileException e) {
-        damage = whole != null && frames.isAtTornEnd() ? null : e.getMessage();
+        // A frame with valid checksums was written completely, so its file is not merely torn.
+        boolean isTorn = whole != null && frames.position() == length && frames.isAtTornEnd();
+        damage = isTorn ? null : e.getMessage();
       }
-      return new Marks(whole, count, until, frames.position(), damage);
+      return new Marks(whole, count, until, length, damage);
     }
   }
 }

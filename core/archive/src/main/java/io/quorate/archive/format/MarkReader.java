@@ -51,12 +51,8 @@ public final class MarkReader implements Closeable {
       return null;
     }
     var mark = frames.next(Mark.CODEC);
-    if (!positions.areContinuedBy(mark)) {
-      throw new DamagedFileException(
-          file(), "mark %s does not continue the marks before it".formatted(point.marks() + 1));
-    }
+    positions.addChecked(mark, file(), point.marks() + 1);
     point = new LogPoint(point.file(), point.marks() + 1);
-    positions.add(mark);
     time = mark.time();
     return mark;
   }

@@ -39,6 +39,18 @@ public final class Positions {
     return mark.lastGroup() >= lastGroup;
   }
 
+  /// Adds a mark that was read from a file, unless it does not [continue][#areContinuedBy] these
+  /// positions.
+  ///
+  /// @param number counts the marks of the file from 1
+  void addChecked(Mark mark, String file, long number) throws DamagedFileException {
+    if (!areContinuedBy(mark)) {
+      throw new DamagedFileException(
+          file, "mark %s does not continue the marks before it".formatted(number));
+    }
+    add(mark);
+  }
+
   public void add(Mark mark) {
     while (lastGroup < mark.lastGroup()) {
       groups.put(++lastGroup, Position.START);

@@ -114,6 +114,12 @@ class DamageTest extends ArchiveScenario {
     assertThat(backup.problems())
         .isNotEmpty()
         .allMatch(problem -> problem.contains(newest) && problem.contains("does not continue"));
+    assertThat(backup.catalog().problemTexts()).singleElement().asString().contains(newest);
+
+    // Marks behind the wrong one could never be replayed, so the command must save a new base.
+    start(ONE_BASE);
+    write("a", "4");
+    assertThat(lastValues()).isEqualTo("a=4");
   }
 
   /// Nothing can tell that the newest file is missing.
