@@ -140,7 +140,9 @@ public final class LocalNodes implements AutoCloseable {
   }
 
   /// Runs a command of `quorate` in this process at the first node, and requires its success.
-  public void command(String... arguments) {
+  ///
+  /// @return its standard output
+  public String command(String... arguments) {
     var all = new ArrayList<>(List.of(arguments));
     all.add("--endpoints=" + member(1).endpoint());
     all.add("--timeout=" + PATIENCE_SECONDS);
@@ -148,12 +150,14 @@ public final class LocalNodes implements AutoCloseable {
       all.add("--user=root:" + Homes.PASSWORD);
     }
     var errors = new StringWriter();
+    var output = new ByteArrayOutputStream();
     int exit =
         Main.commandLine(arguments)
-            .setOut(new Results(new ByteArrayOutputStream()).writer())
+            .setOut(new Results(output).writer())
             .setErr(new PrintWriter(errors, true))
             .execute(all.toArray(String[]::new));
     assertThat(exit).as("%s: %s", all, errors).isZero();
+    return output.toString(UTF_8);
   }
 
   public static Socket connect(int port) throws IOException {

@@ -13,6 +13,7 @@ import io.quorate.api.quorate.OverviewRequest;
 import io.quorate.api.quorate.RecoverGroupRequest;
 import io.quorate.client.core.Call;
 import io.quorate.client.core.CallError;
+import io.quorate.client.core.View;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -145,7 +146,14 @@ public final class Groups {
   ///
   /// Local reads change last, by a [switch][#switchProtocol], so an invalid setting changes
   /// nothing. If only that step fails, the other changes have taken effect.
+  ///
+  /// @throws IllegalArgumentException if the options give local reads to the group `default`
   public void configure(String name, GroupOptions options) {
+    // The node would reject the delay too, but only after the other options have taken effect.
+    if (name.equals(View.DEFAULT_GROUP) && options.localReadsMillis.orElse(0) > 0) {
+      throw new IllegalArgumentException(
+          "the group default cannot have local reads: create another group for these keys");
+    }
     if (options.localReadsMillis.isEmpty()
         || !options.settings.equals(GroupOptions.NONE.settings)) {
       var request = ConfigureGroupRequest.newBuilder().setName(name).setSettings(options.settings);
@@ -229,6 +237,16 @@ public final class Groups {
         .collect(
             Collectors.toUnmodifiableMap(
                 each -> each.getName(), each -> GroupZones.of(each.getSettings())));
+  }
+
+  /// Returns the delays of the groups that have local reads, by the name of the group. Unlike
+  /// [#localReads], this does not collect statistics from all nodes.
+  public Map<String, Duration> localReadDelays() {
+    return knownToNode().getGroupsList().stream()
+        .filter(each -> each.getLocalReadsMillis() > 0)
+        .collect(
+            Collectors.toUnmodifiableMap(
+                each -> each.getName(), each -> Duration.ofMillis(each.getLocalReadsMillis())));
   }
 
   /// Returns the time since the last corruption check of each group ended, by the name of the

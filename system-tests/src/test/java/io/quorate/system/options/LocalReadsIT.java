@@ -79,6 +79,25 @@ class LocalReadsIT {
   }
 
   @Test
+  void rejectedDelayLeavesDefaultUnchanged() throws Exception {
+    nodes.start();
+    var groups = nodes.client(1).groups();
+    long quota = groups.listUsage().getFirst().quotaBytes();
+    assertThatThrownBy(() -> groups.configure("default", OPTIONS.quota(quota / 2)))
+        .hasMessageContaining("default cannot have local reads");
+    assertThat(groups.listUsage().getFirst().quotaBytes()).isEqualTo(quota);
+  }
+
+  @Test
+  void groupListShowsTheDelay() throws Exception {
+    nodes.start();
+    assertThat(nodes.command("group", "list")).doesNotContain("LOCAL READS");
+    nodes.client(1).groups().create("a", "", OPTIONS);
+    assertThat(nodes.command("group", "list")).contains("LOCAL READS", "400 ms");
+    assertThat(nodes.command("group", "list", "-o", "json")).containsOnlyOnce("localReadsMillis");
+  }
+
+  @Test
   void switchOfProtocolSetsThem() throws Exception {
     nodes.start();
     var client = nodes.client(1);

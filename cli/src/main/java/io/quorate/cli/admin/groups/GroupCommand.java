@@ -108,7 +108,6 @@ public final class GroupCommand extends CommandGroup {
                 + " --local-reads, --quota or --auto-compaction-retention");
       }
       var options = settings.parse();
-      settings.requireSuitableFor(name);
       try (var client = cluster.connectToAllGroups()) {
         client.groups().configure(name, options);
         print(output, name, "changed");

@@ -14,6 +14,7 @@ import io.quorate.client.GroupUsage;
 import io.quorate.client.GroupZones;
 import io.quorate.client.Member;
 import io.quorate.client.QuorateClient;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -26,8 +27,8 @@ import picocli.CommandLine.Command;
     name = "list",
     description = {
       "Lists all groups with their protocols, leaders, sizes, owners and limits.",
-      "SIZE is what the quota limits. CALLS/S is the load at the node that answers; quorate"
-          + " status adds up all nodes. REPLICAS and ZONES appear if a group sets them."
+      "SIZE is what the quota limits. CALLS/S is the load at the node that answers; quorate status"
+          + " adds up all nodes. REPLICAS, ZONES and LOCAL READS appear if a group sets them."
     },
     exitCodeList = {"0:listed", "1:failed", "2:wrong usage"})
 final class GroupListCommand extends ClusterCommand {
@@ -39,10 +40,12 @@ final class GroupListCommand extends ClusterCommand {
       var groups = client.groups().listUsage();
       var sizes = client.groups().sizesInUse();
       var zones = client.groups().zones();
+      var delays = client.groups().localReadDelays();
       if (output.isJson()) {
-        output.json(Json.object("groups", Json.array(groups, usage -> json(usage, sizes, zones))));
+        output.json(
+            Json.object("groups", Json.array(groups, usage -> json(usage, sizes, zones, delays))));
       } else {
-        output.table(table(groups, sizes, zones, names(client)));
+        output.table(table(groups, sizes, zones, delays, names(client)));
       }
       return 0;
     }
@@ -52,6 +55,7 @@ final class GroupListCommand extends ClusterCommand {
       List<GroupUsage> groups,
       Map<String, Long> sizes,
       Map<String, GroupZones> zones,
+      Map<String, Duration> delays,
       Map<Long, String> names) {
     boolean showsReplicas = groups.stream().anyMatch(usage -> usage.replicas() > 0);
     var heads =
@@ -73,6 +77,9 @@ final class GroupListCommand extends ClusterCommand {
     if (!zones.isEmpty()) {
       heads.add("ZONES");
     }
+    if (!delays.isEmpty()) {
+      heads.add("LOCAL READS");
+    }
     var table = new Table(heads.toArray(String[]::new));
     for (var usage : groups) {
       var cells = new ArrayList<>(cells(usage, sizes, names));
@@ -82,6 +89,10 @@ final class GroupListCommand extends ClusterCommand {
       if (!zones.isEmpty()) {
         var groupZones = zones.get(usage.status().name());
         cells.add(groupZones == null ? "" : describe(groupZones));
+      }
+      if (!delays.isEmpty()) {
+        var delay = delays.get(usage.status().name());
+        cells.add(delay == null ? "" : delay.toMillis() + " ms");
       }
       table.row(cells.toArray());
     }
@@ -148,7 +159,10 @@ final class GroupListCommand extends ClusterCommand {
   }
 
   private static JsonObject json(
-      GroupUsage usage, Map<String, Long> sizes, Map<String, GroupZones> zones) {
+      GroupUsage usage,
+      Map<String, Long> sizes,
+      Map<String, GroupZones> zones,
+      Map<String, Duration> delays) {
     var group = usage.status();
     var object = new JsonObject();
     object.addProperty("group", group.name());
@@ -171,6 +185,10 @@ final class GroupListCommand extends ClusterCommand {
       object.add("zones", Json.array(groupZones.zones(), JsonPrimitive::new));
       object.add("learnerZones", Json.array(groupZones.learnerZones(), JsonPrimitive::new));
       object.addProperty("leaderZone", groupZones.leaderZone());
+    }
+    var delay = delays.get(group.name());
+    if (delay != null) {
+      object.addProperty("localReadsMillis", delay.toMillis());
     }
     return object;
   }

@@ -102,15 +102,6 @@ public final class GroupSettingOptions {
     return localReads.text != null && !hasNoSettings();
   }
 
-  /// The node would reject the delay too, but only after the other options have taken effect.
-  void requireSuitableFor(String group) {
-    if (group.equals(GroupEntry.DEFAULT)
-        && localReads.delay().filter(Duration::isPositive).isPresent()) {
-      throw new UsageException(
-          "the group default cannot have local reads: create another group for these keys");
-    }
-  }
-
   private boolean hasNoSettings() {
     return Stream.of(owner, replicas, zones, learnerZones, leaderZone, quota, retention, mode)
         .allMatch(Objects::isNull);
