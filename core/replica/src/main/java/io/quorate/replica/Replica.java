@@ -225,7 +225,7 @@ public final class Replica<R> {
     } else if (received instanceof ReplicaMessage.InEra(long era, _) && era == era().number()) {
       return;
     }
-    if (parts.sleeper.isAsleep()) {
+    if (parts.sleeper.isWokenBy(from, received)) {
       wake();
     }
     switch (received) {

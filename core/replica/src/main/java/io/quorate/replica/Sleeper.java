@@ -103,6 +103,24 @@ final class Sleeper {
     }
   }
 
+  /// Whether a message ends the sleep.
+  ///
+  /// The answers to its last heartbeats reach a leader when it already sleeps. They wait in the
+  /// consensus machine, or a group with distant members would never sleep. A request may wait with
+  /// them, but not for long: its sender cannot fall asleep, and so wakes the leader.
+  boolean isWokenBy(ReplicaId from, ReplicaMessage message) {
+    if (!isAsleep()) {
+      return false;
+    }
+    long answerNanos = self.links().roundTripNanos(from.node()) + self.timing().heartbeatNanos();
+    boolean hasCrossedNotice =
+        leads()
+            && clock.getAsLong() - asleepSince < answerNanos
+            && message instanceof ReplicaMessage.OfMachine(long era, _)
+            && era == replica.era().number();
+    return !hasCrossedNotice;
+  }
+
   /// @param countedNanos how much of the sleep counts for the timers of the consensus machine
   private void wakeUp(long countedNanos) {
     long now = clock.getAsLong();

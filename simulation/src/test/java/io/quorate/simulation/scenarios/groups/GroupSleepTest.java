@@ -88,6 +88,36 @@ class GroupSleepTest extends GroupFixture {
     assertThat(list(0).getLast().getLeaderNodeId()).isEqualTo(leader);
   }
 
+  /// The round trip is longer than the time between heartbeats, so answers are always under way.
+  @ParameterizedTest
+  @ValueSource(strings = {"raft", "paxos", "zab"})
+  void groupWithDistantMembersSleeps(String protocol) {
+    keepLeaders();
+    world.network().begin(new SimulatedNetwork.Conditions(0, 0, 0, 0, 0));
+    world.network().apart(SECOND / 8);
+
+    createSleeping(protocol);
+  }
+
+  /// The follower asks for a read index just before the notice of sleep reaches it.
+  @ParameterizedTest
+  @ValueSource(strings = {"raft", "paxos", "zab"})
+  void readThatCrossesTheNoticeOfSleepWaitsForNoTimeout(String protocol) {
+    keepLeaders();
+    world.network().begin(new SimulatedNetwork.Conditions(0, 0, 0, 0, 0));
+    world.network().apart(SECOND / 50);
+    int leader = createSleeping(protocol);
+    int follower = (leader + 1) % 3;
+    put(leader, "orders", "b");
+    assertThat(world.runUntil(() -> isAsleep(leader), SECOND / 1_000, 20 * SECOND)).isTrue();
+    assertThat(isAsleep(follower)).isFalse();
+    long start = world.timeline().now();
+
+    assertThat(get(follower, "orders")).isEqualTo("b");
+
+    assertThat(world.timeline().now() - start).isLessThan(SECOND / 4);
+  }
+
   @ParameterizedTest
   @ValueSource(strings = {"raft", "paxos", "zab"})
   void sleepingGroupReplacesALostLeader(String protocol) {
