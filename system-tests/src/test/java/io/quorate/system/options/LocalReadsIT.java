@@ -79,13 +79,16 @@ class LocalReadsIT {
   }
 
   @Test
-  void rejectedDelayLeavesDefaultUnchanged() throws Exception {
+  void defaultAcceptsNoDelayButZero() throws Exception {
     nodes.start();
     var groups = nodes.client(1).groups();
     long quota = groups.listUsage().getFirst().quotaBytes();
     assertThatThrownBy(() -> groups.configure("default", OPTIONS.quota(quota / 2)))
         .hasMessageContaining("default cannot have local reads");
     assertThat(groups.listUsage().getFirst().quotaBytes()).isEqualTo(quota);
+
+    groups.configure("default", GroupOptions.NONE.localReads(Duration.ZERO).quota(quota / 2));
+    assertThat(groups.listUsage().getFirst().quotaBytes()).isEqualTo(quota / 2);
   }
 
   @Test
