@@ -18,7 +18,15 @@ final class PeerLinks implements Links {
   /// A link is full if its backlog is longer than this many ticks.
   private static final int FULL_TICKS = 3;
 
+  /// The shortest retransmission timeout of TCP.
+  private static final long STALL_NANOS = 200_000_000;
+
+  /// For how long a stall makes a link count as lossy. A full link may stall once too, so this is
+  /// too short for [SickNodes] to call a node slow.
+  private static final long LOSSY_NANOS = 4_000_000_000L;
+
   private final Map<Long, Long> fullUntil = new TreeMap<>();
+  private final Map<Long, Long> lossyUntil = new TreeMap<>();
   private final Node<?> node;
   private final Network network;
   private final long tickNanos;
@@ -99,7 +107,17 @@ final class PeerLinks implements Links {
       fullUntil.put(other, now + LinkLag.MEMORY_NANOS);
     }
     boolean isFull = now < fullUntil.getOrDefault(other, Long.MIN_VALUE);
-    return isFull && node.canSendTo(other) ? 0 : lag;
+    return !isLossy(now, other) && isFull && node.canSendTo(other) ? 0 : lag;
+  }
+
+  /// A link that loses packets builds up a backlog too. But it stalls again and again, whereas the
+  /// acknowledgements on a full link keep coming.
+  private boolean isLossy(long now, long other) {
+    if (network.seesAcknowledgements()
+        && network.unacknowledgedNanos(other) > network.roundTripNanos(other) + STALL_NANOS) {
+      lossyUntil.put(other, now + LOSSY_NANOS);
+    }
+    return now < lossyUntil.getOrDefault(other, Long.MIN_VALUE);
   }
 
   /// Sends a message that the other node returns.

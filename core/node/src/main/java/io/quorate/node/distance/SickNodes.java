@@ -45,6 +45,10 @@ public final class SickNodes {
 
   private static final int MISSING_TIMEOUTS = 3;
 
+  /// A lag that returns within this time has not ended. Lossy links also hold up the reports, so
+  /// their lag disappears for moments.
+  private static final long GAP_NANOS = 1_500_000_000;
+
   /// The first and the longest pause after a sickness. It doubles with each relapse.
   private static final long FIRST_PAUSE_NANOS = 60_000_000_000L;
 
@@ -55,6 +59,7 @@ public final class SickNodes {
   private static final class Patient {
     long lagNanos;
     long laggingSince = NEVER;
+    long laggedAt;
     long suspectUntil = Long.MIN_VALUE;
 
     /// Null unless the node is slow.
@@ -120,9 +125,12 @@ public final class SickNodes {
   }
 
   private void judge(long now, long node, Patient patient, boolean isLagging) {
-    patient.laggingSince = isLagging ? Math.min(patient.laggingSince, now) : NEVER;
     if (isLagging) {
+      patient.laggingSince = Math.min(patient.laggingSince, now);
+      patient.laggedAt = now;
       patient.suspectUntil = now + SLOW_TIMEOUTS * timeoutNanos;
+    } else if (patient.laggingSince != NEVER && now - patient.laggedAt > GAP_NANOS) {
+      patient.laggingSince = NEVER;
     }
     if (isLagging && now - patient.laggingSince >= SLOW_TIMEOUTS * timeoutNanos) {
       boolean isNew = patient.cause == null;
@@ -132,7 +140,7 @@ public final class SickNodes {
         log.accept(describe(node, patient.cause, true));
       }
       patient.slowAt = now;
-    } else if (patient.cause != null) {
+    } else if (patient.cause != null && patient.laggingSince == NEVER) {
       patient.cause = null;
       log.accept(names.apply(node) + " no longer counts as slow");
     }

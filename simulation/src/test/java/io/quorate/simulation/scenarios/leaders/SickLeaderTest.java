@@ -100,6 +100,39 @@ class SickLeaderTest {
     assertThat(isLeftWithin(first.host, IN_TIME + lost)).isTrue();
   }
 
+  /// The values pile up behind each lost packet, so the links look full.
+  @Test
+  void lossyLeaderUnderLoadCountsAsSlow() {
+    begin();
+    var value = "x".repeat(40_000);
+    world
+        .timeline()
+        .repeat(
+            world.timeline().now(),
+            Long.MAX_VALUE,
+            () -> 50 * MILLISECOND,
+            () -> scenario.calls.put(client, "default", "large", value));
+
+    strike(Sickness.LOSSY_LINKS);
+
+    var verdict = nodeOf(first.host).sickNodes();
+    assertThat(world.runUntil(verdict::isSlow, 10 * MILLISECOND, IN_TIME + 2 * SECOND)).isTrue();
+  }
+
+  @Test
+  void lagThatDisappearsForMomentsStillCounts() {
+    begin();
+    var timeline = world.timeline();
+    for (int i = 1; i <= 3; i++) {
+      timeline.in(3 * SECOND * i, () -> world.network().showLags(false));
+      timeline.in(3 * SECOND * i + SECOND, () -> world.network().showLags(true));
+    }
+
+    strike(Sickness.SLOW_LINKS);
+
+    assertThat(isLeftWithin(first.host, IN_TIME + SECOND)).isTrue();
+  }
+
   /// Each ping happens to arrive while the node runs.
   @Test
   void lateLoopCountsAlthoughNoPingIsLate() {
