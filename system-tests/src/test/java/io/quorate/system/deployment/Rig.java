@@ -61,7 +61,8 @@ final class Rig {
     var checkout = Releases.build(Releases.last());
     var file = packageIn(checkout, Releases.last());
     if (Files.notExists(file)) {
-      var build = new ProcessBuilder("mvn", "-Bq", "-Prun,dist", "-pl=packaging", "-am", "package");
+      var build =
+          new ProcessBuilder("mvn", "-B", "-q", "-Prun,dist", "-pl=packaging", "-am", "package");
       build.environment().put("JAVA_HOME", System.getProperty("java.home"));
       Cluster.run(build.directory(checkout.toFile()), Programs.INSTALL_TIME).success();
     }
