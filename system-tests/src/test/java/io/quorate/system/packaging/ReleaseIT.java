@@ -136,7 +136,7 @@ class ReleaseIT {
                 .directory(elsewhere.toFile()));
 
     assertThat(ran.exit()).isEqualTo(2);
-    assertThat(ran.out() + ran.err()).contains("needs glibc");
+    assertThat(ran.out() + ran.err()).contains("on a system with glibc");
   }
 
   @Test
