@@ -5,6 +5,7 @@ import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.quorate.base.Bytes;
 import io.quorate.node.peers.Network;
+import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.Optional;
@@ -120,9 +121,14 @@ final class Accepted extends ChannelInboundHandlerAdapter implements Network.Gre
 
   @Override
   public void exceptionCaught(ChannelHandlerContext failing, Throwable cause) {
-    LOG.warn(
-        "closed the peer link from {}: {}", failing.channel().remoteAddress(), cause.getMessage());
-    counts.countRejected();
+    var source = failing.channel().remoteAddress();
+    if (cause instanceof IOException) {
+      // A node that stops with unread data resets its connections. That is no invalid frame.
+      LOG.debug("the peer link from {} failed", source, cause);
+    } else {
+      LOG.warn("closed the peer link from {}: {}", source, cause.getMessage());
+      counts.countRejected();
+    }
     failing.close();
   }
 }

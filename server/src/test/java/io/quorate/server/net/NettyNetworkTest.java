@@ -280,6 +280,27 @@ class NettyNetworkTest {
     assertThat(link.config().getOption(EpollChannelOption.TCP_KEEPINTVL)).isOne();
   }
 
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void invalidFrameCountsAsRejectedButAResetDoesNot(boolean isInvalid) throws Exception {
+    var network = network(5_000);
+    try (var caller = connect(start(network, List.of()))) {
+      var out = new DataOutputStream(caller.getOutputStream());
+      out.write(new byte[] {0, 0, 0, 1, 'h'});
+      var greeting = requireNonNull(owner.greetings.poll(PATIENCE_SECONDS, TimeUnit.SECONDS));
+      loop.submit(() -> greeting.accept(OTHER, Bytes.EMPTY)).get();
+      if (isInvalid) {
+        out.writeInt(Integer.MAX_VALUE);
+        expectClosed(caller);
+      }
+      caller.setSoLinger(true, 0);
+    }
+
+    assertThat(owner.log.poll(PATIENCE_SECONDS, TimeUnit.SECONDS)).isEqualTo("broken");
+    long rejected = loop.submit(() -> network.counts(OTHER).rejectedCount()).get();
+    assertThat(rejected).isEqualTo(isInvalid ? 1 : 0);
+  }
+
   /// The answer waits until the other node's disk id is durable. That node may be gone by then.
   @Test
   void linkClosedBeforeItsAnswerIsIgnored() throws Exception {
