@@ -158,7 +158,7 @@ class ChartIT {
     var objects = List.of(rendered.split("\n---\n", -1));
     var pods = objects.stream().filter(object -> object.contains("containers:")).toList();
     assertThat(pods)
-        .hasSize(10)
+        .hasSize(11)
         .allSatisfy(pod ->
             assertThat(pod)
                 .contains(
@@ -167,7 +167,7 @@ class ChartIT {
                     "\"runAsUser\":1234",
                     "schedulerName: \"other\"",
                     "imagePullSecrets"));
-    assertThat(pods).filteredOn(pod -> pod.contains("sidecar.istio.io")).hasSize(9);
+    assertThat(pods).filteredOn(pod -> pod.contains("sidecar.istio.io")).hasSize(10);
     assertThat(pods).filteredOn(pod -> pod.contains("tolerations:")).hasSize(1);
     assertThat(objects)
         .filteredOn(object -> !object.contains("shop-extra"))

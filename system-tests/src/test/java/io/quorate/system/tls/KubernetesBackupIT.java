@@ -55,9 +55,9 @@ class KubernetesBackupIT {
                   "--since",
                   "1h")
               .success();
-      var revision = changes.replaceFirst("(?s).*--revision (\\d+),.*", "$1");
+      var moment = changes.replaceFirst("(?s).*--group default --moment (\\S+),.*", "$1");
       var file = directory.resolve("before-delete.db");
-      RunningBackup.command("extract", archive, file, "--group", "default", "--revision", revision)
+      RunningBackup.command("extract", archive, file, "--group", "default", "--moment", moment)
           .success();
       cluster.wipe(1);
       Directories.delete(machine.data());
