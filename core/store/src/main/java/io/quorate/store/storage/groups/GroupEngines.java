@@ -8,7 +8,6 @@ import io.quorate.store.storage.engine.Engines;
 import io.quorate.store.storage.engine.Folder;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -39,8 +38,7 @@ public final class GroupEngines {
   private final SeparateEngines separate;
   private @Nullable Engine engine;
 
-  /// Whether something was written to the shared engine since its last sync.
-  private final AtomicBoolean isDirty = new AtomicBoolean();
+  private final DirtyFlag dirty = new DirtyFlag();
 
   /// Engines whose groups stay where they are.
   public GroupEngines(Engines engines) {
@@ -103,7 +101,7 @@ public final class GroupEngines {
       withEngines.forEach(separate::delete);
     }
     shared.removeRange(Family.META, Location.MARKERS.concat(from), Location.MARKERS.concat(to));
-    isDirty.set(true);
+    dirty.set();
     if (bytes >= MIN_RECLAIMED_BYTES) {
       shared.defragment(from, to, _ -> {});
     }
@@ -117,7 +115,7 @@ public final class GroupEngines {
   }
 
   private Part partAt(Location location) {
-    return new Part(shared(), isDirty, location);
+    return new Part(shared(), dirty, location);
   }
 
   private final class OfGroup implements Engines {

@@ -5,22 +5,20 @@ import io.quorate.store.storage.engine.Batch;
 import io.quorate.store.storage.engine.Engine;
 import io.quorate.store.storage.engine.Folder;
 import java.util.Optional;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /// The keys and value files of one directory in the shared engine.
 final class Part extends PartView implements Engine {
   private final Engine shared;
-  private final AtomicBoolean isDirty;
+  private final DirtyFlag dirty;
   private final Location location;
   private final Folder folder;
 
-  /// @param isDirty whether any group has written since the last sync
-  Part(Engine shared, AtomicBoolean isDirty, Location location) {
+  Part(Engine shared, DirtyFlag dirty, Location location) {
     super(shared, location.prefix());
     this.shared = shared;
-    this.isDirty = isDirty;
+    this.dirty = dirty;
     this.location = location;
     this.folder = new PartFolder(shared.folder(), prefix, this::syncMarker);
   }
@@ -36,13 +34,13 @@ final class Part extends PartView implements Engine {
   void mark(Bytes value) {
     var batch = new Batch();
     batch.put(Family.META, location.marker(), value);
-    isDirty.set(true);
+    dirty.set();
     shared.write(batch);
   }
 
   /// Removes all entries of a family.
   void clear(Family family) {
-    isDirty.set(true);
+    dirty.set();
     shared.removeRange(family, prefix, after(prefix));
   }
 
@@ -68,7 +66,7 @@ final class Part extends PartView implements Engine {
         prefixed.put(change.family(), key, change.value());
       }
     }
-    isDirty.set(true);
+    dirty.set();
     shared.write(prefixed);
   }
 
@@ -80,7 +78,7 @@ final class Part extends PartView implements Engine {
   /// Makes all groups durable, so the next one has less to do.
   @Override
   public void sync() {
-    if (isDirty.getAndSet(false)) {
+    if (dirty.clear()) {
       shared.sync();
     }
   }

@@ -5,8 +5,8 @@ import io.quorate.store.storage.engine.Engine;
 import io.quorate.store.storage.engine.EngineException;
 import io.quorate.store.storage.engine.Engines;
 import io.quorate.store.storage.engine.Folder;
-import java.util.HashSet;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -46,7 +46,7 @@ final class SeparateEngines {
 
   private Set<String> names() {
     if (names == null) {
-      names = new HashSet<>(engines.list());
+      names = new TreeSet<>(engines.list());
       names.removeIf(name -> !name.startsWith(Location.SEPARATE_NAMES));
       isFull = names.size() >= limits.maxSeparate();
     }

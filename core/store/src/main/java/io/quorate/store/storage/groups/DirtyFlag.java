@@ -1,0 +1,18 @@
+package io.quorate.store.storage.groups;
+
+/// Whether any group has written to the shared engine since its last sync. One thread at a time
+/// writes and syncs, so [#clear] need not be atomic.
+final class DirtyFlag {
+  private volatile boolean isSet;
+
+  void set() {
+    isSet = true;
+  }
+
+  /// @return whether the flag was set
+  boolean clear() {
+    boolean wasSet = isSet;
+    isSet = false;
+    return wasSet;
+  }
+}
