@@ -30,6 +30,17 @@ class MoveJudgeIT {
     }
   }
 
+  /// The traffic compacts every few seconds. If that has overtaken the copy during a kill, a
+  /// cut-over is refused until a new snapshot has filled the gap.
+  private static void awaitCompleteCopy(Move move, Follow follow) {
+    Awaitility.await()
+        .atMost(PATIENCE.multipliedBy(4))
+        .untilAsserted(() ->
+            assertThat(move.cluster.awaitSuccess("status", "-o=json"))
+                .as("follow has printed %s", follow.lines())
+                .contains("\"phase\":\"following\""));
+  }
+
   @ParameterizedTest
   @CsvSource({"3.5, etcd", "3.7, kubernetes"})
   @Timeout(900)
@@ -43,18 +54,20 @@ class MoveJudgeIT {
                 List.of("-traffic=" + traffic))) {
       awaitWrites(move, 50);
       move.follow().close();
-      try (var _ = move.follow()) {
+      try (var follow = move.follow()) {
         move.killEtcd(1);
         move.cluster.kill(1);
         awaitWrites(move, 50);
         move.startEtcd(1);
         move.startNode(1);
         move.cluster.awaitReady(1);
+        awaitCompleteCopy(move, follow);
         try (var killed = new Follow(move.line("cut-over", "--stop=sleep 5"))) {
           killed.await("Pausing");
         }
         move.run("undo").success();
         awaitWrites(move, 50);
+        awaitCompleteCopy(move, follow);
 
         var stopped =
             move.run("cut-over", "--stop=%s; kill -9 $PPID".formatted(move.killCommand()));
