@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 @Tag(Suite.DEPLOYMENT)
 class ChartUpgradeIT {
   @Test
-  void securedReleaseOfTheLastVersionIsUpgradedAndRolledBack() throws Exception {
+  void securedReleaseOfTheLastVersionIsUpgradedAndSurvivesARollback() throws Exception {
     try (var shop = Namespace.create("upgrade")) {
       installLastRelease(shop);
       var load = new Load(shop, true);
@@ -21,11 +21,17 @@ class ChartUpgradeIT {
       assertThat(versions(shop)).containsOnly(Version.QUORATE).hasSize(3);
       shop.run("helm test quorate");
 
-      load.failuresDuring("rollback", () -> shop.follow("helm rollback"));
-      assertThat(shop.run("kubectl exec quorate-0 -- quorate --version")).contains(Releases.last());
+      // The upgrade has raised the feature level beyond what the last release supports.
+      load.failuresDuring(
+          "rollback",
+          () -> {
+            shop.refused(shop.manual("helm rollback").strip() + " --timeout 30s");
+            shop.await("kubectl logs quorate-2 | grep 'the store has feature level'");
+            shop.run("kubectl exec deploy/quorate-archive -- quorate put probe yes --timeout 30");
+          });
 
-      // These pods have restarted, so their JVMs also cache addresses.
-      load.expectNoFailure("upgrade-again", () -> shop.follow("--reuse-values --wait\n"));
+      load.expectNoFailure("return", () -> shop.run("helm rollback quorate"));
+      assertThat(versions(shop)).containsOnly(Version.QUORATE).hasSize(3);
       shop.run("kubectl exec deploy/quorate-archive -- quorate backup verify /archives/quorate");
       assertThat(shop.run("kubectl logs deploy/quorate-archive")).doesNotContain("gap");
     }
