@@ -39,6 +39,12 @@ class GroupSleepTest extends GroupFixture {
     return IntStream.range(0, 3).filter(node -> group(node).isLeader()).findFirst().orElseThrow();
   }
 
+  /// Each message takes the same time, so none overtakes another.
+  private void useOrderedLinks(long oneWayNanos) {
+    world.network().begin(new SimulatedNetwork.Conditions(0, 0, 0, 0, 0));
+    world.network().apart(oneWayNanos);
+  }
+
   private void assertSleeps(int... nodes) {
     for (int i = 0; i < 100; i++) {
       world.run(SECOND / 10);
@@ -93,8 +99,7 @@ class GroupSleepTest extends GroupFixture {
   @ValueSource(strings = {"raft", "paxos", "zab"})
   void groupWithDistantMembersSleeps(String protocol) {
     keepLeaders();
-    world.network().begin(new SimulatedNetwork.Conditions(0, 0, 0, 0, 0));
-    world.network().apart(SECOND / 8);
+    useOrderedLinks(SECOND / 8);
 
     createSleeping(protocol);
   }
@@ -104,8 +109,7 @@ class GroupSleepTest extends GroupFixture {
   @ValueSource(strings = {"raft", "paxos", "zab"})
   void readThatCrossesTheNoticeOfSleepWaitsForNoTimeout(String protocol) {
     keepLeaders();
-    world.network().begin(new SimulatedNetwork.Conditions(0, 0, 0, 0, 0));
-    world.network().apart(SECOND / 50);
+    useOrderedLinks(SECOND / 50);
     int leader = createSleeping(protocol);
     int follower = (leader + 1) % 3;
     put(leader, "orders", "b");
@@ -205,8 +209,7 @@ class GroupSleepTest extends GroupFixture {
     var changes = new ArrayList<Leadership>();
     group(follower).onLeadership(changes::add);
     // As on TCP, the notice of sleep overtakes no heartbeat. That would wake the group again.
-    world.network().begin(new SimulatedNetwork.Conditions(0, 0, 0, 0, 0));
-    world.network().apart(SECOND / 10_000);
+    useOrderedLinks(SECOND / 10_000);
     world.host(follower).onLoop(group(follower).replica()::wake);
     world.run(10 * SECOND);
     assertThat(changes).isEmpty();
