@@ -21,8 +21,8 @@ final class PeerLinks implements Links {
   /// The shortest retransmission timeout of TCP.
   private static final long STALL_NANOS = 200_000_000;
 
-  /// For how long a stall makes a link count as lossy. A full link may stall once too, so this is
-  /// too short for [SickNodes] to call a node slow.
+  /// For how long a stall makes a link count as lossy. A full link may stall now and then too, so
+  /// [SickNodes] calls a node slow only if its links stall again within seconds.
   private static final long LOSSY_NANOS = 4_000_000_000L;
 
   private final Map<Long, Long> fullUntil = new TreeMap<>();
@@ -100,24 +100,20 @@ final class PeerLinks implements Links {
   }
 
   /// A link that is full of the cluster's own data has no lag. Another leader would fill its links
-  /// too, and the hand-over would send values twice.
+  /// too, and the hand-over would send values twice. A link that loses packets builds up a backlog
+  /// too. But it stalls again and again, whereas the acknowledgements on a full link keep coming.
   private long lagOf(long now, long other) {
     long lag = network.lagNanos(other);
     if (backlogs.nanos(other) > FULL_TICKS * tickNanos) {
       fullUntil.put(other, now + LinkLag.MEMORY_NANOS);
     }
-    boolean isFull = now < fullUntil.getOrDefault(other, Long.MIN_VALUE);
-    return !isLossy(now, other) && isFull && node.canSendTo(other) ? 0 : lag;
-  }
-
-  /// A link that loses packets builds up a backlog too. But it stalls again and again, whereas the
-  /// acknowledgements on a full link keep coming.
-  private boolean isLossy(long now, long other) {
     if (network.seesAcknowledgements()
         && network.unacknowledgedNanos(other) > network.roundTripNanos(other) + STALL_NANOS) {
       lossyUntil.put(other, now + LOSSY_NANOS);
     }
-    return now < lossyUntil.getOrDefault(other, Long.MIN_VALUE);
+    boolean isFull = now < fullUntil.getOrDefault(other, Long.MIN_VALUE);
+    boolean isLossy = now < lossyUntil.getOrDefault(other, Long.MIN_VALUE);
+    return isFull && !isLossy && node.canSendTo(other) ? 0 : lag;
   }
 
   /// Sends a message that the other node returns.

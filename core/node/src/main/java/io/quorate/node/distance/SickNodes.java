@@ -59,8 +59,7 @@ public final class SickNodes {
   private static final class Patient {
     long lagNanos;
     long laggingSince = NEVER;
-    long laggedAt;
-    long suspectUntil = Long.MIN_VALUE;
+    long laggedAt = Long.MIN_VALUE;
 
     /// Null unless the node is slow.
     @Nullable Cause cause;
@@ -128,8 +127,7 @@ public final class SickNodes {
     if (isLagging) {
       patient.laggingSince = Math.min(patient.laggingSince, now);
       patient.laggedAt = now;
-      patient.suspectUntil = now + SLOW_TIMEOUTS * timeoutNanos;
-    } else if (patient.laggingSince != NEVER && now - patient.laggedAt > GAP_NANOS) {
+    } else if (now > patient.laggedAt + GAP_NANOS) {
       patient.laggingSince = NEVER;
     }
     if (isLagging && now - patient.laggingSince >= SLOW_TIMEOUTS * timeoutNanos) {
@@ -210,7 +208,7 @@ public final class SickNodes {
   /// Whether a node has lagged in the last seconds, even if too briefly to count as slow.
   public boolean isSuspect(long now, long node) {
     var patient = patients.get(node);
-    return patient != null && now < patient.suspectUntil;
+    return patient != null && now < patient.laggedAt + SLOW_TIMEOUTS * timeoutNanos;
   }
 
   /// Whether a node is slow, or was so lately. It may only look healthy because it leads nothing.

@@ -17,6 +17,7 @@ import io.quorate.simulation.scenarios.fixtures.Variants;
 import io.quorate.simulation.trials.SicknessTrial;
 import io.quorate.simulation.trials.SicknessTrial.Sickness;
 import io.quorate.simulation.world.SimulatedHost;
+import io.quorate.simulation.world.SimulatedNetwork.Acknowledgements;
 import io.quorate.simulation.world.SimulatedStores;
 import io.quorate.simulation.world.Site;
 import io.quorate.simulation.world.World;
@@ -58,14 +59,16 @@ class SickLeaderTest {
     scenario.cluster.found(new TreeMap<>(Map.of("default", protocol.name())));
     world.run(3 * SECOND);
     scenario.lead(first, Node.DEFAULT_GROUP);
-    world
-        .timeline()
-        .repeat(
-            world.timeline().now(),
-            Long.MAX_VALUE,
-            () -> 100 * MILLISECOND,
-            () -> scenario.calls.put(client, "default", "key", ""));
+    every(100 * MILLISECOND, () -> scenario.calls.put(client, "default", "key", ""));
     world.run(2 * SECOND);
+  }
+
+  private void every(long nanos, Runnable action) {
+    world.timeline().repeat(world.timeline().now(), Long.MAX_VALUE, () -> nanos, action);
+  }
+
+  private void putLargeValue(Site at) {
+    scenario.calls.put(at, "default", "large", "x".repeat(40_000));
   }
 
   private void strike(Sickness sickness) {
@@ -104,19 +107,37 @@ class SickLeaderTest {
   @Test
   void lossyLeaderUnderLoadCountsAsSlow() {
     begin();
-    var value = "x".repeat(40_000);
-    world
-        .timeline()
-        .repeat(
-            world.timeline().now(),
-            Long.MAX_VALUE,
-            () -> 50 * MILLISECOND,
-            () -> scenario.calls.put(client, "default", "large", value));
+    every(50 * MILLISECOND, () -> putLargeValue(client));
 
     strike(Sickness.LOSSY_LINKS);
 
     var verdict = nodeOf(first.host).sickNodes();
     assertThat(world.runUntil(verdict::isSlow, 10 * MILLISECOND, IN_TIME + 2 * SECOND)).isTrue();
+  }
+
+  /// The links carry just as much as the leader sends, behind a backlog of a second.
+  @Test
+  void fullLinksThatStallNowAndThenMoveNobody() {
+    begin();
+    var network = world.network();
+    long leader = first.host.id();
+    var followers = List.of(client.host.id(), scenario.site(3).host.id());
+    followers.forEach(follower -> network.narrow(leader, follower, 810_000));
+    for (int i = 0; i < 20; i++) {
+      putLargeValue(first);
+    }
+    every(50 * MILLISECOND, () -> putLargeValue(first));
+    checkNobodyMoves(7 * SECOND);
+
+    for (int i = 0; i < 2; i++) {
+      for (long follower : followers) {
+        var stall = network.acknowledge(leader, follower, Acknowledgements.NEVER);
+        world.timeline().in(300 * MILLISECOND, stall);
+      }
+      checkNobodyMoves(3 * SECOND);
+      assertThat(nodeOf(first.host).sickNodes().symptomsSince()).isLessThan(Long.MAX_VALUE);
+      checkNobodyMoves(5 * SECOND);
+    }
   }
 
   @Test
@@ -296,7 +317,7 @@ class SickLeaderTest {
                 "etcdserverpb.Lease/LeaseGrant",
                 grant,
                 LeaseGrantResponse.parser());
-    world.timeline().repeat(world.timeline().now(), Long.MAX_VALUE, () -> SECOND / 2, abandonLease);
+    every(SECOND / 2, abandonLease);
     strike(Sickness.SLOW_CPU);
     assertThat(isLeftWithin(first.host, IN_TIME)).isTrue();
     first.host.heal();
