@@ -460,7 +460,7 @@ public final class CatchUp implements ImageLimits.Receiver {
         || !mayReceive()) {
       return;
     }
-    if (hasRoom(offer, 0)) {
+    if (hasRoom(offer.bytes(), 0)) {
       var download = new Download(replica.begin(offer), offer, clock.getAsLong());
       report(new ImageEvent.Begun(from, offer.bytes(), need()));
       if (failedImages == 0) {
@@ -492,12 +492,12 @@ public final class CatchUp implements ImageLimits.Receiver {
   }
 
   /// Drops the image if the rest of it does not fit on the disk.
-  private boolean hasRoom(ReplicaMessage.Offer offer, long storedBytes) {
+  private boolean hasRoom(long imageBytes, long writtenBytes) {
     long now = clock.getAsLong();
-    boolean fits = limits.fits(this, replica.group(), present(), offer.bytes(), storedBytes, now);
+    boolean fits = limits.fits(this, replica.group(), present(), imageBytes, writtenBytes, now);
     if (!fits) {
       boolean isAlone = !limits.isReceivingOthers();
-      pauseImages(ImageLimits.neededBytes(offer.bytes(), storedBytes), "it does not fit");
+      pauseImages(ImageLimits.neededBytes(imageBytes, writtenBytes), "it does not fit");
       if (isAlone) {
         report(limits.shortageOf(neededBytes, present()));
       }
@@ -568,7 +568,10 @@ public final class CatchUp implements ImageLimits.Receiver {
   }
 
   private void store(Download download, ReplicaMessage.Piece piece) {
-    if (!piece.last() && !hasRoom(download.offer, download.storedBytes)) {
+    // An offer omits the dead values in the sender's files, so the image can be far larger.
+    long imageBytes =
+        Math.max(download.offer.bytes(), download.storedBytes + piece.content().length());
+    if (!piece.last() && !hasRoom(imageBytes, download.writtenBytes)) {
       return;
     }
     download.step = Step.STORAGE;
@@ -582,7 +585,7 @@ public final class CatchUp implements ImageLimits.Receiver {
       askedAt = clock.getAsLong();
       replica.send(source(), nextPieces(download));
     }
-    var stored = new StoredPiece(download.installation, piece);
+    var stored = new StoredPiece(download.installation, piece, limits);
     storage.run(stored, () -> onStored(download, stored, nextAt));
   }
 
@@ -593,6 +596,7 @@ public final class CatchUp implements ImageLimits.Receiver {
 
   /// @param nextAt the earliest time to ask for the next piece
   private void onStored(Download download, StoredPiece result, long nextAt) {
+    download.writtenBytes = Math.max(0, download.storedBytes - result.bufferedBytes);
     if (isStopped) {
       dropInstallation(STOPPED);
     } else if (result.state != null && replica.isOfSuccessor(result.state)) {

@@ -41,6 +41,9 @@ sealed interface CatchUpState {
     long nextPiece;
     long storedBytes;
 
+    /// The part of [#storedBytes] that is no longer buffered, so that it shows in the free space.
+    long writtenBytes;
+
     /// The pieces that have arrived before their turn, by number.
     final Map<Long, ReplicaMessage.Piece> early = new TreeMap<>();
 

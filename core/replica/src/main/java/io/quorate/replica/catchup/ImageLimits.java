@@ -120,19 +120,26 @@ public final class ImageLimits {
 
   /// Whether the disk has room for the rest of an image, beside the other images that arrive.
   ///
-  /// @param bytes the size of the whole image; 0 if it is unknown
-  /// @param storedBytes how much of it has arrived
+  /// @param bytes the size of the whole image, as far as it is known
+  /// @param storedBytes how much of it is on the disk
   boolean fits(
       Receiver receiver, int group, Present present, long bytes, long storedBytes, long now) {
     // An image may be larger than its sender says, so it always needs some room.
     expected.put(receiver, Math.max(1, bytes - storedBytes));
-    boolean fits = expectedBytes() <= roomFor(Math.max(bytes, storedBytes), present);
+    boolean fits = expectedBytes() <= roomFor(bytes, present);
     if (fits) {
       shortages.remove(group);
     } else if (expected.size() == 1) {
       shortages.put(group, new Shortage(neededBytes(bytes, storedBytes), now));
     }
     return fits;
+  }
+
+  /// A worker calls this after it has stored a piece. The node's regular measurements are too rare
+  /// for an image that is larger than its sender says, because it can use up the reserve between
+  /// two of them.
+  void measureDisk() {
+    space.measure();
   }
 
   /// The estimated room for an image that has not fitted. It may be larger than its sender says.

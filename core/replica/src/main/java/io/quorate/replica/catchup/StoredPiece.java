@@ -9,15 +9,21 @@ import org.jspecify.annotations.Nullable;
 final class StoredPiece implements Runnable {
   private final StateMachine.Installation installation;
   private final ReplicaMessage.Piece piece;
+  private final ImageLimits limits;
 
   /// What is wrong with the image; null if nothing is.
   @Nullable String damage;
 
   StateMachine.@Nullable Durable state;
 
-  StoredPiece(StateMachine.Installation installation, ReplicaMessage.Piece piece) {
+  /// See [StateMachine.Installation#bufferedBytes].
+  long bufferedBytes;
+
+  StoredPiece(
+      StateMachine.Installation installation, ReplicaMessage.Piece piece, ImageLimits limits) {
     this.installation = installation;
     this.piece = piece;
+    this.limits = limits;
   }
 
   @Override
@@ -28,6 +34,9 @@ final class StoredPiece implements Runnable {
       }
       if (piece.last()) {
         state = installation.finish();
+      } else {
+        bufferedBytes = installation.bufferedBytes();
+        limits.measureDisk();
       }
     } catch (MalformedException e) {
       damage = String.valueOf(e.getMessage());

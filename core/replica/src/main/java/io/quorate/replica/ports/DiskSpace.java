@@ -51,17 +51,21 @@ public final class DiskSpace implements DiskRoom {
   public void turn(long now) {
     if (now >= measuresAt) {
       measuresAt = Long.MAX_VALUE;
-      var measured = new Disk.Space[1];
       reader.run(
-          () -> measured[0] = disk.space(),
+          this::measure,
           () -> {
-            space = measured[0];
             long toReserve = space.free() - reserveBytes();
             fullUntil = toReserve < 0 ? now + FULL_NANOS : fullUntil;
             isFull = now < fullUntil && !hasRoom();
             measuresAt = now + Math.clamp(toReserve, MIN_INTERVAL_NANOS, MAX_INTERVAL_NANOS);
           });
     }
+  }
+
+  /// Measures the free space now. This may wait for the disk, so never call it in the loop. Workers
+  /// take turns, so that an older measurement cannot replace a newer one.
+  public synchronized void measure() {
+    space = disk.space();
   }
 
   /// The disk as one group sees it, until [#forget].

@@ -132,6 +132,10 @@ public interface StateMachine<R> extends AutoCloseable {
     /// @throws MalformedException if it is not the next piece of an image
     void add(Bytes piece) throws MalformedException;
 
+    /// About how many bytes of the added pieces are still in memory, and will take disk space
+    /// later.
+    long bufferedBytes();
+
     /// Checks that the image is complete and makes it durable. May take long, so never call it in
     /// the loop.
     ///

@@ -8,7 +8,11 @@ import io.quorate.consensus.Entry;
 import io.quorate.consensus.Payload;
 import io.quorate.consensus.Point;
 import io.quorate.consensus.ReplicaId;
+import io.quorate.journal.Disk;
+import io.quorate.journal.HeapDisk;
 import io.quorate.replica.messages.ReplicaMessage;
+import io.quorate.replica.ports.DiskRoom.Purpose;
+import io.quorate.replica.ports.DiskSpace;
 import io.quorate.replica.ports.ImageEvent;
 import io.quorate.replica.ports.Setbacks;
 import io.quorate.replica.ports.StateMachine;
@@ -16,6 +20,9 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class CatchUpTest {
   private static final long TIMEOUT = 1_000;
@@ -25,6 +32,11 @@ class CatchUpTest {
 
   private final List<String> asked = new ArrayList<>();
   private final List<String> done = new ArrayList<>();
+  private final HeapDisk disk = new HeapDisk();
+
+  /// Its regular measurements never end, as with a busy reader.
+  private final DiskSpace space = new DiskSpace(disk, (_, _) -> {}, 0);
+
   private final CatchUp catchUp =
       new CatchUp(
           new Target(),
@@ -32,7 +44,7 @@ class CatchUpTest {
             task.run();
             then.run();
           },
-          Limits.ofRate(Long.MAX_VALUE),
+          new ImageLimits(Long.MAX_VALUE, space),
           List.of(FIRST, SECOND),
           () -> this.now,
           TIMEOUT);
@@ -41,6 +53,8 @@ class CatchUpTest {
   private boolean isDamaged;
   private long now;
   private long decided;
+  private long presentBytes;
+  private long bufferLimit;
   private boolean isEmpty;
   private boolean isOfSuccessor;
   private boolean isReceiving;
@@ -86,7 +100,7 @@ class CatchUpTest {
 
     @Override
     public long sizeBytes() {
-      return 0;
+      return presentBytes;
     }
 
     @Override
@@ -137,12 +151,24 @@ class CatchUpTest {
   }
 
   private final class Installation implements StateMachine.Installation {
+    private long bufferedBytes;
+
     @Override
     public void add(Bytes piece) throws MalformedException {
       if (isDamaged) {
         throw new MalformedException("wrong checksum");
       }
       done.add("adds");
+      bufferedBytes += piece.length();
+      if (bufferedBytes >= bufferLimit) {
+        disk.setSpace(new Disk.Space(disk.space().total(), disk.space().free() - bufferedBytes));
+        bufferedBytes = 0;
+      }
+    }
+
+    @Override
+    public long bufferedBytes() {
+      return bufferedBytes;
     }
 
     @Override
@@ -176,6 +202,41 @@ class CatchUpTest {
     catchUp.onBehind(FIRST, 9);
     catchUp.onOffer(FIRST, new ReplicaMessage.Offer(1, 7, 1, new Point(9, 1), 0, 1));
     asked();
+  }
+
+  /// Sends an image to a disk of 1,000 kB that has 90 kB of its reserve of 100 kB left.
+  private void sendToFullDisk(long offeredBytes, int pieces, int pieceBytes) {
+    presentBytes = 900_000;
+    disk.setSpace(new Disk.Space(1_000_000, 90_000));
+    space.measure();
+    catchUp.onBehind(FIRST, 9);
+    catchUp.onOffer(FIRST, new ReplicaMessage.Offer(1, 7, 1, new Point(9, 1), offeredBytes, 1));
+    var content = Bytes.of(new byte[pieceBytes]);
+    for (int number = 0; number < pieces; number++) {
+      catchUp.onPiece(FIRST, new ReplicaMessage.Piece(7, number, false, content));
+    }
+    catchUp.onPiece(FIRST, new ReplicaMessage.Piece(7, pieces, true, Bytes.EMPTY));
+  }
+
+  @ParameterizedTest(name = "pieces of {0} bytes, written from {1} bytes on")
+  @CsvSource({"1000, 0", "1000, 50000", "50000, 0", "30000, 50000", "100000, 0"})
+  void imageThatExceedsItsOfferIsDroppedBeforeTheDiskIsFull(int pieceBytes, long bufferLimit) {
+    this.bufferLimit = bufferLimit;
+
+    sendToFullDisk(1_000, 500_000 / pieceBytes, pieceBytes);
+
+    assertThat(disk.space().free()).isGreaterThanOrEqualTo(space.grantOf(Purpose.FLUSHES));
+    assertThat(done).startsWith("begins").endsWith("abandons");
+  }
+
+  @ParameterizedTest
+  @ValueSource(longs = {0, 25_000, 100_000})
+  void imageThatJustFitsIsInstalledWhateverIsBuffered(long bufferLimit) {
+    this.bufferLimit = bufferLimit;
+
+    sendToFullDisk(60_000, 6, 10_000);
+
+    assertThat(done).endsWith("installed");
   }
 
   @Test

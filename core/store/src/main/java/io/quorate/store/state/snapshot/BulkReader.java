@@ -69,6 +69,11 @@ final class BulkReader implements AutoCloseable {
     chain.read(piece, this::read);
   }
 
+  /// The bytes of files and entries that are not written yet.
+  long bufferedBytes() {
+    return files.bufferedBytes() + (loader == null ? bytes : 0);
+  }
+
   private boolean read(WireReader in) throws MalformedException {
     if (at == null) {
       in.u8();

@@ -101,6 +101,11 @@ public final class StoreInstallation implements Installation, ImageReader.Sink {
     }
   }
 
+  @Override
+  public long bufferedBytes() {
+    return bulk == null ? changes.bytes() : bulk.bufferedBytes();
+  }
+
   /// Adds a piece in the [ImageFormat].
   void addChanges(Bytes piece) throws MalformedException {
     boolean isFirst = !pieces.hasBegun();

@@ -59,6 +59,11 @@ public final class FileCopies {
     }
   }
 
+  /// The bytes that the next [#flush] writes.
+  public long bufferedBytes() {
+    return collected.length();
+  }
+
   /// Makes all bytes durable.
   public void flush() {
     if (collected.length() > 0) {

@@ -55,6 +55,20 @@ class BulkImageTest {
   }
 
   @Test
+  void installationReportsItsBufferUntilTheImageEnds() throws Exception {
+    var installation = new StoreHarness().store.install("2");
+    var pieces = store.imageForReplica(PIECE);
+
+    installation.add(pieces.getFirst());
+    assertThat(installation.bufferedBytes()).isBetween(1L, (long) pieces.getFirst().length());
+
+    for (var piece : pieces.subList(1, pieces.size())) {
+      installation.add(piece);
+    }
+    assertThat(installation.bufferedBytes()).isZero();
+  }
+
+  @Test
   void earlierVersionsGetTheFormatThatTheyRead() {
     var earlier = filled(new HeapEngines(), FeatureLevel.BULK_IMAGES.number() - 1);
 
