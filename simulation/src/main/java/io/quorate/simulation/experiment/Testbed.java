@@ -85,7 +85,7 @@ public final class Testbed extends NumberedCluster {
   /// Sets the exact one-way delay between nodes and the typical duration of forced writes. Storage
   /// takes no time.
   public void steady(long oneWay, long flush) {
-    world.network().begin(new SimulatedNetwork.Conditions(0, 0, 0, 0, 0));
+    world.network().begin(SimulatedNetwork.Conditions.IDEAL);
     for (var from : world.hosts()) {
       for (var to : world.hosts()) {
         world.network().slow(from.id(), to.id(), oneWay);

@@ -49,7 +49,7 @@ public final class LabCluster extends NumberedCluster {
     if (!isChecked) {
       world.replaceChecker(Checker.NONE);
     }
-    world.network().begin(new SimulatedNetwork.Conditions(0, 0, 0, 0, 0));
+    world.network().begin(SimulatedNetwork.Conditions.IDEAL);
     world.network().apart(DELAY);
     world.network().measureAtMost(NEAR);
     // The scenes show how the protocols themselves cope with faults.

@@ -36,6 +36,9 @@ public final class SimulatedNetwork {
   public record Conditions(
       long delayNanos, double loss, double duplication, long lateBy, double corruption) {
     static final Conditions CALM = new Conditions(100 * MICROSECOND, 0, 0, 0, 0);
+
+    /// No random delay and no fault, so the frames of a link arrive in order.
+    public static final Conditions IDEAL = new Conditions(0, 0, 0, 0, 0);
   }
 
   /// What a node learns from its kernel about the data that it has sent.

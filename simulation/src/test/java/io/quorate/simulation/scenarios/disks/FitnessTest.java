@@ -76,7 +76,7 @@ class FitnessTest {
     scenario.lead(leader, GROUP_A);
     scenario.world.run(10 * SECOND);
     // Without jitter, no late answer to its last heartbeat wakes the leader again.
-    scenario.world.network().begin(new SimulatedNetwork.Conditions(0, 0, 0, 0, 0));
+    scenario.world.network().begin(SimulatedNetwork.Conditions.IDEAL);
     scenario.write(leader);
 
     // The leader falls asleep after three election timeouts.
@@ -188,7 +188,7 @@ class FitnessTest {
     var scenario = ChangeScenario.of(3, protocol);
     // As on TCP, no frame overtakes another. Zab would open a new link, which takes several
     // flushes.
-    scenario.world.network().begin(new SimulatedNetwork.Conditions(0, 0, 0, 0, 0));
+    scenario.world.network().begin(SimulatedNetwork.Conditions.IDEAL);
     scenario.world.network().apart(MILLISECOND / 10);
     scenario.world.hosts().forEach(host -> host.slowFlushes(2_250 * MILLISECOND));
     var leader = requireNonNull(scenario.world.leader());

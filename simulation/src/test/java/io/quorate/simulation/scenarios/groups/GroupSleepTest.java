@@ -41,7 +41,7 @@ class GroupSleepTest extends GroupFixture {
 
   /// Each message takes the same time, so none overtakes another.
   private void useOrderedLinks(long oneWayNanos) {
-    world.network().begin(new SimulatedNetwork.Conditions(0, 0, 0, 0, 0));
+    world.network().begin(SimulatedNetwork.Conditions.IDEAL);
     world.network().apart(oneWayNanos);
   }
 

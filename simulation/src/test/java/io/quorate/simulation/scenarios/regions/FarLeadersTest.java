@@ -138,7 +138,7 @@ class FarLeadersTest {
   @Test
   void busyGroupMovesToItsFarLeaderZone() {
     beginWithThirdSiteAway(400);
-    world.network().begin(new SimulatedNetwork.Conditions(0, 0, 0, 0, 0));
+    world.network().begin(SimulatedNetwork.Conditions.IDEAL);
     world
         .timeline()
         .repeat(
