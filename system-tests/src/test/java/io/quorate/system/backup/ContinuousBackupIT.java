@@ -27,6 +27,7 @@ import java.util.NavigableMap;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.BeforeEach;
@@ -255,7 +256,8 @@ class ContinuousBackupIT {
   void commandOutlivesItsKillAndChangesOfTheCluster() throws Exception {
     try (var cluster = Cluster.of(3, "archive-changes").startAll();
         var client = cluster.connect()) {
-      cluster.command("group", "create", "placed", "--replicas=1").success();
+      // One replica has to stay, because a new replica has only the entries after its image.
+      cluster.command("group", "create", "placed", "--replicas=2").success();
       var placed = client.inGroup("placed");
       try (var first = new RunningBackup(archive, cluster)) {
         first.awaitMark();
@@ -274,11 +276,44 @@ class ContinuousBackupIT {
         placed.put("after the removal", "");
         backup.awaitMark();
 
-        assertThat(backup.metrics()).contains("quorate_backup_gaps_total 0");
+        assertThat(backup.metric("gaps_total")).as("%s", backup.process.lines()).isZero();
       }
       assertThat(json("list", archive).getAsJsonArray("generations")).hasSize(1);
       assertThat(command("changes", archive, "", "--prefix", "--group=placed").success())
           .contains("while killed", "after the removal");
+      assertThat(command("verify", archive).success()).contains("The archive is intact");
+    }
+  }
+
+  /// The old replica is deleted with its log. A running command misses entries only if the move
+  /// falls between two of its polls, so this test stops the command during the move.
+  @Test
+  void moveOfTheOnlyReplicaCausesAGapThatANewBaseEnds() throws Exception {
+    try (var cluster = Cluster.of(3, "archive-only-replica").startAll();
+        var client = cluster.connect()) {
+      cluster.command("group", "create", "placed", "--replicas=1").success();
+      cluster.command("group", "set", "default", "--replicas=2").success();
+      var placed = client.inGroup("placed");
+      try (var first = new RunningBackup(archive, cluster)) {
+        first.awaitMark();
+      }
+      placed.put("before the move", "");
+      int holder =
+          IntStream.rangeClosed(1, 3)
+              .filter(node -> cluster.log(node).contains("group placed:"))
+              .findFirst()
+              .orElseThrow();
+      cluster.command("member", "drain", "n" + holder).success();
+      cluster.command("member", "remove", "n" + holder).success();
+
+      try (var backup = new RunningBackup(archive, cluster)) {
+        backup.process.await("the archive has a gap");
+        backup.process.await("is complete");
+        placed.put("after the move", "");
+        backup.awaitMark();
+      }
+      assertThat(command("changes", archive, "", "--prefix", "--group=placed").success())
+          .contains("after the move");
       assertThat(command("verify", archive).success()).contains("The archive is intact");
     }
   }
