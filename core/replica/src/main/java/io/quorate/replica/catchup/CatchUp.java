@@ -460,7 +460,7 @@ public final class CatchUp implements ImageLimits.Receiver {
         || !mayReceive()) {
       return;
     }
-    if (hasRoom(offer.bytes(), 0)) {
+    if (hasRoom(offer, ImageLimits.Progress.NONE)) {
       var download = new Download(replica.begin(offer), offer, clock.getAsLong());
       report(new ImageEvent.Begun(from, offer.bytes(), need()));
       if (failedImages == 0) {
@@ -492,12 +492,12 @@ public final class CatchUp implements ImageLimits.Receiver {
   }
 
   /// Drops the image if the rest of it does not fit on the disk.
-  private boolean hasRoom(long imageBytes, long writtenBytes) {
+  private boolean hasRoom(ReplicaMessage.Offer offer, ImageLimits.Progress progress) {
     long now = clock.getAsLong();
-    boolean fits = limits.fits(this, replica.group(), present(), imageBytes, writtenBytes, now);
+    boolean fits = limits.fits(this, replica.group(), present(), offer.bytes(), progress, now);
     if (!fits) {
       boolean isAlone = !limits.isReceivingOthers();
-      pauseImages(ImageLimits.neededBytes(imageBytes, writtenBytes), "it does not fit");
+      pauseImages(ImageLimits.neededBytes(offer.bytes(), progress), "it does not fit");
       if (isAlone) {
         report(limits.shortageOf(neededBytes, present()));
       }
@@ -527,8 +527,8 @@ public final class CatchUp implements ImageLimits.Receiver {
         download.awaited.putIfAbsent(number, answerSize.onRequest(clock.getAsLong()));
       }
     }
-    return new ReplicaMessage.PullPiece(
-        download.offer.image(), download.nextPiece, answerSize.pieceBytes(count), count);
+    int bytes = Math.min(answerSize.pieceBytes(count), limits.maxPieceBytes());
+    return new ReplicaMessage.PullPiece(download.offer.image(), download.nextPiece, bytes, count);
   }
 
   public void onImageGone(ReplicaId from, ReplicaMessage.ImageGone gone) {
@@ -568,10 +568,12 @@ public final class CatchUp implements ImageLimits.Receiver {
   }
 
   private void store(Download download, ReplicaMessage.Piece piece) {
-    // An offer omits the dead values in the sender's files, so the image can be far larger.
-    long imageBytes =
-        Math.max(download.offer.bytes(), download.storedBytes + piece.content().length());
-    if (!piece.last() && !hasRoom(imageBytes, download.writtenBytes)) {
+    var progress =
+        new ImageLimits.Progress(
+            download.storedBytes - download.memoryOnlyBytes,
+            download.bufferedBytes,
+            piece.content().length());
+    if (!piece.last() && !hasRoom(download.offer, progress)) {
       return;
     }
     download.step = Step.STORAGE;
@@ -596,7 +598,8 @@ public final class CatchUp implements ImageLimits.Receiver {
 
   /// @param nextAt the earliest time to ask for the next piece
   private void onStored(Download download, StoredPiece result, long nextAt) {
-    download.writtenBytes = Math.max(0, download.storedBytes - result.bufferedBytes);
+    download.bufferedBytes = result.bufferedBytes;
+    download.memoryOnlyBytes = result.memoryOnlyBytes;
     if (isStopped) {
       dropInstallation(STOPPED);
     } else if (result.state != null && replica.isOfSuccessor(result.state)) {

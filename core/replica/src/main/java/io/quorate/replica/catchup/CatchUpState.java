@@ -41,8 +41,11 @@ sealed interface CatchUpState {
     long nextPiece;
     long storedBytes;
 
-    /// The part of [#storedBytes] that is no longer buffered, so that it shows in the free space.
-    long writtenBytes;
+    /// The part of [#storedBytes] that will take disk space later.
+    long bufferedBytes;
+
+    /// The part of [#storedBytes] that never takes disk space.
+    long memoryOnlyBytes;
 
     /// The pieces that have arrived before their turn, by number.
     final Map<Long, ReplicaMessage.Piece> early = new TreeMap<>();

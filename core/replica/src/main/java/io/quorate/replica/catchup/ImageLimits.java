@@ -20,6 +20,9 @@ public final class ImageLimits {
   /// in the storage.
   private static final int MAX_IMAGES = 2;
 
+  /// A piece is at most this fraction of the free space.
+  private static final int PIECES_IN_FREE_SPACE = 4;
+
   /// A replica that sends images.
   interface Sender {
     /// The images that are being taken or read.
@@ -40,6 +43,15 @@ public final class ImageLimits {
   /// @param bytes its size; negative if the replica has none
   /// @param isFollowing false if the replica has stopped following because its disk is full
   record Present(long bytes, boolean isFollowing) {}
+
+  /// How much of an image has arrived.
+  ///
+  /// @param storedBytes what the pieces so far will take on the disk
+  /// @param bufferedBytes the part of them that does not show in the disk's free space yet
+  /// @param pieceBytes the piece that is to be stored now
+  record Progress(long storedBytes, long bufferedBytes, long pieceBytes) {
+    static final Progress NONE = new Progress(0, 0, 0);
+  }
 
   private record Shortage(long neededBytes, long at) {}
 
@@ -120,19 +132,26 @@ public final class ImageLimits {
 
   /// Whether the disk has room for the rest of an image, beside the other images that arrive.
   ///
-  /// @param bytes the size of the whole image, as far as it is known
-  /// @param storedBytes how much of it is on the disk
+  /// @param bytes the size of the whole image; 0 if it is unknown
   boolean fits(
-      Receiver receiver, int group, Present present, long bytes, long storedBytes, long now) {
+      Receiver receiver, int group, Present present, long bytes, Progress progress, long now) {
+    long storedBytes = progress.storedBytes;
     // An image may be larger than its sender says, so it always needs some room.
-    expected.put(receiver, Math.max(1, bytes - storedBytes));
-    boolean fits = expectedBytes() <= roomFor(bytes, present);
+    expected.put(receiver, Math.max(1, bytes - storedBytes) + progress.bufferedBytes);
+    boolean hasRoom = expectedBytes() <= roomFor(Math.max(bytes, storedBytes), present);
+    // A piece often takes less space than its length, so it may use the margin of that room.
+    boolean fits = hasRoom && progress.bufferedBytes + progress.pieceBytes <= space.freeBytes();
     if (fits) {
       shortages.remove(group);
     } else if (expected.size() == 1) {
-      shortages.put(group, new Shortage(neededBytes(bytes, storedBytes), now));
+      shortages.put(group, new Shortage(neededBytes(bytes, progress), now));
     }
     return fits;
+  }
+
+  /// On a nearly full disk, a large piece would not [fit][#fits] even if its image does.
+  int maxPieceBytes() {
+    return Math.clamp(space.freeBytes() / PIECES_IN_FREE_SPACE, 1, Integer.MAX_VALUE);
   }
 
   /// A worker calls this after it has stored a piece. The node's regular measurements are too rare
@@ -143,8 +162,9 @@ public final class ImageLimits {
   }
 
   /// The estimated room for an image that has not fitted. It may be larger than its sender says.
-  static long neededBytes(long bytes, long storedBytes) {
-    return Math.max(bytes, 2 * storedBytes);
+  static long neededBytes(long bytes, Progress progress) {
+    long stored = progress.storedBytes;
+    return Math.max(bytes, stored + Math.max(stored, progress.pieceBytes));
   }
 
   /// The space that arriving images may take, if one of them has this size. A new replica keeps

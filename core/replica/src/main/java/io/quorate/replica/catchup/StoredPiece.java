@@ -19,6 +19,9 @@ final class StoredPiece implements Runnable {
   /// See [StateMachine.Installation#bufferedBytes].
   long bufferedBytes;
 
+  /// See [StateMachine.Installation#memoryOnlyBytes].
+  long memoryOnlyBytes;
+
   StoredPiece(
       StateMachine.Installation installation, ReplicaMessage.Piece piece, ImageLimits limits) {
     this.installation = installation;
@@ -36,6 +39,7 @@ final class StoredPiece implements Runnable {
         state = installation.finish();
       } else {
         bufferedBytes = installation.bufferedBytes();
+        memoryOnlyBytes = installation.memoryOnlyBytes();
         limits.measureDisk();
       }
     } catch (MalformedException e) {

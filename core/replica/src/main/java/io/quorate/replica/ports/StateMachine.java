@@ -136,6 +136,9 @@ public interface StateMachine<R> extends AutoCloseable {
     /// later.
     long bufferedBytes();
 
+    /// How many bytes of the added pieces never take disk space.
+    long memoryOnlyBytes();
+
     /// Checks that the image is complete and makes it durable. May take long, so never call it in
     /// the loop.
     ///

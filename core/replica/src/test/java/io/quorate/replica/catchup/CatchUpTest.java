@@ -172,6 +172,11 @@ class CatchUpTest {
     }
 
     @Override
+    public long memoryOnlyBytes() {
+      return 0;
+    }
+
+    @Override
     public StateMachine.Durable finish() {
       return new StateMachine.Durable(new Point(9, 1), Bytes.EMPTY);
     }
@@ -225,7 +230,8 @@ class CatchUpTest {
 
     sendToFullDisk(1_000, 500_000 / pieceBytes, pieceBytes);
 
-    assertThat(disk.space().free()).isGreaterThanOrEqualTo(space.grantOf(Purpose.FLUSHES));
+    assertThat(disk.space().free())
+        .isGreaterThanOrEqualTo(Math.max(0, space.grantOf(Purpose.FLUSHES) - pieceBytes));
     assertThat(done).startsWith("begins").endsWith("abandons");
   }
 

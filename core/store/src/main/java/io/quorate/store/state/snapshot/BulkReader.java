@@ -37,6 +37,7 @@ final class BulkReader implements AutoCloseable {
 
   private final PieceChain chain = new PieceChain();
   private @Nullable Durable at;
+  private long spanBytes;
 
   /// The kind of the last item.
   private int kind = BulkImage.FILE;
@@ -74,6 +75,11 @@ final class BulkReader implements AutoCloseable {
     return files.bufferedBytes() + (loader == null ? bytes : 0);
   }
 
+  /// The size of the spans, which a store keeps only in memory.
+  long spanBytes() {
+    return spanBytes;
+  }
+
   private boolean read(WireReader in) throws MalformedException {
     if (at == null) {
       in.u8();
@@ -91,11 +97,17 @@ final class BulkReader implements AutoCloseable {
         }
         case BulkImage.FILE -> files.add(in.count(), in.bytes());
         case BulkImage.ENGINE_FILE -> files.add(fileName(in.string()), in.bytes());
-        case BulkImage.SPAN -> spans.readNext(in);
+        case BulkImage.SPAN -> readSpan(in);
         default -> add(in.bytes(), in.bytes());
       }
     }
     return false;
+  }
+
+  private void readSpan(WireReader in) throws MalformedException {
+    long before = in.remaining();
+    spans.readNext(in);
+    spanBytes += before - in.remaining();
   }
 
   private static String fileName(String name) throws MalformedException {

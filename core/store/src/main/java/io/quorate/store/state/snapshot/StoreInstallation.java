@@ -106,6 +106,11 @@ public final class StoreInstallation implements Installation, ImageReader.Sink {
     return bulk == null ? changes.bytes() : bulk.bufferedBytes();
   }
 
+  @Override
+  public long memoryOnlyBytes() {
+    return bulk == null ? 0 : bulk.spanBytes();
+  }
+
   /// Adds a piece in the [ImageFormat].
   void addChanges(Bytes piece) throws MalformedException {
     boolean isFirst = !pieces.hasBegun();
