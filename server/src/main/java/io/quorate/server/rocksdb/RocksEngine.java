@@ -271,15 +271,25 @@ final class RocksEngine implements Engine {
   @Override
   public void sync() {
     try {
-      // All families are named, because RocksDB would flush only one, whatever the option.
       long start = System.nanoTime();
-      SpaceRecovery.run(database, () -> database.flush(complete, handles));
+      SpaceRecovery.run(database, this::flushAll);
       times.onFlush(System.nanoTime() - start);
       setUnflushed(0);
       allowCompactionsIfRoom();
     } catch (RocksDBException e) {
       throw RocksErrors.of("the store cannot be flushed", e);
     }
+  }
+
+  /// RocksDB's flush can return too early while an earlier flush is under way, because it compares
+  /// the memtables of one family with the memtable id of another (`AtomicFlushMemTables`). Each
+  /// call waits for at least one family, and no write comes between the calls, so the loop soon
+  /// ends.
+  private void flushAll() throws RocksDBException {
+    do {
+      // All families are named, because RocksDB would flush only one, whatever the option.
+      database.flush(complete, handles);
+    } while (database.getAggregatedLongProperty(UNFLUSHED_MEMTABLES) > 0);
   }
 
   @Override
