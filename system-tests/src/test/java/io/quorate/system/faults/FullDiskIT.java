@@ -298,18 +298,36 @@ class FullDiskIT {
     }
   }
 
+  /// Fills the disk of a new node, deletes its keys, and kills the node.
+  ///
+  /// @return whether the disk was full, and the node acknowledged the delete
+  private boolean fillAndDelete(Cluster cluster) throws Exception {
+    cluster.wipe(1);
+    try (var node = Node.at(cluster.startAll().endpoint(1))) {
+      while (true) {
+        putLongKey(node);
+      }
+    } catch (StatusRuntimeException e) {
+      return String.valueOf(e.getMessage()).contains(NO_SPACE)
+          && cluster.command("del", "--prefix", "fill/").exit() == 0;
+    } finally {
+      cluster.kill(1);
+    }
+  }
+
   @Test
   @Tag(Suite.UPGRADE)
   void nodeFinishesADeleteThatVersion5BeganOnAFullDisk() throws Exception {
     try (var cluster = Cluster.of(1, "full-loop", SMALL_JOURNAL)) {
       useSmallDisk(cluster, 1);
       cluster.useBuild(1, Releases.build("0.5.0"));
-      fillWithKeys(cluster.startAll());
-      cluster.command("del", "--prefix", "fill/"); // the node may stop before it answers
-      // That release does not always stop by itself. The delete is in its journal in either case.
-      cluster.kill(1);
-      // It may have used the last byte. With such long keys, RocksDB's new manifest then needs more
-      // space than the spare file of this small journal has.
+      // That release defragments its store on a full disk, which can stop the node before the
+      // delete arrives. The preparation then begins again.
+      Awaitility.await("0.5.0 acknowledges a delete on a full disk")
+          .atMost(PATIENCE.multipliedBy(5))
+          .until(() -> fillAndDelete(cluster));
+      // The node may have used the last byte. With such long keys, RocksDB's new manifest then
+      // needs more space than the spare file of this small journal has.
       disks.getFirst().resize(DISK_MEBIBYTES + 4 + "m");
 
       cluster.useBuild(1, Built.ROOT);
