@@ -22,12 +22,16 @@ import org.junit.jupiter.api.Test;
 class OtherClientsIT {
   private static final Path C_CLIENT = Path.of("/usr/lib/zookeeper/bin/cli_mt");
 
+  /// Curator's test classes that shorten ZooKeeper's interval for deleting empty containers. The
+  /// other classes need the default of a minute, because they expect such a container to stay.
+  private static final String NEED_FAST_SWEEPS =
+      ".*\\.Test(PersistentTtlNode|SimpleDistributedQueue|InterProcess(Multi|Semaphore)?Mutex)$";
+
   private static TreeCluster cluster;
 
-  /// Some of Curator's tests expect a container to be gone within a quarter of a second.
   @BeforeAll
   static void start() throws IOException {
-    cluster = TreeCluster.withGroup(3, "clients", "--zookeeper-sweep-interval=100ms");
+    cluster = TreeCluster.withGroup(3, "clients");
   }
 
   @AfterAll
@@ -46,15 +50,25 @@ class OtherClientsIT {
   /// `-Dcurator.classes=REGEX` runs only some classes.
   @Test
   void curatorPassesItsOwnTestsOfRecipes() throws Exception {
+    var wanted = System.getProperty("curator.classes", ".*");
+    int passed = runCuratorTests(cluster, "(?!%s)(%s)".formatted(NEED_FAST_SWEEPS, wanted));
+    try (var fast = TreeCluster.withGroup(3, "fast-sweeps", "--zookeeper-sweep-interval=100ms")) {
+      passed += runCuratorTests(fast, "(?=%s)(%s)".formatted(NEED_FAST_SWEEPS, wanted));
+    }
+    assertThat(passed).isPositive();
+    System.out.println("Curator: " + passed + " tests passed");
+  }
+
+  /// Runs the classes that match a pattern through a follower, and returns the number of tests.
+  private static int runCuratorTests(TreeCluster tree, String classes) throws Exception {
     var command =
-        OutsideProgram.command(
-            "curator", "-Dtree.port=" + cluster.port(cluster.awaitLeader() % 3 + 1));
-    command.addAll(List.of("curator-left-out.txt", System.getProperty("curator.classes", ".*")));
+        OutsideProgram.command("curator", "-Dtree.port=" + tree.port(tree.awaitLeader() % 3 + 1));
+    command.addAll(List.of("curator-left-out.txt", classes));
     var printed = run("", command.toArray(String[]::new));
     printed.lines().filter(line -> line.startsWith("Repeated: ")).forEach(System.out::println);
-    var summary = Pattern.compile("([1-9]\\d*) tests passed, 0 failed").matcher(printed);
+    var summary = Pattern.compile("(\\d+) tests passed, 0 failed").matcher(printed);
     assertThat(summary.find()).isTrue();
-    System.out.println("Curator: " + summary.group());
+    return Integer.parseInt(summary.group(1));
   }
 
   @Test
