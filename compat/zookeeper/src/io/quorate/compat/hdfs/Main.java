@@ -14,9 +14,15 @@ public record Main(Hdfs hdfs) implements Program {
         arguments, (zooKeeper, directory) -> new Main(new Hdfs(zooKeeper, directory, settings)));
   }
 
+  /// A name node reports that it is active before it records the time of that transition. The call
+  /// fails until then, and `Program` repeats it.
   @Override
   public String leader() {
-    return hdfs.active().orElseThrow() + " since " + hdfs.activeSince();
+    long since = hdfs.activeSince();
+    if (since == 0) {
+      throw new IllegalStateException("the name node is still becoming active");
+    }
+    return hdfs.active().orElseThrow() + " since " + since;
   }
 
   @Override
