@@ -29,6 +29,12 @@ public final class Suite {
   /// with any of the other tags.
   public static final String TIMING = "timing";
 
+  /// Opens the recorded data of releases: `.ci/full data`.
+  public static final String DATA = "data";
+
+  /// Guards against lost data or unauthorized access: `.ci/full safety`.
+  public static final String SAFETY = "safety";
+
   // The parts with these names select these tags.
   public static final String FAULTS = "faults";
   public static final String JUDGE = "judge";

@@ -82,6 +82,7 @@ class TagsTest {
         allowed.addAll(PARTS);
         allowed.removeAll(OF_THE_SIMULATOR);
         allowed.addAll(List.of(Suite.SMOKE, Suite.DOOR, Suite.LINT, Suite.TIMING));
+        allowed.addAll(List.of(Suite.DATA, Suite.SAFETY));
       } else {
         allowed.add("slow");
       }
@@ -98,7 +99,7 @@ class TagsTest {
   @Test
   void fullRunSelectsEachTestThatHasVariants() {
     var selected = new ArrayList<>(PARTS);
-    selected.add(Suite.VARIANTS);
+    selected.addAll(List.of(Suite.VARIANTS, Suite.DATA, Suite.SAFETY));
     SOURCES.forEach((file, source) -> {
       if (VARIES.matcher(source).find()) {
         assertThat(tagsOf(source)).as("%s", file).containsAnyElementsOf(selected);
