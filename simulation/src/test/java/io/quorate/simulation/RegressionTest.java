@@ -25,7 +25,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/// Bugs of other systems, by the ids of docs/internals/scenarios.md, with complete nodes.
+/// Bugs of other systems, with complete nodes.
 @ParameterizedClass
 @MethodSource("io.quorate.simulation.scenarios.fixtures.Scenario#protocols")
 class RegressionTest {

@@ -25,7 +25,7 @@ record Mutant(
     int usually,
     List<Script> scripts,
     List<Patch> patches) {
-  /// @param scenario the scenario in `docs/internals/scenarios.md`
+  /// @param scenario the id or a short name of the scenario
   /// @param test the test class of any module, without `io.quorate.`
   /// @param name a part of the failing test's name
   record Script(String scenario, String test, String name) {}

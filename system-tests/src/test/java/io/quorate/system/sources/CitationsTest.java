@@ -28,13 +28,6 @@ class CitationsTest {
   private static final Set<String> TEXT = Set.of("java", "js", "md", "proto", "sh", "txt", "yml");
 
   private static final Path TESTING = ROOT.resolve("docs/internals/testing.md");
-  private static final Path SCENARIOS = ROOT.resolve("docs/internals/scenarios.md");
-
-  /// A table row of a scenario: its ids, its description and its tests.
-  private static final Pattern ROW =
-      Pattern.compile("(?m)^\\| ([^|]+) \\| [^|]+ \\| (`[^|]+`) \\|$");
-
-  private static final Pattern FAILS = Pattern.compile("fails ([^:]+): .*");
 
   private static final Pattern ENTRY = Pattern.compile("(?m)^\\| etcd-(\\w+) \\|");
 
@@ -99,47 +92,6 @@ class CitationsTest {
       }
     }
     assertThat(unlisted).as("cited, but missing in %s", TESTING).isEmpty();
-  }
-
-  @Test
-  void scenariosOfMutantsAreListedAndTheirTestsExist() throws IOException {
-    var rows = new TreeMap<String, String>();
-    ROW.matcher(Files.readString(SCENARIOS))
-        .results()
-        .forEach(row -> scenarios(row.group(1)).forEach(id -> rows.put(id, row.group(2))));
-    assertThat(rows).as("rows of %s", SCENARIOS).hasSizeGreaterThan(50);
-
-    var names = new TreeSet<String>();
-    for (var file : texts()) {
-      names.add(file.getFileName().toString());
-      if (file.toString().contains("/mutants/")) {
-        for (var line : Files.readAllLines(file)) {
-          var fails = FAILS.matcher(line);
-          if (fails.matches()) {
-            assertThat(rows.keySet())
-                .as("%s names a scenario that %s lacks", file, SCENARIOS)
-                .containsAll(List.of(fails.group(1).split(", (?=S[A-Z]\\d)", -1)));
-          }
-        }
-      }
-    }
-    for (var row : rows.entrySet()) {
-      for (var test : row.getValue().replace("`", "").split(", ", -1)) {
-        var name = test.substring(test.lastIndexOf('/') + 1);
-        assertThat(names)
-            .as("%s names a test of %s", SCENARIOS, row.getKey())
-            .contains(name.endsWith(".txt") ? name : name + ".java");
-      }
-    }
-  }
-
-  /// The scenarios of `SR15, SR16` or `SR02–SR04`, or a single one, whose name may have a comma.
-  private static Stream<String> scenarios(String ids) {
-    var ends = ids.split("–", -1);
-    return ends.length == 1
-        ? Stream.of(ids.split(", (?=S[A-Z]\\d)", -1))
-        : IntStream.rangeClosed(number(ends[0]), number(ends[1]))
-            .mapToObj(number -> ends[0].substring(0, 2) + "%02d".formatted(number));
   }
 
   /// The ids of `M10 to M12`, or a single one.

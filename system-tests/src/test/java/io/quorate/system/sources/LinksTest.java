@@ -29,8 +29,6 @@ class LinksTest {
         # etcd's `flags`
 
         [good](#etcds-flags), [good](a.md), [outside](https://example.org/b.md#c)
-        <a id="old-name"></a>
-        [good](#old-name)
         [no file](b.md), [no heading](a.md#comment)
 
         ```sh

@@ -37,11 +37,10 @@ public final class Markdown {
     return dead;
   }
 
-  /// The anchors that GitHub gives the headings of a page, and those that renamed headings keep.
+  /// The anchors that GitHub gives the headings of a page.
   private static List<String> anchors(Path page) throws IOException {
     return prose(page)
         .lines()
-        .map(line -> line.replaceFirst("^<a id=\"([a-z0-9-]+)\"></a>$", "# $1"))
         .filter(line -> line.matches("#+ .*"))
         .map(line -> line.replaceFirst("#+ ", "").toLowerCase(Locale.ROOT))
         .map(heading -> heading.replaceAll("[^\\p{L}\\p{N}_ -]", "").replace(' ', '-'))
