@@ -3,12 +3,11 @@ package io.quorate.system.kubernetes;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.server.config.Version;
+import io.quorate.system.Built;
 import io.quorate.system.Cluster;
 import io.quorate.system.Cluster.Ran;
-import io.quorate.system.PrivateNetwork;
 import io.quorate.system.Programs;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
@@ -18,41 +17,31 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/// The templates of the Helm chart, and the runs that need more than the one host of the package
-/// `deployment`. The logs of their pods are in `target/it/large-chart` and `kerberos-chart`.
+/// The templates of the Helm chart. The package `deployment` installs it on a real Kubernetes.
 @Tag(Programs.TAG)
 @Timeout(2_400)
 class ChartIT {
-  @TempDir Path home = Path.of("");
+  private static final String CHART = Built.ROOT.resolve("packaging/chart").toString();
 
-  private static Path programs() throws Exception {
-    return Programs.fromCondaForge(
-        "kubernetes-server=1.34.3", "kubernetes-client=1.34.3", "kubernetes-helm=4.2.0");
-  }
+  @TempDir Path home = Path.of("");
 
   /// Runs helm without a cluster.
   private Ran helm(String... arguments) throws Exception {
-    var helm = programs().resolve("helm").toString();
+    var helm = Programs.fromCondaForge("kubernetes-helm=4.2.0").resolve("helm").toString();
     var command =
         new ArrayList<>(List.of("env", "-i", "HOME=" + home, helm, "--kubeconfig=/dev/null"));
     command.addAll(List.of(arguments));
     return Cluster.run(command);
   }
 
-  @Test
-  void largeClusterPlacesItsGroupsByZones() throws Exception {
-    PrivateNetwork.run(Duration.ofMinutes(15), LargeChartRun.class, programs().toString())
-        .success();
-  }
-
   private String render(String values, String template) throws Exception {
-    return helm("template", "shop", Release.CHART, "--set", values, "-s", "templates/" + template)
+    return helm("template", "shop", CHART, "--set", values, "-s", "templates/" + template)
         .success();
   }
 
   @Test
   void onlyMoreThanNineNodesTurnOnPlacement() throws Exception {
-    assertThat(helm("template", "shop", Release.CHART, "--set=replicas=9").success())
+    assertThat(helm("template", "shop", CHART, "--set=replicas=9").success())
         .doesNotContain("shop-quorate-place");
     assertThat(render("replicas=10", "place.yaml")).contains("hook\":\"post-install");
   }
@@ -77,7 +66,7 @@ class ChartIT {
             "containerPort: 2281");
     assertThat(render(values, "services.yaml")).contains("{name: zookeeper-2181, port: 2181,");
     assertThat(render(values, "network-policy.yaml")).contains("{port: 2181}, {port: 2281}");
-    assertThat(helm("template", "shop", Release.CHART, "--set=zookeeper=null").success())
+    assertThat(helm("template", "shop", CHART, "--set=zookeeper=null").success())
         .doesNotContain("zookeeper");
   }
 
@@ -94,12 +83,6 @@ class ChartIT {
     assertThat(render(port + "zookeeperSasl=null", "statefulset.yaml")).doesNotContain("sasl");
   }
 
-  @Test
-  void clientLogsInWithTheKeytabOfASecret() throws Exception {
-    PrivateNetwork.run(Duration.ofMinutes(10), KerberosChartRun.class, programs().toString())
-        .success();
-  }
-
   /// After `--reuse-values`, a release of an earlier chart has no value `archive`.
   @Test
   void archiveHasOneWriterAndItsOwnJob() throws Exception {
@@ -114,7 +97,7 @@ class ChartIT {
     assertThat(render(values, "monitoring.yaml"))
         .contains("/shop-quorate-archive\"}")
         .doesNotContain("job!=");
-    assertThat(helm("template", "shop", Release.CHART, "--set=archive=null").success())
+    assertThat(helm("template", "shop", CHART, "--set=archive=null").success())
         .doesNotContain("component: archive");
   }
 
@@ -144,7 +127,7 @@ class ChartIT {
             helm(
                     "template",
                     "shop",
-                    Release.CHART,
+                    CHART,
                     "--set=" + values + ",zookeeper[0].port=2479,zookeeper[0].group=solr")
                 .err())
         .contains("give each group a port of its own");
@@ -154,7 +137,7 @@ class ChartIT {
   @Test
   void sharedValuesReachEveryPod() throws Exception {
     var values = "--values=src/test/resources/chart/optional-values.yaml";
-    var rendered = helm("template", "shop", Release.CHART, values, "--set=replicas=10").success();
+    var rendered = helm("template", "shop", CHART, values, "--set=replicas=10").success();
     var objects = List.of(rendered.split("\n---\n", -1));
     var pods = objects.stream().filter(object -> object.contains("containers:")).toList();
     assertThat(pods)
@@ -182,9 +165,8 @@ class ChartIT {
     "podDisruptionBudget.enabled=false, PodDisruptionBudget"
   })
   void valueLeavesOutAnObject(String value, String text) throws Exception {
-    assertThat(helm("template", "shop", Release.CHART).success()).contains(text);
-    assertThat(helm("template", "shop", Release.CHART, "--set", value).success())
-        .doesNotContain(text);
+    assertThat(helm("template", "shop", CHART).success()).contains(text);
+    assertThat(helm("template", "shop", CHART, "--set", value).success()).doesNotContain(text);
   }
 
   @Test
@@ -209,15 +191,15 @@ class ChartIT {
 
   @Test
   void chartPassesTheLinterAndNamesThisVersion() throws Exception {
-    helm("lint", "--strict", Release.CHART).success();
-    assertThat(helm("template", "shop", Release.CHART).success())
+    helm("lint", "--strict", CHART).success();
+    assertThat(helm("template", "shop", CHART).success())
         .contains("image: \"quorate:%s\"".formatted(Version.QUORATE));
   }
 
   @Test
   void alertsOfAReleaseSelectOnlyItsJob() throws Exception {
     var values = "monitoring.podMonitor=true,monitoring.alerts=true";
-    assertThat(helm("template", "a", Release.CHART, "--namespace=b", "--set", values).success())
+    assertThat(helm("template", "a", CHART, "--namespace=b", "--set", values).success())
         .contains("replacement: b/a-quorate", "up{job=\"b/a-quorate\"}")
         .doesNotContain("job=~");
   }
@@ -258,7 +240,7 @@ class ChartIT {
           monitoring.alerts=true     | set monitoring.podMonitor=true too
           """)
   void wrongValueIsRefused(String value, String advice) throws Exception {
-    var ran = helm("template", "shop", Release.CHART, "--set", value);
+    var ran = helm("template", "shop", CHART, "--set", value);
     assertThat(ran.exit()).isNotZero();
     assertThat(ran.err()).contains(advice);
   }

@@ -2,6 +2,7 @@ package io.quorate.system.kubernetes;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.system.Built;
 import io.quorate.system.Cluster;
 import io.quorate.system.Cluster.Ran;
 import io.quorate.system.DebianPrograms;
@@ -26,7 +27,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 /// The decisions of the chart's scripts that delete data or stop pods. The package `deployment`
 /// runs them with real nodes.
 class ChartScriptsIT {
-  private static final Path SCRIPTS = Path.of(Release.CHART, "scripts");
+  private static final Path SCRIPTS = Built.ROOT.resolve("packaging/chart/scripts");
 
   /// The output of `group list` in a cluster with a placed group.
   private static final String PLACED =
