@@ -24,7 +24,6 @@ public final class SharedCluster implements TestWatcher, AfterAllCallback {
   private static final int NODES = 3;
 
   private static @Nullable Cluster running;
-  private static String runningProtocol = "";
 
   /// A test that has failed may have left the cluster in any state.
   private static volatile boolean isSuspect;
@@ -32,24 +31,16 @@ public final class SharedCluster implements TestWatcher, AfterAllCallback {
   /// The number of clusters so far. Each has a directory of its own, so that its logs stay.
   private static int started;
 
-  public static Cluster take() throws IOException {
-    return take("raft");
-  }
-
-  public static synchronized Cluster take(String protocol) throws IOException {
+  public static synchronized Cluster take() throws IOException {
     var cluster = running;
-    if (cluster != null
-        && protocol.equals(runningProtocol)
-        && !isSuspect
-        && IntStream.rangeClosed(1, NODES).allMatch(cluster::isUp)) {
+    if (cluster != null && !isSuspect && IntStream.rangeClosed(1, NODES).allMatch(cluster::isUp)) {
       clean(cluster);
       return cluster;
     }
     stop();
     var name = "shared-%s-%s".formatted(ProcessHandle.current().pid(), ++started);
-    cluster = Cluster.of(NODES, name, Suite.flagsOf(protocol)).startAll();
+    cluster = Cluster.of(NODES, name, Suite.CLIENT_LOOPS).startAll();
     running = cluster;
-    runningProtocol = protocol;
     isSuspect = false;
     return cluster;
   }

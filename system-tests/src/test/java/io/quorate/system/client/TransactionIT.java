@@ -31,7 +31,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/// Tests transactions across groups on real processes.
+/// Tests transactions across groups with the Java client and the commands, on real processes. The
+/// simulator's `TransactionTest` covers the nodes' part.
 class TransactionIT {
   private static final KeyRange ALL = KeyRange.prefix(ByteSequence.of(""));
 
@@ -53,23 +54,6 @@ class TransactionIT {
 
   private static String get(String group, String key) {
     return quorate.inGroup(group).get(key).map(found -> found.value().toString()).orElse("");
-  }
-
-  @Test
-  void transactionCoversGroupsWithDifferentProtocols() {
-    quorate.inGroup("stock").put("apples", "3");
-    int left =
-        quorate.atomically(transaction -> {
-          var stock = transaction.in("stock");
-          int apples = Integer.parseInt(stock.get("apples").orElseThrow().value().toString()) - 1;
-          stock.put("apples", String.valueOf(apples));
-          transaction.in("orders").put("1", "an apple");
-          transaction.put("last-order", "1");
-          return apples;
-        });
-    assertThat(left).isEqualTo(2);
-    assertThat(List.of(get("stock", "apples"), get("orders", "1"), get("default", "last-order")))
-        .containsExactly("2", "an apple", "1");
   }
 
   @Test

@@ -25,8 +25,6 @@ import java.util.Random;
 import java.util.concurrent.Callable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.MethodSource;
 
 /// Sends the same requests to the real etcd and to Quorate, and compares responses, revisions and
 /// watch events exactly. Every third request goes through the JSON gateway.
@@ -56,6 +54,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 /// | etcd-93, 117 | watches from the compacted revision, of which 3.4.23 forgets deletes |
 /// | etcd-121 | the previous value of a key that is deleted and put again in one transaction |
 @Tag(Suite.VARIANTS)
+@Tag(Suite.SAFETY)
 class DifferentialIT {
   private static final int REQUESTS =
       Integer.getInteger("differential.requests", Suite.isFull() ? 3_000 : 600);
@@ -75,13 +74,11 @@ class DifferentialIT {
   /// The same watch at both servers.
   private record Pair(WatchCreateRequest request, WatchCall theirs, WatchCall ours) {}
 
-  @ParameterizedTest
-  @MethodSource(Suite.PROTOCOLS)
-  void responsesMatchEtcds(String protocol) throws Exception {
-    System.out.println("differential test by " + protocol + ": seed " + seed);
-    try (var etcd = new Etcd("differential-etcd-" + protocol);
-        var cluster =
-            Cluster.of(1, "differential-" + protocol, Suite.flagsOf(protocol)).startAll();
+  @Test
+  void responsesMatchEtcds() throws Exception {
+    System.out.println("differential test: seed " + seed);
+    try (var etcd = new Etcd("differential-etcd");
+        var cluster = Cluster.of(1, "differential", Suite.CLIENT_LOOPS).startAll();
         var theirs = new Contestant(etcd.endpoint());
         var ours = new Contestant(cluster.endpoint(1))) {
       compare(theirs, ours, () -> "");

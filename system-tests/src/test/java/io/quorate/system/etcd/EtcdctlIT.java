@@ -17,26 +17,18 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.BeforeParameterizedClassInvocation;
-import org.junit.jupiter.params.Parameter;
-import org.junit.jupiter.params.ParameterizedClass;
-import org.junit.jupiter.params.provider.MethodSource;
 
-/// Tests a three-node cluster with Debian's `etcdctl` and each protocol.
-@ParameterizedClass
-@MethodSource(Suite.PROTOCOLS)
-@Tag(Suite.VARIANTS)
+/// Tests a three-node cluster with Debian's `etcdctl`.
 @Tag(Suite.DOOR)
 class EtcdctlIT {
-  @Parameter String protocol = "";
-
   private static @Nullable Cluster cluster;
 
-  @BeforeParameterizedClassInvocation
-  static void start(String protocol) throws Exception {
-    cluster = SharedCluster.take(protocol);
+  @BeforeAll
+  static void start() throws Exception {
+    cluster = SharedCluster.take();
   }
 
   private Cluster cluster() {

@@ -20,39 +20,29 @@ import io.etcd.jetcd.options.GetOption;
 import io.etcd.jetcd.options.PutOption;
 import io.quorate.system.Cluster;
 import io.quorate.system.SharedCluster;
-import io.quorate.system.Suite;
 import java.util.HashSet;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.awaitility.Awaitility;
 import org.jspecify.annotations.Nullable;
-import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.AfterParameterizedClassInvocation;
-import org.junit.jupiter.params.BeforeParameterizedClassInvocation;
-import org.junit.jupiter.params.Parameter;
-import org.junit.jupiter.params.ParameterizedClass;
-import org.junit.jupiter.params.provider.MethodSource;
 
-/// Tests a three-node cluster with etcd's Java client and each protocol.
-@ParameterizedClass
-@MethodSource(Suite.PROTOCOLS)
-@Tag(Suite.VARIANTS)
+/// Tests a three-node cluster with etcd's Java client.
 class JetcdIT {
-  @Parameter String protocol = "";
-
   private static @Nullable Cluster cluster;
   private static @Nullable Client client;
 
-  @BeforeParameterizedClassInvocation
-  static void start(String protocol) throws Exception {
-    var started = SharedCluster.take(protocol);
+  @BeforeAll
+  static void start() throws Exception {
+    var started = SharedCluster.take();
     cluster = started;
     client = Client.builder().endpoints(url(started, 1), url(started, 2), url(started, 3)).build();
   }
 
-  @AfterParameterizedClassInvocation
+  @AfterAll
   static void end() {
     if (client != null) {
       client.close();

@@ -22,7 +22,6 @@ import io.quorate.api.lock.LockRequest;
 import io.quorate.system.Cluster;
 import io.quorate.system.Node;
 import io.quorate.system.SharedCluster;
-import io.quorate.system.Suite;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -31,32 +30,23 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.awaitility.Awaitility;
 import org.jspecify.annotations.Nullable;
-import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.AfterParameterizedClassInvocation;
-import org.junit.jupiter.params.BeforeParameterizedClassInvocation;
-import org.junit.jupiter.params.Parameter;
-import org.junit.jupiter.params.ParameterizedClass;
-import org.junit.jupiter.params.provider.MethodSource;
 
 /// Tests locks and elections of etcd's Java client, which the nodes provide as services, in a
-/// three-node cluster with each protocol.
-@ParameterizedClass
-@MethodSource(Suite.PROTOCOLS)
-@Tag(Suite.VARIANTS)
+/// three-node cluster.
 class JetcdLocksIT {
-  @Parameter String protocol = "";
-
   private static @Nullable Cluster cluster;
   private static @Nullable Client client;
 
-  @BeforeParameterizedClassInvocation
-  static void start(String protocol) throws Exception {
-    cluster = SharedCluster.take(protocol);
+  @BeforeAll
+  static void start() throws Exception {
+    cluster = SharedCluster.take();
     client = newClient(1, 2, 3);
   }
 
-  @AfterParameterizedClassInvocation
+  @AfterAll
   static void end() {
     if (client != null) {
       client.close();

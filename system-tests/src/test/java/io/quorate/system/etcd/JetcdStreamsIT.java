@@ -18,7 +18,6 @@ import io.etcd.jetcd.watch.WatchEvent;
 import io.etcd.jetcd.watch.WatchResponse;
 import io.quorate.system.Cluster;
 import io.quorate.system.SharedCluster;
-import io.quorate.system.Suite;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -28,36 +27,26 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import org.awaitility.Awaitility;
 import org.jspecify.annotations.Nullable;
-import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.AfterParameterizedClassInvocation;
-import org.junit.jupiter.params.BeforeParameterizedClassInvocation;
-import org.junit.jupiter.params.Parameter;
-import org.junit.jupiter.params.ParameterizedClass;
-import org.junit.jupiter.params.provider.MethodSource;
 
-/// jetcd's watches and snapshots, also while nodes restart, against three processes and with each
-/// protocol.
-@ParameterizedClass
-@MethodSource(Suite.PROTOCOLS)
-@Tag(Suite.VARIANTS)
+/// jetcd's watches and snapshots, also while nodes restart, against three processes.
 class JetcdStreamsIT {
   /// After this time, a put counts as lost with the node that was killed.
   private static final int ATTEMPT_SECONDS = 5;
 
-  @Parameter String protocol = "";
-
   private static @Nullable Cluster cluster;
   private static @Nullable Client client;
 
-  @BeforeParameterizedClassInvocation
-  static void start(String protocol) throws Exception {
-    var started = SharedCluster.take(protocol);
+  @BeforeAll
+  static void start() throws Exception {
+    var started = SharedCluster.take();
     cluster = started;
     client = Client.builder().endpoints(urls(started)).build();
   }
 
-  @AfterParameterizedClassInvocation
+  @AfterAll
   static void end() {
     if (client != null) {
       client.close();
@@ -238,7 +227,7 @@ class JetcdStreamsIT {
     var nodes = requireNonNull(cluster);
     put("saved", "1");
     var maintenance = client().getMaintenanceClient();
-    var file = Path.of("target", "it", "jetcd-" + protocol + ".db").toAbsolutePath();
+    var file = Path.of("target", "it", "jetcd.db").toAbsolutePath();
     try (var out = Files.newOutputStream(file)) {
       assertThat(await(maintenance.snapshot(out))).isEqualTo(Files.size(file));
     }

@@ -27,29 +27,20 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
 import org.awaitility.Awaitility;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.BeforeParameterizedClassInvocation;
-import org.junit.jupiter.params.Parameter;
-import org.junit.jupiter.params.ParameterizedClass;
-import org.junit.jupiter.params.provider.MethodSource;
 
-/// Tests leases, locks and elections in a three-node cluster with Debian's `etcdctl`, jetcd and
-/// each protocol.
-@ParameterizedClass
-@MethodSource(Suite.PROTOCOLS)
-@Tag(Suite.VARIANTS)
+/// Tests leases, locks and elections in a three-node cluster with Debian's `etcdctl` and jetcd.
 class LeaseIT {
   /// The shortest that the nodes grant.
   private static final int SHORT_TTL = 3;
 
-  @Parameter String protocol = "";
-
   private static @Nullable Cluster cluster;
 
-  @BeforeParameterizedClassInvocation
-  static void start(String protocol) throws Exception {
-    cluster = SharedCluster.take(protocol);
+  @BeforeAll
+  static void start() throws Exception {
+    cluster = SharedCluster.take();
   }
 
   private Cluster cluster() {

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.quorate.embedded.EmbeddedCluster;
 import io.quorate.system.Cluster;
 import io.quorate.system.Programs;
-import io.quorate.system.Suite;
 import io.quorate.system.Tools;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -14,13 +13,9 @@ import java.nio.file.StandardCopyOption;
 import java.util.List;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.api.Test;
 
-/// Tests a three-node cluster with `etcd3`, an npm client, and each protocol. See
-/// `src/test/node/etcd3.js`.
-@Tag(Suite.VARIANTS)
+/// Tests a three-node cluster with `etcd3`, an npm client. See `src/test/node/etcd3.js`.
 class NodeClientIT {
   private static final Path SOURCE = Path.of("src", "test", "node");
   private static final Path DIRECTORY = Path.of("target", "node").toAbsolutePath();
@@ -56,10 +51,9 @@ class NodeClientIT {
     Files.copy(SOURCE.resolve(from), DIRECTORY.resolve(to), StandardCopyOption.REPLACE_EXISTING);
   }
 
-  @ParameterizedTest
-  @MethodSource(Suite.PROTOCOLS)
-  void nodeClientWorks(String protocol) throws Exception {
-    try (var cluster = EmbeddedCluster.builder().nodes(3).protocol(protocol).start()) {
+  @Test
+  void nodeClientWorks() throws Exception {
+    try (var cluster = EmbeddedCluster.builder().nodes(3).start()) {
       var urls =
           cluster.addresses().stream()
               .map(address -> "http://" + address)
