@@ -48,7 +48,6 @@
     <module>examples/jobs</module>
     <module>examples/sql</module>
     <module>system-tests</module>
-    <module>.build/last</module>
   </modules>
 
   <properties>
@@ -90,9 +89,6 @@
     <sources.skip>true</sources.skip>
     <format.skip>true</format.skip>
     <format.mode>check</format.mode>
-    <errorprone.runs>false</errorprone.runs>
-    <!-- The kind of compilation in .build/budgets. -->
-    <compilation>forked</compilation>
     <!-- A test that is selected by name exists in only one module. -->
     <surefire.failIfNoSpecifiedTests>false</surefire.failIfNoSpecifiedTests>
     <failsafe.failIfNoSpecifiedTests>false</failsafe.failIfNoSpecifiedTests>
@@ -340,55 +336,40 @@
 
     <plugins>
       <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-clean-plugin</artifactId>
+        <executions>
+          <execution>
+            <!-- The launchers put all jars of a folder on the class path, and Maven would keep those of other versions. -->
+            <id>delete-other-versions</id>
+            <phase>initialize</phase>
+            <goals>
+              <goal>clean</goal>
+            </goals>
+            <configuration>
+              <excludeDefaultDirectories>true</excludeDefaultDirectories>
+              <filesets>
+                <fileset>
+                  <directory>${project.build.directory}</directory>
+                  <includes>
+                    <include>quorate-*.jar</include>
+                    <include>quorate-*.tar.gz</include>
+                    <include>lib/quorate-*.jar</include>
+                  </includes>
+                  <excludes>
+                    <exclude>**/*-${project.version}.*</exclude>
+                    <exclude>**/*-${project.version}-*</exclude>
+                  </excludes>
+                </fileset>
+              </filesets>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+      <plugin>
         <groupId>org.codehaus.mojo</groupId>
         <artifactId>exec-maven-plugin</artifactId>
         <executions>
-          <execution>
-            <id>discard-stale</id>
-            <phase>initialize</phase>
-            <goals>
-              <goal>exec</goal>
-            </goals>
-            <configuration>
-              <executable>${maven.multiModuleProjectDirectory}/.build/discard-stale</executable>
-              <toolchain>none</toolchain>
-              <arguments>
-                <argument>${project.build.directory}</argument>
-                <argument>${project.version}</argument>
-                <argument>${errorprone.runs}</argument>
-              </arguments>
-            </configuration>
-          </execution>
-          <execution>
-            <id>note-compile-time</id>
-            <phase>test-compile</phase>
-            <goals>
-              <goal>exec</goal>
-            </goals>
-            <configuration>
-              <executable>${maven.multiModuleProjectDirectory}/.build/stamp</executable>
-              <toolchain>none</toolchain>
-              <arguments>
-                <argument>${project.build.directory}</argument>
-                <argument>${compilation}</argument>
-              </arguments>
-            </configuration>
-          </execution>
-          <execution>
-            <!-- The modules that shade their jar give this a phase. -->
-            <id>keep-time</id>
-            <phase>none</phase>
-            <goals>
-              <goal>exec</goal>
-            </goals>
-            <configuration>
-              <executable>${maven.multiModuleProjectDirectory}/.build/keep-time</executable>
-              <toolchain>none</toolchain>
-              <arguments>
-                <argument>${project.build.directory}/${project.build.finalName}.jar</argument>
-              </arguments>
-            </configuration>
-          </execution>
           <execution>
             <!-- Finds the JDK 25 for compiler and tests, because Maven may run on another one. Reports a missing JDK. -->
             <id>require-jdk</id>
@@ -494,16 +475,6 @@
 
   <profiles>
     <profile>
-      <!-- On this JDK, Maven compiles all modules in its own process. -->
-      <id>on-jdk-25</id>
-      <activation>
-        <jdk>25</jdk>
-      </activation>
-      <properties>
-        <compilation>inside</compilation>
-      </properties>
-    </profile>
-    <profile>
       <!-- mvn package -Pdist: the tar.gz, with its AOT caches and the client's Javadoc. -->
       <id>dist</id>
       <properties>
@@ -558,12 +529,10 @@
       </build>
     </profile>
     <profile>
-      <!-- The format check, compiler warnings and Error Prone. -->
+      <!-- The format check, compiler warnings and Error Prone. They see only what Maven compiles, so begin with clean. -->
       <id>checks</id>
       <properties>
         <format.skip>false</format.skip>
-        <errorprone.runs>true</errorprone.runs>
-        <compilation>checked</compilation>
       </properties>
       <build>
         <pluginManagement>
@@ -625,7 +594,7 @@
       </properties>
     </profile>
     <profile>
-      <!-- .ci/full: tests run all their variants. -->
+      <!-- -Dfull=true: tests run all their variants. -->
       <id>full</id>
       <activation>
         <property>

@@ -163,17 +163,6 @@
           </execution>
         </executions>
       </plugin>
-      <plugin>
-        <!-- Must follow the shade plugin. -->
-        <groupId>org.codehaus.mojo</groupId>
-        <artifactId>exec-maven-plugin</artifactId>
-        <executions>
-          <execution>
-            <id>keep-time</id>
-            <phase>package</phase>
-          </execution>
-        </executions>
-      </plugin>
     </plugins>
   </build>
 </project>

@@ -12,12 +12,10 @@ import java.util.List;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import picocli.CommandLine;
 
 /// Checks that the commands and options in the documents exist.
-@Tag("sources")
 class DocumentedCommandsTest {
   private static final Path ROOT = Path.of("..");
 

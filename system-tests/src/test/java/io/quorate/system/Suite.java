@@ -4,25 +4,21 @@ import io.quorate.node.settings.Protocols;
 import java.util.List;
 
 /// The tags that assign a test to a part of the checks, and the size of the run. A system test
-/// without a tag runs in `.ci/full system`, beside another one.
+/// without a tag runs in `.ci/release system`, beside another one.
 public final class Suite {
   /// Runs in `mvn verify`. It may need nothing but the JDK.
   public static final String SMOKE = "smoke";
 
-  /// Runs in `.ci/run`. It tries one way into the product, or opens the data of a release.
+  /// Runs in `.ci/run`. It tries one way into the product.
   public static final String DOOR = "door";
 
-  /// Runs a linter or a type checker, in `.ci/run`.
+  /// Runs a linter or a type checker, or tests a script of the build, in `.ci/run`.
   public static final String LINT = "lint";
 
-  /// A unit test that reads pages of the manual, or the sources of other tests. It runs in `mvn
-  /// verify`, and in a short part of its own, so that an edit of those files voids only that part.
-  public static final String SOURCES = "sources";
-
-  /// A system test that reads pages of the manual. It has a part of its own for the same reason.
+  /// Follows or checks a page of the manual: `.ci/release manual`.
   public static final String MANUAL = "manual";
 
-  /// Runs with some of its variants in the shorter commands, and with all in `.ci/full`.
+  /// Runs with some of its variants in the shorter commands, and with all in `.ci/release`.
   public static final String VARIANTS = "variants";
 
   /// Races against a lease or a timeout of a few seconds, so no other class runs beside it. It goes
@@ -41,13 +37,16 @@ public final class Suite {
   public static final String SOAK = "soak";
   public static final String UPGRADE = "upgrade";
 
+  /// Goes with [#JUDGE], and moves the test to `.ci/release long-judge`.
+  public static final String LONG = "long";
+
   /// Programs that use ZooKeeper run against a tree: `.ci/release zookeeper`.
   public static final String ZOOKEEPER = "zookeeper";
 
   /// The chart runs on a real Kubernetes, and the units under systemd: `.ci/release deployment`.
   public static final String DEPLOYMENT = "deployment";
 
-  /// The source of arguments for tests of an API.
+  /// The source of arguments for a test with each protocol. A short run has only Raft.
   public static final String PROTOCOLS = "io.quorate.system.Suite#protocols";
 
   /// Runs a node as on a large machine.
@@ -65,7 +64,7 @@ public final class Suite {
     };
   }
 
-  /// Whether tests run with all their variants, as in `.ci/full`.
+  /// Whether tests run with all their variants, which `-Dfull=true` asks for.
   public static boolean isFull() {
     return Boolean.getBoolean("full");
   }

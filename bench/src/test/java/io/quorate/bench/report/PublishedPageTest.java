@@ -8,7 +8,6 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -58,7 +57,6 @@ class PublishedPageTest {
   }
 
   @Test
-  @Tag("sources")
   void thePublishedTablesMatchTheirData() throws IOException {
     var manual = Path.of("../docs");
     assertThat(manual.resolve("BENCHMARKS.md"))

@@ -14,7 +14,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -56,7 +55,6 @@ class ElectionEventTest {
 
   @ParameterizedTest
   @EnumSource
-  @Tag("sources")
   void operatorsFindEachReasonInTheDocs(Reason reason) throws IOException {
     var docs = Files.readString(Path.of("..", "..", "docs", "reference", "leader-changes.md"));
     assertThat(docs).contains("\n| `" + text(reason) + "` |");

@@ -19,11 +19,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Holds the commands and the guide to the list of calls. [FakeEtcd] does so in all other tests.
-@Tag("sources")
 class EtcdCallsTest {
   @Test
   void guideListsExactlyTheAllowedCalls() throws IOException {

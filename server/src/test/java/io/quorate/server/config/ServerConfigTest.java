@@ -16,7 +16,6 @@ import java.util.Optional;
 import java.util.function.Function;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -357,7 +356,6 @@ class ServerConfigTest {
   }
 
   @Test
-  @Tag("sources")
   void flagReferenceListsAllFlagsWithTheirDefaults() throws IOException {
     var page = Files.readString(Path.of("..", "docs", "reference/configuration.md"));
     Pattern.compile("^  --(\\S+) .*\\n +(?:.*\\(default (\\S+)\\)$)?", Pattern.MULTILINE)

@@ -9,14 +9,17 @@ import io.quorate.client.Query;
 import io.quorate.client.QuorateClient;
 import io.quorate.system.Cluster;
 import io.quorate.system.Homes;
+import io.quorate.system.Suite;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// `quorate group restore` on three nodes with authentication.
+@Tag(Suite.SAFETY)
 class GroupRestoreIT {
   private static final String HOME = "home-ann";
   private static final int KEYS = 200;

@@ -31,6 +31,7 @@ import io.quorate.system.Node;
 import io.quorate.system.RestoreProgress;
 import io.quorate.system.SharedCluster;
 import io.quorate.system.SmallDisk;
+import io.quorate.system.Suite;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -40,6 +41,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Tests tasks of operators with `etcdctl` and `quorate`.
@@ -212,6 +214,7 @@ class MaintenanceIT {
   }
 
   @Test
+  @Tag(Suite.SAFETY)
   void snapshotOfAllGroupsStartsANewCluster() throws Exception {
     var directory = Path.of("target", "it", "all-groups").toAbsolutePath();
     Directories.delete(directory);

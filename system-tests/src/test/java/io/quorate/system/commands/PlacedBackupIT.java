@@ -4,8 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.client.GroupOptions;
 import io.quorate.system.Cluster;
+import io.quorate.system.Suite;
 import java.nio.file.Path;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -16,6 +18,7 @@ class PlacedBackupIT {
   @TempDir Path folder;
 
   @Test
+  @Tag(Suite.SAFETY)
   void backupIsRestoredOntoAnotherNumberOfNodes() throws Exception {
     var backup = folder.resolve("all");
     try (var cluster = Cluster.of(3, "placed-saved").startAll()) {

@@ -5,9 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.gson.JsonParser;
 import io.quorate.system.Cluster;
+import io.quorate.system.Suite;
 import java.nio.file.Files;
 import java.util.List;
 import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// `quorate user`, `role` and `auth`, and other commands as a user without the role `root`.
@@ -31,6 +33,7 @@ class UserCommandsIT {
   }
 
   @Test
+  @Tag(Suite.SAFETY)
   void rightsApplyToOneGroup() throws Exception {
     try (var cluster = Cluster.of(1, "user-commands", "--bcrypt-cost=4").startAll()) {
       root(cluster, "group create orders");

@@ -18,6 +18,7 @@ import io.quorate.system.Suite;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Like [DifferentialIT], while users, roles and permissions change. Each request comes from one of
@@ -25,6 +26,7 @@ import org.junit.jupiter.api.Test;
 ///
 /// The version of the policy is not compared, because Quorate's also rises with `auth enable`.
 /// `docs/guides/clients.md` lists the other differences, which are not requested.
+@Tag(Suite.SAFETY)
 class AuthDifferentialIT {
   private static final int REQUESTS = Integer.getInteger("differential.requests", 3_000);
   private static final String QUICK_HASHES = "--bcrypt-cost=4";

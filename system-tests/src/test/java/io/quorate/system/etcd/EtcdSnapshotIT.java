@@ -16,11 +16,13 @@ import io.quorate.system.EtcdTools;
 import io.quorate.system.Node;
 import io.quorate.system.RestoreProgress;
 import io.quorate.system.SharedCluster;
+import io.quorate.system.Suite;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -61,6 +63,7 @@ class EtcdSnapshotIT {
   }
 
   @Test
+  @Tag(Suite.SAFETY)
   void groupRestoredOnARunningClusterAnswersAsEtcd() throws Exception {
     var cluster = SharedCluster.take();
     try (var etcd = new Etcd("import-group-etcd");

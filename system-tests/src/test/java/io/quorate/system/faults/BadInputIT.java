@@ -14,6 +14,7 @@ import io.quorate.system.Cluster;
 import io.quorate.system.Node;
 import io.quorate.system.SharedCluster;
 import io.quorate.system.SmallDisk;
+import io.quorate.system.Suite;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.net.InetAddress;
@@ -26,6 +27,7 @@ import java.util.List;
 import java.util.Random;
 import java.util.concurrent.TimeUnit;
 import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -185,6 +187,7 @@ class BadInputIT {
   }
 
   @Test
+  @Tag(Suite.SAFETY)
   void damagedJournalKeepsTheNodeOutOfService() throws Exception {
     try (var cluster = Cluster.of(3, "damage").startAll()) {
       for (int i = 0; i < 50; i++) {
@@ -233,6 +236,7 @@ class BadInputIT {
   }
 
   @Test
+  @Tag(Suite.SAFETY)
   void wipedNodeStaysOutUntilItIsReplaced() throws Exception {
     try (var cluster = Cluster.of(3, "wiped").startAll()) {
       write(cluster, 1, "before");
@@ -255,6 +259,7 @@ class BadInputIT {
 
   /// No reserve helps against another program.
   @Test
+  @Tag(Suite.SAFETY)
   void failedWriteStopsTheNode() throws Exception {
     try (var cluster = Cluster.of(3, "full", "--snapshot-bytes=1048576");
         var small = SmallDisk.mount(cluster.data(3).resolveSibling("small"), "150m")) {
@@ -335,6 +340,7 @@ class BadInputIT {
   }
 
   @Test
+  @Tag(Suite.SAFETY)
   void dataOfANewerVersionIsNotChanged() throws Exception {
     try (var cluster = Cluster.of(1, "newer").startAll()) {
       write(cluster, 1, "before");

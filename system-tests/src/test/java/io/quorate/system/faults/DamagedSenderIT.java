@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.quorate.client.ByteSequence;
 import io.quorate.client.Put;
 import io.quorate.system.Cluster;
+import io.quorate.system.Suite;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.file.Files;
@@ -14,9 +15,11 @@ import java.util.Comparator;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// A node finds damage in its own files while it sends a copy of them.
+@Tag(Suite.SAFETY)
 class DamagedSenderIT {
   private static final int KEYS = 30_000;
 

@@ -9,13 +9,16 @@ import io.quorate.client.KeyRange;
 import io.quorate.client.Query;
 import io.quorate.system.Cluster;
 import io.quorate.system.Homes;
+import io.quorate.system.Suite;
 import java.util.List;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Follows "A group without a quorum" in `docs/operations/recovery.md`, on three nodes with
 /// authentication.
+@Tag(Suite.SAFETY)
 class GroupRecoveryIT {
   private static final String GROUP = "home-ann";
   private static final int KEYS = 30;

@@ -28,25 +28,35 @@ class JudgeIT {
 
   @ParameterizedTest
   @CsvSource({
-    "DEFAULT, etcd, raft",
     "DEFAULT, kubernetes, paxos",
     "PLACED, etcd, zab",
-    "PLACED, kubernetes, raft",
-    "HOME, etcd, paxos",
-    "HOME, kubernetes, zab",
-    "DISTANT, etcd, raft",
-    "DISTANT, etcd, paxos",
-    "DISTANT, etcd, zab",
-    "LOCAL_READS, etcd, raft",
-    "LOCAL_READS, etcd, paxos",
-    "LOCAL_READS, etcd, zab"
+    "DEFAULT, etcd, raft",
+    "LOCAL_READS, etcd, raft"
   })
   void etcdsModelAcceptsAllAnswers(JudgeRun.Layout subject, String traffic, String protocol)
       throws Exception {
     run(subject, traffic, protocol);
   }
 
+  @ParameterizedTest
+  @CsvSource({
+    "PLACED, kubernetes, raft",
+    "HOME, etcd, paxos",
+    "HOME, kubernetes, zab",
+    "DISTANT, etcd, raft",
+    "DISTANT, etcd, paxos",
+    "DISTANT, etcd, zab",
+    "LOCAL_READS, etcd, paxos",
+    "LOCAL_READS, etcd, zab"
+  })
+  @Tag(Suite.LONG)
+  void etcdsModelAcceptsTheOtherLayouts(JudgeRun.Layout subject, String traffic, String protocol)
+      throws Exception {
+    run(subject, traffic, protocol);
+  }
+
   @Test
+  @Tag(Suite.LONG)
   void replicaThatDoesNotWaitIsWrong() throws Exception {
     run(JudgeRun.Layout.ONE_DOES_NOT_WAIT, "etcd", "raft");
   }

@@ -20,6 +20,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /// The model of etcd's robustness tests checks one history that begins in etcd and ends in Quorate.
 @Tag(Suite.JUDGE)
+@Tag(Suite.LONG)
 class MoveJudgeIT {
 
   private static void awaitWrites(Move move, int count) {

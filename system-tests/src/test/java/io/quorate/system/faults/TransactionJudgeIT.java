@@ -39,6 +39,7 @@ class TransactionJudgeIT {
   }
 
   @Test
+  @Tag(Suite.LONG)
   void transactionsAreStrictlySerializableWithLocalReads() throws Exception {
     try (var cluster = Cluster.of(3, "judge-transactions-local", Suite.DEFAULT_TIMEOUT)) {
       var verdict = judge(cluster, UNEQUAL_DELAYS, 30);

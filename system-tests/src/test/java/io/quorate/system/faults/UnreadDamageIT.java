@@ -4,10 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.quorate.system.Cluster;
+import io.quorate.system.Suite;
 import java.io.RandomAccessFile;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// The corruption check reads the values that no client reads.
+@Tag(Suite.SAFETY)
 class UnreadDamageIT {
   @Test
   void flippedByteStopsOnlyItsNode() throws Exception {

@@ -8,6 +8,7 @@ import com.google.protobuf.ByteString;
 import io.grpc.StatusRuntimeException;
 import io.quorate.system.Cluster;
 import io.quorate.system.Node;
+import io.quorate.system.Suite;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -17,6 +18,7 @@ import java.util.Random;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Tests the files of large values in real nodes.
@@ -59,6 +61,7 @@ class ValueFilesIT {
   }
 
   @Test
+  @Tag(Suite.SAFETY)
   void valuesSurviveKillsAndTheirSpaceIsReclaimed() throws Exception {
     try (var cluster = Cluster.of(1, "values", "--snapshot-bytes=1048576").startAll()) {
       cluster.awaitLog(1, LEVEL);
@@ -100,6 +103,7 @@ class ValueFilesIT {
   }
 
   @Test
+  @Tag(Suite.SAFETY)
   void damagedValueStopsItsNodeWhichIsThenReplaced() throws Exception {
     try (var cluster = Cluster.of(3, "values-damaged").startAll()) {
       cluster.awaitLog(cluster.awaitLeader(), LEVEL);

@@ -10,6 +10,7 @@ import io.quorate.client.QuorateException;
 import io.quorate.client.Watch;
 import io.quorate.client.WatchListener;
 import io.quorate.system.Follow;
+import io.quorate.system.Suite;
 import java.nio.file.Files;
 import java.time.Duration;
 import java.time.Instant;
@@ -17,6 +18,7 @@ import java.util.List;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -230,6 +232,7 @@ class CutOverIT {
 
   @ParameterizedTest
   @ValueSource(strings = {"default", "copy"})
+  @Tag(Suite.SAFETY)
   void javaClientKeepsItsWatchAndItsLock(String group) throws Exception {
     try (var move = new Move("cut-over-java-" + group, "3.7", 1, group).start();
         var _ = move.follow();
@@ -293,6 +296,7 @@ class CutOverIT {
   }
 
   @Test
+  @Tag(Suite.SAFETY)
   void etcdThatStaysKeepsQuorateClosedUntilTheUndo() throws Exception {
     try (var move = new Move("cut-over-undo", "3.7", 1, "default").start();
         var _ = move.follow()) {
@@ -340,6 +344,7 @@ class CutOverIT {
   /// The stop command waits until the cut-over has seen the disarmed alarm, and then kills etcd.
   @ParameterizedTest
   @CsvSource({"false, true", "false, false", "true, true"})
+  @Tag(Suite.SAFETY)
   void writeDuringTheStopCommandIsNotLost(boolean isRepeated, boolean succeeds) throws Exception {
     try (var move =
             new Move("cut-over-late-%s-%s".formatted(isRepeated, succeeds), "3.7", 1, "default")

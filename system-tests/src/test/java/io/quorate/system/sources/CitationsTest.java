@@ -2,7 +2,6 @@ package io.quorate.system.sources;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.system.Suite;
 import java.io.IOException;
 import java.nio.file.FileVisitResult;
 import java.nio.file.Files;
@@ -17,11 +16,9 @@ import java.util.TreeSet;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Checks that every id cited in the sources is explained in `docs`.
-@Tag(Suite.SOURCES)
 class CitationsTest {
   private static final Path ROOT = Path.of("..");
   private static final Path LIST = ROOT.resolve("docs/internals/etcd-behaviour.md");

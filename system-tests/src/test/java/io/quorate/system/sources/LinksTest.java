@@ -2,16 +2,13 @@ package io.quorate.system.sources;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.system.Suite;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Checks the relative links and anchors of all Markdown pages.
-@Tag(Suite.SOURCES)
 class LinksTest {
   private static final Path ROOT = Path.of("..");
 

@@ -42,7 +42,7 @@ class LocaleTest {
     var sources = new ArrayList<Path>();
     for (var module :
         MODULE.matcher(Files.readString(ROOT.resolve("pom.xml"))).results().toList()) {
-      if (List.of("packaging", ".build/last").contains(module.group(1))) {
+      if (module.group(1).equals("packaging")) {
         continue; // it has only scripts of the build
       }
       try (var files = Files.walk(ROOT.resolve(module.group(1), "src"))) {

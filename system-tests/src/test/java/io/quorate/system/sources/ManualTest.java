@@ -3,17 +3,14 @@ package io.quorate.system.sources;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.system.Releases;
-import io.quorate.system.Suite;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// Checks that readers can find the pages of the manual.
-@Tag(Suite.SOURCES)
 class ManualTest {
   private static final Path DOCS = Path.of("..", "docs");
 

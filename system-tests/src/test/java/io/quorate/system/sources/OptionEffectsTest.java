@@ -7,7 +7,6 @@ import io.quorate.client.GroupOptions;
 import io.quorate.client.ProtocolSwitch;
 import io.quorate.server.config.ServerConfig;
 import io.quorate.system.Built;
-import io.quorate.system.Suite;
 import java.io.IOException;
 import java.lang.reflect.Modifier;
 import java.nio.file.Files;
@@ -19,13 +18,11 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import picocli.CommandLine.Model.CommandSpec;
 
 /// Checks that each flag of the server and each option of a group has a test of its effect on a
 /// node, or says that it has none.
-@Tag(Suite.SOURCES)
 class OptionEffectsTest {
   private static final Path TESTS = Built.ROOT.resolve("system-tests/src/test");
   private static final Path TABLE = TESTS.resolve("resources/option-effects.txt");

@@ -5,15 +5,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.quorate.server.config.Version;
 import io.quorate.system.Built;
 import io.quorate.system.Cluster;
-import io.quorate.system.Suite;
 import java.nio.file.Path;
 import java.util.regex.Pattern;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Runs `.build/set-version` on a copy of the files that name the version.
-@Tag(Suite.SOURCES)
 class SetVersionTest {
   private static final String VERSION = Pattern.quote(Version.QUORATE);
 

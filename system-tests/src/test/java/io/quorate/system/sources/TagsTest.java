@@ -15,21 +15,18 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Checks that some command runs each test with all its variants.
-@Tag(Suite.SOURCES)
 class TagsTest {
-  /// The tags that have a part of their own in `.ci/full` or `.ci/release`.
+  /// The tags of system tests that a part of the same name runs with all their variants.
   private static final List<String> PARTS =
       List.of(
-          "sweeps",
-          "mutants",
-          Suite.MANUAL,
+          Suite.DATA,
           Suite.FAULTS,
-          Suite.UPGRADE,
           Suite.JUDGE,
+          Suite.UPGRADE,
+          Suite.MANUAL,
           Suite.SOAK,
           Programs.TAG,
           Suite.ZOOKEEPER,
@@ -42,7 +39,6 @@ class TagsTest {
       Pattern.compile("@(Before|After)\\w+\\s+@Tag|@Tag\\(.*\\)\\s+@(Before|After)");
   private static final Pattern VARIES =
       Pattern.compile("(Suite|Variants)\\.(isFull|PROTOCOLS|protocols)\\b");
-  private static final Pattern READS_PAGES = Pattern.compile("\\.md\"|Markdown\\.pages");
 
   private static final Map<Path, String> SOURCES = new TreeMap<>();
 
@@ -72,7 +68,7 @@ class TagsTest {
   }
 
   /// A part runs either unit tests or system tests, and some only those of a few modules. It would
-  /// not find other tests with its tag. `.ci/inputs` does not follow a tag to the subclasses.
+  /// not find other tests with its tag.
   @Test
   void eachTagIsAtATestThatItsPartFinds() {
     SOURCES.forEach((file, source) -> {
@@ -80,17 +76,13 @@ class TagsTest {
       var allowed = new ArrayList<>(List.of(Suite.VARIANTS));
       if (name.endsWith("IT.java")) {
         allowed.addAll(PARTS);
-        allowed.removeAll(OF_THE_SIMULATOR);
         allowed.addAll(List.of(Suite.SMOKE, Suite.DOOR, Suite.LINT, Suite.TIMING));
-        allowed.addAll(List.of(Suite.DATA, Suite.SAFETY));
+        allowed.addAll(List.of(Suite.SAFETY, Suite.LONG));
       } else {
         allowed.add("slow");
       }
       if (name.matches("simulation/.*Test.java") && tagsOf(source).contains("slow")) {
         allowed.addAll(OF_THE_SIMULATOR);
-      }
-      if (name.matches("(bench|core|server|cli|system-tests)/.*Test.java")) {
-        allowed.add(Suite.SOURCES);
       }
       assertThat(tagsOf(source)).as("%s", file).isSubsetOf(allowed);
     });
@@ -99,7 +91,8 @@ class TagsTest {
   @Test
   void fullRunSelectsEachTestThatHasVariants() {
     var selected = new ArrayList<>(PARTS);
-    selected.addAll(List.of(Suite.VARIANTS, Suite.DATA, Suite.SAFETY));
+    selected.addAll(OF_THE_SIMULATOR);
+    selected.add(Suite.VARIANTS);
     SOURCES.forEach((file, source) -> {
       if (VARIES.matcher(source).find()) {
         assertThat(tagsOf(source)).as("%s", file).containsAnyElementsOf(selected);
@@ -107,21 +100,14 @@ class TagsTest {
     });
   }
 
-  /// Otherwise `.ci/inputs` would keep the result of the test's part after an edit of the page.
+  /// The part `system` runs all other system tests, so a tag without a part would hide its tests.
   @Test
-  void eachTestThatReadsPagesSaysSo() {
-    SOURCES.forEach((file, source) -> {
-      if (READS_PAGES.matcher(source).find()) {
-        assertThat(tagsOf(source))
-            .as("%s", file)
-            .containsAnyOf(Suite.SOURCES, Suite.MANUAL, Programs.TAG, Suite.DEPLOYMENT);
-      }
-    });
-  }
+  void eachTagThatThePartSystemLeavesOutHasAPart() throws IOException {
+    var script = Files.readString(Built.ROOT.resolve(".ci/parts"));
 
-  @Test
-  void fullRunHasEachPart() throws IOException {
-    assertThat(Files.readString(Built.ROOT.resolve(".ci/parts")))
-        .contains("tagged='%s'".formatted(String.join(" ", PARTS)));
+    assertThat(script).contains("own_part='%s'".formatted(String.join(" | ", PARTS)));
+    for (var tag : PARTS) {
+      assertThat(script).containsPattern("(?m)^\\w+_parts=.* %s[ \"]".formatted(tag));
+    }
   }
 }

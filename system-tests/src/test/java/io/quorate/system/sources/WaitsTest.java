@@ -3,17 +3,14 @@ package io.quorate.system.sources;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.system.Built;
-import io.quorate.system.Suite;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.util.ArrayList;
 import java.util.regex.Pattern;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Checks that no test has a limit of its own for an event that must come. Such a limit is too
 /// short on some busy host. A wait for an event that must not come is given in milliseconds.
-@Tag(Suite.SOURCES)
 class WaitsTest {
   private static final Pattern OWN_LIMIT =
       Pattern.compile(

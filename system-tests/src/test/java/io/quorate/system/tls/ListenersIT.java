@@ -18,10 +18,12 @@ import java.util.List;
 import java.util.Map;
 import javax.net.ssl.SSLContext;
 import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// The four listeners of a node with mutual TLS.
+@Tag(Suite.SAFETY)
 class ListenersIT {
   private static final String HTTP = "GET /livez HTTP/1.0\r\n\r\n";
 

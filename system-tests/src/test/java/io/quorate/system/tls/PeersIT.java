@@ -8,6 +8,7 @@ import io.quorate.client.QuorateClient;
 import io.quorate.server.net.FreePorts;
 import io.quorate.system.Cluster;
 import io.quorate.system.Programs;
+import io.quorate.system.Suite;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -21,6 +22,7 @@ import org.junit.jupiter.api.Test;
 /// TLS between nodes.
 class PeersIT {
   @Test
+  @Tag(Suite.SAFETY)
   void onlyTheCertificateOfANodeSpeaksForIt() throws Exception {
     var pki = Pki.create("peers");
     pki.files().addNode("n1", List.of(), inDays(365));

@@ -42,11 +42,13 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Each method and each route of a real node denies callers without the right. The methods come
 /// from the descriptors. `DenialTest` also shows that callers with the right are allowed.
+@Tag(Suite.SAFETY)
 class RoutesDeniedIT {
   private static final String GROUP = "shop";
   private static final String PASSWORD = "a-password-that-no-file-may-have";

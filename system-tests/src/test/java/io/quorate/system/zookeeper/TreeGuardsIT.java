@@ -261,6 +261,7 @@ class TreeGuardsIT {
   }
 
   @Test
+  @Tag(Suite.SAFETY)
   void portOpensNoWayAroundAuthentication() throws Exception {
     var ports =
         List.of(
