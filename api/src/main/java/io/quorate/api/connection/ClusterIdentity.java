@@ -9,7 +9,7 @@ import java.util.TreeMap;
 ///
 /// The id is not enough, because the same token and URLs give the same ids of cluster and nodes. So
 /// a header also names the disks of some members. Within one cluster, a node id has only one disk.
-/// etcd and versions before 0.4.0 name none.
+/// etcd names none.
 public final class ClusterIdentity {
   public enum Match {
     SAME,

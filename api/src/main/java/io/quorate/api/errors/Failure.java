@@ -443,20 +443,13 @@ public enum Failure {
 
   /// Recognizes the error of a response; null if this version does not know it.
   ///
-  /// @param name the value of [Headers#ERROR]. etcd and nodes before 0.5.0 send none, so their text
-  ///   decides
+  /// @param name the value of [Headers#ERROR]. etcd sends none, so its text decides
   public static @Nullable Failure of(@Nullable String name, String text) {
     return name == null ? withText(text) : BY_NAME.get(name);
   }
 
   /// The failure with the longest text that begins a message.
   private static @Nullable Failure withText(String message) {
-    // Earlier versions ended these two with other words.
-    if (message.startsWith("quorate: the answers to unacknowledged requests")) {
-      return TOO_MANY_ANSWERS;
-    } else if (message.startsWith("quorate: the write took effect")) {
-      return WRITTEN_BUT_RESPONSE_TOO_LARGE;
-    }
     return Arrays.stream(values())
         .filter(each -> each.begins(message))
         .max(Comparator.comparingInt(each -> each.text.length()))

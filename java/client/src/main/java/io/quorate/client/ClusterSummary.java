@@ -8,8 +8,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 
-/// The state of the whole cluster, as one node knows it. A node before version 0.5.0 leaves all
-/// lists but `nodes` empty.
+/// The state of the whole cluster, as one node knows it.
 ///
 /// @param withoutQuorum the groups whose voters that are up are no quorum
 /// @param lackingReplica the other groups with a voter that is down, or has stopped following

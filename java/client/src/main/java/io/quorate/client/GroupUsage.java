@@ -2,8 +2,7 @@ package io.quorate.client;
 
 import java.time.Duration;
 
-/// A group with its owner, its limits and its load, as the node that answers knows them. A node
-/// before version 0.4.0 reports only the status.
+/// A group with its owner, its limits and its load, as the node that answers knows them.
 ///
 /// @param owner empty for none
 /// @param quotaBytes negative for no quota

@@ -1,6 +1,5 @@
 package io.quorate.client;
 
-import io.grpc.Status;
 import io.quorate.api.quorate.BeginRestoreRequest;
 import io.quorate.api.quorate.ConfigureGroupRequest;
 import io.quorate.api.quorate.CreateGroupRequest;
@@ -12,7 +11,6 @@ import io.quorate.api.quorate.ListGroupsResponse;
 import io.quorate.api.quorate.OverviewRequest;
 import io.quorate.api.quorate.RecoverGroupRequest;
 import io.quorate.client.core.Call;
-import io.quorate.client.core.CallError;
 import io.quorate.client.core.View;
 import java.time.Duration;
 import java.util.List;
@@ -50,39 +48,7 @@ public final class Groups {
   ///
   /// @param protocol empty for the protocol of the group `default`
   public void create(String name, String protocol, GroupOptions options) {
-    var response = calls.write(GroupsGrpc.getCreateMethod(), creation(name, protocol, options));
-    if (!response.getHasSettings()) {
-      throw QuorateException.of(
-          CallError.refused(
-                  Status.UNIMPLEMENTED,
-                  "the group %s was created without its owner and limits, because the node is older than version 0.4.0: upgrade all nodes, and then configure the group"
-                      .formatted(name))
-              .with(CallError.Effect.APPLIED));
-    }
-    requireZones(response.getHasZones(), name, options);
-    requireLocalReads(options.localReadsMillis.orElse(0), response.getLocalReadsMillis(), name);
-  }
-
-  private static void requireLocalReads(int askedMillis, int grantedMillis, String name) {
-    if (askedMillis != 0 && grantedMillis == 0) {
-      throw QuorateException.of(
-          CallError.refused(
-                  Status.UNIMPLEMENTED,
-                  "the group %s has no local reads, because the node is older than version 0.8.0: upgrade all nodes, and then set them again"
-                      .formatted(name))
-              .with(CallError.Effect.APPLIED));
-    }
-  }
-
-  private static void requireZones(boolean areUnderstood, String name, GroupOptions options) {
-    if (GroupOptions.namesZones(options.settings) && !areUnderstood) {
-      throw QuorateException.of(
-          CallError.refused(
-                  Status.UNIMPLEMENTED,
-                  "the group %s lacks its zones, because the node is older than version 0.6.0: upgrade all nodes, and then set the zones again"
-                      .formatted(name))
-              .with(CallError.Effect.APPLIED));
-    }
+    calls.write(GroupsGrpc.getCreateMethod(), creation(name, protocol, options));
   }
 
   private static CreateGroupRequest creation(String name, String protocol, GroupOptions options) {
@@ -107,7 +73,6 @@ public final class Groups {
             .setReplace(replace)
             .build();
     var response = calls.write(GroupsGrpc.getBeginRestoreMethod(), request);
-    requireLocalReads(options.localReadsMillis.orElse(0), response.getLocalReadsMillis(), name);
     return new GroupRestore(calls, response.getId());
   }
 
@@ -157,8 +122,7 @@ public final class Groups {
     if (options.localReadsMillis.isEmpty()
         || !options.settings.equals(GroupOptions.NONE.settings)) {
       var request = ConfigureGroupRequest.newBuilder().setName(name).setSettings(options.settings);
-      var response = calls.write(GroupsGrpc.getConfigureMethod(), request.build());
-      requireZones(response.getHasZones(), name, options);
+      calls.write(GroupsGrpc.getConfigureMethod(), request.build());
     }
     options.localReadsMillis.ifPresent(millis ->
         switchProtocol(name, ProtocolSwitch.to("").localReads(Duration.ofMillis(millis))));
@@ -193,7 +157,6 @@ public final class Groups {
   public SwitchResult switchProtocol(String name, ProtocolSwitch target) {
     var request = target.requestFor(name);
     var response = calls.run(task -> task.change(GroupsGrpc.getSwitchMethod(), request));
-    requireLocalReads(request.getLocalReadsMillis(), response.getLocalReadsMillis(), name);
     return new SwitchResult(
         response.getEra(), response.getProtocol(), response.getOptions(), response.getChanged());
   }
@@ -221,10 +184,7 @@ public final class Groups {
         .read(GroupsGrpc.getListMethod(), ListGroupsRequest.getDefaultInstance())
         .getGroupsList()
         .stream()
-        .collect(
-            Collectors.toUnmodifiableMap(
-                each -> each.getName(),
-                each -> each.hasSizeInUse() ? each.getSizeInUse() : each.getSizeOnDisk()));
+        .collect(Collectors.toUnmodifiableMap(each -> each.getName(), each -> each.getSizeInUse()));
   }
 
   /// Returns the zones of the groups that name any, by the name of the group.

@@ -103,7 +103,7 @@ public final class Maintenance {
 
   /// Measures the largest prefixes in this client's group, regardless of a namespace. It needs
   /// `root` or the group's owner. A node reads the names of all keys for it, so the call waits up
-  /// to an hour longer than others. Fails with `UNIMPLEMENTED` before version 0.7.0.
+  /// to an hour longer than others.
   ///
   /// @param prefix only keys that begin with it count; empty for all
   /// @param separator ends a prefix. A tree ignores it
@@ -144,7 +144,7 @@ public final class Maintenance {
   /// moment. Writes of all clients pause briefly for it.
   ///
   /// Fails with `FAILED_PRECONDITION` if the node finds no such moment, for example without a
-  /// leader. Fails with `UNIMPLEMENTED` before version 0.3.0.
+  /// leader.
   ///
   /// @throws IOException if the sink throws it
   public void backup(BackupSink sink) throws IOException {
@@ -168,7 +168,7 @@ public final class Maintenance {
   }
 
   /// Calls `quorate.v1.Backups/ReadLog`, which needs `root`. `quorate backup run` uses it, and
-  /// encodes the messages. Fails with `UNIMPLEMENTED` before version 0.7.0.
+  /// encodes the messages.
   ///
   /// @param endpoint a position in [QuorateClient#currentAddresses], which wraps around; empty for
   ///   any node

@@ -21,8 +21,8 @@ import java.util.List;
 /// Changes the members of a running cluster. Calls fail like the calls of [QuorateClient]. A change
 /// that would lose the quorum is refused, and the message says why and what to do.
 ///
-/// Nodes before version 0.3.0 refuse all changes with `UNIMPLEMENTED`. An etcd server lacks only
-/// [#replace], [#drain], [#undrain], [#changes], [#placement] and [#summary].
+/// An etcd server lacks only [#replace], [#drain], [#undrain], [#changes], [#placement] and
+/// [#summary].
 public final class Membership {
   private final Calls calls;
 
@@ -152,8 +152,7 @@ public final class Membership {
   }
 
   /// Returns the round trips between the zones, and what a write to a group takes from each. It
-  /// needs no quorum. Empty while all nodes are within 2 ms of each other, and before version
-  /// 0.6.0.
+  /// needs no quorum. Empty while all nodes are within 2 ms of each other.
   public List<ZoneDistance> distances(String group) {
     var request = ChangesRequest.newBuilder().setGroup(group).build();
     var rows = calls.read(MembersGrpc.getChangesMethod(), request).getZoneDistancesList();

@@ -71,7 +71,8 @@ public record Placement(Changes changes, List<Node> nodes, List<Group> groups) {
         response.getPlacementsList().stream().map(Placement::groupOf).toList());
   }
 
-  /// Without placement each node has all groups. Nodes before version 0.4.0 do not say so.
+  /// Without placement each node has all groups. The response has 0 for it until the cluster's
+  /// first change.
   private static Node nodeOf(NodeState state, ChangesResponse all) {
     int planned = all.getPlacementsCount() == 0 ? all.getGroupCount() : state.getPlannedGroups();
     return new Node(state.getId(), state.getZone(), state.getIsDrained(), planned);

@@ -394,8 +394,7 @@ public final class QuorateClient implements KeyValues, AutoCloseable {
     return List.copyOf(calls.read(InspectGrpc.getStatusMethod(), request).getWarningsList());
   }
 
-  /// Returns what keeps one node from serving, such as a disk that hangs or is full. Nodes before
-  /// version 0.5.0 report nothing.
+  /// Returns what keeps one node from serving, such as a disk that hangs or is full.
   public List<String> problems() {
     var request = InspectStatusRequest.getDefaultInstance();
     return List.copyOf(calls.read(InspectGrpc.getStatusMethod(), request).getProblemsList());

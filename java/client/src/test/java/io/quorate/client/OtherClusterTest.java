@@ -87,7 +87,7 @@ class OtherClusterTest {
     "one member is replaced,       5=50 6=60 7=70, 5, an event",
     "all members are replaced,     7=70 8=80 9=90, 9, an event",
     "a node knows a wiped disk,    4=41 5=50 6=60, 3, an event",
-    "a node of 0.3.0 answers,      '',             3, an event",
+    "the header names no disks,    '',             3, an event",
     "the members have other disks, 4=41 5=51 6=61, 3, restored or founded again",
     "the founders are back,        1=11 2=21 3=31, 0, lack a change of members"
   })

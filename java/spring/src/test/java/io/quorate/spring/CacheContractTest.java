@@ -363,7 +363,7 @@ class CacheContractTest extends Applications {
 
   /// Version 0.4.0 writes no shape, and has the same keys for entries and markers.
   @Test
-  void entryOfTheLastReleaseIsAMissThatAnEvictionRemoves() {
+  void entryWithoutAShapeIsAMissThatAnEvictionRemoves() {
     var context = instance(Shop.class);
     var entry = tests + "/quorate/cache/catalog/entries/";
     var old = "=" + Product.class.getName() + "\n{\"name\":\"old\"}";

@@ -89,16 +89,12 @@ final class Login {
               .start()
               .then(
                   response -> adopt(response.getToken()),
-                  why -> isWithoutUsers(why) ? adopt("") : Promise.failed(why));
+                  why ->
+                      why.reason() == Failure.AUTH_NOT_ENABLED ? adopt("") : Promise.failed(why));
     }
     var result = new Promise<Done>();
     attempt.forwardTo(result);
     return result;
-  }
-
-  /// Nodes before version 0.3.0 lack the call.
-  private static boolean isWithoutUsers(CallError why) {
-    return why.reason() == Failure.AUTH_NOT_ENABLED || why.is(Status.Code.UNIMPLEMENTED);
   }
 
   private Promise<Done> adopt(String token) {

@@ -26,9 +26,9 @@ import org.jspecify.annotations.Nullable;
 /// would take most of the CPU time that such a call costs.
 ///
 /// The stream opens when calls are frequent, and carries them once the node has confirmed that the
-/// connection is direct. So etcd, earlier versions and proxies get plain calls. A proxy applies its
-/// limits for one request to the whole stream, and the client would learn them only by losing the
-/// writes that are open then.
+/// connection is direct. So etcd and proxies get plain calls. A proxy applies its limits for one
+/// request to the whole stream, and the client would learn them only by losing the writes that are
+/// open then.
 final class Multiplexer {
   /// The stream opens after this many small calls within a [#PERIOD].
   private static final int FREQUENT = 8;

@@ -70,7 +70,7 @@ class CallErrorTest {
     }
   }
 
-  /// The texts are those that etcd and the released versions send.
+  /// Without the name of an error, as from etcd, its text decides.
   @ParameterizedTest
   @CsvSource(
       delimiter = '|',
@@ -81,14 +81,7 @@ class CallErrorTest {
         "UNKNOWN | UNKNOWN | true | etcdserver: requested lease not found",
         "UNKNOWN | UNKNOWN | true | etcdserver: request timed out, leader transfer took too long",
         "UNAVAILABLE | NONE | true | etcdserver: this node is out of service: it was removed",
-        "UNAVAILABLE | NONE | true | etcdserver: rpc not supported for learner",
-        "RESOURCE_EXHAUSTED | APPLIED | false | quorate: the write took effect, but its answer"
-            + " would exceed the size limit of this node",
-        "NOT_FOUND | UNKNOWN | false | quorate: the session has ended",
-        "RESOURCE_EXHAUSTED | NONE | true | quorate: the answers to unacknowledged requests of all"
-            + " sessions take up more than 64 MiB: acknowledge them",
-        "RESOURCE_EXHAUSTED | APPLIED | false | quorate: too many large responses are unread; if"
-            + " this request wrote something, the write took effect"
+        "UNAVAILABLE | NONE | true | etcdserver: rpc not supported for learner"
       })
   void classifiesTheTextsOfOtherServers(
       Status.Code code, Effect effect, boolean isTransient, String text) {

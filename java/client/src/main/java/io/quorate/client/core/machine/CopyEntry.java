@@ -6,7 +6,7 @@ import java.util.OptionalLong;
 /// The value of a copy's key.
 ///
 /// @param version the highest one that its code supports; 0 if the value is unreadable
-/// @param host its host and process; empty if its client is older than 0.5.0
+/// @param host its host and process; empty if the value is unreadable or lacks them
 /// @param behindAt its position while it lags; empty while it keeps up with the log
 record CopyEntry(String type, int version, String host, OptionalLong behindAt) {
   CopyEntry with(OptionalLong position) {

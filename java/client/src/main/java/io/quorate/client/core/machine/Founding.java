@@ -52,11 +52,9 @@ final class Founding {
     var inDefault = task.inGroup(View.DEFAULT_GROUP);
     var request =
         CreateGroupRequest.newBuilder().setName(task.view().group()).setProtocol(protocol).build();
-    return awaitLevel(inDefault)
-        .then(done ->
-            inDefault
-                .call(Call.Kind.IDEMPOTENT_WRITE, GroupsGrpc.getCreateMethod(), request)
-                .start())
+    return inDefault
+        .call(Call.Kind.IDEMPOTENT_WRITE, GroupsGrpc.getCreateMethod(), request)
+        .start()
         .then(created -> Head.find(task), this::onRefusedGroup);
   }
 
@@ -93,7 +91,9 @@ final class Founding {
         .then(found -> found.map(Promise::of).orElseGet(() -> Promise.failed(hasKeys)));
   }
 
-  /// A new cluster or group raises its level within moments.
+  /// A node of 0.8.0 accepts writes before its group has a level that protects the log. A new group
+  /// has that level within moments, but a new cluster only when all its nodes have started. The
+  /// call also detects an etcd.
   private static Promise<Done> awaitLevel(Task task) {
     var reached = new Promise<Done>();
     askLevel(task, false, reached);
@@ -119,9 +119,7 @@ final class Founding {
       return Stops.unfit("machines need a Quorate cluster, because etcd cannot protect their log");
     }
     return wasLow && why.is(Status.Code.DEADLINE_EXCEEDED)
-        ? Stops.unfit(
-            "the cluster supports machines once all nodes have started with version 0.4.0 or"
-                + " later: start or upgrade the others")
+        ? Stops.unfit("the cluster supports machines once all its nodes have started: start them")
         : why;
   }
 }

@@ -28,8 +28,8 @@ public record MachineStatus(
   public record Snapshot(int version, long position, long bytes) {}
 
   /// @param version the highest one that its code supports; 0 if its key is unreadable
-  /// @param host its host and process; empty if its client is older than 0.5.0
-  /// @param position the position of the log while the copy keeps up; empty for such an old client
+  /// @param host its host and process; empty if its key is unreadable or lacks them
+  /// @param position the position of the log while the copy keeps up; empty without a host
   public record RunningCopy(String id, int version, String host, OptionalLong position) {}
 
   /// @param head the value of [#HEAD_KEY]
