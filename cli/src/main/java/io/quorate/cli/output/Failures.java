@@ -25,7 +25,7 @@ public final class Failures {
               + " group.";
       case NO_ROOT_USER -> ". Add it with quorate user add root.";
       case USER_NOT_FOUND -> ". See quorate user list.";
-      case UNKNOWN_METHOD -> ". The node may run an older version: see quorate status.";
+      case UNKNOWN_METHOD -> ". Is the server a node of Quorate? See --endpoints.";
       case REQUEST_TOO_LARGE, MESSAGE_TOO_LARGE ->
           ". The limit is the flag --max-request-bytes of quorate server.";
       case NO_SPACE, CORRUPT -> ". What to do: see quorate status.";

@@ -96,14 +96,4 @@ class ChecksTest {
     last.advertised = List.of("unix://etcd.sock", last.url.toString());
     assertOnlyFinding("warning: the end of etcd is not checked at unix://etcd.sock");
   }
-
-  @Test
-  void nodeOfTheLastReleaseGetsNoOkForWhatItDoesNotReport() {
-    world.group.report.clearAddresses().clearMaxTxnOps();
-    world.follow();
-
-    assertThat(world.dryRun())
-        .noneMatch(line -> line.contains("takes over") || line.contains("accepts requests"))
-        .anyMatch(line -> line.startsWith("warning: not compared: the limits of requests"));
-  }
 }

@@ -317,7 +317,7 @@ class CutOverTest {
   }
 
   @Test
-  void cutOverOfTheLastReleaseIsFinished() {
+  void cutOverWithARosterOfPlainUrlsIsFinished() {
     var world = following();
     world.isStopped = _ -> false;
     world.command(migration -> {

@@ -71,8 +71,7 @@ final class BackupBaseCommand extends BaseCommand {
     if (!await(ACCEPTANCE, () -> !files.has(request))) {
       files.delete(request);
       throw new IOException(
-          "no command is writing the archive %s: start quorate backup run, in version 0.8.0 or later"
-              .formatted(archive.id()));
+          "no command is writing the archive %s: start quorate backup run".formatted(archive.id()));
     }
     output.note("Waiting for the new base of the archive %s.".formatted(archive.id()));
     if (!await(limit, () -> archive.among(files.list(), FileKind.BASE).higherKey(before) != null)) {

@@ -178,7 +178,8 @@ final class BackupRunCommand extends BaseCommand {
       throw unusable(e);
     }
     var names = new TreeSet<>(new ArchiveDirectory(directory).list().keySet());
-    names.removeAll(Set.of(BackupRun.OLD_LOCK, "lost+found"));
+    // Versions up to 0.8.0 may have left the file "lock".
+    names.removeAll(Set.of("lock", "lost+found"));
     names.removeIf(name -> name.matches("[0-9a-f]+" + Pattern.quote(BackupRun.LOCK_SUFFIX)));
     if (!names.isEmpty() && names.stream().noneMatch(Archives::isOwnFile)) {
       throw new UsageException(

@@ -89,7 +89,8 @@ final class ClientSource implements Source {
     }
   }
 
-  /// An older node of Quorate lacks the call too, but it may be upgraded soon. It has other words.
+  /// The code alone does not identify an etcd, because gRPC also reports the 404 of a proxy with
+  /// it.
   private static boolean isEtcd(QuorateException failure) {
     return failure.code().equals("UNIMPLEMENTED")
         && String.valueOf(failure.getMessage()).contains("unknown service");

@@ -1,15 +1,12 @@
 package io.quorate.cli.admin.groups;
 
 import com.google.gson.JsonObject;
-import io.quorate.api.errors.Failure;
 import io.quorate.cli.options.ClusterCommand;
 import io.quorate.cli.options.TypedText;
-import io.quorate.cli.output.Failures;
 import io.quorate.cli.output.Json;
 import io.quorate.cli.output.Table;
 import io.quorate.cli.output.Text;
 import io.quorate.client.PrefixSizes;
-import io.quorate.client.QuorateException;
 import io.quorate.server.config.UsageException;
 import io.quorate.services.etcd.PrefixService;
 import java.util.Arrays;
@@ -68,13 +65,6 @@ final class GroupMeasureCommand extends ClusterCommand {
     try (var client = cluster.connect()) {
       print(client.maintenance().measurePrefixes(TypedText.bytes(prefix), end[0], limit));
       return 0;
-    } catch (QuorateException e) {
-      // A node that forwards the call cannot tell an older node from one without a replica.
-      if (Failures.is(e, Failure.UNKNOWN_METHOD) || Failures.is(e, Failure.OUT_OF_SERVICE)) {
-        output.note(
-            "This command needs 0.7.0 on the node, and on a node with the group's replica.");
-      }
-      throw e;
     }
   }
 

@@ -34,7 +34,7 @@ public record GroupAlarm(String group, Alarm alarm) {
         .toList();
   }
 
-  /// Whether a node has only the group `default`, like nodes of version 0.1.0 and of etcd.
+  /// Whether the server is an etcd, which counts as having only the group `default`.
   public static boolean hasNoGroups(QuorateException failure) {
     return failure.code().equals("UNIMPLEMENTED");
   }

@@ -140,7 +140,7 @@ final class SnapshotSaveCommand extends ClusterCommand {
       return client.groups().listSerializable().size() - 1;
     } catch (QuorateException e) {
       if (e.code().equals("UNIMPLEMENTED")) {
-        return 0; // etcd and version 0.1.0 have no groups
+        return 0; // etcd has no groups
       }
       throw e;
     }
@@ -164,12 +164,10 @@ final class SnapshotSaveCommand extends ClusterCommand {
       client.maintenance().backup(backup);
       return true;
     } catch (QuorateException e) {
-      var why =
-          switch (e.code()) {
-            case "UNIMPLEMENTED" -> "the node runs a version before 0.3.0";
-            case "FAILED_PRECONDITION" -> Failures.withoutProgram(String.valueOf(e.getMessage()));
-            default -> throw e;
-          };
+      if (!e.code().equals("FAILED_PRECONDITION")) {
+        throw e;
+      }
+      var why = Failures.withoutProgram(String.valueOf(e.getMessage()));
       output.note(
           "Warning: each group is saved at another moment. The backup may lack recent writes, and"
               + " may contain parts of transactions. Cause: "

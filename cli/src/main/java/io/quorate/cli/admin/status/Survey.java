@@ -258,7 +258,7 @@ final class Survey {
       try {
         return question.apply(client.only(client.addresses().indexOf(row.endpoint())));
       } catch (QuorateException e) {
-        // Nodes before version 0.3.0 lack the call. Another one may have it.
+        // etcd lacks the call. If a node has just failed, another one may answer.
       }
     }
     return otherwise;

@@ -25,9 +25,6 @@ public final class BackupRun {
     void take(String name) throws IOException;
   }
 
-  /// The lock that 0.7.0 takes.
-  public static final String OLD_LOCK = "lock";
-
   public static final String LOCK_SUFFIX = ".lock";
 
   private static final long PAUSE_MILLIS = 1_000;
@@ -70,9 +67,8 @@ public final class BackupRun {
   ///
   /// This and later actions on the loop throw [UncheckedIOException] if no archive can be opened.
   public void start() {
-    // During an upgrade, the client may keep choosing a node that is too old for the call.
     source.read(
-        failures == 0 ? OptionalInt.empty() : OptionalInt.of((int) (failures % source.nodes())),
+        OptionalInt.empty(),
         ReadLogRequest.newBuilder().setGroup(Node.DEFAULT_GROUP).build(),
         response -> onCluster(response.getHeader().getClusterId()),
         this::onFailure);
@@ -129,11 +125,8 @@ public final class BackupRun {
     }
   }
 
-  /// An archive of 0.7.0 keeps the names of its files, so that 0.7.0 can still continue it.
+  /// Gives an id to an archive of 0.7.0. Its files keep their names, which have no prefix.
   private Archive identified(Archive archive) throws IOException {
-    if (archive.prefix().isEmpty()) {
-      locks.take(OLD_LOCK);
-    }
     if (archive.id().suffix() != 0) {
       return archive;
     }

@@ -122,7 +122,7 @@ public final class Target implements AutoCloseable {
       }
       throw e.is(Failure.UNKNOWN_METHOD) && !isLoaded
           ? new MoveException(
-              "--endpoints must name nodes of Quorate 0.7.0 or later, and etcd belongs in --from (%s)"
+              "--endpoints must name nodes of Quorate, and etcd belongs in --from (%s)"
                   .formatted(e.getMessage()))
           : e;
     }

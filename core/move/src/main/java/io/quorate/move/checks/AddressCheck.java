@@ -73,18 +73,16 @@ record AddressCheck(Side etcd, Target target, List<Node> nodes, Findings finding
     var state =
         node.report().getAddressesList().stream()
             .filter(each -> Url.parse(each.getUrl()).equals(fitting))
-            .findFirst();
+            .findFirst()
+            .orElseThrow();
     if (error.isPresent()) {
       findings.problem(
           "the clients of %s could not use the node %s: %s", old, node.name(), error.get());
-    } else if (state.isEmpty()) {
-      findings.warn(
-          "the node %s does not report whether it can bind %s: upgrade it", node.name(), old);
-    } else if (state.get().getIsInUse()) {
+    } else if (state.getIsInUse()) {
       findings.ok(
           "the node %s takes over %s%s",
           node.name(), old, old.isTls() ? ", and the certificates fit" : "");
-    } else if (state.get().getError().isEmpty()) {
+    } else if (state.getError().isEmpty()) {
       findings.warn(
           "nothing listens at %s on the host of the node %s, so the clients of etcd may not reach"
               + " the node there",

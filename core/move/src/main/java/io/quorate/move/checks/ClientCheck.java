@@ -89,9 +89,6 @@ record ClientCheck(
   }
 
   private void checkLimits() {
-    if (!nodes.stream().allMatch(Node::reportsAll)) {
-      throw new MoveException("a node of version 0.7.0 does not report them");
-    }
     var reports = nodes.stream().map(Node::report).toList();
     int operations = reports.stream().mapToInt(TakeoversResponse::getMaxTxnOps).min().orElseThrow();
     int bytes =

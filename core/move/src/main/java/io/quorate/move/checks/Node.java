@@ -84,9 +84,4 @@ record Node(String name, List<Url> urls, TakeoversResponse report, long quota, b
   List<Url> takeovers() {
     return Url.parseAll(report.getUrlsList());
   }
-
-  /// Version 0.7.0 reports neither its limits nor the state of its addresses.
-  boolean reportsAll() {
-    return report.getMaxTxnOps() > 0;
-  }
 }
