@@ -3,7 +3,6 @@ package io.quorate.server.metrics;
 import io.quorate.node.DurationHistogram;
 import io.quorate.server.rpc.RpcCounters;
 import java.util.List;
-import java.util.Locale;
 import java.util.Set;
 import java.util.function.ToDoubleFunction;
 
@@ -120,11 +119,8 @@ final class RpcMetrics {
         histograms.add(method.times(true), method.name(), "true");
         histograms.add(method.times(false), method.name(), "false");
       } else if (method.isUnary() && method.service().equals("etcdserverpb.KV")) {
-        // Kept for programs that use the lower-case types of earlier versions.
-        for (var type : List.of(typeInEtcd(method), method.name().toLowerCase(Locale.ROOT))) {
-          histograms.add(method.times(true), type, "true");
-          histograms.add(method.times(false), type, "false");
-        }
+        histograms.add(method.times(true), typeInEtcd(method), "true");
+        histograms.add(method.times(false), typeInEtcd(method), "false");
       }
     }
   }

@@ -120,9 +120,7 @@ export function createGroup() {
     command: (values) => commandAt(['group', 'create', values.name || 'NAME', '--protocol', values.protocol, ...settingFlags(values)]),
     run: async (values) => {
       const { name, protocol } = values;
-      const settings = settingsOf(values);
-      const { has_settings } = await call('/quorate/v1/Groups/Create', { name, protocol, settings }, PATIENT);
-      if (settings && !has_settings) return `The group ${name} is created, but without its settings. They need version 0.4.0.`;
+      await call('/quorate/v1/Groups/Create', { name, protocol, settings: settingsOf(values) }, PATIENT);
       return `The group ${name} is created.`;
     },
   });

@@ -55,7 +55,7 @@ function facts(machine) {
   }]);
 }
 
-/** A copy reports its position only while it lags. Clients before 0.5.0 report neither that nor their host. @param {Machine} machine */
+/** A copy reports its position only while it lags. Nothing is known about a copy whose key names no host. @param {Machine} machine */
 function copyTable(machine) {
   if (machine.copies.length === 0) return empty('No copy is running.');
   const { commands } = positionOf(machine);

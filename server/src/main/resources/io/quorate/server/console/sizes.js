@@ -37,9 +37,7 @@ function rest(total, rows) {
 /** @param {unknown} error */
 function explained(error) {
   if (hasCode(error, Code.PERMISSION_DENIED)) return 'Only root and the owner of the group may measure it.';
-  // A node that forwards the call cannot tell an older node from one without a replica.
-  const hint = hasCode(error, Code.UNAVAILABLE) ? " Measuring needs version 0.7.0 on a node with the group's replica." : '';
-  return sentence(error) + hint;
+  return sentence(error);
 }
 
 /** @extends {Component<{ route: import('./route.js').Route }>} */

@@ -225,7 +225,6 @@ class MetricsIT {
         "etcd_cluster_version{cluster_version=\"3.7\"}",
         "etcd_server_healthcheck{type=\"readyz\",name=\"linearizable_read\"}",
         "etcd_server_request_duration_seconds_count{type=\"Put\",success=\"true\"}",
-        "etcd_server_request_duration_seconds_count{type=\"put\",success=\"true\"}",
         "etcd_server_client_requests_total{type=\"unary\",client_api_version=\"unknown\"}",
       })
   void infoMetricsHaveLabels(String series) {
