@@ -151,12 +151,10 @@ groups:
           description: The holder crashed, paused or was cut off. Check whether its work was finished.
 
       # quorate backup run is a job of its own, which the chart also puts in place of this selector. The age does not
-      # depend on the clock of its host. Version 0.7.0 has only the timestamp. A process that has gone has no metrics.
+      # depend on the clock of its host. A process that has gone has no metrics.
       - alert: QuorateBackupStale
         expr: >-
           min by (job) (quorate_backup_mark_age_seconds{job!=""}) > 60
-          or (time() - max by (job) (quorate_backup_mark_timestamp_seconds{job!=""}) > 60
-            unless on (job) quorate_backup_mark_age_seconds{job!=""})
           or (count by (job) (last_over_time(quorate_backup_mark_timestamp_seconds{job!=""}[7d]))
             unless on (job) quorate_backup_mark_timestamp_seconds{job!=""})
         for: 2m

@@ -22,6 +22,6 @@ done
 if echo "$groups" | sed 's/{"group":"[^"]*","protocol"/\n&/g' | grep '^{"group":"default",' | grep -q '"replicas":'; then
   echo "The group default already has a number of voters."
 elif ! quorate group set default --replicas 7 --timeout 15; then
-  echo "More than nine nodes need placement. If nodes run a version before 0.4.0, upgrade them first, with the present number of replicas." >&2
+  echo "More than nine nodes need placement, but the cluster has not turned it on: see the error above." >&2
   exit 1
 fi

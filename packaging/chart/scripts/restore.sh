@@ -7,8 +7,6 @@ shift 2
 record=$QUORATE_DATA_DIR.source
 
 if [ -e "$QUORATE_DATA_DIR" ]; then
-  # The chart 0.7.0 kept no record of its restore.
-  [ -e "$record" ] || [ -z "${ADOPTS_DATA:-}" ] || echo "$source" >"$record"
   if [ "$(cat "$record" 2>/dev/null)" = "$source" ]; then
     echo "This node has restored $source before."
     exit 0

@@ -14,6 +14,9 @@
 {{- if not (regexMatch "^([A-Za-z0-9_][A-Za-z0-9_.-]*(@sha256:[0-9a-f]{64})?)?$" (.Values.image.tag | default "")) }}
 {{- fail (printf "image.tag is %s: write it as %s, or with a digest as %s@sha256:DIGEST" .Values.image.tag .Chart.AppVersion .Chart.AppVersion) }}
 {{- end }}
+{{- if regexMatch "^v?0\\.[0-7]\\.[0-9]" (.Values.image.tag | default "") }}
+{{- fail (printf "image.tag is %s, but this chart needs an image of 0.8.0 or later: change or clear image.tag" .Values.image.tag) }}
+{{- end }}
 {{- if and .Values.tls.clientSecret (not .Values.tls.serverSecret) }}
 {{- fail "tls.clientSecret needs TLS on the client port: set tls.serverSecret too" }}
 {{- end }}
@@ -71,8 +74,6 @@
 {{- fail "archive.upload.location must look like rclone:REMOTE:BUCKET/PATH" }}
 {{- else if not $upload.secret }}
 {{- fail "archive.upload needs a secret with QUORATE_BACKUP_PASSPHRASE and rclone's settings: set archive.upload.secret" }}
-{{- else if include "quorate.hasOldImage" . }}
-{{- fail "archive.upload needs an image of 0.8.0 or later" }}
 {{- end }}
 {{- end }}
 {{- include "quorate.checkChange" . }}

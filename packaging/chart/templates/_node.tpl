@@ -61,12 +61,10 @@
 {{- if .Values.restore.claim }}
 - {name: RESTORES, value: "true"}
 {{- end }}
-{{- if not (include "quorate.hasOldImage" .) }}
 # The rest of the grace period is for the stop itself.
 - {name: QUORATE_DEFAULT_STOP_WAIT, value: {{ sub (.Values.terminationGracePeriodSeconds | default 120) 20 }}s}
 - name: QUORATE_DEFAULT_ENDPOINTS
   value: {{ include "quorate.clientScheme" . }}://$(POD_NAME).{{ include "quorate.domain" . }}:2379
-{{- end }}
 {{- end }}
 
 {{- define "quorate.nodeMounts" -}}
@@ -127,7 +125,4 @@ readinessProbe:
 - name: POD_UID
   valueFrom: {fieldRef: {fieldPath: metadata.uid}}
 - {name: QUORATE_DATA_DIR, value: /data/node}
-{{- if include "quorate.isFromOldChart" . }}
-- {name: ADOPTS_DATA, value: "true"}
-{{- end }}
 {{- end }}

@@ -1,7 +1,7 @@
 {{/*
 The templates for all pods. Each takes a dict with the root context in "root", and with the kind of pod in "component":
 node, archive, or the name of a job. Values that are newer than the chart 0.7.0 have their defaults here too, because
---reuse-values leaves them out.
+each upgrade with --reuse-values passes on the stored values of the chart that installed the release.
 */}}
 
 {{/*

@@ -1,30 +1,18 @@
 {{/*
-What the chart knows about the image and about the installed release. A condition is true if its text is not empty.
+What the chart knows about its values and about the installed release. A condition is true if its text is not empty.
 Tools that only render the chart, such as Argo CD, find no installed release.
 */}}
 
-{{/* Images before 0.8.0 lack the command rollout, and the checks that the chart asks for. */}}
-{{- define "quorate.hasOldImage" -}}
-{{ if regexMatch "^v?0\\.[0-7]\\.[0-9]" (.Values.image.tag | default "") }}true{{ end }}
-{{- end }}
-
 {{- define "quorate.usesApi" -}}
-{{ if and (ne (toString (.Values.rbac).create) "false") (not (include "quorate.hasOldImage" .)) }}true{{ end }}
+{{ if ne (toString (.Values.rbac).create) "false" }}true{{ end }}
 {{- end }}
 
 {{- define "quorate.verifies" -}}
-{{ if and (ne (toString (.Values.verify).enabled) "false") (not (include "quorate.hasOldImage" .)) }}true{{ end }}
+{{ if ne (toString (.Values.verify).enabled) "false" }}true{{ end }}
 {{- end }}
 
 {{- define "quorate.zoneSpread" -}}
 {{ (.Values.zones).spread | default "preferred" }}
-{{- end }}
-
-{{/* Whether the installed StatefulSet is from a chart before 0.8.0. */}}
-{{- define "quorate.isFromOldChart" -}}
-{{- with lookup "apps/v1" "StatefulSet" .Release.Namespace (include "quorate.name" .) }}
-{{- if regexMatch "^0\\.[0-7]\\." (dig "metadata" "labels" "app.kubernetes.io/version" "" .) }}true{{ end }}
-{{- end }}
 {{- end }}
 
 {{/*
@@ -32,7 +20,7 @@ The pods that have a host but cannot start, so that new settings may repair them
 down, because the repair job replaces them, and the next pod delays its stop meanwhile.
 */}}
 {{- define "quorate.repairablePods" -}}
-{{- if and (include "quorate.usesApi" .) (not (include "quorate.isFromOldChart" .)) }}
+{{- if include "quorate.usesApi" . }}
 {{- range until (int .Values.replicas) }}
 {{- with lookup "v1" "Pod" $.Release.Namespace (printf "%s-%d" (include "quorate.name" $) .) }}
 {{- $node := dict }}

@@ -1,4 +1,4 @@
-{{- /* After --reuse-values, a release of an earlier chart has no value archive. */}}
+{{- /* After --reuse-values, a release that began with an earlier chart has no value archive. */}}
 {{- if (.Values.archive).claim }}
 {{- $archive := .Values.archive }}
 {{- $directory := printf "/archives/%s" ($archive.directory | default (include "quorate.name" .)) }}
@@ -8,9 +8,7 @@
 {{- $arguments = concat $arguments (list "--upload" . "--upload-retention" ($upload.retention | default (last $arguments))) }}
 {{- end }}
 {{- $more := dict "ports" (list (dict "name" "metrics" "containerPort" 2382)) }}
-{{- if not (include "quorate.hasOldImage" .) }}
-{{- $_ := set $more "readinessProbe" (dict "httpGet" (dict "path" "/readyz" "port" "metrics") "periodSeconds" 2 "timeoutSeconds" 5) }}
-{{- end -}}
+{{- $_ := set $more "readinessProbe" (dict "httpGet" (dict "path" "/readyz" "port" "metrics") "periodSeconds" 2 "timeoutSeconds" 5) -}}
 apiVersion: apps/v1
 kind: Deployment
 metadata:
@@ -29,7 +27,7 @@ spec:
     {{- include "quorate.clientPod" (dict "root" . "component" "archive" "logsIn" true "restartPolicy" "Always" "more" $more
           "claim" $archive.claim "claimPath" "/archives" "envSecret" $upload.secret "args" $arguments) | nindent 4 }}
 {{- $verify := $archive.verify | default dict }}
-{{- if and (ne (toString $verify.enabled) "false") (not (include "quorate.hasOldImage" .)) }}
+{{- if ne (toString $verify.enabled) "false" }}
 {{- /* A claim with ReadWriteOnce can be shared only on one host. */}}
 {{- $labels := set (include "quorate.instanceLabels" . | fromYaml) "app.kubernetes.io/component" "archive" }}
 {{- $beside := dict "topologyKey" "kubernetes.io/hostname" "labelSelector" (dict "matchLabels" $labels) }}

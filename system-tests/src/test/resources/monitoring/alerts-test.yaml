@@ -375,6 +375,10 @@ tests:
         values: 0+60x5 stale
       - series: quorate_backup_mark_timestamp_seconds{job="backup-b", instance="b"}
         values: 0+60x60
+      - series: quorate_backup_mark_age_seconds{job="backup", instance="a"}
+        values: 1x5 stale
+      - series: quorate_backup_mark_age_seconds{job="backup-b", instance="b"}
+        values: 1x60
     alert_rule_test:
       - {alertname: QuorateBackupStale, eval_time: 7m}
       - alertname: QuorateBackupStale

@@ -161,7 +161,6 @@ class ChartIT {
   @CsvSource({
     "rbac.create=false, Role",
     "verify.enabled=false, -verify",
-    "image.tag=0.7.0, rollout \"",
     "podDisruptionBudget.enabled=false, PodDisruptionBudget"
   })
   void valueLeavesOutAnObject(String value, String text) throws Exception {
@@ -231,6 +230,7 @@ class ChartIT {
           backup.keep=null           | missing property 'keep'
           shrink=null                | missing property 'shrink'
           image.repository=r/q:1.2.3 | move its version to image.tag
+          image.tag=0.7.0            | needs an image of 0.8.0 or later
           image.tag=sha256:abc       | or with a digest as
           storage.size=10GB          | /storage/size
           flags.initial-cluster=a    | remove it from flags

@@ -230,7 +230,7 @@ class ChartScriptsIT {
     var ran = run("exit 1", "restore.sh", "backup", "claim/backup");
     assertThat(ran.exit()).isOne();
     assertThat(ran.err()).contains("the volume has other data");
-    variables.put("ADOPTS_DATA", "true");
+    Files.writeString(Path.of(data + ".source"), "claim/backup\n");
     run("exit 1", "restore.sh", "backup", "claim/backup").success();
     assertThat(run("exit 1", "restore.sh", "other", "claim/other").exit()).isOne();
     assertThat(data).exists();
