@@ -39,8 +39,7 @@ final class CountedCalls {
   }
 
   /// @param launcher the path of `quorate`
-  /// @param hasTrees false for a release before 0.5.0
-  static Counts of(Path launcher, boolean hasTrees) throws Exception {
+  static Counts of(Path launcher) throws Exception {
     // The optimizing compiler removes allocations, at a moment that differs between runs.
     var calls =
         new CountedCalls(
@@ -50,9 +49,7 @@ final class CountedCalls {
                 launcher.toAbsolutePath().toString(),
                 "server"));
     calls.countEtcdCalls();
-    if (hasTrees) {
-      calls.countTreeCalls();
-    }
+    calls.countTreeCalls();
     return calls.counts;
   }
 

@@ -24,11 +24,6 @@ public final class CountsCommand implements Callable<Integer> {
       description = "Compare with another build instead: the path of its quorate.")
   @Nullable Path baseline;
 
-  @Option(
-      names = "--without-trees",
-      description = "Leave out ZooKeeper's calls, for a baseline before 0.5.0.")
-  boolean isWithoutTrees;
-
   @Option(names = "--record", description = "Write the counts to bench/counts.tsv.")
   boolean records;
 
@@ -48,14 +43,14 @@ public final class CountsCommand implements Callable<Integer> {
       }
     } else if (Files.isRegularFile(baseline)) {
       System.err.println("Counting the work of the baseline.");
-      before = CountedCalls.of(baseline, !isWithoutTrees);
+      before = CountedCalls.of(baseline);
     } else {
       System.err.printf(
           "bench: %s does not exist: name the program quorate of a build%n", baseline);
       return 2;
     }
     System.err.println("Counting the work of this checkout.");
-    var now = CountedCalls.of(Path.of("quorate"), !isWithoutTrees);
+    var now = CountedCalls.of(Path.of("quorate"));
     System.out.println(now.table(before));
     System.out.printf("In brackets: %s%n", baseline == null ? RECORDED : baseline);
     var rises = now.risesSince(before);
