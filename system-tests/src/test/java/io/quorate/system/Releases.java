@@ -2,7 +2,6 @@ package io.quorate.system;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.node.settings.Protocols;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -11,8 +10,6 @@ import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.SequencedMap;
-import java.util.stream.Stream;
-import org.junit.jupiter.params.provider.Arguments;
 
 /// The released versions, from `compat/released/list`.
 public final class Releases {
@@ -47,25 +44,17 @@ public final class Releases {
     return COMMITS.keySet().stream().dropWhile(each -> !each.equals(version)).toList();
   }
 
-  /// The protocols with which an upgrade from a release is tested: all for the last release, and
-  /// one for each older release. Consecutive releases get different protocols.
-  public static List<String> protocolsOf(String version) {
-    var all = Protocols.names();
-    int turn = List.copyOf(COMMITS.keySet()).indexOf(version);
-    return version.equals(last()) ? all : List.of(all.get(turn % all.size()));
-  }
-
-  /// The upgrades from this version and from all later ones, each as a version and a protocol.
-  public static Stream<Arguments> upgradesSince(String first) {
-    return since(first).stream()
-        .flatMap(version -> protocolsOf(version).stream().map(name -> Arguments.of(version, name)));
-  }
-
   public static Path data(String version) {
     return DATA.resolve(version);
   }
 
-  /// Returns the root of a built checkout. The first call for a version takes minutes.
+  /// The release that has written a file in [#DATA].
+  public static String versionOf(Path recording) {
+    return recording.getParent().getFileName().toString();
+  }
+
+  /// Returns the root of a built checkout. The first call for a version takes minutes. Only the
+  /// [last][#last] release runs beside this build; tests of older ones use their [#data].
   public static Path build(String version) throws IOException, InterruptedException {
     var script = Built.ROOT.resolve("compat/released/build").toString();
     return Path.of(

@@ -9,13 +9,11 @@ import io.quorate.client.ByteSequence;
 import io.quorate.client.Put;
 import io.quorate.client.QuorateClient;
 import io.quorate.server.disk.Directories;
-import io.quorate.system.Built;
 import io.quorate.system.Cluster;
 import io.quorate.system.Cluster.Ran;
 import io.quorate.system.DebianPrograms;
 import io.quorate.system.Etcd;
 import io.quorate.system.Homes;
-import io.quorate.system.Releases;
 import io.quorate.system.SmallDisk;
 import io.quorate.system.Suite;
 import java.io.IOException;
@@ -412,93 +410,6 @@ class ContinuousBackupIT {
       assertThat(json("extract", archive, home.resolve("last")).toString())
           .contains("\"revision\":%s,".formatted(last));
       command("verify", archive).success();
-    }
-  }
-
-  private RunningBackup backupOfRelease(String version, Cluster cluster) throws Exception {
-    var checkout = Releases.build(version);
-    var line =
-        List.of(
-            "env",
-            "QUORATE_LIB=" + checkout.resolve("cli/target/lib"),
-            "QUORATE_JAVA_OPTS=-XX:-AutoCreateSharedArchive",
-            checkout.resolve("packaging/bin/quorate").toString(),
-            "backup",
-            "run",
-            archive.toString(),
-            "--endpoints=" + cluster.endpoints());
-    return new RunningBackup(_ -> new ProcessBuilder(line));
-  }
-
-  private void awaitChange(String group, String key) {
-    Awaitility.await()
-        .atMost(PATIENCE)
-        .until(() -> command("changes", archive, key, "--group=" + group).out().contains("put"));
-  }
-
-  /// 0.7.0 forgets the revision of a deleted group, and must accept the heads that have it.
-  @Test
-  @Tag(Suite.UPGRADE)
-  void firstReleaseAndThisBuildContinueOneArchiveInTurns() throws Exception {
-    try (var cluster = Cluster.of(1, "archive-turns").startAll();
-        var client = cluster.connect()) {
-      long highest = 0;
-      try (var old = backupOfRelease("0.7.0", cluster)) {
-        old.process.await("is complete");
-        client.groups().create("gone");
-        for (int i = 0; i < 50; i++) {
-          highest = client.inGroup("gone").put("key" + i, "").revision();
-        }
-        awaitChange("gone", "key49");
-        client.groups().delete("gone");
-        client.put("first", "");
-        awaitChange("default", "first");
-      }
-      try (var old = backupOfRelease("0.7.0", cluster)) {
-        old.process.await("continuing the archive");
-        client.put("second", "");
-        awaitChange("default", "second");
-      }
-      var id = json("list", archive).get("lastMoment").getAsString();
-      try (var backup = new RunningBackup(archive, cluster)) {
-        backup.awaitMark();
-      }
-      try (var old = backupOfRelease("0.7.0", cluster)) {
-        old.process.await("continuing the archive");
-        client.put("third", "");
-        awaitChange("default", "third");
-      }
-
-      assertThat(json("verify", archive).getAsJsonArray("generations")).hasSize(1);
-      assertThat(json("extract", archive, home.resolve("out"), "--moment=" + id).toString())
-          .contains("\"revision\":3,\"newRevision\":" + (highest + 1_000_000_000));
-    }
-  }
-
-  /// The nodes of 0.6.0 lack the call, so the archive begins with the first upgraded node.
-  @Test
-  @Tag(Suite.UPGRADE)
-  void archiveBeginsDuringARollingUpgrade() throws Exception {
-    try (var cluster = Cluster.of(3, "archive-upgrade")) {
-      for (int node = 1; node <= cluster.size(); node++) {
-        cluster.useBuild(node, Releases.build("0.6.0"));
-      }
-      try (var client = cluster.startAll().connect();
-          var backup = new RunningBackup(archive, cluster)) {
-        backup.process.await("older version");
-        for (int node : List.of(3, 2, 1)) {
-          cluster.terminate(node);
-          cluster.useBuild(node, Built.ROOT);
-          cluster.start(node);
-          cluster.awaitReady(node);
-          backup.awaitMark();
-          client.put("after n" + node, "");
-        }
-        backup.awaitMark();
-      }
-      assertThat(command("changes", archive, "after", "--prefix").success())
-          .contains("after n3", "after n2", "after n1");
-      assertThat(json("list", archive).getAsJsonArray("gaps")).isEmpty();
     }
   }
 }

@@ -17,6 +17,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /// Reads the first recorded archive of format 1. `ReleasedDataIT` has the archive of each release.
+@Tag(Suite.DATA)
 class RecordedArchiveIT {
   private static final Path RECORDED = Path.of("src/test/resources/archives/format-1");
 

@@ -21,14 +21,9 @@ class ChartUpgradeIT {
       assertThat(versions(shop)).containsOnly(Version.QUORATE).hasSize(3);
       shop.run("helm test quorate");
 
-      // The upgrade has raised the feature level beyond what the last release supports.
-      load.failuresDuring(
-          "rollback",
-          () -> {
-            shop.refused(shop.manual("helm rollback").strip() + " --timeout 30s");
-            shop.await("kubectl logs quorate-2 | grep 'the store has feature level'");
-            shop.run("kubectl exec deploy/quorate-archive -- quorate put probe yes --timeout 30");
-          });
+      // The last release supports the feature level of this version, so it starts again.
+      load.failuresDuring("rollback", () -> shop.follow("helm rollback"));
+      assertThat(versions(shop)).containsOnly(Releases.last()).hasSize(3);
 
       load.expectNoFailure("return", () -> shop.run("helm rollback quorate"));
       assertThat(versions(shop)).containsOnly(Version.QUORATE).hasSize(3);

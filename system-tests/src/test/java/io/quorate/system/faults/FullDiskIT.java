@@ -8,9 +8,9 @@ import com.google.protobuf.ByteString;
 import io.grpc.StatusRuntimeException;
 import io.quorate.base.Bytes;
 import io.quorate.server.rocksdb.RocksEngines;
-import io.quorate.system.Built;
 import io.quorate.system.Cluster;
 import io.quorate.system.Node;
+import io.quorate.system.RecordedCluster;
 import io.quorate.system.Releases;
 import io.quorate.system.SmallDisk;
 import io.quorate.system.Suite;
@@ -134,6 +134,7 @@ class FullDiskIT {
   }
 
   @Test
+  @Tag(Suite.SAFETY)
   void appendThatFitsOnlyInPartIsRepeated(@TempDir Path root) throws Exception {
     try (var disk = SmallDisk.mount(root.resolve("small"), "32m");
         var engines = new RocksEngines(disk.directory());
@@ -157,6 +158,7 @@ class FullDiskIT {
   }
 
   @Test
+  @Tag(Suite.SAFETY)
   void oneFullDiskStopsNoPutsAndItsNodeReturns() throws Exception {
     try (var cluster = Cluster.of(3, "one-full", SMALL_JOURNAL)) {
       useSmallDisk(cluster, 3);
@@ -187,6 +189,7 @@ class FullDiskIT {
 
   /// The journal's files have room for the delete and the compaction, but the purge has none.
   @Test
+  @Tag(Suite.SAFETY)
   void runningNodeFreesADiskWithoutAFreeByte() throws Exception {
     try (var cluster = Cluster.of(1, "no-byte")) {
       // The values must also fit if the journal has its spare file before the last put.
@@ -211,6 +214,7 @@ class FullDiskIT {
   }
 
   @Test
+  @Tag(Suite.SAFETY)
   void threeDisksFullOfLongKeysAreFreed() throws Exception {
     try (var cluster = Cluster.of(3, "three-full", SMALL_JOURNAL)) {
       for (int node = 1; node <= 3; node++) {
@@ -260,6 +264,7 @@ class FullDiskIT {
 
   /// Another program has taken the last byte.
   @Test
+  @Tag(Suite.SAFETY)
   void nodeStartsOnADiskWithoutAnySpace() throws Exception {
     try (var cluster = Cluster.of(1, "no-space", SMALL_JOURNAL)) {
       useSmallDisk(cluster, 1);
@@ -278,59 +283,17 @@ class FullDiskIT {
     }
   }
 
+  /// The node had acknowledged the delete on a disk of this test's size, and was then killed.
   @Test
-  @Tag(Suite.UPGRADE)
-  void oneFullDiskRefusesPutsUntilTheLastNodeIsUpgraded() throws Exception {
-    try (var cluster = Cluster.of(3, "full-mixed", SMALL_JOURNAL)) {
-      useSmallDisk(cluster, 3);
-      cluster.useBuild(2, Releases.build("0.5.0"));
-      cluster.startAll();
-      try (var node = Node.at(cluster.endpoint(1))) {
-        assertThatThrownBy(() -> fillWithValues(node, () -> false)).hasMessageContaining(NO_SPACE);
-      }
-      cluster.awaitLog(1, "some node runs a version before 0.6.0");
-
-      cluster.terminate(2);
-      cluster.useBuild(2, Built.ROOT);
-      cluster.start(2);
-
-      awaitPut(cluster, 1);
-    }
-  }
-
-  /// Fills the disk of a new node, deletes its keys, and kills the node.
-  ///
-  /// @return whether the disk was full, and the node acknowledged the delete
-  private boolean fillAndDelete(Cluster cluster) throws Exception {
-    cluster.wipe(1);
-    try (var node = Node.at(cluster.startAll().endpoint(1))) {
-      while (true) {
-        putLongKey(node);
-      }
-    } catch (StatusRuntimeException e) {
-      return String.valueOf(e.getMessage()).contains(NO_SPACE)
-          && cluster.command("del", "--prefix", "fill/").exit() == 0;
-    } finally {
-      cluster.kill(1);
-    }
-  }
-
-  @Test
-  @Tag(Suite.UPGRADE)
+  @Tag(Suite.DATA)
   void nodeFinishesADeleteThatVersion5BeganOnAFullDisk() throws Exception {
     try (var cluster = Cluster.of(1, "full-loop", SMALL_JOURNAL)) {
-      useSmallDisk(cluster, 1);
-      cluster.useBuild(1, Releases.build("0.5.0"));
-      // That release defragments its store on a full disk, which can stop the node before the
-      // delete arrives. The preparation then begins again.
-      Awaitility.await("0.5.0 acknowledges a delete on a full disk")
-          .atMost(PATIENCE.multipliedBy(5))
-          .until(() -> fillAndDelete(cluster));
       // The node may have used the last byte. With such long keys, RocksDB's new manifest then
       // needs more space than the spare file of this small journal has.
-      disks.getFirst().resize(DISK_MEBIBYTES + 4 + "m");
+      useDisk(cluster, 1, DISK_MEBIBYTES + 4);
+      var recording = Releases.data("0.5.0").resolve("full-1-deleting.tar.xz");
+      cluster.data(1, RecordedCluster.unpack(recording, cluster.data(1)).resolve("n1"));
 
-      cluster.useBuild(1, Built.ROOT);
       cluster.start(1);
       cluster.awaitLog(1, "run quorate compact");
       deleteAndCompact(cluster, 1);

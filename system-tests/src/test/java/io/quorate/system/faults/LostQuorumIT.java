@@ -11,10 +11,12 @@ import io.quorate.client.QuorateClient;
 import io.quorate.server.disk.Directories;
 import io.quorate.system.Cluster;
 import io.quorate.system.Releases;
+import io.quorate.system.Suite;
 import java.net.URI;
 import java.nio.file.Files;
 import java.util.List;
 import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Recovers a cluster from one node with `--force-new-cluster`.
@@ -144,6 +146,7 @@ class LostQuorumIT {
 
   /// The node was killed while transactions across its groups were prepared.
   @Test
+  @Tag(Suite.DATA)
   void dataOfVersion020AreRecovered() throws Exception {
     try (var cluster = Cluster.of(1, "lost-quorum-released")) {
       var archive = Releases.data("0.2.0").resolve("groups-1-prepared.tar.gz").toString();

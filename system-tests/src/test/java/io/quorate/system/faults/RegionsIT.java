@@ -7,39 +7,28 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.quorate.client.QuorateClient;
 import io.quorate.client.QuorateException;
 import io.quorate.client.ZoneDistance;
-import io.quorate.system.Built;
 import io.quorate.system.Cluster;
 import io.quorate.system.PrivateNetwork;
-import io.quorate.system.Releases;
 import io.quorate.system.Suite;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import java.util.stream.Stream;
 import org.awaitility.Awaitility;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.Arguments;
-import org.junit.jupiter.params.provider.MethodSource;
 
 /// Clusters across regions, on a private network with real distance. [#main] runs there.
 class RegionsIT {
-  /// The last release whose nodes do not measure their distances.
-  private static final String WITHOUT_DISTANCES = "0.5.0";
-
-  private static void runOnPrivateNetwork(String... arguments) throws Exception {
-    var ran = PrivateNetwork.run(Duration.ofMinutes(8), RegionsIT.class, arguments);
+  private static void runOnPrivateNetwork(String scenario) throws Exception {
+    var ran = PrivateNetwork.run(Duration.ofMinutes(8), RegionsIT.class, scenario);
     assertThat(ran.exit()).as("%s%s", ran.out(), ran.err()).isZero();
   }
 
   public static void main(String[] arguments) {
     try {
       PrivateNetwork.spreadOverRegions();
-      if (arguments.length == 0) {
-        loseTheLargerSite();
-      } else {
-        upgrade(arguments[0], arguments[1], Path.of(arguments[2]));
+      switch (arguments[0]) {
+        case "distances" -> measureDistances();
+        case "two-sites" -> loseTheLargerSite();
+        default -> throw new IllegalArgumentException("unknown scenario " + arguments[0]);
       }
       System.exit(0);
     } catch (Exception | AssertionError e) {
@@ -48,54 +37,32 @@ class RegionsIT {
     }
   }
 
-  static Stream<Arguments> upgrades() {
-    return Releases.upgradesSince(WITHOUT_DISTANCES);
+  @Test
+  void nodesMeasureTheirDistances() throws Exception {
+    runOnPrivateNetwork("distances");
   }
 
-  @ParameterizedTest
-  @MethodSource("upgrades")
-  @Tag(Suite.UPGRADE)
-  void releaseIsUpgradedOverDistantLinks(String version, String protocol) throws Exception {
-    runOnPrivateNetwork(version, protocol, Releases.build(version).toString());
-  }
-
-  private static void upgrade(String version, String protocol, Path release) throws Exception {
-    try (var cluster =
-        Cluster.of(3, "regions-" + protocol, Suite.DEFAULT_TIMEOUT, "--protocol=" + protocol)) {
+  private static void measureDistances() throws Exception {
+    try (var cluster = Cluster.of(3, "regions", Suite.DEFAULT_TIMEOUT)) {
       for (int node = 1; node <= 3; node++) {
-        cluster.useBuild(node, release);
         cluster.addFlag(node, "--zone=" + (char) ('a' + node - 1));
       }
-      cluster.onPrivateNetwork().startAll();
-      try (var load = new CheckedLoad(cluster, 8, 1);
-          var client = cluster.connect()) {
-        for (int node = 1; node <= 3; node++) {
-          load.awaitProgress();
-          if (version.equals(WITHOUT_DISTANCES)) {
-            assertThat(client.membership().distances("default")).isEmpty();
-          }
-          assertThat(cluster.terminate(node)).isZero();
-          cluster.useBuild(node, Built.ROOT);
-          cluster.start(node);
-          cluster.awaitReady(node);
-        }
+      try (var client = cluster.onPrivateNetwork().startAll().connect()) {
         Awaitility.await("the nodes know their distances")
             .atMost(PATIENCE)
             .untilAsserted(() ->
                 assertThat(client.membership().distances("default"))
                     .map(ZoneDistance::zone)
                     .containsExactly("a", "b", "c"));
-        load.awaitProgress();
-        assertThat(cluster.awaitSuccess("status")).contains("A WRITE TO default");
-        load.judge(1, 2, 3);
       }
+      assertThat(cluster.awaitSuccess("status")).contains("A WRITE TO default");
     }
   }
 
   /// Follows "Two sites" in `docs/operations/regions.md`.
   @Test
   void smallerOfTwoSitesTakesOverAndRetiresTheOther() throws Exception {
-    runOnPrivateNetwork();
+    runOnPrivateNetwork("two-sites");
   }
 
   private static QuorateClient connect(Cluster cluster, int node) {

@@ -1,227 +1,158 @@
 package io.quorate.system.faults;
 
-import static io.quorate.test.Patience.PATIENCE;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.client.GroupOptions;
+import io.quorate.client.QuorateClient;
+import io.quorate.node.settings.Protocols;
 import io.quorate.server.config.Version;
 import io.quorate.server.net.FreePorts;
-import io.quorate.system.Built;
 import io.quorate.system.ByteCounter;
 import io.quorate.system.Cluster;
 import io.quorate.system.Releases;
 import io.quorate.system.Suite;
+import io.quorate.system.backup.RunningBackup;
 import io.quorate.system.zookeeper.TreeCluster;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.stream.Stream;
 import org.apache.zookeeper.CreateMode;
 import org.apache.zookeeper.KeeperException.ConnectionLossException;
 import org.apache.zookeeper.ZooDefs.Ids;
+import org.apache.zookeeper.ZooKeeper;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/// Upgrades the nodes of a release one by one, under a [CheckedLoad]. It builds the releases.
-/// [Releases#protocolsOf] chooses the protocols.
+/// Upgrades the nodes of the last release one by one, under a [CheckedLoad]. It builds that
+/// release.
 @Tag(Suite.UPGRADE)
+@SuppressWarnings("try") // closing ZooKeeper's client may be interrupted
 class RollingUpgradeIT {
   private static final String LARGE = "x".repeat(600_000);
+  private static final Duration LOCAL_READS = Duration.ofMillis(400);
 
-  static List<String> upgradable() {
-    return Releases.since("0.2.0");
+  static List<String> protocols() {
+    return Protocols.names();
   }
 
-  static Stream<Arguments> withPlacement() {
-    return Releases.upgradesSince("0.4.0");
-  }
-
-  static Stream<Arguments> withTrees() {
-    return Releases.upgradesSince("0.5.0");
-  }
-
-  static List<String> protocolsOfVersion3() {
-    return Releases.protocolsOf("0.3.0");
-  }
-
-  private static Cluster released(String name, String version, String... flags) throws Exception {
-    return released(Cluster.of(3, name, flags), version);
-  }
-
-  private static Cluster released(Cluster cluster, String version) throws Exception {
-    var checkout = Releases.build(version);
-    for (int node = 1; node <= cluster.size(); node++) {
-      cluster.useBuild(node, checkout);
-    }
-    return cluster.startAll();
-  }
-
-  private static void upgrade(Cluster cluster, int node, CheckedLoad load) throws Exception {
-    restart(cluster, node, Built.ROOT, load);
-  }
-
-  private static void restart(Cluster cluster, int node, Path checkout, CheckedLoad load)
-      throws Exception {
-    assertThat(cluster.terminate(node)).isZero();
-    cluster.useBuild(node, checkout);
-    cluster.start(node);
-    cluster.awaitReady(node);
-    load.awaitProgress();
-  }
-
-  @Test
-  void protocolIsSwitchedAfterTheUpgrade() throws Exception {
-    try (var cluster = released("upgrade", "0.2.0");
-        var load = new CheckedLoad(cluster, 4, 1)) {
-      cluster.command("group", "create", "orders", "--protocol=paxos").success();
-      cluster.command("put", "color", "blue", "--group=orders").success();
-      assertThat(cluster.awaitSuccess("status")).contains("0.2.0");
-      upgrade(cluster, 1, load);
-      upgrade(cluster, 2, load);
-      assertThat(cluster.awaitSuccess("status")).contains("0.2.0", Version.QUORATE);
-      assertThat(cluster.command("protocol", "switch", "zab").exit()).isEqualTo(1);
-
-      upgrade(cluster, 3, load);
-      try (var client = cluster.connect()) {
-        assertThat(client.groups().switchProtocol("default", "zab").changed()).isTrue();
-        assertThat(client.groups().switchProtocol("orders", "raft").changed()).isTrue();
-        assertThat(client.inGroup("orders").get("color")).isPresent();
-      }
-      load.awaitProgress();
-      load.judge(1, 2, 3);
-    }
-  }
-
-  /// One node also goes back to the release, and the protocol is switched while versions are mixed.
+  /// A lock, a machine, a session of ZooKeeper's client and a continuous backup last through all
+  /// restarts. While versions are mixed, nodes forward calls to each other, a drain moves replicas
+  /// in both directions, a group switches its protocol, and one node goes back to the release.
   @ParameterizedTest
-  @MethodSource("protocolsOfVersion3")
-  void version3IsUpgradedWhileALockIsHeld(String protocol) throws Exception {
-    try (var cluster = released("upgrade-lock", "0.3.0", "--protocol=" + protocol);
-        var load = new CheckedLoad(cluster, 4, 3);
-        var client = cluster.connect()) {
-      client.groups().create("orders", "paxos");
-      try (var held = client.inGroup("orders").lock("job").acquire()) {
-        upgrade(cluster, 1, load);
-        upgrade(cluster, 2, load);
-        assertThat(cluster.awaitSuccess("status")).contains("0.3.0", Version.QUORATE);
-        assertThat(client.groups().switchProtocol("orders", "zab").changed()).isTrue();
-        client.inGroup("orders").put("large", LARGE);
-        cluster.command("defrag", "--group=orders").success();
-        assertThat(cluster.valueFiles(1)).isEmpty();
-        restart(cluster, 1, Releases.build("0.3.0"), load);
-        upgrade(cluster, 3, load);
-        upgrade(cluster, 1, load);
-        Awaitility.await("large values reach files after the upgrade")
-            .atMost(PATIENCE)
-            .until(() -> {
-              client.inGroup("orders").put("large", LARGE);
-              return !cluster.valueFiles(1).isEmpty();
-            });
-        held.guarded().put("owner", "first");
-      }
-      load.judge(1, 2, 3);
-    }
-  }
-
-  /// While versions are mixed, nodes forward calls to each other, a drain moves replicas in both
-  /// directions, and one node goes back to the release.
-  @ParameterizedTest
-  @MethodSource("withPlacement")
-  void placedGroupsAreUpgraded(String version, String protocol) throws Exception {
-    try (var cluster = released(Cluster.of(4, "upgrade-placed"), version);
-        var client = cluster.connect()) {
-      for (var group : List.of("orders", "files", "sums")) {
-        client.groups().create(group, protocol, GroupOptions.NONE.replicas(3));
-      }
-      client.inGroup("files").put("large", LARGE);
-      try (var load = new CheckedLoad(cluster, "orders", 2, Duration.ofMillis(5), 4);
-          var held = client.inGroup("files").lock("job").acquire();
-          var sums = client.replicate("sums", ByteCounter.type(1))) {
-        ByteCounter.causeSnapshot(sums);
-        upgrade(cluster, 1, load);
-        upgrade(cluster, 2, load);
-        assertThat(cluster.awaitSuccess("status")).contains(version, Version.QUORATE);
-        for (var drained : List.of("n1", "n4")) {
-          cluster.command("member", "drain", drained).success();
-          load.awaitProgress();
-          cluster.command("member", "drain", drained, "--undo").success();
-        }
-        restart(cluster, 1, Releases.build(version), load);
-        for (int node : List.of(3, 4, 1)) {
-          upgrade(cluster, node, load);
-        }
-
-        held.guarded().put("owner", "first");
-        assertThat(client.inGroup("files").get("large").orElseThrow().value()).hasToString(LARGE);
-        try (var late = client.replicate("sums", ByteCounter.type(1))) {
-          assertThat(late.position()).isEqualTo(ByteCounter.COMMANDS_PER_SNAPSHOT);
-        }
-        cluster.awaitMembers("n1", "n2", "n3", "n4");
-        load.judge(PlacementIT.votersOf(cluster, "orders"));
-      }
-    }
-  }
-
-  /// One session of ZooKeeper's client lasts through all restarts, with its ephemeral znode.
-  @ParameterizedTest
-  @MethodSource("withTrees")
-  @SuppressWarnings("try") // closing ZooKeeper's client may be interrupted
-  void treeIsUpgradedUnderASession(String version, String protocol) throws Exception {
-    var checkout = Releases.build(version);
-    try (var cluster = Cluster.of(3, "upgrade-tree")) {
-      var addresses = new ArrayList<String>();
-      for (int node = 1; node <= 3; node++) {
-        addresses.add("127.0.0.1:" + FreePorts.next());
+  @MethodSource("protocols")
+  void lastReleaseIsUpgradedNodeByNode(String protocol, @TempDir Path archive) throws Exception {
+    var release = Releases.build(Releases.last());
+    try (var cluster = Cluster.of(4, "upgrade-" + protocol, "--protocol=" + protocol)) {
+      var treeAddresses = new ArrayList<String>();
+      for (int node = 1; node <= cluster.size(); node++) {
+        treeAddresses.add("127.0.0.1:" + FreePorts.next());
         cluster.addFlag(
-            node, "--listen-zookeeper-urls=tcp://%s/tree".formatted(addresses.getLast()));
-        cluster.useBuild(node, checkout);
+            node, "--listen-zookeeper-urls=tcp://%s/tree".formatted(treeAddresses.getLast()));
+        cluster.useBuild(node, release);
       }
-      cluster.startAll().command("group", "create", "tree", "--protocol=" + protocol).success();
-      try (var load = new CheckedLoad(cluster, 2, 5);
-          var client = TreeCluster.connect(String.join(",", addresses))) {
-        client.create("/held", null, Ids.OPEN_ACL_UNSAFE, CreateMode.EPHEMERAL);
-        client.create("/queue", null, Ids.OPEN_ACL_UNSAFE, CreateMode.PERSISTENT);
-        for (int node = 1; node <= 3; node++) {
-          upgrade(cluster, node, load);
-          Awaitility.await("the session is served again")
-              .ignoreException(ConnectionLossException.class)
-              .until(() -> client.exists("/queue", false) != null);
-          assertThat(
-                  client.create(
-                      "/queue/", null, Ids.OPEN_ACL_UNSAFE, CreateMode.PERSISTENT_SEQUENTIAL))
-              .isEqualTo("/queue/000000000" + (node - 1));
+      try (var client = cluster.startAll().connect()) {
+        createGroups(client, protocol);
+        try (var load = new CheckedLoad(cluster, "orders", 2, Duration.ofMillis(20), 4);
+            var held = client.inGroup("files").lock("job").acquire();
+            var sums = client.replicate("sums", ByteCounter.type(1));
+            var tree = TreeCluster.connect(String.join(",", treeAddresses));
+            var backup = new RunningBackup(archive, cluster)) {
+          ByteCounter.causeSnapshot(sums);
+          tree.create("/held", null, Ids.OPEN_ACL_UNSAFE, CreateMode.EPHEMERAL);
+          tree.create("/queue", null, Ids.OPEN_ACL_UNSAFE, CreateMode.PERSISTENT);
+          backup.awaitMark();
+          var nodes = new Restarts(cluster, client, load, tree);
+
+          nodes.upgrade(1);
+          nodes.upgrade(2);
+          assertThat(cluster.awaitSuccess("status")).contains(Releases.last(), Version.QUORATE);
+          for (var drained : List.of("n1", "n4")) {
+            cluster.command("member", "drain", drained).success();
+            load.awaitProgress();
+            cluster.command("member", "drain", drained, "--undo").success();
+          }
+          var other = protocol.equals("raft") ? "zab" : "raft";
+          assertThat(client.groups().switchProtocol("files", other).changed()).isTrue();
+          nodes.rollBack(1, release);
+          for (int node : List.of(3, 4, 1)) {
+            nodes.upgrade(node);
+          }
+
+          held.guarded().put("owner", "first");
+          assertThat(client.inGroup("files").get("large").orElseThrow().value()).hasToString(LARGE);
+          try (var late = client.replicate("sums", ByteCounter.type(1))) {
+            assertThat(late.position()).isEqualTo(ByteCounter.COMMANDS_PER_SNAPSHOT);
+          }
+          assertThat(tree.exists("/held", false).getEphemeralOwner())
+              .isEqualTo(tree.getSessionId());
+          cluster.awaitMembers("n1", "n2", "n3", "n4");
+          load.judge(PlacementIT.votersOf(cluster, "orders"));
+          backup.awaitMark();
         }
-        assertThat(client.exists("/held", false).getEphemeralOwner())
-            .isEqualTo(client.getSessionId());
-        load.judge(1, 2, 3);
       }
     }
+    assertThat(RunningBackup.json("verify", archive).getAsJsonArray("gaps")).isEmpty();
   }
 
-  @ParameterizedTest
-  @MethodSource("upgradable")
-  void diskThatWasLostBeforeTheUpgradeIsReplaced(String version) throws Exception {
-    try (var cluster = released("upgrade-repair", version);
-        var load = new CheckedLoad(cluster, 4, 2)) {
-      cluster.command("group", "create", "orders", "--protocol=zab").success();
-      cluster.command("put", "color", "blue", "--group=orders").success();
+  private static void createGroups(QuorateClient client, String protocol) {
+    var placed = GroupOptions.NONE.replicas(3);
+    for (var group : List.of("orders", "files", "sums", "tree")) {
+      client.groups().create(group, protocol, placed);
+    }
+    client.groups().create("config", protocol, placed.localReads(LOCAL_READS));
+    client.inGroup("files").put("large", LARGE);
+  }
+
+  /// Restarts nodes, and checks after each restart that all kinds of clients are served.
+  private static final class Restarts {
+    private final Cluster cluster;
+    private final QuorateClient client;
+    private final CheckedLoad load;
+    private final ZooKeeper tree;
+    private int count;
+
+    Restarts(Cluster cluster, QuorateClient client, CheckedLoad load, ZooKeeper tree) {
+      this.cluster = cluster;
+      this.client = client;
+      this.load = load;
+      this.tree = tree;
+    }
+
+    /// The node starts from the package's cache of classes, and without the optimizing compiler.
+    void upgrade(int node) throws Exception {
+      var server = Cluster.quorate("server");
+      server.add(1, "QUORATE_JAVA_OPTS=-XX:TieredStopAtLevel=1");
+      cluster.useProgram(node, server);
+      restart(node);
+    }
+
+    void rollBack(int node, Path release) throws Exception {
+      cluster.useBuild(node, release);
+      restart(node);
+    }
+
+    private void restart(int node) throws Exception {
+      assertThat(cluster.terminate(node)).isZero();
+      cluster.start(node);
+      cluster.awaitReady(node);
       load.awaitProgress();
-      cluster.wipe(3);
-      upgrade(cluster, 1, load);
-      upgrade(cluster, 2, load);
-      cluster.useBuild(3, Built.ROOT);
-      cluster.start(3);
-      cluster.command("member", "replace", "n3").success();
-      load.awaitProgress();
-      load.judge(1, 2, 3);
-      cluster.kill(1);
-      try (var client = cluster.connect()) {
-        assertThat(client.inGroup("orders").get("color")).isPresent();
+
+      Awaitility.await("the session is served again")
+          .ignoreException(ConnectionLossException.class)
+          .until(() -> tree.exists("/queue", false) != null);
+      assertThat(
+              tree.create("/queue/", null, Ids.OPEN_ACL_UNSAFE, CreateMode.PERSISTENT_SEQUENTIAL))
+          .isEqualTo("/queue/%010d".formatted(count++));
+
+      client.inGroup("config").put("restarts", String.valueOf(count));
+      for (int endpoint = 0; endpoint < cluster.size(); endpoint++) {
+        assertThat(client.only(endpoint).inGroup("config").get("restarts").orElseThrow().value())
+            .as("a local read at n%s", endpoint + 1)
+            .hasToString(String.valueOf(count));
       }
     }
   }

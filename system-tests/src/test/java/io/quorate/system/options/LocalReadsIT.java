@@ -8,11 +8,7 @@ import io.quorate.client.GroupOptions;
 import io.quorate.client.ProtocolSwitch;
 import io.quorate.client.QuorateClient;
 import io.quorate.server.net.FreePorts;
-import io.quorate.system.Built;
-import io.quorate.system.Cluster;
 import io.quorate.system.LocalNodes;
-import io.quorate.system.Releases;
-import io.quorate.system.Suite;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -21,7 +17,6 @@ import java.util.concurrent.LinkedBlockingQueue;
 import org.apache.zookeeper.ZooKeeper;
 import org.awaitility.core.ThrowingRunnable;
 import org.junit.jupiter.api.AutoClose;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -145,49 +140,5 @@ class LocalReadsIT {
     } finally {
       zooKeeper.close();
     }
-  }
-
-  /// One replica that applies at once would make the reads of the others stale.
-  @Test
-  @Tag(Suite.UPGRADE)
-  void optionWaitsUntilTheEarlierVersionIsKeptOut() throws Exception {
-    var earlier = Releases.build("0.7.0");
-    var mixed = Cluster.of(3, "local-reads-upgrade");
-    mixed.useBuild(3, earlier);
-    try (var cluster = mixed.startAll();
-        var client = cluster.connect()) {
-      client.groups().create("config");
-      client.inGroup("config").put("old", "kept");
-      client.only(2).inGroup("config").put("written", "by 0.7.0");
-      for (int endpoint : List.of(0, 2)) {
-        assertThatThrownBy(() ->
-                client
-                    .only(endpoint)
-                    .within(Duration.ofSeconds(10))
-                    .groups()
-                    .configure("config", OPTIONS))
-            .hasMessageContaining("version 0.8.0");
-      }
-
-      restart(cluster, Built.ROOT);
-      cluster.awaitReady(3);
-      cluster.awaitSuccess("group", "set", "config", "--local-reads=400ms");
-      assertHasLocalReads(client.only(2), "config");
-      assertThat(client.only(2).inGroup("config").get("written")).isPresent();
-
-      restart(cluster, earlier);
-      assertThat(cluster.awaitExit(3)).isNotZero();
-      restart(cluster, Built.ROOT);
-      cluster.awaitReady(3);
-      assertThat(client.only(2).inGroup("config").get("old")).isPresent();
-    }
-  }
-
-  private static void restart(Cluster cluster, Path build) throws Exception {
-    if (cluster.isUp(3)) {
-      cluster.terminate(3);
-    }
-    cluster.useBuild(3, build);
-    cluster.start(3);
   }
 }

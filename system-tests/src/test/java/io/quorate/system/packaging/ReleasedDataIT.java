@@ -12,13 +12,16 @@ import io.quorate.system.Cluster;
 import io.quorate.system.EtcdTools;
 import io.quorate.system.Follow;
 import io.quorate.system.Node;
+import io.quorate.system.RecordedCluster;
 import io.quorate.system.Releases;
 import io.quorate.system.Suite;
 import io.quorate.system.backup.RecordedArchive;
+import io.quorate.system.backup.RunningBackup;
 import io.quorate.system.zookeeper.RecordedLogins;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.jar.JarEntry;
@@ -30,15 +33,21 @@ import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/// Checks that this build opens data of released versions and runs programs compiled against their
-/// client. `compat/released/write` created the files.
-@Tag(Suite.VARIANTS)
+/// Checks that this build opens data of released versions and runs a program compiled against the
+/// client of the last one. `compat/released/README.md` describes the files.
+///
+/// The tests run side by side, because their nodes spend much of the time waiting for an election.
+@Tag(Suite.DATA)
+@Execution(ExecutionMode.CONCURRENT)
 class ReleasedDataIT {
   private static final String JAVA =
       Path.of(System.getProperty("java.home"), "bin", "java").toString();
+  private static final String ROOT_PASSWORD = "root's secret";
   private static final Path SCRIPTS = Path.of("../compat/released").toAbsolutePath();
 
   /// The files of all releases.
@@ -50,28 +59,28 @@ class ReleasedDataIT {
     }
   }
 
-  /// The files of all releases in a full run. Otherwise only the file of the release that has
-  /// introduced this kind of data, because its format is the oldest.
+  /// The files of all releases in a full run. Otherwise only the first one, which has the oldest
+  /// format.
   private static List<Path> files(String ending) throws IOException {
     return Suite.isFull() ? allFiles(ending) : allFiles(ending).subList(0, 1);
   }
 
-  /// A file of each release, for each of the release's [protocols][Releases#protocolsOf].
-  private static Stream<Path> filesByProtocol(String ending) {
-    return Releases.COMMITS.keySet().stream()
-        .flatMap(version ->
-            Releases.protocolsOf(version).stream()
-                .map(protocol -> Releases.data(version).resolve(protocol + ending)));
+  /// The files of all releases in a full run. Otherwise the oldest and the newest one.
+  private static List<Path> filesOrEnds(String ending) throws IOException {
+    var all = allFiles(ending);
+    return Suite.isFull() ? all : List.of(all.getFirst(), all.getLast());
   }
 
-  static Stream<Path> dataDirectories() throws IOException {
-    return Suite.isFull()
-        ? Stream.concat(allFiles("-TERM.tar.gz").stream(), allFiles("-KILL.tar.gz").stream())
-        : filesByProtocol("-1-KILL.tar.gz");
+  static List<Path> killedNodes() throws IOException {
+    return filesOrEnds("-KILL.tar.gz");
   }
 
-  static Stream<Path> snapshots() throws IOException {
-    return Suite.isFull() ? allFiles(".snapshot.gz").stream() : filesByProtocol(".snapshot.gz");
+  static List<Path> stoppedNodes() throws IOException {
+    return filesOrEnds("-TERM.tar.gz");
+  }
+
+  static List<Path> snapshots() throws IOException {
+    return filesOrEnds(".snapshot.gz");
   }
 
   private static String run(String... command) throws Exception {
@@ -88,46 +97,14 @@ class ReleasedDataIT {
     return run(SCRIPTS.resolve("describe").toString(), endpoint);
   }
 
-  private static Path unpack(Path archive) throws Exception {
-    var name = versionOf(archive) + "-" + archive.getFileName();
-    var directory = Path.of("target", "it", "released", name).toAbsolutePath();
-    Directories.delete(directory);
-    Files.createDirectories(directory);
-    run("tar", "-xzf", archive.toString(), "-C", directory.toString());
-    return directory;
+  /// Unpacks a recording beside the nodes of a cluster.
+  private static Path unpack(Path recording, Cluster cluster) throws Exception {
+    return RecordedCluster.unpack(recording, cluster.data(1).resolveSibling("recording"));
   }
 
-  /// Starts nodes on recorded data, with the addresses of the script that wrote them.
-  ///
-  /// @return their endpoints
-  private static List<String> start(Cluster cluster, Path directory) throws IOException {
-    var endpoints = launch(cluster, directory);
-    IntStream.rangeClosed(1, cluster.size()).forEach(cluster::awaitReady);
-    return endpoints;
-  }
-
-  /// The same without waiting for them.
-  private static List<String> launch(Cluster cluster, Path directory) throws IOException {
-    var net = Files.readString(directory.resolve("net")).strip();
-    var members =
-        IntStream.rangeClosed(1, cluster.size())
-            .mapToObj(node -> new LocalMember("n" + node, "127.86." + net + "." + node, 2379, 2380))
-            .toList();
-    for (int node = 1; node <= cluster.size(); node++) {
-      var flags =
-          members.get(node - 1).flags(members, "released-" + net, directory.resolve("n" + node));
-      flags.add("--warm-up=0s");
-      flags.addAll(cluster.addedFlags(node));
-      if (Files.exists(directory.resolve("zone"))) {
-        flags.add("--zone=" + Files.readString(directory.resolve("zone")).strip() + node);
-      }
-      if (Files.exists(directory.resolve("tree"))) {
-        flags.add(
-            RecordedTree.listenFlag(RecordedTree.addressAt(members.get(node - 1).endpoint())));
-      }
-      cluster.startWith(node, flags.toArray(String[]::new));
-    }
-    return members.stream().map(LocalMember::endpoint).toList();
+  /// A node that has not started yet, for the restore of a recording.
+  private static Cluster targetOf(Path recording, String... flags) throws IOException {
+    return Cluster.of(1, RecordedCluster.nameOf(recording, "restored"), flags);
   }
 
   private static void restore(Cluster cluster, Path snapshot) throws Exception {
@@ -139,19 +116,22 @@ class ReleasedDataIT {
     cluster.startAll();
   }
 
-  /// The lost node never publishes the feature level that changes of members need.
+  /// The lost node cannot publish the feature level that it supports.
   @Test
   void diskThatWasLostBeforeTheUpgradeIsReplaced() throws Exception {
-    var directory = unpack(Releases.data("0.2.0").resolve("raft-3-TERM.tar.gz"));
-    var expected = Files.readAllLines(directory.resolve("expected"));
-    Directories.delete(directory.resolve("n3"));
-    try (var cluster = Cluster.of(3, "released/nodes")) {
-      var endpoints = launch(cluster, directory);
+    var recording = Releases.data("0.2.0").resolve("raft-3-TERM.tar.gz");
+    try (var recorded = new RecordedCluster(recording, "lost-disk")) {
+      var cluster = recorded.processes();
+      var endpoints = recorded.endpoints();
+      var expected = Files.readAllLines(recorded.file("expected"));
+      Directories.delete(recorded.file("n3"));
+      recorded.launchAll();
       cluster.awaitReady(1);
       cluster.awaitReady(2);
       var replace = Cluster.quorate("member", "replace", "n3", "--endpoints=" + endpoints.get(0));
       assertThat(Cluster.run(replace).success()).endsWith("replaced n3");
       cluster.awaitReady(3);
+      recorded.awaitCurrentLevel(1, 2, 3);
       assertThat(describe(endpoints.get(2)).lines().toList()).isEqualTo(strip(expected));
       cluster.kill(1);
       try (var node = Node.at(endpoints.get(2))) {
@@ -164,14 +144,22 @@ class ReleasedDataIT {
   }
 
   @ParameterizedTest
-  @MethodSource("dataDirectories")
+  @MethodSource("killedNodes")
   @Tag(Suite.DOOR)
-  void dataDirectoryOpensCompletely(Path archive) throws Exception {
-    var directory = unpack(archive);
-    var expected = Files.readAllLines(directory.resolve("expected"));
-    int size = archive.getFileName().toString().contains("-3-") ? 3 : 1;
-    try (var cluster = Cluster.of(size, "released/nodes")) {
-      var endpoints = start(cluster, directory);
+  void directoryOfAKilledNodeOpensCompletely(Path archive) throws Exception {
+    checkOpensCompletely(archive);
+  }
+
+  @ParameterizedTest
+  @MethodSource("stoppedNodes")
+  void directoriesOfStoppedNodesOpenCompletely(Path archive) throws Exception {
+    checkOpensCompletely(archive);
+  }
+
+  private static void checkOpensCompletely(Path archive) throws Exception {
+    try (var cluster = new RecordedCluster(archive, "nodes")) {
+      var expected = Files.readAllLines(cluster.file("expected"));
+      var endpoints = cluster.start();
       for (var endpoint : endpoints) {
         assertThat(describe(endpoint).lines().toList()).isEqualTo(strip(expected));
       }
@@ -189,21 +177,20 @@ class ReleasedDataIT {
 
   @Test
   void defragmentationMovesOldValuesToFiles() throws Exception {
-    var directory = unpack(Releases.data("0.3.0").resolve("raft-1-KILL.tar.gz"));
-    var expected = new ArrayList<>(strip(Files.readAllLines(directory.resolve("expected"))));
-    expected.set(expected.size() - 1, "alarms:");
-    try (var cluster = Cluster.of(1, "released/values")) {
-      var endpoint = start(cluster, directory).getFirst();
-      cluster.awaitLog(1, "the cluster has feature level");
+    var recording = Releases.data("0.3.0").resolve("raft-1-KILL.tar.gz");
+    try (var cluster = new RecordedCluster(recording, "values")) {
+      var expected = new ArrayList<>(strip(Files.readAllLines(cluster.file("expected"))));
+      expected.set(expected.size() - 1, "alarms:");
+      var endpoint = cluster.start().getFirst();
       for (var command : List.of(List.of("alarm", "disarm"), List.of("defrag"))) {
         var line = Cluster.quorate(command.toArray(String[]::new));
         line.add("--endpoints=" + endpoint);
         Cluster.run(line).success();
       }
-      cluster.kill(1);
-      start(cluster, directory);
+      cluster.processes().kill(1);
+      cluster.start();
 
-      assertThat(directory.resolve("n1/store")).isDirectoryRecursivelyContaining("glob:**.values");
+      assertThat(cluster.file("n1/store")).isDirectoryRecursivelyContaining("glob:**.values");
       assertThat(describe(endpoint).lines().toList()).isEqualTo(expected);
     }
   }
@@ -212,8 +199,8 @@ class ReleasedDataIT {
   @Tag(Suite.DOOR)
   void groupsKeepLocksAndSessionsAndFinishTheirTransactions() throws Exception {
     for (var archive : files("groups-1-prepared.tar.gz")) {
-      try (var cluster = Cluster.of(1, "released/groups");
-          var client = QuorateClient.connect(start(cluster, unpack(archive))).within(PATIENCE)) {
+      try (var cluster = new RecordedCluster(archive, "groups");
+          var client = QuorateClient.connect(cluster.start()).within(PATIENCE)) {
         RecordedGroups.checkTransactions(client);
         RecordedGroups.checkGroupsAndLocks(client);
         RecordedGroups.checkSessions(client);
@@ -225,8 +212,8 @@ class ReleasedDataIT {
   @Tag(Suite.DOOR)
   void backupOfAllGroupsIsRestored() throws Exception {
     for (var archive : files("groups-backup.tar.gz")) {
-      try (var cluster = Cluster.of(1, "released/restored-groups")) {
-        restore(cluster, unpack(archive));
+      try (var cluster = targetOf(archive)) {
+        restore(cluster, unpack(archive, cluster));
         try (var client = QuorateClient.connect(cluster.endpoint(1))) {
           RecordedGroups.checkGroupsAndLocks(client);
         }
@@ -235,27 +222,64 @@ class ReleasedDataIT {
   }
 
   @Test
-  @Tag(Suite.DOOR)
   void erasAndUsersAreKeptAndALargeDeleteIsFinished() throws Exception {
     for (var archive : files("changed-3-deleting.tar.gz")) {
-      try (var cluster = Cluster.of(3, "released/changed")) {
-        var endpoints = start(cluster, unpack(archive));
+      try (var cluster = new RecordedCluster(archive, "changed").withRootPassword(ROOT_PASSWORD)) {
+        var endpoints = cluster.start();
         try (var root = RecordedChanges.connect(endpoints, "root")) {
           RecordedChanges.checkLargeDelete(
-              root, Releases.since("0.5.0").contains(versionOf(archive)));
+              root, Releases.since("0.5.0").contains(Releases.versionOf(archive)));
           RecordedChanges.checkEras(root);
         }
-        cluster.kill(1); // the quorum now needs the successor of the first n3
+        cluster.processes().kill(1); // the quorum now needs the successor of the first n3
         RecordedChanges.checkKeysAndRights(endpoints.subList(1, 3));
       }
     }
   }
 
+  /// A group begins to rise with its first election. So all nodes are killed after an election,
+  /// each time a little later, until both groups have risen.
+  @Test
+  void nodesThatAreKilledWhileTheirGroupsRiseLoseNothing() throws Exception {
+    var recording = Releases.data("0.3.0").resolve("changed-3-deleting.tar.gz");
+    try (var cluster = new RecordedCluster(recording, "rising").withRootPassword(ROOT_PASSWORD)) {
+      var nodes = cluster.processes();
+      for (int millis : List.of(0, 10, 30, 100, 300, 1_000)) {
+        long elections = countInLogs(nodes, " is the leader in ");
+        cluster.launchAll();
+        Awaitility.await("an election")
+            .atMost(PATIENCE.multipliedBy(3))
+            .pollInterval(Duration.ofMillis(5))
+            .until(() -> countInLogs(nodes, " is the leader in ") > elections);
+        Thread.sleep(millis);
+        List.of(1, 2, 3).forEach(nodes::kill);
+        if (countInLogs(nodes, "has feature level") >= 2) {
+          break;
+        }
+      }
+
+      var endpoints = cluster.start();
+      try (var root = RecordedChanges.connect(endpoints, "root")) {
+        RecordedChanges.checkLargeDelete(root, false);
+        RecordedChanges.checkEras(root);
+      }
+      RecordedChanges.checkKeysAndRights(endpoints);
+    }
+  }
+
+  private static long countInLogs(Cluster cluster, String text) {
+    return IntStream.rangeClosed(1, cluster.size())
+        .mapToObj(cluster::log)
+        .flatMap(String::lines)
+        .filter(line -> line.contains(text))
+        .count();
+  }
+
   @Test
   void backupWithUsersIsRestored() throws Exception {
     for (var archive : files("users-backup.tar.gz")) {
-      try (var cluster = Cluster.of(1, "released/restored-users")) {
-        restore(cluster, unpack(archive));
+      try (var cluster = targetOf(archive)) {
+        restore(cluster, unpack(archive, cluster));
         RecordedChanges.checkKeysAndRights(List.of(cluster.endpoint(1)));
       }
     }
@@ -263,13 +287,11 @@ class ReleasedDataIT {
 
   /// The nodes were killed. Each group is read through the drained node, which forwards the calls.
   @Test
-  @Tag(Suite.DOOR)
   void placedGroupsKeepValueFilesMachinesAndOwners() throws Exception {
     for (var archive : files("placed-4-killed.tar.gz")) {
-      var directory = unpack(archive);
-      assertThat(directory).isDirectoryRecursivelyContaining("glob:**.values");
-      try (var cluster = Cluster.of(4, "released/placed")) {
-        var endpoints = start(cluster, directory);
+      try (var cluster = new RecordedCluster(archive, "placed").withRootPassword(ROOT_PASSWORD)) {
+        assertThat(cluster.file(".")).isDirectoryRecursivelyContaining("glob:**.values");
+        var endpoints = cluster.start();
         RecordedPlacement.checkMap(endpoints);
         RecordedPlacement.checkGroups(endpoints.subList(3, 4));
       }
@@ -279,8 +301,8 @@ class ReleasedDataIT {
   @Test
   void backupOfPlacedGroupsIsRestored() throws Exception {
     for (var archive : files("placed-backup.tar.gz")) {
-      try (var cluster = Cluster.of(1, "released/restored-placed")) {
-        restore(cluster, unpack(archive));
+      try (var cluster = targetOf(archive)) {
+        restore(cluster, unpack(archive, cluster));
         RecordedPlacement.checkGroups(List.of(cluster.endpoint(1)));
       }
     }
@@ -288,16 +310,14 @@ class ReleasedDataIT {
 
   /// The nodes were killed.
   @Test
-  @Tag(Suite.DOOR)
   void treeKeepsItsZnodesAndALongLeaseItsUsedTime() throws Exception {
     for (var archive : files("tree-3-killed.tar.gz")) {
-      var directory = unpack(archive);
-      try (var cluster = Cluster.of(3, "released/tree")) {
-        var endpoints = start(cluster, directory);
+      try (var cluster = new RecordedCluster(archive, "tree")) {
+        var endpoints = cluster.start();
         RecordedTree.checkLongLease(endpoints.getFirst());
         var addresses = endpoints.stream().map(RecordedTree::addressAt).toList();
         for (var address : addresses) {
-          RecordedTree.checkZnodes(address, directory.resolve("expected"));
+          RecordedTree.checkZnodes(address, cluster.file("expected"));
         }
         RecordedTree.checkRightsAndSequence(addresses.getFirst());
       }
@@ -308,9 +328,8 @@ class ReleasedDataIT {
   void backupOfATreeIsRestored() throws Exception {
     for (var archive : files("tree-backup.tar.gz")) {
       var address = "127.0.0.1:" + FreePorts.next();
-      try (var cluster =
-          Cluster.of(1, "released/restored-tree", RecordedTree.listenFlag(address))) {
-        restore(cluster, unpack(archive));
+      try (var cluster = targetOf(archive, RecordedTree.listenFlag(address))) {
+        restore(cluster, unpack(archive, cluster));
         RecordedTree.checkZnodes(address, archive.resolveSibling("tree-backup.txt"));
         RecordedTree.checkRightsAndSequence(address);
       }
@@ -319,15 +338,13 @@ class ReleasedDataIT {
 
   /// The nodes were killed. The store of `default` on n4 was copied from another node as files.
   @Test
-  @Tag(Suite.DOOR)
   void zonesLoginsAndACopiedStoreAreKept(@TempDir Path folder) throws Exception {
     for (var archive : files("zoned-4-copied.tar.gz")) {
-      var directory = unpack(archive);
-      var logins = new RecordedLogins(folder.resolve(versionOf(archive)));
-      try (var cluster = Cluster.of(4, "released/zoned")) {
-        logins.flags().forEach(flag -> cluster.addFlag(1, flag));
-        var endpoints = start(cluster, directory);
-        logins.checkSession(directory.resolve("session"));
+      var logins = new RecordedLogins(folder.resolve(Releases.versionOf(archive)));
+      try (var cluster = new RecordedCluster(archive, "zoned")) {
+        logins.flags().forEach(flag -> cluster.processes().addFlag(1, flag));
+        var endpoints = cluster.start();
+        logins.checkSession(cluster.file("session"));
         logins.checkAcls();
         RecordedZones.checkKeys(endpoints.getLast());
         RecordedZones.checkZonesSteerTheGroup(endpoints);
@@ -338,10 +355,10 @@ class ReleasedDataIT {
   @Test
   void backupWithZonesAndLoginsIsRestored(@TempDir Path folder) throws Exception {
     for (var archive : files("zoned-backup.tar.gz")) {
-      var logins = new RecordedLogins(folder.resolve(versionOf(archive)));
-      try (var cluster = Cluster.of(1, "released/restored-zoned")) {
+      var logins = new RecordedLogins(folder.resolve(Releases.versionOf(archive)));
+      try (var cluster = targetOf(archive)) {
         logins.flags().forEach(flag -> cluster.addFlag(1, flag));
-        restore(cluster, unpack(archive));
+        restore(cluster, unpack(archive, cluster));
         logins.checkAcls();
         RecordedZones.checkKeys(cluster.endpoint(1));
       }
@@ -350,15 +367,13 @@ class ReleasedDataIT {
 
   /// The node was killed. The moments before and after the upgrade are in the same generation.
   @Test
-  @Tag(Suite.DOOR)
   void archiveIsContinuedAndRestored() throws Exception {
     for (var packed : files("archived-1-killed.tar.gz")) {
-      var directory = unpack(packed);
-      var archive = directory.resolve("archive").toString();
-      Cluster.run(Cluster.quorate("backup", "verify", archive)).success();
-      try (var cluster = Cluster.of(1, "released/archived")) {
-        var login =
-            List.of("--endpoints=" + start(cluster, directory).getFirst(), "--user=root:secret");
+      try (var cluster = new RecordedCluster(packed, "archived").withRootPassword("secret");
+          var restored = targetOf(packed)) {
+        var archive = cluster.file("archive").toString();
+        Cluster.run(Cluster.quorate("backup", "verify", archive)).success();
+        var login = List.of("--endpoints=" + cluster.start().getFirst(), "--user=root:secret");
         try (var backup = new Follow(quorate(login, "backup", "run", archive))) {
           backup.await("continuing the archive");
           Cluster.run(quorate(login, "put", "upgraded", "yes")).success();
@@ -369,40 +384,89 @@ class ReleasedDataIT {
                       .contains("upgraded"));
           assertThat(backup.lines()).noneMatch(line -> line.contains("gap"));
         }
+        var moment = cluster.file("moment");
+        Cluster.run(Cluster.quorate("backup", "extract", archive, moment.toString())).success();
+        restore(restored, moment);
+        RecordedArchive.checkLastMoment(restored.endpoint(1));
       }
-      var moment = directory.resolve("moment");
-      Cluster.run(Cluster.quorate("backup", "extract", archive, moment.toString())).success();
-      try (var cluster = Cluster.of(1, "released/restored-archive")) {
-        restore(cluster, moment);
-        RecordedArchive.checkLastMoment(cluster.endpoint(1));
+    }
+  }
+
+  /// The last files of the archive lack the revision of the deleted group, which was the highest. A
+  /// restore must still continue above it, or fencing tokens would repeat.
+  @Test
+  void revisionOfADeletedGroupThatVersion7ForgotStillCounts() throws Exception {
+    var recording = Releases.data("0.7.0").resolve("deleted-1-archived.tar.gz");
+    try (var cluster = new RecordedCluster(recording, "deleted")) {
+      var archive = cluster.file("archive");
+      var moment = RunningBackup.json("list", archive).get("lastMoment").getAsString();
+      var endpoint = cluster.start().getFirst();
+      try (var backup = new RunningBackup(archive, List.of("--endpoints=" + endpoint))) {
+        backup.awaitMark();
+      }
+
+      assertThat(RunningBackup.json("verify", archive).getAsJsonArray("generations")).hasSize(1);
+      var extracted =
+          RunningBackup.json("extract", archive, cluster.file("out"), "--moment=" + moment);
+      assertThat(extracted.toString())
+          .contains("\"revision\":3,\"newRevision\":" + (51 + 1_000_000_000));
+    }
+  }
+
+  /// The nodes were killed.
+  @Test
+  void localReadsAndASeparateDatabaseAreKept() throws Exception {
+    for (var archive : files("separate-3-killed.tar.gz")) {
+      try (var cluster = new RecordedCluster(archive, "separate")) {
+        for (var node : List.of("n1", "n2", "n3")) {
+          assertThat(cluster.file(node)).isDirectoryRecursivelyContaining("glob:**/group-*/*.sst");
+        }
+        var expected = Files.readAllLines(cluster.file("expected"));
+        for (var endpoint : cluster.start()) {
+          RecordedSeparation.checkLargeGroup(endpoint);
+          RecordedSeparation.checkLocalReads(endpoint);
+          try (var node = Node.at(endpoint, "large")) {
+            assertThat(node.hash(Long.parseLong(expected.getFirst())))
+                .isEqualTo((int) Long.parseLong(expected.getLast()));
+          }
+        }
+      }
+    }
+  }
+
+  @Test
+  void backupWithLocalReadsAndASeparateDatabaseIsRestored() throws Exception {
+    for (var archive : files("separate-backup.tar.gz")) {
+      try (var cluster = targetOf(archive)) {
+        restore(cluster, unpack(archive, cluster));
+        RecordedSeparation.checkLargeGroup(cluster.endpoint(1));
+        RecordedSeparation.checkLocalReads(cluster.endpoint(1));
       }
     }
   }
 
   /// The node, its command `move follow` and etcd were killed.
   @Test
-  @Tag(Suite.DOOR)
   void groupContinuesToFollowItsEtcdAndReplacesIt() throws Exception {
     for (var packed : files("following-1-killed.tar.gz")) {
-      var directory = unpack(packed);
-      var net = Files.readString(directory.resolve("net")).strip();
-      var old = new LocalMember("old", "127.86.%s.2".formatted(net), 2379, 2380);
-      var line = new ArrayList<>(List.of(EtcdTools.etcdOfDebian().toString()));
-      line.addAll(old.flags(List.of(old), "etcd-cluster", directory.resolve("etcd")));
-      try (var etcd = new Follow(line);
-          var cluster = Cluster.of(1, "released/following")) {
-        cluster.addFlag(1, "--take-over-client-urls=" + old.clientUrl());
-        var own = List.of("--endpoints=" + launch(cluster, directory).getFirst(), "--timeout=30");
-        etcd.await("ready to serve");
-        cluster.awaitReady(1);
-        Cluster.run(EtcdTools.etcdctl(old.endpoint(), "put", "upgraded", "yes")).success();
-        var expected = describe(old.endpoint());
-        try (var follow = new Follow(quorate(own, "move", "follow", "--from=" + old.endpoint()))) {
-          follow.await("follows etcd");
-          assertThat(follow.lines()).noneMatch(each -> each.contains("Copying"));
-          Cluster.run(quorate(own, "move", "cut-over", "--stop=kill -9 " + etcd.pid())).success();
+      try (var cluster = new RecordedCluster(packed, "following")) {
+        var old = new LocalMember("old", cluster.host(2), 2379, 2380);
+        var line = new ArrayList<>(List.of(EtcdTools.etcdOfDebian().toString()));
+        line.addAll(old.flags(List.of(old), "etcd-cluster", cluster.file("etcd")));
+        try (var etcd = new Follow(line)) {
+          cluster.processes().addFlag(1, "--take-over-client-urls=" + old.clientUrl());
+          var own = List.of("--endpoints=" + cluster.start().getFirst(), "--timeout=30");
+          etcd.await("ready to serve");
+          Cluster.run(EtcdTools.etcdctl(old.endpoint(), "put", "upgraded", "yes")).success();
+          var expected = describe(old.endpoint());
+          try (var follow =
+              new Follow(quorate(own, "move", "follow", "--from=" + old.endpoint()))) {
+            follow.await("follows etcd");
+            assertThat(follow.lines()).noneMatch(each -> each.contains("Copying"));
+            Cluster.run(quorate(own, "move", "cut-over", "--stop=kill -9 " + etcd.pid())).success();
+          }
+          assertThat(comparable(describe(old.endpoint()))).isEqualTo(comparable(expected));
         }
-        assertThat(comparable(describe(old.endpoint()))).isEqualTo(comparable(expected));
       }
     }
   }
@@ -426,10 +490,6 @@ class ReleasedDataIT {
     return command;
   }
 
-  private static String versionOf(Path archive) {
-    return archive.getParent().getFileName().toString();
-  }
-
   private static List<String> strip(List<String> lines) {
     return String.join("\n", lines).strip().lines().toList();
   }
@@ -437,16 +497,17 @@ class ReleasedDataIT {
   @ParameterizedTest
   @MethodSource("snapshots")
   @Tag(Suite.DOOR)
-  void snapshotIsRestoredCompletely(Path packed) throws Exception {
+  void snapshotIsRestoredCompletely(Path packed, @TempDir Path folder) throws Exception {
     var protocol = packed.getFileName().toString().replace(".snapshot.gz", "");
-    var source = unpack(packed.resolveSibling(protocol + "-3-TERM.tar.gz"));
-    var expected = new ArrayList<>(Files.readAllLines(source.resolve("expected")));
-    expected.set(expected.size() - 1, "alarms:"); // raised after the snapshot
-    var file = source.resolve("snapshot");
-    try (var in = new GZIPInputStream(Files.newInputStream(packed))) {
-      Files.copy(in, file);
-    }
-    try (var cluster = Cluster.of(1, "released/restored", "--protocol=" + protocol)) {
+    try (var cluster = targetOf(packed, "--protocol=" + protocol)) {
+      var source =
+          RecordedCluster.unpack(packed.resolveSibling(protocol + "-3-TERM.tar.gz"), folder);
+      var expected = new ArrayList<>(Files.readAllLines(source.resolve("expected")));
+      expected.set(expected.size() - 1, "alarms:"); // raised after the snapshot
+      var file = source.resolve("snapshot");
+      try (var in = new GZIPInputStream(Files.newInputStream(packed))) {
+        Files.copy(in, file);
+      }
       restore(cluster, file);
       assertThat(describe(cluster.endpoint(1)).lines().toList()).isEqualTo(strip(expected));
     }
@@ -457,11 +518,10 @@ class ReleasedDataIT {
   @Tag(Suite.DOOR)
   void programCompiledAgainstTheReleasedClientRuns() throws Exception {
     try (var cluster = Cluster.of(1, "released/program").startAll()) {
-      for (var program : allFiles("client-program.jar")) {
-        for (var client : List.of(Built.LIB + "/*", Built.CLIENT_JAR.toString())) {
-          assertThat(run(JAVA, "-cp", program + ":" + client, "ClientProgram", cluster.endpoint(1)))
-              .contains("all answers are right");
-        }
+      var program = Releases.data(Releases.last()).resolve("client-program.jar");
+      for (var client : List.of(Built.LIB + "/*", Built.CLIENT_JAR.toString())) {
+        assertThat(run(JAVA, "-cp", program + ":" + client, "ClientProgram", cluster.endpoint(1)))
+            .contains("all answers are right");
       }
     }
   }
@@ -497,11 +557,10 @@ class ReleasedDataIT {
             Built.jar("java/testing/target", "testing").toString(),
             springTest.toString(),
             starter.toString());
-    for (var released : allFiles("public-api.txt")) {
-      var missing = new ArrayList<>(Files.readAllLines(released));
-      assertThat(missing).isNotEmpty();
-      missing.removeAll(today.lines().toList());
-      assertThat(missing).as("removed or changed since %s", released).isEmpty();
-    }
+    var released = Releases.data(Releases.last()).resolve("public-api.txt");
+    var missing = new ArrayList<>(Files.readAllLines(released));
+    assertThat(missing).isNotEmpty();
+    missing.removeAll(today.lines().toList());
+    assertThat(missing).as("removed or changed since %s", Releases.last()).isEmpty();
   }
 }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.system.Built;
 import io.quorate.system.Cluster;
+import io.quorate.system.Releases;
 import io.quorate.system.Suite;
 import java.io.File;
 import java.nio.file.Files;
@@ -28,7 +29,7 @@ class ReleasedBuildIT {
     Callable<String> build =
         () -> {
           var script = Built.ROOT.resolve("compat/released/build").toString();
-          var builder = new ProcessBuilder(script, "0.1.0");
+          var builder = new ProcessBuilder(script, Releases.last());
           builder.environment().put("BUILDS", builds.toString());
           builder.environment().put("XDG_CACHE_HOME", scratch.toString());
           builder.environment().put("PATH", scratch + File.pathSeparator + System.getenv("PATH"));
