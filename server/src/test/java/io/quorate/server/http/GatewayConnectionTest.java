@@ -471,8 +471,9 @@ class GatewayConnectionTest {
     do {
       assertThat(sent++).as("mebibytes sent to a client that does not read").isLessThan(100);
       onLoop(() -> stream.responses.send(response));
-    } while (stream.events.poll(300, MILLISECONDS) != null);
-    assertThat(ask(stream.responses::isReady)).isFalse();
+      // On a busy host, the stream may become ready after the short wait.
+    } while (stream.events.poll(300, MILLISECONDS) != null
+        || (ask(stream.responses::isReady) && next(stream.events).equals("ready")));
 
     socket.getInputStream().skipNBytes((long) sent * MEBIBYTE);
     assertThat(next(stream.events)).isEqualTo("ready");
