@@ -84,7 +84,6 @@ final class ClientListeners {
   }
 
   /// @param metrics writes all metrics in the Prometheus format
-  /// @param knowsIdentities as in [ZooKeeperPort.Parts]
   /// @param turnsAway whether etcd's clients should use other nodes at present; asked on any loop
   /// @throws IOException if an address is not available; the message names it
   void open(
@@ -93,7 +92,6 @@ final class ClientListeners {
       Supplier<String> metrics,
       Supplier<String> groupMetrics,
       FourLetterWords words,
-      BooleanSupplier knowsIdentities,
       Unread unread,
       BooleanSupplier turnsAway)
       throws IOException {
@@ -117,13 +115,11 @@ final class ClientListeners {
     openPages("HTTP", "listen-client-http-urls", config.urls().listenHttp(), all);
     openPages("metrics", "listen-metrics-urls", config.urls().listenMetrics(), toWatch);
     if (!config.zooKeeper().listen().isEmpty()) {
-      openZooKeeper(services, words, knowsIdentities);
+      openZooKeeper(services, words);
     }
   }
 
-  private void openZooKeeper(
-      RpcServices services, FourLetterWords words, BooleanSupplier knowsIdentities)
-      throws IOException {
+  private void openZooKeeper(RpcServices services, FourLetterWords words) throws IOException {
     var port =
         new ZooKeeperPort(
             loops.group(),
@@ -132,7 +128,6 @@ final class ClientListeners {
                 services.unfinished(),
                 words,
                 this::onNode,
-                knowsIdentities,
                 config.zooKeeper(),
                 config.calls().maxRequestBytes(),
                 config.tls().client().certAuth()),

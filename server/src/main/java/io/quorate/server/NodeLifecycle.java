@@ -1,6 +1,5 @@
 package io.quorate.server;
 
-import io.quorate.base.FeatureLevel;
 import io.quorate.journal.DamageException;
 import io.quorate.journal.DiskException;
 import io.quorate.journal.Identity;
@@ -166,12 +165,6 @@ final class NodeLifecycle {
     }
   }
 
-  private boolean knowsIdentities() {
-    return started.groups().stream()
-        .anyMatch(all ->
-            FeatureLevel.SASL.isReachedAt(all.registry().ofDefault().store().featureLevel()));
-  }
-
   private void listen() throws IOException, InterruptedException {
     if (started.isInService()) {
       meetOtherNodes();
@@ -207,7 +200,6 @@ final class NodeLifecycle {
         metrics()::text,
         new GroupMetrics(started.groups())::text,
         words,
-        this::knowsIdentities,
         parts.unread,
         () -> !isServing);
     if (started.isInService()) {

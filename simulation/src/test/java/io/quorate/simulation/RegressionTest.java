@@ -134,7 +134,7 @@ class RegressionTest {
   /// voter would wait for it until the old leader has stepped down.
   @Test
   void voteSurvivesACrashOfTheVoter() {
-    scenario.begin();
+    scenario.beginServing();
     var before = scenario.leader();
     var next = scenario.followers().getFirst();
     var voter = scenario.followers().getLast();
@@ -164,7 +164,7 @@ class RegressionTest {
   /// leader then loses its unforced entries, and the other follower does not return.
   @Test
   void leaderCountsOnlyItsDurableEntries() {
-    scenario.begin();
+    scenario.beginServing();
     var leader = scenario.leader();
     var other = scenario.followers().getFirst();
     var away = scenario.followers().getLast();
@@ -215,7 +215,7 @@ class RegressionTest {
   /// proposes its batch again after the isolation.
   @Test
   void retriedCallTakesEffectOncePerRequest() {
-    scenario.begin();
+    scenario.beginServing();
     var origin = scenario.follower();
     int rounds = 12;
     for (int round = 0; round < rounds; round++) {

@@ -48,17 +48,7 @@ public enum Failure {
       Code.FAILED_PRECONDITION,
       "quorate: only a group that was never written can become a tree of znodes, and default"
           + " cannot: create another group"),
-  /// Some nodes run an earlier version.
-  NO_TREES_YET(
-      Code.UNAVAILABLE,
-      REFUSED_FOR_NOW,
-      "quorate: the cluster supports the clients of ZooKeeper once all nodes have started with a"
-          + " version that does"),
-  /// Some nodes run an earlier version.
-  NO_SASL_YET(
-      Code.UNAVAILABLE,
-      REFUSED_FOR_NOW,
-      "quorate: SASL needs version 0.6.0 on all nodes: finish the upgrade"),
+
   LEASE_NOT_FOUND(Code.NOT_FOUND, "etcdserver: requested lease not found"),
   LEASE_EXISTS(Code.FAILED_PRECONDITION, "etcdserver: lease already exists"),
   LEASE_TTL_TOO_LARGE(Code.OUT_OF_RANGE, "etcdserver: too large lease TTL"),
@@ -90,13 +80,11 @@ public enum Failure {
       Code.FAILED_PRECONDITION,
       "quorate: the members are changing, and too few of those that stay can vote yet: try again"),
 
-  /// Some nodes run an earlier version.
+  /// A change of the plan was applied before the group had its feature level or its directory.
   NO_CHANGES_YET(
       Code.UNAVAILABLE,
       REFUSED_FOR_NOW,
-      "quorate: the cluster supports changes of members and protocols once all nodes have started"
-          + " with a version that does: upgrade the others, and remove or replace those that are"
-          + " lost"),
+      "quorate: the cluster is not ready for changes of members and protocols yet: try again"),
 
   /// The bytes are not a valid request. The text is our own, because in etcd gRPC rejects them
   /// first.
@@ -116,12 +104,7 @@ public enum Failure {
       Code.NOT_FOUND,
       "quorate: the session belongs to another group: name that group in the metadata"
           + " quorate-group"),
-  /// Some nodes run an earlier version.
-  NO_SESSIONS_YET(
-      Code.UNAVAILABLE,
-      REFUSED_FOR_NOW,
-      "quorate: the cluster supports sessions once all nodes have started with a version that"
-          + " does"),
+
   ACKNOWLEDGED(
       Code.OUT_OF_RANGE,
       FORGOTTEN,
@@ -164,27 +147,12 @@ public enum Failure {
   DIVERGED(
       Code.FAILED_PRECONDITION,
       "quorate: a change of etcd does not follow from the keys that the group has"),
-  /// Some nodes run an earlier version.
-  NO_FOLLOWING_YET(
-      Code.UNAVAILABLE,
-      REFUSED_FOR_NOW,
-      "quorate: a group can follow an etcd once all nodes have started with version 0.7.0 or"
-          + " later"),
+
   TOO_MANY_GROUPS(
       Code.RESOURCE_EXHAUSTED,
       "quorate: the cluster has %s groups: delete one that is not needed"
           .formatted(WriteLimits.MAX_GROUPS)),
-  /// Some nodes run an earlier version.
-  NO_GROUPS_YET(
-      Code.UNAVAILABLE,
-      REFUSED_FOR_NOW,
-      "quorate: the cluster supports groups once all nodes have started with a version that does"),
-  /// Some nodes run an earlier version.
-  NO_TRANSACTIONS_YET(
-      Code.UNAVAILABLE,
-      REFUSED_FOR_NOW,
-      "quorate: the cluster supports transactions across groups once all nodes have started with a"
-          + " version that does"),
+
   /// The transaction never takes effect.
   TRANSACTION_CONFLICT(
       Code.ABORTED,
@@ -255,40 +223,11 @@ public enum Failure {
       REFUSED_FOR_NOW,
       "quorate: users or roles have changed during the request: try again"),
 
-  /// Some nodes run an earlier version.
-  NO_USERS_YET(
-      Code.UNAVAILABLE,
-      REFUSED_FOR_NOW,
-      "quorate: the cluster supports users once all nodes have started with a version that does"),
-
-  /// Some nodes run an earlier version.
-  NO_HOMES_YET(
-      Code.UNAVAILABLE,
-      REFUSED_FOR_NOW,
-      "quorate: the cluster supports owners and limits of groups once all nodes have started with a"
-          + " version that does"),
-  /// Some nodes run an earlier version.
-  NO_RESTORES_YET(
-      Code.UNAVAILABLE,
-      REFUSED_FOR_NOW,
-      "quorate: the cluster supports restores once all nodes have started with a version that"
-          + " does"),
-  /// Some nodes run an earlier version.
-  NO_ZONES_YET(
-      Code.UNAVAILABLE,
-      REFUSED_FOR_NOW,
-      "quorate: a group can name zones once all nodes have started with version 0.6.0 or later"),
-  /// Some nodes run an earlier version.
-  NO_LOCAL_READS_YET(
-      Code.UNAVAILABLE,
-      REFUSED_FOR_NOW,
-      "quorate: a group can have local reads once all nodes have started with version 0.8.0 or"
-          + " later"),
+  /// A change of zones or replicas was applied before the group had its feature level.
   NO_PLACEMENT_YET(
       Code.UNAVAILABLE,
       REFUSED_FOR_NOW,
-      "quorate: the cluster supports placement once all nodes have started with a version that"
-          + " does"),
+      "quorate: the cluster is not ready for placement yet: try again"),
   DEFAULT_AS_HOME(
       Code.INVALID_ARGUMENT,
       "quorate: the group default cannot have an owner: create another group"),

@@ -8,87 +8,88 @@ package io.quorate.base;
 /// never change.
 public enum FeatureLevel {
   /// The feature level of a state, and sessions.
-  SESSIONS(1, "0.2.0"),
+  SESSIONS(1),
   /// Groups beside `default`.
-  GROUPS(2, "0.2.0"),
+  GROUPS(2),
   /// Transactions across groups.
-  TRANSACTIONS(3, "0.2.0"),
+  TRANSACTIONS(3),
   /// The deletion of a group names its number, and any node may finish it.
-  NUMBERED_DELETIONS(4, "0.3.0"),
+  NUMBERED_DELETIONS(4),
   /// Eras after the first: changes of members, protocols and options.
-  CHANGES(5, "0.3.0"),
+  CHANGES(5),
   /// Users and roles.
-  USERS(6, "0.3.0"),
+  USERS(6),
   /// One request may delete any number of keys.
-  LARGE_DELETES(7, "0.3.0"),
+  LARGE_DELETES(7),
   /// A store may keep large values in files of their own.
-  VALUE_FILES(8, "0.4.0"),
+  VALUE_FILES(8),
 
   /// No compaction discards the log of a user's state machine.
-  MACHINES(9, "0.4.0"),
+  MACHINES(9),
 
   /// A user may have a group as a home, and a group may have limits of its own.
-  HOMES(10, "0.4.0"),
+  HOMES(10),
 
   /// A group may have its replicas on some of the nodes. Nodes may have zones, and be drained.
-  PLACEMENT(11, "0.4.0"),
+  PLACEMENT(11),
   /// A store records its counted size. A node asks for room before it sends a large forwarded
   /// response.
-  ACCOUNTS(12, "0.5.0"),
+  ACCOUNTS(12),
   /// Long leases keep their remaining time when the leader changes.
-  LEASE_TICKS(13, "0.5.0"),
+  LEASE_TICKS(13),
   /// The terms of a restored group continue above the terms of the group that it replaces.
-  CONTINUED_TERMS(14, "0.5.0"),
+  CONTINUED_TERMS(14),
   /// A store applies further commands while it writes the changes of a large delete.
-  BACKGROUND_DELETES(15, "0.5.0"),
+  BACKGROUND_DELETES(15),
   /// An image holds the engine's entries and the value files as they are stored.
-  BULK_IMAGES(16, "0.5.0"),
+  BULK_IMAGES(16),
   /// A group may be a tree of znodes, for the clients of ZooKeeper.
-  TREES(17, "0.5.0"),
+  TREES(17),
   /// A replica with a full disk stops following, if the other voters suffice. A node may compact
   /// the revision of a large delete, to make room.
-  FULL_DISKS(18, "0.6.0"),
+  FULL_DISKS(18),
   /// Far nodes count acknowledgements and confirm reads themselves. A group may have a home in some
   /// zones.
-  DISTANCES(19, "0.6.0"),
+  DISTANCES(19),
   /// A tree's ACLs may have the schemes `sasl` and `x509`. The password of a session names the
   /// connection that has handed it out.
-  SASL(20, "0.6.0"),
+  SASL(20),
 
   /// An image holds the spans of its store, and may hold the engine's own files instead of its
   /// entries.
-  ENGINE_FILES(21, "0.6.0"),
+  ENGINE_FILES(21),
 
   /// A session of a tree keeps its password, as in ZooKeeper.
-  FIXED_PASSWORDS(22, "0.7.0"),
+  FIXED_PASSWORDS(22),
 
   /// A group may follow a running etcd.
-  FOLLOWING(23, "0.7.0"),
+  FOLLOWING(23),
   /// An era may have local reads, for which each replica delays applying its entries.
-  LOCAL_READS(24, "0.8.0"),
+  LOCAL_READS(24),
 
   /// A large group has a separate engine, whose files its images may hold.
-  SEPARATE_ENGINES(25, "0.8.0");
+  SEPARATE_ENGINES(25);
 
   /// The number of the highest level that this version supports. A node does not join an era, nor
   /// open a state, with a higher one.
   public static final int UNDERSTOOD = values()[values().length - 1].number;
 
-  private final int number;
-  private final String release;
+  /// The number of the lowest level that another node must support, which is the highest level of
+  /// the previous release. Stored data may have any lower level, and rise to this one before they
+  /// take new commands. So code that proposes a command need not check for this level.
+  public static final int OLDEST_PEER = SEPARATE_ENGINES.number;
 
-  FeatureLevel(int number, String release) {
+  /// The release with the level [#OLDEST_PEER].
+  public static final String OLDEST_PEER_RELEASE = "0.8.0";
+
+  private final int number;
+
+  FeatureLevel(int number) {
     this.number = number;
-    this.release = release;
   }
 
   public int number() {
     return number;
-  }
-
-  /// The first release that supports this level.
-  public String release() {
-    return release;
   }
 
   /// Whether a state whose level has this number has the feature.

@@ -1,7 +1,7 @@
 package io.quorate.base;
 
 /// The bytes are not a valid encoding of the requested type.
-public final class MalformedException extends Exception {
+public class MalformedException extends Exception {
   private static final long serialVersionUID = 1;
 
   private final String what;

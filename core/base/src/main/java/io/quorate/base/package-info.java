@@ -14,7 +14,7 @@
 /// | journal items, messages | number of the kind |
 /// | eras | options by number, and a feature level |
 /// | state of a group, and its images | [FeatureLevel], which rises once all nodes support the next one |
-/// | the hello between two nodes | protocol version, and the highest supported kinds |
+/// | the hello between two nodes | protocol version, and the highest supported feature level |
 ///
 /// Data of a newer version are refused with a message that names both versions, and are not
 /// changed.

@@ -58,7 +58,7 @@ final class Connections {
   Connections(Node<?> node, NodeSettings settings, NodePorts ports, Runnable onJoined) {
     this.node = node;
     this.network = ports.network();
-    this.detector = new FailureDetector(settings.timing(), this::sendsHeartbeats, this::onLiveness);
+    this.detector = new FailureDetector(settings.timing(), this::onLiveness);
     this.links = new PeerLinks(node, ports, detector.intervalNanos());
     this.silentHosts = new SilentHosts(network, settings.timing(), links::probe);
     this.peers = new Peers(settings.self(), settings.members(), ports.network(), detector::add);
@@ -85,10 +85,6 @@ final class Connections {
     if (roster.usesPlacement()) {
       beginHeartbeats(); // also without a second group, or the others would count this node as down
     }
-  }
-
-  private boolean sendsHeartbeats(long other) {
-    return handshake.understands(other, new GroupMessage.Ping().kind());
   }
 
   private void beginHeartbeats() {
@@ -235,11 +231,9 @@ final class Connections {
 
     @Override
     public void send(int group, ReplicaId from, ReplicaId to, GroupMessage message) {
-      if (handshake.understands(to.node(), message.kind())) {
-        GroupMessage.CODEC.write(
-            message, transport.begin(group, PeerTransport.GROUP_LAYER, from, to));
-        transport.end();
-      }
+      GroupMessage.CODEC.write(
+          message, transport.begin(group, PeerTransport.GROUP_LAYER, from, to));
+      transport.end();
     }
 
     @Override
@@ -265,11 +259,6 @@ final class Connections {
     @Override
     public SortedSet<Long> silentNodes() {
       return silentHosts.nodes();
-    }
-
-    @Override
-    public boolean sleepsThroughOutages(long other) {
-      return sendsHeartbeats(other);
     }
 
     @Override
@@ -326,7 +315,7 @@ final class Connections {
 
     @Override
     public OptionalLong incarnationOf(long other) {
-      return node.isReachable(other) ? handshake.incarnationForCalls(other) : OptionalLong.empty();
+      return node.isReachable(other) ? handshake.incarnationOf(other) : OptionalLong.empty();
     }
 
     @Override

@@ -1,6 +1,5 @@
 package io.quorate.node;
 
-import io.quorate.base.FeatureLevel;
 import io.quorate.consensus.ElectionEvent;
 import io.quorate.consensus.Era;
 import io.quorate.consensus.Quorum;
@@ -72,9 +71,7 @@ public final class FullDisks {
       return true;
     }
     var era = group.replica().era();
-    if (!sparesReplicas()) {
-      return !disks.isFull(node.id()) && era.members().stream().allMatch(this::hasRoom);
-    } else if (era.voters().stream().allMatch(this::hasRoom)) {
+    if (era.voters().stream().allMatch(this::hasRoom)) {
       return true;
     }
     var verdict = verdicts.get(group.number());
@@ -90,12 +87,6 @@ public final class FullDisks {
     }
     var verdict = verdicts.get(group);
     return verdict != null && verdict.spared.contains(which) && disks.isFull(which);
-  }
-
-  /// Whether all nodes run a version whose replicas can stop following. Until then, one full disk
-  /// stops the growth of all its groups.
-  public boolean sparesReplicas() {
-    return node.allSupport(FeatureLevel.FULL_DISKS.number());
   }
 
   private boolean hasRoom(ReplicaId member) {
@@ -114,7 +105,7 @@ public final class FullDisks {
       verdicts.values().removeIf(verdict -> now - verdict.at > VALID_TIMEOUTS * timeoutNanos);
       if (judged.isEmpty()) {
         verdicts.clear();
-      } else if (sparesReplicas()) {
+      } else {
         judge(now);
       }
       judgesAt = judged.isEmpty() ? Long.MAX_VALUE : now + timeoutNanos / 4;

@@ -82,6 +82,7 @@ public final class Group<R> {
   private final List<Runnable> fitnessListeners = new ArrayList<>();
   private long leaderLoad;
   private long leadersStayUntil = Long.MIN_VALUE;
+  private long minFeatureLevel;
   private boolean isStopped;
   private boolean wantsToRejoin;
   private long memberLacksRoomUntil = Long.MIN_VALUE;
@@ -201,6 +202,23 @@ public final class Group<R> {
   public void propose(Bytes command, Callback<R> callback) {
     if (isOpen(callback)) {
       proposals.submit(clock.getAsLong(), command, callback);
+    }
+  }
+
+  /// From now on, [#propose] holds commands back until this replica has applied a feature level. So
+  /// each of them is applied by the rules of that level. Barriers do not wait.
+  public void requireFeatureLevel(long level) {
+    minFeatureLevel = level;
+    if (replica.featureLevel() < level) {
+      proposals.hold();
+    }
+  }
+
+  /// Proposes a command that [#requireFeatureLevel] must not hold back, because the level cannot
+  /// rise without it.
+  public void proposeAtAnyLevel(Bytes command, Callback<R> callback) {
+    if (isOpen(callback)) {
+      proposals.submitUrgent(clock.getAsLong(), command, callback);
     }
   }
 
@@ -594,6 +612,9 @@ public final class Group<R> {
 
     @Override
     public void onProgress() {
+      if (replica.featureLevel() >= minFeatureLevel) {
+        proposals.release();
+      }
       barriers.onApplied(replica.applied());
       progressListeners.forEach(Runnable::run);
       stopIfLeft();

@@ -5,23 +5,16 @@ import io.quorate.consensus.ReplicaId;
 import io.quorate.node.messages.GroupMessage;
 import io.quorate.node.messages.NodeProgress;
 import io.quorate.node.messages.NodeReport;
-import io.quorate.node.messages.StateHash;
 
 /// The kinds of [Questions] that the members of a group ask each other.
 public final class GroupQuestions {
-  private final Questions<StateHash> hashes;
+
   private final Questions<NodeReport> reports;
   private final Questions<NodeProgress> positions;
   private final Questions<Bytes> activity;
 
   GroupQuestions(ReplicaId self, long incarnation, GroupMessage.Sender sender) {
-    this.hashes =
-        new Questions<>(
-            self,
-            incarnation,
-            sender,
-            GroupMessage.AskHash::new,
-            (_, hash) -> new GroupMessage.HashAnswer(hash));
+
     this.reports =
         new Questions<>(
             self, incarnation, sender, GroupMessage.AskReport::new, GroupMessage.Report::new);
@@ -31,11 +24,6 @@ public final class GroupQuestions {
     this.activity =
         new Questions<>(
             self, incarnation, sender, GroupMessage.AskActivity::new, GroupMessage.Activity::new);
-  }
-
-  /// Questions for the hash of a replica. Their number is the last revision that it covers.
-  public Questions<StateHash> hashes() {
-    return hashes;
   }
 
   /// Questions for the report of a node, in the group `default`.
@@ -55,8 +43,6 @@ public final class GroupQuestions {
 
   void onMessage(ReplicaId from, GroupMessage.OfQuestions message) {
     switch (message) {
-      case GroupMessage.AskHash(long revision) -> hashes.onQuestion(from, revision);
-      case GroupMessage.HashAnswer(var hash) -> hashes.onAnswer(from, hash.revision(), hash);
       case GroupMessage.AskReport(long number) -> reports.onQuestion(from, number);
       case GroupMessage.Report(long number, var report) -> reports.onAnswer(from, number, report);
       case GroupMessage.AskPositions(long number) -> positions.onQuestion(from, number);

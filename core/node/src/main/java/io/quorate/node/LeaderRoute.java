@@ -25,7 +25,7 @@ record LeaderRoute(ReplicaId self, GroupHost host, Consumer<Payload.Batch> order
 
   @Override
   public void check(ReplicaId to, Payload.Batch batch) {
-    if (to.equals(self) || !host.distances().isSupported()) {
+    if (to.equals(self)) {
       send(to, batch);
     } else {
       host.send(to, new GroupMessage.AskOrdered(batch.id()));

@@ -339,11 +339,6 @@ public final class Node<R> implements Scheduler {
     return leaderSpread.loadHandOvers();
   }
 
-  /// Whether a node supports a feature level, as its last hello said.
-  public boolean supports(long node, long level) {
-    return connections.handshake.supports(node, level);
-  }
-
   /// Whether the node was started to join a cluster, and has not joined yet. Its ids mean nothing
   /// then.
   public boolean isWithoutIds() {
@@ -395,12 +390,10 @@ public final class Node<R> implements Scheduler {
     return connections.peerDiskIds.disk();
   }
 
-  /// Whether every member supports a feature level. The group `default` reaches a level only when
-  /// all do, and no earlier version can join after that. So other groups need not hear from a node
-  /// that is down.
+  /// Whether every member supports a feature level, as its last hello said.
   public boolean allSupport(long level) {
-    return group().replica().featureLevel() >= level
-        || members().nodes().keySet().stream().allMatch(node -> supports(node, level));
+    return members().nodes().keySet().stream()
+        .allMatch(node -> connections.handshake.supports(node, level));
   }
 
   /// The reasons for which other nodes refuse this one, by node.

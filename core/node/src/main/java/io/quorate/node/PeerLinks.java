@@ -1,6 +1,5 @@
 package io.quorate.node;
 
-import io.quorate.base.FeatureLevel;
 import io.quorate.consensus.Links;
 import io.quorate.node.distance.Backlogs;
 import io.quorate.node.distance.Distances;
@@ -40,11 +39,8 @@ final class PeerLinks implements Links {
     this.network = ports.network();
     this.tickNanos = tickNanos;
     this.distances =
-        new Distances(
-            node::id,
-            node::isReachable,
-            () -> node.allSupport(FeatureLevel.DISTANCES.number()),
-            message -> node.group().sendToOthers(message));
+        new Distances(node::id, node::isReachable, message -> node.group().sendToOthers(message));
+
     this.backlogs =
         new Backlogs(
             network,
@@ -135,10 +131,8 @@ final class PeerLinks implements Links {
     return distances.to(other);
   }
 
-  /// An earlier version returns no probes.
   @Override
   public long backlogNanos(long other) {
-    long nanos = backlogs.nanos(other);
-    return nanos > 0 && node.supports(other, FeatureLevel.DISTANCES.number()) ? nanos : 0;
+    return backlogs.nanos(other);
   }
 }

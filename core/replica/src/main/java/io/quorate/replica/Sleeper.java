@@ -237,7 +237,7 @@ final class Sleeper {
     return status.decided() == status.last()
         && applied == status.last()
         && up.stream().allMatch(node -> isCurrent(node, status))
-        && (areAllUp || (hasQuorum(era) && up.stream().allMatch(liveness::sleepsThroughOutages)));
+        && (areAllUp || hasQuorum(era));
   }
 
   /// The other members, except for those that are down or have a full disk.

@@ -270,6 +270,7 @@ public final class ServiceWiring {
 
   private Parts serve(String name, Group<Outcome> group) {
     var store = stores.take(group.number());
+    group.requireFeatureLevel(FeatureLevel.OLDEST_PEER); // see FeatureLevelRaiser
     group.onElectionEvent(event -> {
       var protocol = Protocols.named(group.replica().era().protocol());
       reports
@@ -332,7 +333,7 @@ public final class ServiceWiring {
       new CorruptionCheck(services, forwarder, hashes)
           .addTo(tasks, settings.corruptionCheckNanos());
     }
-    new TransactionResolver(node, registry, participants, services).addTo(tasks);
+    new TransactionResolver(node, participants, services).addTo(tasks);
     new DeletionResolver(node, services).addTo(tasks);
   }
 

@@ -361,7 +361,7 @@ public final class KvStore implements StateMachine<Outcome>, KeyView, LeaseView,
     }
   }
 
-  /// An image in the format of snapshot files, whatever the feature level.
+  /// An image in the format of snapshot files.
   public void imageOfChanges(Consumer<Image> taken) {
     state.storeImage(UnaryOperator.identity(), taken::accept);
   }

@@ -16,7 +16,8 @@
 /// Replicas of different versions must apply alike. So a new kind of command is used only once the
 /// state has a feature level that includes it. The leader raises the level by a command when every
 /// node supports the next one. A version that does not support the level of a state or of an image
-/// refuses to open it. [io.quorate.base.FeatureLevel] lists the levels.
+/// refuses to open it. [io.quorate.base.FeatureLevel] lists the levels. A store applies each
+/// command by the rules of its level, because journals and archives of all releases must replay.
 ///
 /// **Limits**
 ///

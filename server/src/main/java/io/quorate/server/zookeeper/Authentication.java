@@ -138,24 +138,9 @@ final class Authentication {
     var request = take(Integer.BYTES + new WireReader(frames).u32());
     var subject = client.subject();
     if (subject != null) {
-      busyBytes = request.length();
-      parts
-          .node()
-          .execute(() -> {
-            // A node with an earlier version would close the connection for the login result.
-            boolean isSupported = parts.knowsIdentities().getAsBoolean();
-            client.resume(() -> {
-              busyBytes = 0;
-              if (isSupported) {
-                boolean isSuper =
-                    !subject.isEmpty() && subject.equals(parts.config().superSubject());
-                decide(
-                    identities(Identity.X509, subject, isSuper),
-                    new WireWriter(),
-                    LoginResult.End.NOTHING);
-              }
-            });
-          });
+      boolean isSuper = !subject.isEmpty() && subject.equals(parts.config().superSubject());
+      decide(
+          identities(Identity.X509, subject, isSuper), new WireWriter(), LoginResult.End.NOTHING);
     }
     return request;
   }

@@ -23,7 +23,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executor;
-import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
 
@@ -33,7 +32,6 @@ public final class ZooKeeperPort {
   ///
   /// @param method serves a connection; empty if the node is out of service
   /// @param node runs a task on the node loop
-  /// @param knowsIdentities whether all nodes take a `LoginResult`; asked on the node loop
   /// @param maxRequestBytes the limit of all clients
   /// @param certificatesNameUsers whether `--client-cert-auth` is set
   public record Parts(
@@ -41,7 +39,6 @@ public final class ZooKeeperPort {
       UnfinishedRequests unfinished,
       FourLetterWords words,
       Executor node,
-      BooleanSupplier knowsIdentities,
       ZooKeeperConfig config,
       int maxRequestBytes,
       boolean certificatesNameUsers) {}

@@ -69,7 +69,7 @@ class GroupStoresTest {
     var head = new SnapshotFormat.Head(1, store.revision(), store.compacted());
     reader.add(SnapshotFormat.Head.CODEC.encode(head));
     var taken = new ArrayList<StateMachine.Image>();
-    store.image(taken::add);
+    store.imageOfChanges(taken::add);
     harness.settle();
     try (var image = taken.getFirst()) {
       for (var piece = image.next(1024); piece != null; piece = image.next(1024)) {

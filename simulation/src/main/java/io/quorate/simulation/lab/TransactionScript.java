@@ -109,7 +109,7 @@ final class TransactionScript {
                 + " has changed neither group.")
         .at(6_500)
         .then(() -> stage.perform(new Action.Heal()))
-        .at(8_000)
+        .at(8_200)
         .then(() -> commit("b"))
         .until(() -> isOnQuorum(COORDINATOR, "decide T2"))
         .then(this::killDriver)

@@ -112,16 +112,17 @@ public final class SimulatedCluster {
     world.startAll();
     if (protocols.size() > 1) {
       check(
-          world.runUntil(this::supportsGroups, SECOND / 10, 10 * SECOND),
+          world.runUntil(this::takesWrites, SECOND / 10, 10 * SECOND),
           "C16",
           "a new cluster does not raise its feature level");
       createGroups(protocols, replicas);
     }
   }
 
-  private boolean supportsGroups() {
-    return stores(GroupEntry.DEFAULT).stream()
-        .allMatch(store -> store.featureLevel() >= FeatureLevel.UNDERSTOOD);
+  private boolean takesWrites() {
+    return world.leader() != null
+        && stores(GroupEntry.DEFAULT).stream()
+            .allMatch(store -> store.featureLevel() >= FeatureLevel.UNDERSTOOD);
   }
 
   public void createGroups(SequencedMap<String, String> protocols) {

@@ -23,7 +23,7 @@ class ProtocolScenesTest {
     assertThat(asking.state(N2).vote()).isEqualTo("n2");
     assertThat(asking.state(N4).vote()).isEqualTo("n1");
     assertThat(asking.fields(N2, "RequestVote"))
-        .containsExactly("Term: 3", "Last entry: index 11, term 2");
+        .containsExactly("Term: 3", "Last entry: index 10, term 2");
     var voted = run.at("refuses the second");
     assertThat(voted.state(N5).vote()).isEqualTo("n2");
     assertThat(voted.state(N4).vote()).isEqualTo("n3");
@@ -55,7 +55,7 @@ class ProtocolScenesTest {
     var retry = run.at("tries again");
     assertThat(retry.state(N2).vote()).isEqualTo("5.1");
     assertThat(retry.fields(N2, "Promise (1b)").getLast())
-        .contains("“x=blue” at slot 11 (ballot 4.3)");
+        .contains("“x=blue” at slot 10 (ballot 4.3)");
     assertThat(run.at("gives the slot to blue").log(N1)).startsWith("x=blue?");
     assertThat(run.log(N1)).containsExactly("x=blue", "x=red");
     assertThat(slotOfFirstValue(run, N1)).isEqualTo(slotOfFirstValue(run, N3));

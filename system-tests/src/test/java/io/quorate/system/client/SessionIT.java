@@ -1,6 +1,5 @@
 package io.quorate.system.client;
 
-import static io.quorate.test.Patience.PATIENCE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -26,7 +25,6 @@ import io.quorate.api.quorate.SettleRequest;
 import io.quorate.system.Cluster;
 import java.util.ArrayList;
 import java.util.List;
-import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 
 /// Tests that a write of a session takes effect once, whichever nodes it is sent to.
@@ -81,12 +79,7 @@ class SessionIT {
       var leases = LeaseGrpc.newBlockingStub(channels.getFirst());
       long lease = leases.leaseGrant(LeaseGrantRequest.newBuilder().setTTL(600).build()).getID();
       var open = OpenSessionRequest.newBuilder().setLeaseId(lease).build();
-      // A new cluster supports sessions once all nodes have met.
-      var session =
-          Awaitility.await()
-              .atMost(PATIENCE)
-              .ignoreException(StatusRuntimeException.class)
-              .until(() -> sessions(1).open(open).getSession(), id -> true);
+      var session = sessions(1).open(open).getSession();
 
       var first = put(1, session, "1");
       for (int node = 1; node <= 3; node++) {

@@ -75,11 +75,7 @@ class MaintenanceIT {
             .getID();
     var sessions = SessionsGrpc.newBlockingStub(node.channel());
     var open = OpenSessionRequest.newBuilder().setLeaseId(lease).build();
-    // A new cluster supports sessions once all nodes have met.
-    Awaitility.await()
-        .atMost(PATIENCE)
-        .ignoreException(StatusRuntimeException.class)
-        .until(() -> sessions.open(open), opened -> true);
+    sessions.open(open);
     KVGrpc.newBlockingStub(node.channel())
         .put(PutRequest.newBuilder().setKey(OF_SESSION).setLease(lease).build());
   }

@@ -11,7 +11,6 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.LongPredicate;
 import java.util.function.LongSupplier;
@@ -44,7 +43,7 @@ public final class Distances implements Proximity {
 
   private final LongSupplier self;
   private final LongPredicate isReachable;
-  private final BooleanSupplier isSupported;
+
   private final Consumer<GroupMessage> toOthers;
   private final Map<Long, Row> rows = new TreeMap<>();
   private SortedMap<Long, Long> own = new TreeMap<>();
@@ -61,14 +60,11 @@ public final class Distances implements Proximity {
   private long reportAt = Long.MIN_VALUE;
 
   /// @param isSupported whether all nodes support [io.quorate.base.FeatureLevel#DISTANCES]
-  public Distances(
-      LongSupplier self,
-      LongPredicate isReachable,
-      BooleanSupplier isSupported,
-      Consumer<GroupMessage> toOthers) {
+  public Distances(LongSupplier self, LongPredicate isReachable, Consumer<GroupMessage> toOthers) {
+
     this.self = self;
     this.isReachable = isReachable;
-    this.isSupported = isSupported;
+
     this.toOthers = toOthers;
   }
 
@@ -128,15 +124,9 @@ public final class Distances implements Proximity {
     rows.put(node, new Row(withoutMissing(nanos), now));
   }
 
-  /// Whether all nodes understand the messages that came with this table.
-  public boolean isSupported() {
-    return isSupported.getAsBoolean();
-  }
-
-  /// Whether any two nodes are far apart. False while a node of an earlier version is a member,
-  /// because it reports no distances.
+  /// Whether any two nodes are far apart.
   public boolean hasFar() {
-    return isFar(longest) && isSupported();
+    return isFar(longest);
   }
 
   /// The round trip from this node to another one.

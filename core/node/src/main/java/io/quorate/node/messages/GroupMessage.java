@@ -11,7 +11,6 @@ import io.quorate.consensus.Refusal;
 import io.quorate.consensus.ReplicaId;
 import io.quorate.consensus.Standing;
 import io.quorate.node.peers.FailureDetector;
-import io.quorate.node.peers.Hello;
 import io.quorate.node.peers.KnownGroups;
 import java.util.Collections;
 import java.util.SortedMap;
@@ -20,7 +19,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /// Messages between nodes about a group of which both have a replica: proposals, read barriers and
-/// lease requests on their way to the leader, hashes to compare, and requests about leaders.
+/// lease requests on their way to the leader, and requests about leaders.
 public sealed interface GroupMessage {
   /// Concerns the whole node, and only travels in the group `default`.
   sealed interface OfNode extends GroupMessage {}
@@ -53,11 +52,6 @@ public sealed interface GroupMessage {
 
   /// The receiver is not the lessor, or not yet.
   record NoLessor(long number) implements GroupMessage {}
-
-  /// Asks for the hash up to a revision.
-  record AskHash(long revision) implements OfQuestions {}
-
-  record HashAnswer(StateHash hash) implements OfQuestions {}
 
   /// For this time, no node hands groups over just to spread their leaders. Sent in the group
   /// `default`, for all groups.
@@ -94,8 +88,7 @@ public sealed interface GroupMessage {
 
   /// What the sender leads. Sent in the group `default`.
   ///
-  /// @param load the requests per second that it handles as a leader; -1 from a version before
-  ///   0.5.0
+  /// @param load the requests per second that it handles as a leader
   record Leading(long groups, long load) implements OfNode {}
 
   /// Tells a node that was down which groups are deleted. Sent in the group `default`.
@@ -105,7 +98,7 @@ public sealed interface GroupMessage {
   ///
   /// @param isFull whether only its reserve is left
   /// @param delayNanos how long it has recently taken to answer; 0 unless that was long
-  /// @param missingBytes what a full disk lacks of its reserve; 0 from a version before 0.6.0
+  /// @param missingBytes what a full disk lacks of its reserve
   /// @param isOutOfService whether the node has stopped following `default`
   record DiskState(boolean isFull, long delayNanos, long missingBytes, boolean isOutOfService)
       implements OfNode {
@@ -168,7 +161,8 @@ public sealed interface GroupMessage {
   /// @param readIndex see [Standing#readIndex]
   record Term(long number, long era, long term, long readIndex) implements GroupMessage {}
 
-  /// The number of the message's type on the wire. A new kind also raises [Hello#KINDS].
+  /// The number of the message's type on the wire. A new kind must wait for a feature level,
+  /// because a node drops the link on which it gets an unknown one. 9, 10 and 22 are not reused.
   default int kind() {
     return switch (this) {
       case Forward _ -> 1;
@@ -179,8 +173,7 @@ public sealed interface GroupMessage {
       case AskLessor request -> request.authority.length() == 0 ? 6 : 15;
       case LessorAnswer answer -> answer.state.refusal() == null ? 7 : 16;
       case NoLessor _ -> 8;
-      case AskHash _ -> 9;
-      case HashAnswer _ -> 10;
+
       case KeepLeaders _ -> 11;
       case Ping _ -> 12;
       case AskReport _ -> 13;
@@ -244,8 +237,7 @@ public sealed interface GroupMessage {
               out.u64(state.remainingNanos());
             }
             case NoLessor(long number) -> out.varint(number);
-            case AskHash(long revision) -> out.u64(revision);
-            case HashAnswer(var hash) -> StateHash.CODEC.write(hash, out);
+
             case KeepLeaders(long nanos) -> out.varint(nanos);
             case Ping _, AskRejoin _, LacksRoom _ -> {}
             case AskReport(long number) -> out.varint(number);
@@ -323,8 +315,7 @@ public sealed interface GroupMessage {
             case 6 -> new AskLessor(in.count(), in.bool(), in.u64(), Bytes.EMPTY);
             case 7 -> new LessorAnswer(in.count(), new LeaseState(in.count(), in.u64()));
             case 8 -> new NoLessor(in.count());
-            case 9 -> new AskHash(in.u64());
-            case 10 -> new HashAnswer(StateHash.CODEC.read(in));
+
             case 11 -> new KeepLeaders(in.count());
             case 12 -> new Ping();
             case 13 -> new AskReport(in.count());
@@ -338,9 +329,9 @@ public sealed interface GroupMessage {
             case 19 -> new Positions(in.count(), progress(in));
             case 20 -> new AskActivity(in.count());
             case 21 -> new Activity(in.count(), in.bytes());
-            case 23 -> new Leading(in.count(), in.remaining() == 0 ? -1 : in.varint());
+            case 23 -> new Leading(in.count(), in.varint());
             case 24 -> new Existing(KnownGroups.CODEC.read(in));
-            case 25 -> diskState(in);
+            case 25 -> new DiskState(in.bool(), in.count(), in.count(), in.bool());
             case 26 -> new Awaiting(in.count());
             case 27 -> verdicts(in);
             case 28 -> new AskRejoin();
@@ -355,14 +346,6 @@ public sealed interface GroupMessage {
             case 37 -> new Delays(in.count(), in.count(), readByNode(in));
             default -> throw new MalformedException("unknown kind of group message: " + kind);
           };
-        }
-
-        private static DiskState diskState(WireReader in) throws MalformedException {
-          boolean isFull = in.bool();
-          long delayNanos = in.count();
-          return in.remaining() == 0
-              ? new DiskState(isFull, delayNanos, 0, false)
-              : new DiskState(isFull, delayNanos, in.count(), in.bool());
         }
 
         private static void writeByNode(SortedMap<Long, Long> times, WireWriter out) {
@@ -392,7 +375,7 @@ public sealed interface GroupMessage {
           for (long left = in.count(); left > 0; left--) {
             applied.put(in.count(), in.count());
           }
-          return new NodeProgress(applied, in.remaining() == 0 ? Bytes.EMPTY : in.bytes());
+          return new NodeProgress(applied, in.bytes());
         }
 
         private static int number(Refusal why) {
@@ -417,7 +400,7 @@ public sealed interface GroupMessage {
 
   /// Sends messages about a group to other nodes.
   interface Sender {
-    /// Sends a message, which may be lost. It is dropped if the other node does not understand it.
+    /// Sends a message, which may be lost.
     void send(ReplicaId to, GroupMessage message);
   }
 

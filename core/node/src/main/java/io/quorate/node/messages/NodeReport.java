@@ -1,5 +1,7 @@
 package io.quorate.node.messages;
 
+import static java.util.Objects.requireNonNull;
+
 import io.quorate.base.Codec;
 import io.quorate.base.MalformedException;
 import io.quorate.base.WireReader;
@@ -15,9 +17,9 @@ import org.jspecify.annotations.Nullable;
 /// @param currentGroups the groups whose replica follows its leader
 /// @param receivedBytes the bytes of images that it has received since its start
 /// @param storedBytes the size of its data, an estimate
-/// @param space null for a version before 0.5.0
-/// @param isStopping whether it has announced its stop; false for a version before 0.8.0
-/// @param missingLinks the members to which it cannot send; empty for a version before 0.8.0
+/// @param space null only in [#NONE], which is never sent
+/// @param isStopping whether it has announced its stop
+/// @param missingLinks the members to which it cannot send
 public record NodeReport(
     long currentGroups,
     long receivedBytes,
@@ -48,22 +50,20 @@ public record NodeReport(
     }
   }
 
-  /// It must end its message, because earlier versions send and read only the first fields.
   static final Codec<NodeReport> CODEC = Codec.of(NodeReport::write, NodeReport::read);
 
   private void write(WireWriter out) {
     out.varint(currentGroups);
     out.varint(receivedBytes);
     out.varint(storedBytes);
-    if (space != null) {
-      out.varint(space.total);
-      out.varint(space.free);
-      out.varint(space.room);
-      write(space.sizes, out);
-      write(space.shortages, out);
-      out.bool(isStopping);
-      NODES.write(missingLinks, out);
-    }
+    var disk = requireNonNull(space);
+    out.varint(disk.total);
+    out.varint(disk.free);
+    out.varint(disk.room);
+    write(disk.sizes, out);
+    write(disk.shortages, out);
+    out.bool(isStopping);
+    NODES.write(missingLinks, out);
   }
 
   static void write(SortedMap<Integer, Long> bytes, WireWriter out) {
@@ -79,11 +79,9 @@ public record NodeReport(
         in.count(),
         in.count(),
         in.count(),
-        in.remaining() == 0
-            ? null
-            : new Space(in.count(), in.count(), in.count(), readBytes(in), readBytes(in)),
-        in.remaining() > 0 && in.bool(),
-        in.remaining() == 0 ? List.of() : NODES.read(in));
+        new Space(in.count(), in.count(), in.count(), readBytes(in), readBytes(in)),
+        in.bool(),
+        NODES.read(in));
   }
 
   static SortedMap<Integer, Long> readBytes(WireReader in) throws MalformedException {

@@ -4,15 +4,12 @@ import io.quorate.consensus.Input.Suspicion;
 import io.quorate.consensus.Self;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.function.LongPredicate;
 
 /// Finds the nodes that are down, for the groups that sleep. Nodes with such groups send heartbeats
 /// to each other, and any other message counts as well.
 ///
 /// Silence is counted in ticks instead of time. So a node that was paused does not blame the
 /// others.
-///
-/// Version 0.2.0 sends no heartbeats. Its silence counts only after its link has broken.
 public final class FailureDetector {
   /// Takes the changes.
   public interface Listener {
@@ -27,13 +24,12 @@ public final class FailureDetector {
 
   private final Map<Long, Peer> peers = new TreeMap<>();
   private final Self.Timing timing;
-  private final LongPredicate sendsHeartbeats;
+
   private final Listener listener;
 
-  /// @param sendsHeartbeats whether the version of a node sends heartbeats
-  public FailureDetector(Self.Timing timing, LongPredicate sendsHeartbeats, Listener listener) {
+  public FailureDetector(Self.Timing timing, Listener listener) {
     this.timing = timing;
-    this.sendsHeartbeats = sendsHeartbeats;
+
     this.listener = listener;
   }
 
@@ -50,7 +46,7 @@ public final class FailureDetector {
   public void tick() {
     peers.forEach((node, peer) -> {
       boolean isSilent = peer.silentTicks++ * intervalNanos() >= timing.electionNanos();
-      if (isSilent && !peer.isDown && (!peer.isLinked || sendsHeartbeats.test(node))) {
+      if (isSilent && !peer.isDown) {
         peer.isDown = true;
         listener.onChange(node, true);
       }

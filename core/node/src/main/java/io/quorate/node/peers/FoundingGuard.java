@@ -100,7 +100,7 @@ public final class FoundingGuard {
   }
 
   private boolean hasLostData(Hello hello, DiskId own) {
-    var bound = hello.situation() == null ? null : hello.situation().receiverDisk();
+    var bound = hello.situation().receiverDisk();
     // A cluster that has only ever had this node has no other node that could have begun.
     return (hello.to() == peers.self() && bound != null && !bound.equals(own)) || isAlone();
   }
@@ -111,9 +111,7 @@ public final class FoundingGuard {
 
   private boolean forbidsFounding(Hello hello) {
     boolean isForAnother = hello.cluster() != peers.cluster() || hello.to() != peers.self();
-    // Versions before 0.3.0 say neither whether they have data nor where they are.
-    boolean hasData =
-        hello.situation() == null ? isAlone() : hello.hasBegun() || hello.isRestored();
+    boolean hasData = hello.hasBegun() || hello.isRestored();
     if (!isForAnother || !hasData || isLate) {
       return false;
     }

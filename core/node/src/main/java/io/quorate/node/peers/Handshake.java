@@ -72,7 +72,7 @@ public final class Handshake {
   private final String version;
   private final Consumer<String> log;
 
-  /// The last hello of each node, with its feature level and its kinds of messages.
+  /// The last hello of each node, with its feature level and its incarnation.
   private final Map<Long, Hello> hellos = new TreeMap<>();
 
   private final ArrayDeque<PendingWelcome> pendingWelcomes = new ArrayDeque<>();
@@ -106,18 +106,10 @@ public final class Handshake {
     return outdatedReason;
   }
 
-  /// Whether another node supports a message, as its last hello said.
-  public boolean understands(long other, int kind) {
+  /// The incarnation of a node, as its last hello said; empty before its first hello.
+  public OptionalLong incarnationOf(long other) {
     var hello = hellos.get(other);
-    return kind <= (hello == null ? Hello.KINDS_OF_0_1_0 : hello.kinds());
-  }
-
-  /// The incarnation of a node that takes calls, as its last hello said; otherwise empty.
-  public OptionalLong incarnationForCalls(long other) {
-    var hello = hellos.get(other);
-    return hello == null || hello.kinds() < Hello.KIND_OF_CALLS
-        ? OptionalLong.empty()
-        : OptionalLong.of(hello.incarnation());
+    return hello == null ? OptionalLong.empty() : OptionalLong.of(hello.incarnation());
   }
 
   /// Whether a node supports a feature level, as its last hello said.
@@ -148,7 +140,6 @@ public final class Handshake {
         FeatureLevel.UNDERSTOOD,
         disks.starts(),
         disks.isReplaced(to),
-        Hello.KINDS,
         new Hello.Situation(
             peers.ownUrls(), node.hasBegun(), peers.boundDisk(to), node.knownGroups()));
   }
@@ -158,33 +149,40 @@ public final class Handshake {
   void onHello(Bytes bytes, Network.Greeting greeting) {
     try {
       if (Join.isJoin(bytes)) {
-        greeting.refuse(Join.ANSWER_CODEC.encode(node.onJoin(Join.CODEC.decode(bytes))));
+        greeting.refuse(Join.ANSWER_CODEC.encode(answerTo(Join.CODEC.decode(bytes))));
       } else {
         onHello(Hello.CODEC.decode(bytes), greeting);
       }
+    } catch (OldPeerException e) {
+      refuse(greeting, e.getMessage());
     } catch (MalformedException e) {
-      var reason = "node %x got an invalid hello: %s".formatted(peers.self(), e.getMessage());
-      logOnce("refused a peer: " + reason);
-      greeting.refuse(Hello.Answer.CODEC.encode(new Refusal(reason)));
+      refuse(greeting, "node %x got an invalid hello: %s".formatted(peers.self(), e.getMessage()));
+    }
+  }
+
+  private void refuse(Network.Greeting greeting, String reason) {
+    logOnce("refused a peer: " + reason);
+    greeting.refuse(Hello.Answer.CODEC.encode(new Refusal(reason)));
+  }
+
+  private Join.Answer answerTo(Join join) {
+    try {
+      OldPeerException.check("the joining node " + join.name(), join.understands());
+      return node.onJoin(join);
+    } catch (OldPeerException e) {
+      logOnce("refused a peer: " + e.getMessage());
+      return new Join.NotYet(e.getMessage());
     }
   }
 
   private void onHello(Hello hello, Network.Greeting greeting) {
     var objection = objection(hello);
     if (objection != null) {
-      greeting.refuse(Hello.Answer.CODEC.encode(understoodBy(hello, objection)));
+      greeting.refuse(Hello.Answer.CODEC.encode(objection));
       return;
     }
     pendingWelcomes.addLast(new PendingWelcome(learn(hello), hello.from(), greeting));
     onDurable(disks.durable());
-  }
-
-  private static Hello.Answer understoodBy(Hello hello, Hello.Answer answer) {
-    return switch (answer) {
-      case Outdated(var reason) when hello.starts().isEmpty() -> new Refusal(reason);
-      case Exclusion(_, var reason) when hello.situation() == null -> new Refusal(reason);
-      default -> answer;
-    };
   }
 
   /// @return the journal frame that holds the node's disk and its latest start
@@ -267,10 +265,8 @@ public final class Handshake {
           "expected node %x at this address, but it is node %x: unless that member is being replaced, check --initial-cluster"
               .formatted(hello.to(), self));
     }
-    // All nodes that this one knows may have left while it was down. So an unknown one is welcome,
-    // if it says where it is.
-    boolean isUnknown = !peers.members().contains(hello.from()) && hello.situation() == null;
-    return isUnknown || hello.from() == self
+    // All nodes that this one knows may have left while it was down. So an unknown one is welcome.
+    return hello.from() == self
         ? new Refusal(
             "node %x is not another member of cluster %x: unless a member is being replaced, check --initial-cluster on both"
                 .formatted(hello.from(), peers.cluster()))
@@ -360,6 +356,9 @@ public final class Handshake {
           }
         }
       }
+    } catch (OldPeerException e) {
+      admission.onRefusal(from, e.getMessage()); // so that the status of this node shows it
+      logOnce("refused a peer: " + e.getMessage());
     } catch (MalformedException e) {
       logOnce("node %x sent an invalid answer: %s".formatted(from, e.getMessage()));
     }

@@ -17,10 +17,8 @@ import org.jspecify.annotations.Nullable;
 /// @param version the sender's software version, for people
 /// @param agreement how the sender's group agrees, or will: [io.quorate.consensus.Era#agreement]
 /// @param understands the highest feature level that the sender supports
-/// @param starts the sender's latest starts; empty from a version that does not remember them
+/// @param starts the sender's latest starts
 /// @param replaces in a welcome: whether the sender knew another disk of the welcomed node before
-/// @param kinds the highest kind of group message that the sender supports
-/// @param situation null from a version that cannot change members
 public record Hello(
     long cluster,
     long from,
@@ -32,17 +30,10 @@ public record Hello(
     long understands,
     List<StartHistory.Start> starts,
     boolean replaces,
-    int kinds,
-    @Nullable Situation situation) {
-  /// The highest kind of group message that this version supports. A node gets no higher kind than
-  /// it named: it would drop the link.
-  public static final int KINDS = 37;
-
-  /// Stands for the segments of calls, which are no messages of a group.
-  public static final int KIND_OF_CALLS = 22;
-
-  /// The highest kind that version 0.1.0 supports. Its hello names none.
-  static final int KINDS_OF_0_1_0 = 8;
+    Situation situation) {
+  /// The highest kind of group message of version 0.8.0, which sends a node no higher kind than its
+  /// hello names. A later kind must wait for a feature level instead.
+  private static final int KINDS = 37;
 
   /// The sender's view of the members.
   ///
@@ -50,7 +41,6 @@ public record Hello(
   /// @param hasBegun whether it belongs to a running cluster
   /// @param receiverDisk the data directory that its directory binds to the receiver's id; null if
   ///   none
-  /// @param groups [KnownGroups#NONE] from a version before 0.5.0
   record Situation(
       List<String> peerUrls, boolean hasBegun, @Nullable DiskId receiverDisk, KnownGroups groups) {}
 
@@ -78,26 +68,21 @@ public record Hello(
           out.string(hello.version);
           out.string(hello.agreement);
           out.varint(hello.understands);
-          // Version 0.1.0 writes an empty string here, and ignores what it reads.
-          var added = new WireWriter();
-          if (!hello.starts.isEmpty() || hello.replaces || hello.kinds > KINDS_OF_0_1_0) {
-            StartHistory.Start.LIST.write(hello.starts, added);
-            added.bool(hello.replaces);
-            added.u8(hello.kinds);
+          var rest = new WireWriter();
+          StartHistory.Start.LIST.write(hello.starts, rest);
+          rest.bool(hello.replaces);
+          rest.u8(KINDS);
+          var situation = hello.situation;
+          rest.strings(situation.peerUrls);
+          rest.bool(situation.hasBegun);
+          rest.bool(situation.receiverDisk != null);
+          if (situation.receiverDisk != null) {
+            DiskId.CODEC.write(situation.receiverDisk, rest);
           }
-          if (hello.situation
-              instanceof Situation(var urls, boolean hasBegun, var receiverDisk, var groups)) {
-            added.strings(urls);
-            added.bool(hasBegun);
-            added.bool(receiverDisk != null);
-            if (receiverDisk != null) {
-              DiskId.CODEC.write(receiverDisk, added);
-            }
-            if (!groups.equals(KnownGroups.NONE)) {
-              KnownGroups.CODEC.write(groups, added);
-            }
+          if (!situation.groups.equals(KnownGroups.NONE)) {
+            KnownGroups.CODEC.write(situation.groups, rest);
           }
-          out.bytes(added.toBytes());
+          out.bytes(rest.toBytes());
         }
 
         @Override
@@ -119,8 +104,18 @@ public record Hello(
           var version = in.string();
           var agreement = in.string();
           long understands = in.count();
-          var added = new WireReader(in.bytes());
-          boolean isOld = added.remaining() == 0;
+          // The rest has other formats in old versions.
+          OldPeerException.check("node %x with version %s".formatted(from, version), understands);
+          var rest = new WireReader(in.bytes());
+          var starts = StartHistory.Start.LIST.read(rest);
+          boolean replaces = rest.bool();
+          rest.u8(); // see KINDS
+          var situation =
+              new Situation(
+                  rest.strings(),
+                  rest.bool(),
+                  rest.bool() ? DiskId.CODEC.read(rest) : null,
+                  rest.remaining() == 0 ? KnownGroups.NONE : KnownGroups.CODEC.read(rest));
           return new Hello(
               cluster,
               from,
@@ -130,22 +125,15 @@ public record Hello(
               version,
               agreement,
               understands,
-              isOld ? List.of() : StartHistory.Start.LIST.read(added),
-              !isOld && added.bool(),
-              added.remaining() == 0 ? KINDS_OF_0_1_0 : added.u8(),
-              added.remaining() == 0
-                  ? null
-                  : new Situation(
-                      added.strings(),
-                      added.bool(),
-                      added.bool() ? DiskId.CODEC.read(added) : null,
-                      added.remaining() == 0 ? KnownGroups.NONE : KnownGroups.CODEC.read(added)));
+              starts,
+              replaces,
+              situation);
         }
       };
 
   /// Whether the sender says that it belongs to a running cluster.
   boolean hasBegun() {
-    return situation != null && situation.hasBegun();
+    return situation.hasBegun();
   }
 
   /// Whether the sender's data come from a snapshot.
@@ -153,13 +141,13 @@ public record Hello(
     return !originOf(agreement).isEmpty();
   }
 
-  /// The sender's addresses; empty if it does not name them.
+  /// The sender's addresses.
   List<String> peerUrls() {
-    return situation == null ? List.of() : situation.peerUrls();
+    return situation.peerUrls();
   }
 
   KnownGroups groups() {
-    return situation == null ? KnownGroups.NONE : situation.groups();
+    return situation.groups();
   }
 
   /// The sender's latest starts.
@@ -191,13 +179,12 @@ public record Hello(
     /// @param reason a sentence for the operator of the refused node
     record Refusal(String reason) implements Answer {}
 
-    /// The node's data directory is an older copy, so it must not take part. Only sent to nodes
-    /// whose hello names their starts; others do not support this answer.
+    /// The node's data directory is an older copy, so it must not take part.
     ///
     /// @param reason a sentence for the operator of the refused node
     record Outdated(String reason) implements Answer {}
 
-    /// A refusal on which the node acts. Only sent to nodes whose hello has a [Situation].
+    /// A refusal on which the node acts.
     ///
     /// @param reason a sentence for the operator of the refused node
     record Exclusion(Cause cause, String reason) implements Answer {}

@@ -58,8 +58,7 @@ public record Join(String name, List<String> peerUrls, DiskId disk, long underst
             return new Join(in.string(), in.strings(), DiskId.CODEC.read(in), in.count());
           });
 
-  /// The kinds differ from the kinds of [Hello.Answer], with which an earlier version refuses the
-  /// request.
+  /// The kinds differ from those of [Hello.Answer], with which a node refuses an invalid request.
   public static final Codec<Answer> ANSWER_CODEC =
       new Codec<>() {
         @Override
@@ -87,13 +86,14 @@ public record Join(String name, List<String> peerUrls, DiskId disk, long underst
 
         @Override
         public Answer read(WireReader in) throws MalformedException {
-          return switch (in.u8()) {
+          int kind = in.u8();
+          return switch (kind) {
             case 16 ->
                 new Accepted(in.u64(), DiskId.CODEC.read(in), members(in), Era.CODEC.read(in));
             case 17 -> new NotYet(in.string());
             default ->
                 throw new MalformedException(
-                    "it runs a version that cannot add members: upgrade it");
+                    "unknown kind of answer to a request to join: " + kind);
           };
         }
 

@@ -9,7 +9,7 @@ import java.util.Optional;
 /// this before the node sees the frame.
 ///
 /// @param isJoin whether it asks to join, and so has no id
-/// @param peerUrls its own; empty from a version that does not send them
+/// @param peerUrls its own
 public record PeerClaim(boolean isJoin, long node, List<String> peerUrls) {
   /// Empty if the frame is neither a hello nor a request to join. The node refuses such a frame.
   public static Optional<PeerClaim> of(Bytes frame) {
@@ -18,9 +18,7 @@ public record PeerClaim(boolean isJoin, long node, List<String> peerUrls) {
         return Optional.of(new PeerClaim(true, 0, Join.CODEC.decode(frame).peerUrls()));
       }
       var hello = Hello.CODEC.decode(frame);
-      var situation = hello.situation();
-      return Optional.of(
-          new PeerClaim(false, hello.from(), situation == null ? List.of() : situation.peerUrls()));
+      return Optional.of(new PeerClaim(false, hello.from(), hello.peerUrls()));
     } catch (MalformedException e) {
       return Optional.empty();
     }

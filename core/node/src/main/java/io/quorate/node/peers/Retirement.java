@@ -1,7 +1,6 @@
 package io.quorate.node.peers;
 
 import io.quorate.base.Codec;
-import io.quorate.base.FeatureLevel;
 import io.quorate.base.MalformedException;
 import io.quorate.journal.DamageException;
 import io.quorate.journal.Disk;
@@ -116,7 +115,7 @@ public final class Retirement {
                 each.isRetired
                     && each.cluster == hello.cluster()
                     && each.disk.equals(hello.disk()));
-    if (!isMeant || !FeatureLevel.DISTANCES.isReachedAt(hello.understands())) {
+    if (!isMeant) {
       return null;
     }
     told.add(hello.from());

@@ -28,6 +28,8 @@ import org.jspecify.annotations.Nullable;
 /// batches do not wait for each other, nor do small ones while the round trip to the leader is
 /// long. No timer delays a single command.
 ///
+/// While the proposals are [held][#hold], only urgent commands are sent.
+///
 /// @param <R> the result of a command
 public final class Proposals<R> {
   /// The estimated memory of a waiting request, in addition to its command.
@@ -109,6 +111,11 @@ public final class Proposals<R> {
   private final ArrayDeque<Waiting<R>> waiting = new ArrayDeque<>();
   private final TreeMap<Long, SentBatch<R>> inFlight = new TreeMap<>();
 
+  /// The commands that wait for [#release].
+  private final ArrayDeque<Waiting<R>> held = new ArrayDeque<>(0);
+
+  private boolean isHolding;
+
   private long waitingBytes;
   private long inFlightBytes;
   private long nextNumber = 1;
@@ -136,7 +143,7 @@ public final class Proposals<R> {
 
   /// Commands without a result yet.
   public int pending() {
-    int pending = waiting.size();
+    int pending = held.size() + waiting.size();
     for (var flight : inFlight.values()) {
       pending += flight.commands.size();
     }
@@ -149,14 +156,44 @@ public final class Proposals<R> {
   }
 
   public void submit(long now, Bytes command, Callback<R> call) {
+    if (!isHolding) {
+      submitUrgent(now, command, call);
+    } else if (takeRoom(command, call)) {
+      held.addLast(new Waiting<>(command, call, now));
+    }
+  }
+
+  /// Like [#submit], but the command overtakes those that are held.
+  public void submitUrgent(long now, Bytes command, Callback<R> call) {
+    if (takeRoom(command, call)) {
+      waiting.addLast(new Waiting<>(command, call, now));
+      waitingBytes += command.length();
+    }
+  }
+
+  /// Fails the call if there is no room for its command.
+  private boolean takeRoom(Bytes command, Callback<R> call) {
     if (!room.fits(cost(command))) {
       failures++;
       call.onFailure(CallFailure.TOO_MANY_REQUESTS);
-      return;
+      return false;
     }
     room.add(cost(command));
-    waiting.addLast(new Waiting<>(command, call, now));
-    waitingBytes += command.length();
+    return true;
+  }
+
+  /// Keeps new commands back until [#release]. They take room and time out like other commands.
+  public void hold() {
+    isHolding = true;
+  }
+
+  /// Lets the held commands be sent, in the order of their arrival.
+  public void release() {
+    isHolding = false;
+    while (!held.isEmpty()) {
+      waiting.addFirst(held.removeLast());
+      waitingBytes += waiting.getFirst().command.length();
+    }
   }
 
   private static long cost(Bytes command) {
@@ -299,12 +336,12 @@ public final class Proposals<R> {
   }
 
   private void expire(long now) {
-    while (!waiting.isEmpty() && now - waiting.getFirst().start >= timeoutNanos) {
-      var late = waiting.removeFirst();
-      waitingBytes -= late.command.length();
-      room.add(-cost(late.command));
-      failures++;
-      late.call.onFailure(CallFailure.NO_LEADER_IN_TIME);
+    while (isOverdue(held, now)) {
+      failUnsent(held.removeFirst());
+    }
+    while (isOverdue(waiting, now)) {
+      waitingBytes -= waiting.getFirst().command.length();
+      failUnsent(waiting.removeFirst());
     }
     while (!inFlight.isEmpty()) {
       var oldest = inFlight.firstEntry().getValue();
@@ -319,10 +356,20 @@ public final class Proposals<R> {
     }
   }
 
+  private boolean isOverdue(ArrayDeque<Waiting<R>> queue, long now) {
+    return !queue.isEmpty() && now - queue.getFirst().start >= timeoutNanos;
+  }
+
+  private void failUnsent(Waiting<R> late) {
+    room.add(-cost(late.command));
+    failures++;
+    late.call.onFailure(CallFailure.NO_LEADER_IN_TIME);
+  }
+
   public long nextDeadline() {
-    long deadline = Long.MAX_VALUE;
+    long deadline = held.isEmpty() ? Long.MAX_VALUE : held.getFirst().start + timeoutNanos;
     if (!waiting.isEmpty()) {
-      deadline = waiting.getFirst().start + timeoutNanos;
+      deadline = Math.min(deadline, waiting.getFirst().start + timeoutNanos);
       if (windowIsOpen()) {
         deadline = Math.min(deadline, followsAt());
       }
@@ -338,6 +385,7 @@ public final class Proposals<R> {
 
   /// The node stops: all waiting calls fail.
   public void stop() {
+    release();
     for (var each : waiting) {
       each.call.onFailure(CallFailure.STOPPED);
     }

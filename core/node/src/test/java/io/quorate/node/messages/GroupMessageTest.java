@@ -10,7 +10,6 @@ import io.quorate.consensus.BatchId;
 import io.quorate.consensus.Payload;
 import io.quorate.consensus.Refusal;
 import io.quorate.consensus.ReplicaId;
-import io.quorate.node.peers.Hello;
 import io.quorate.node.peers.KnownGroups;
 import java.util.Arrays;
 import java.util.List;
@@ -75,8 +74,6 @@ class GroupMessageTest {
                           true,
                           List.of(-7L, 9L))),
                   new GroupMessage.Delays(1, 300, new TreeMap<>(Map.of(-7L, 5_000_000_000L))),
-                  new GroupMessage.AskHash(-1),
-                  new GroupMessage.HashAnswer(new StateHash(300, -1, -7)),
                   new GroupMessage.KeepLeaders(600_000_000_000L),
                   new GroupMessage.Ping()),
               Arrays.stream(Refusal.values())
@@ -88,11 +85,6 @@ class GroupMessageTest {
     for (var message : MESSAGES) {
       comesBack(GroupMessage.CODEC, message);
     }
-  }
-
-  @Test
-  void helloNamesTheHighestKind() {
-    assertThat(MESSAGES.stream().mapToInt(GroupMessage::kind).max()).hasValue(Hello.KINDS);
   }
 
   @Test
@@ -111,7 +103,7 @@ class GroupMessageTest {
     refused(GroupMessage.CODEC, Bytes.of(refusal), "unknown refusal: 5");
   }
 
-  /// These bytes are those of version 0.3.0.
+  /// These bytes are those of version 0.8.0.
   @Test
   void authorityHasNoLengthOnTheWire() {
     var nobody = GroupMessage.CODEC.encode(new GroupMessage.AskLessor(7, true, 0, Bytes.EMPTY));

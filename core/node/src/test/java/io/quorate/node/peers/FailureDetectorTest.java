@@ -10,22 +10,18 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 class FailureDetectorTest {
-  private static final long CURRENT = 1;
-  private static final long EARLIER_VERSION = 2;
+  private static final long PEER = 1;
 
   private final List<String> changes = new ArrayList<>();
   private final FailureDetector detector =
       new FailureDetector(
-          Self.Timing.DEFAULT,
-          node -> node == CURRENT,
-          (node, isDown) -> changes.add(node + (isDown ? " down" : " up")));
+          Self.Timing.DEFAULT, (node, isDown) -> changes.add(node + (isDown ? " down" : " up")));
 
   @BeforeEach
   void link() {
-    detector.add(CURRENT);
-    detector.add(EARLIER_VERSION);
-    detector.onSuspicion(CURRENT, Suspicion.WITHDRAWN);
-    detector.onSuspicion(EARLIER_VERSION, Suspicion.WITHDRAWN);
+    detector.add(PEER);
+
+    detector.onSuspicion(PEER, Suspicion.WITHDRAWN);
   }
 
   private void tick(int times) {
@@ -39,17 +35,8 @@ class FailureDetectorTest {
     tick(4);
     assertThat(changes).isEmpty();
     tick(20);
-    detector.onHeard(CURRENT);
-    detector.onHeard(CURRENT);
+    detector.onHeard(PEER);
+    detector.onHeard(PEER);
     assertThat(changes).containsExactly("1 down", "1 up");
-  }
-
-  @Test
-  void nodeWithoutHeartbeatsIsDownOnlyAfterItsLinkBroke() {
-    tick(20);
-    assertThat(detector.isDown(EARLIER_VERSION)).isFalse();
-    detector.onSuspicion(EARLIER_VERSION, Suspicion.BROKEN);
-    tick(1);
-    assertThat(detector.isDown(EARLIER_VERSION)).isTrue();
   }
 }

@@ -10,6 +10,7 @@ import io.quorate.base.MalformedException;
 import io.quorate.consensus.Era;
 import io.quorate.consensus.ReplicaId;
 import io.quorate.journal.DiskId;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeSet;
@@ -26,12 +27,11 @@ class PeerCodecTest {
           3,
           new DiskId(4, -5),
           6,
-          "0.1.0",
+          "0.8.0",
           "raft",
-          2,
+          25,
           STARTS,
           true,
-          10,
           new Hello.Situation(
               List.of("http://a:1"),
               true,
@@ -54,14 +54,15 @@ class PeerCodecTest {
     }
   }
 
-  /// Has the form of version 0.1.0, without later fields.
+  /// Version 0.8.0 has encoded these bytes.
   @Test
-  void helloOfVersion010HasNoStarts() throws Exception {
-    var old =
-        new Hello(-1, 2, 3, new DiskId(4, -5), 6, "0.1.0", "raft", 2, List.of(), false, 8, null);
-    var bytes = Hello.CODEC.encode(old);
-    assertThat(bytes.at(bytes.length() - 1)).as("the length of what is added").isZero();
-    comesBack(Hello.CODEC, old);
+  void helloHasTheBytesOfThePreviousRelease() {
+    assertThat(HexFormat.of().formatHex(Hello.CODEC.encode(HELLO).toArray()))
+        .isEqualTo(
+            "5148492101ffffffffffffffff0000000000000002000000000000000300000000000000"
+                + "04fffffffffffffffb0605302e382e300472616674194102000000000000000700ffffff"
+                + "fffffffff8ac020125010a687474703a2f2f613a31010100000000000000070000000000"
+                + "00000800000005020000000100000004");
   }
 
   @Test
@@ -95,7 +96,17 @@ class PeerCodecTest {
     var later = first.next("zab", Era.Options.DEFAULT, first.voters(), List.of(), VOTER);
     var hello =
         new Hello(
-            1, 2, 3, new DiskId(4, 5), 6, "", Hello.agreementOf(first), 5, STARTS, false, 14, null);
+            1,
+            2,
+            3,
+            new DiskId(4, 5),
+            6,
+            "",
+            Hello.agreementOf(first),
+            5,
+            STARTS,
+            false,
+            HELLO.situation());
     assertThat(hello.agreesWith(Hello.agreementOf(later))).isTrue();
     assertThat(hello.agreesWith(Hello.agreementOf(later.withOrigin(8)))).isFalse();
     assertThat(hello.agreesWith(Hello.agreementOf(Era.first("zab", first.voters()).withOrigin(7))))

@@ -50,21 +50,49 @@ class ProposalsTest {
   }
 
   private void submit(String command) {
-    proposals.submit(
-        0,
-        Bytes.utf8(command),
-        new Callback<>() {
-          @Override
-          public void onResult(String result) {
-            answers.add(command + ": " + result);
-          }
-
-          @Override
-          public void onFailure(CallFailure why) {
-            answers.add(command + ": " + why);
-          }
-        });
+    proposals.submit(0, Bytes.utf8(command), answerTo(command));
     proposals.turn(0);
+  }
+
+  private Callback<String> answerTo(String command) {
+    return Callback.of(
+        result -> answers.add(command + ": " + result), why -> answers.add(command + ": " + why));
+  }
+
+  @Test
+  void heldCommandsFollowUrgentOnesInTheirOwnOrder() {
+    proposals.hold();
+    submit("a");
+    submit("b");
+    assertThat(sent).isEmpty();
+    proposals.submitUrgent(0, Bytes.utf8("urgent"), answerTo("urgent"));
+    proposals.turn(0);
+    proposals.onApplied(sent.getFirst(), List.of("1"));
+
+    proposals.release();
+    submit("c");
+    proposals.onApplied(sent.getLast(), List.of("2", "3", "4"));
+    assertThat(answers).containsExactly("urgent: 1", "a: 2", "b: 3", "c: 4");
+  }
+
+  @Test
+  void heldCommandTimesOutWithoutEffect() {
+    proposals.hold();
+    submit("a");
+    assertThat(proposals.pending()).isOne();
+    proposals.turn(proposals.nextDeadline());
+    proposals.release();
+    proposals.turn(8_000_000_000L);
+    assertThat(answers).containsExactly("a: NO_LEADER_IN_TIME");
+    assertThat(sent).isEmpty();
+  }
+
+  @Test
+  void stopFailsHeldCommands() {
+    proposals.hold();
+    submit("a");
+    proposals.stop();
+    assertThat(answers).containsExactly("a: STOPPED");
   }
 
   @Test

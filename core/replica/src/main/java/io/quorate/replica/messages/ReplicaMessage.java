@@ -32,7 +32,7 @@ public sealed interface ReplicaMessage {
   /// @param image the image's number, valid until the sender closes it
   /// @param era the number of the sender's era
   /// @param bytes about how much of a disk the state takes; 0 if the sender does not tell
-  /// @param maxPieces how many pieces a [PullPiece] may ask for; 1 from a version before 0.7.0
+  /// @param maxPieces how many pieces a [PullPiece] may ask for
   record Offer(long request, long image, long era, Point at, long bytes, int maxPieces)
       implements ReplicaMessage {}
 
@@ -84,7 +84,7 @@ public sealed interface ReplicaMessage {
 
   int OF_MACHINE = 1;
 
-  /// The size of an answer to a [Pull] or [PullPiece] of a version that names none.
+  /// The largest answer to a [Pull].
   int MAX_ANSWER_BYTES = 1 << 20;
 
   /// The largest piece that a replica asks for. In one room, one is under way at a time, and
@@ -95,14 +95,12 @@ public sealed interface ReplicaMessage {
   /// must stay below the backlog at which a link takes no forwarded calls.
   int MAX_PIECES = 3;
 
-  /// Reads a field that versions before 0.7.0 neither send nor look for.
   private static int pieces(WireReader in) throws MalformedException {
-    return in.remaining() == 0 ? 1 : Math.clamp(in.count(), 1, MAX_PIECES);
+    return Math.clamp(in.count(), 1, MAX_PIECES);
   }
 
-  /// Reads a field that versions before 0.5.0 neither send nor look for.
   private static int maxBytes(WireReader in, int most) throws MalformedException {
-    return in.remaining() == 0 ? MAX_ANSWER_BYTES : Math.clamp(in.count(), 1, most);
+    return Math.clamp(in.count(), 1, most);
   }
 
   /// Whether it answers a request of `CatchUp`.
@@ -202,7 +200,7 @@ public sealed interface ReplicaMessage {
                     in.count(),
                     in.count(),
                     Point.CODEC.read(in),
-                    in.remaining() == 0 ? 0 : in.count(),
+                    in.count(),
                     pieces(in));
             case 5 ->
                 new PullPiece(in.count(), in.count(), maxBytes(in, MAX_PIECE_BYTES), pieces(in));

@@ -13,10 +13,6 @@ public interface Liveness {
   /// since. This is known long before [#isDown]. The set never changes.
   SortedSet<Long> silentNodes();
 
-  /// Whether the replicas on a node stay asleep while another node is down. The replicas of version
-  /// 0.2.0 wake up, and would miss the heartbeats of a sleeping leader.
-  boolean sleepsThroughOutages(long node);
-
   /// Whether a link to a node is open, and the node is not down.
   boolean isReachable(long node);
 

@@ -19,7 +19,6 @@ import io.quorate.api.AuthUserListResponse;
 import io.quorate.api.ResponseHeader;
 import io.quorate.api.errors.Failure;
 import io.quorate.base.Bytes;
-import io.quorate.base.FeatureLevel;
 import io.quorate.base.MalformedException;
 import io.quorate.node.Node;
 import io.quorate.services.groups.ServedGroup;
@@ -342,10 +341,6 @@ final class AuthService {
             outcome -> minVersions.whenRaised(() -> served.answer(outcome, reply), reply::fail));
     var encoded =
         command.by(call.metadata.caller().authority(Node.DEFAULT_GROUP, command)).encode();
-    served.whenSupported(
-        FeatureLevel.USERS,
-        Failure.NO_USERS_YET,
-        answer,
-        () -> served.group().propose(encoded, answer));
+    served.group().propose(encoded, answer);
   }
 }

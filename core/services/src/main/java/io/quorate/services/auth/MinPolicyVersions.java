@@ -2,7 +2,6 @@ package io.quorate.services.auth;
 
 import io.quorate.api.errors.Failure;
 import io.quorate.base.Bytes;
-import io.quorate.base.FeatureLevel;
 import io.quorate.node.Node;
 import io.quorate.node.requests.Callback;
 import io.quorate.node.requests.Countdown;
@@ -111,10 +110,7 @@ public final class MinPolicyVersions {
   }
 
   private void raise(ServedGroup group, Runnable then, Consumer<RpcError> failed) {
-    var command = raising();
-    var call = step(then, failed);
-    group.whenSupported(
-        FeatureLevel.USERS, Failure.NO_USERS_YET, call, () -> group.group().propose(command, call));
+    group.group().propose(raising(), step(then, failed));
   }
 
   private Bytes raising() {

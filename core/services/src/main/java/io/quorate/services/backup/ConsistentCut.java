@@ -214,9 +214,7 @@ final class ConsistentCut {
       resume.run();
       node.after(REST_NANOS, this::pause);
     } else {
-      fail(
-          "writes or transactions did not pause: check that all nodes run version 0.3.0 or later,"
-              + " and see quorate txn list");
+      fail("writes or transactions did not pause: see quorate txn list");
     }
   }
 

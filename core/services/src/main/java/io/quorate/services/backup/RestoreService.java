@@ -9,7 +9,6 @@ import io.quorate.api.quorate.EndRestoreRequest;
 import io.quorate.api.quorate.GroupsGrpc;
 import io.quorate.api.quorate.RestoreResponse;
 import io.quorate.base.Bytes;
-import io.quorate.base.FeatureLevel;
 import io.quorate.node.requests.CallFailure;
 import io.quorate.node.requests.Callback;
 import io.quorate.services.directory.GroupSettingsMessages;
@@ -97,8 +96,7 @@ public final class RestoreService {
                     .setHeader(served.header(done.revision()))
                     .setId((int) done.position())
                     .setLocalReadsMillis(options.localReadsMillis()));
-    served.whenSupported(
-        options, served.replyTo(reply), () -> propose(caller, step, reply, answer));
+    propose(caller, step, reply, answer);
   }
 
   /// By default, a group has the protocol, the local reads, the number of replicas and the zones of
@@ -201,13 +199,7 @@ public final class RestoreService {
 
   private void propose(
       Caller caller, RestoreStep step, Rpc.Reply reply, Consumer<Outcome.Done> then) {
-    var call = whenDone(reply, then);
-    boolean isRecovery = step instanceof RestoreStep.Begin begin && begin.recovered() != 0;
-    served.whenSupported(
-        isRecovery ? FeatureLevel.PLACEMENT : FeatureLevel.HOMES,
-        Failure.NO_RESTORES_YET,
-        call,
-        () -> served.propose(caller, GroupChanges.command(step), call));
+    served.propose(caller, GroupChanges.command(step), whenDone(reply, then));
   }
 
   private Callback<Outcome> whenDone(Rpc.Reply reply, Consumer<Outcome.Done> then) {

@@ -2,7 +2,6 @@ package io.quorate.services.commit;
 
 import io.quorate.api.errors.Failure;
 import io.quorate.base.Bytes;
-import io.quorate.base.FeatureLevel;
 import io.quorate.base.WireWriter;
 import io.quorate.node.requests.Callback;
 import io.quorate.services.contention.Hold;
@@ -86,13 +85,9 @@ record LocalParticipant(ServedGroup group, BooleanSupplier isAbandoned) implemen
       TransactionId id, TransactionPart part, Rpc.Reply reply, Consumer<Step.Holds> then) {
     if (group.store().transactions().isFull()) {
       reply.fail(Failure.TOO_MANY_TRANSACTIONS);
-      return;
+    } else {
+      then.accept(holds(id, part));
     }
-    group.whenSupported(
-        FeatureLevel.TRANSACTIONS,
-        Failure.NO_TRANSACTIONS_YET,
-        group.replyTo(reply),
-        () -> then.accept(holds(id, part)));
   }
 
   private Step.Holds holds(TransactionId id, TransactionPart part) {

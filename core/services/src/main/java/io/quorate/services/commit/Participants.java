@@ -2,7 +2,6 @@ package io.quorate.services.commit;
 
 import io.quorate.api.errors.Failure;
 import io.quorate.base.Bytes;
-import io.quorate.base.FeatureLevel;
 import io.quorate.node.requests.Callback;
 import io.quorate.services.forwarding.Forwarder;
 import io.quorate.services.groups.GroupLocation;
@@ -71,8 +70,7 @@ public final class Participants {
             serve(
                 request.group(),
                 reply,
-                participant ->
-                    take(participant, request.step(), ServedGroup.replyTo(reply, then))));
+                participant -> participant.take(request.step(), ServedGroup.replyTo(reply, then))));
     NodeApi.INSPECT.offer(
         forNodes,
         (request, reply, then) ->
@@ -89,13 +87,5 @@ public final class Participants {
     } else {
       then.accept(new LocalParticipant(here, reply::isCancelled));
     }
-  }
-
-  /// The command may carry the rights of a user, and a new group may not support them yet.
-  private static void take(LocalParticipant participant, Step step, Callback<Outcome> call) {
-    participant
-        .group()
-        .whenSupported(
-            FeatureLevel.USERS, Failure.NO_USERS_YET, call, () -> participant.take(step, call));
   }
 }

@@ -4,7 +4,6 @@ import io.quorate.node.GroupTasks;
 import io.quorate.node.Scheduler;
 import io.quorate.node.requests.Callback;
 import io.quorate.node.requests.Countdown;
-import io.quorate.services.groups.GroupRegistry;
 import io.quorate.services.groups.ServedGroup;
 import io.quorate.services.peers.Step;
 import io.quorate.store.etcd.command.Command;
@@ -24,9 +23,6 @@ import java.util.stream.IntStream;
 
 /// Ends the transactions across groups whose node no longer drives them, and forgets decisions that
 /// no group needs. The leader of each group does this for the group.
-///
-/// A node of version 0.3.0 may lead a group while it lacks the replica of a coordinator, and
-/// forwards no step. So the followers also end the transactions of such a coordinator.
 public final class TransactionResolver {
   private static final long INTERVAL_NANOS = 500_000_000;
 
@@ -34,52 +30,46 @@ public final class TransactionResolver {
   private static final long PATIENCE_NANOS = 2_000_000_000;
 
   private final Scheduler node;
-  private final GroupRegistry groups;
+
   private final Participants participants;
   private final ServedGroup own;
 
   /// When this node first saw each transaction, or last tried to end it.
   private final Map<TransactionId, Long> since = new TreeMap<>();
 
-  public TransactionResolver(
-      Scheduler node, GroupRegistry groups, Participants participants, ServedGroup own) {
+  public TransactionResolver(Scheduler node, Participants participants, ServedGroup own) {
     this.participants = participants;
     this.node = node;
-    this.groups = groups;
+
     this.own = own;
   }
 
   public void addTo(GroupTasks tasks) {
     tasks.every(
         INTERVAL_NANOS,
-        () -> !own.store().transactions().isIdle() && (own.group().isLeader() || groups.hasPlan()),
+        () -> !own.store().transactions().isIdle() && own.group().isLeader(),
         this::check);
   }
 
   private void check() {
+    if (!own.group().isLeader()) {
+      since.clear();
+      return;
+    }
     var transactions = own.store().transactions();
     var present = new TreeSet<TransactionId>();
     for (var held : List.copyOf(transactions.holding())) {
-      if (isInCharge(held.id())) {
-        present.add(held.id());
-        if (isOverdue(held.id())) {
-          resolve(held);
-        }
+      present.add(held.id());
+      if (isOverdue(held.id())) {
+        resolve(held);
       }
     }
-    List<Committed> decisions =
-        own.group().isLeader() ? List.copyOf(transactions.decisions()) : List.of();
+    var decisions = List.copyOf(transactions.decisions());
     decisions.forEach(each -> present.add(each.id()));
     since.keySet().retainAll(present);
     if (!decisions.isEmpty()) {
       follow(decisions);
     }
-  }
-
-  private boolean isInCharge(TransactionId id) {
-    var leader = own.group().leadership().leader();
-    return own.group().isLeader()
-        || (leader != null && !groups.surelyReaches(leader.node(), id.coordinator()));
   }
 
   private boolean isOverdue(TransactionId id) {

@@ -10,7 +10,6 @@ import io.quorate.api.quorate.DeleteGroupRequest;
 import io.quorate.api.quorate.DeleteGroupResponse;
 import io.quorate.api.quorate.GroupsGrpc;
 import io.quorate.base.Bytes;
-import io.quorate.base.FeatureLevel;
 import io.quorate.services.auth.MinPolicyVersions;
 import io.quorate.services.groups.GroupRegistry;
 import io.quorate.services.groups.ServedGroup;
@@ -68,21 +67,9 @@ public final class GroupService {
     if (creation == null) {
       return;
     }
-    served.whenSupported(
-        creation.group().firstEra().options(),
-        served.replyTo(reply),
-        () -> create(metadata.caller(), request, creation, reply));
-  }
-
-  private void create(
-      Caller caller,
-      CreateGroupRequest request,
-      GroupChanges.CreateGroup creation,
-      Rpc.Reply reply) {
     propose(
-        caller,
+        metadata.caller(),
         Command.of(GroupChanges.CREATE, GroupChanges.CreateGroup.CODEC.encode(creation)),
-        creation.setup(),
         header ->
             reply.complete(
                 CreateGroupResponse.newBuilder()
@@ -112,7 +99,6 @@ public final class GroupService {
     propose(
         metadata.caller(),
         Command.of(GroupChanges.SET_UP, change),
-        setup,
         header -> {
           Runnable answer =
               () ->
@@ -180,13 +166,7 @@ public final class GroupService {
                 served.answer(outcome, reply);
               }
             });
-    deleted.whenSupported(
-        FeatureLevel.TRANSACTIONS,
-        Failure.NO_TRANSACTIONS_YET,
-        call,
-        () ->
-            deleted.authorize(
-                caller, close, call, encoded -> deleted.group().propose(encoded, call)));
+    deleted.authorize(caller, close, call, encoded -> deleted.group().propose(encoded, call));
   }
 
   private void deleteByForce(Caller caller, String name, Rpc.Reply reply) {
@@ -199,26 +179,16 @@ public final class GroupService {
   }
 
   private void delete(Caller caller, String name, int group, Rpc.Reply reply) {
-    long number =
-        FeatureLevel.NUMBERED_DELETIONS.isReachedAt(served.store().featureLevel())
-            ? group
-            : GroupDeletion.ANY;
+
     propose(
         caller,
-        Command.of(
-            GroupChanges.DELETE, GroupDeletion.CODEC.encode(new GroupDeletion(name, number))),
-        GroupSetup.NOTHING,
+        Command.of(GroupChanges.DELETE, GroupDeletion.CODEC.encode(new GroupDeletion(name, group))),
         header -> reply.complete(DeleteGroupResponse.newBuilder().setHeader(header)),
         reply);
   }
 
-  /// @param setup the setup of the command
   private void propose(
-      Caller caller,
-      Command command,
-      GroupSetup setup,
-      Consumer<ResponseHeader> done,
-      Rpc.Reply reply) {
+      Caller caller, Command command, Consumer<ResponseHeader> done, Rpc.Reply reply) {
     var call =
         ServedGroup.replyTo(
             reply,
@@ -229,15 +199,6 @@ public final class GroupService {
                 served.answer(outcome, reply);
               }
             });
-    Runnable proposing = () -> served.propose(caller, command, call);
-    if (setup.changesZoning()) {
-      served.whenSupported(FeatureLevel.DISTANCES, Failure.NO_ZONES_YET, call, proposing);
-    } else if (setup.replicas() != null) {
-      served.whenSupported(FeatureLevel.PLACEMENT, Failure.NO_PLACEMENT_YET, call, proposing);
-    } else if (!setup.equals(GroupSetup.NOTHING)) {
-      served.whenSupported(FeatureLevel.HOMES, Failure.NO_HOMES_YET, call, proposing);
-    } else {
-      served.whenSupported(FeatureLevel.GROUPS, Failure.NO_GROUPS_YET, call, proposing);
-    }
+    served.propose(caller, command, call);
   }
 }

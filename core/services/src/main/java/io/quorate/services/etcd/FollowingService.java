@@ -7,7 +7,6 @@ import io.quorate.api.quorate.MoveStateRequest;
 import io.quorate.api.quorate.MoveStateResponse;
 import io.quorate.api.quorate.MoveStepRequest;
 import io.quorate.base.Bytes;
-import io.quorate.base.FeatureLevel;
 import io.quorate.base.MalformedException;
 import io.quorate.node.requests.Callback;
 import io.quorate.services.groups.ServedGroup;
@@ -91,10 +90,6 @@ final class FollowingService {
 
   private void propose(
       Rpc.Metadata metadata, CommandType type, Bytes step, Callback<Outcome> call) {
-    served.whenSupported(
-        FeatureLevel.FOLLOWING,
-        Failure.NO_FOLLOWING_YET,
-        call,
-        () -> served.propose(metadata.caller(), Command.of(type, step), call));
+    served.propose(metadata.caller(), Command.of(type, step), call);
   }
 }

@@ -3,7 +3,6 @@ package io.quorate.services.forwarding;
 import io.quorate.api.errors.Code;
 import io.quorate.api.errors.Failure;
 import io.quorate.base.Bytes;
-import io.quorate.base.FeatureLevel;
 import io.quorate.base.MalformedException;
 import io.quorate.node.Node;
 import io.quorate.node.calls.Call;
@@ -92,11 +91,8 @@ public final class ForwardedServer implements Call.Receiver, Unread.Waiter {
       return;
     }
 
-    boolean isCurrent = node.supports(call.peer(), FeatureLevel.ACCOUNTS.number());
-    if (isCurrent) {
-      nameLeader(open.group());
-    }
-    var queue = new ResponseQueue(call, unread, isCurrent, unary == null);
+    nameLeader(open.group());
+    var queue = new ResponseQueue(call, unread, unary == null);
     responses = queue;
     if (unary != null) {
       unary.call(open.metadata(), open.request(), new Reply(queue));

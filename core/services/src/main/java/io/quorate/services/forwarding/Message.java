@@ -71,7 +71,7 @@ sealed interface Message {
       out.string(status.text());
       var reason = status.reason();
       out.varint(metadata.size() + (reason == null ? 0 : 1));
-      if (reason != null) { // among the metadata, which version 0.4.0 passes on to its client
+      if (reason != null) { // it is sent among the metadata
         out.string(Headers.ERROR);
         out.string(reason.name());
       }

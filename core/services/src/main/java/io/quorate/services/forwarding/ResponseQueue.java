@@ -21,8 +21,7 @@ final class ResponseQueue {
   /// The same for a unary call. Such responses are never refused.
   static final int UNARY_CREDIT_BYTES = 64 << 10;
 
-  /// A stream is not ready while this much of it waits. Version 0.4.0 grants as much in advance,
-  /// and lets one response exceed the grant.
+  /// A stream is not ready while this much of it waits.
   private static final int WINDOW_BYTES = 256 << 10;
 
   /// @param bytes the size of its response
@@ -30,7 +29,7 @@ final class ResponseQueue {
 
   private final Call call;
   private final Unread unread;
-  private final boolean asksForRoom;
+
   private final ArrayDeque<Queued> queued = new ArrayDeque<>(2);
 
   private int home = User.NO_HOME;
@@ -39,16 +38,10 @@ final class ResponseQueue {
   private boolean hasAsked;
   private boolean isEnding;
 
-  /// @param asksForRoom whether the forwarding node knows [Message.Waiting]
-  ResponseQueue(Call call, Unread unread, boolean asksForRoom, boolean isStream) {
+  ResponseQueue(Call call, Unread unread, boolean isStream) {
     this.call = call;
     this.unread = unread;
-    this.asksForRoom = asksForRoom;
-    if (asksForRoom) {
-      credit = isStream ? STREAM_CREDIT_BYTES : UNARY_CREDIT_BYTES;
-    } else {
-      credit = WINDOW_BYTES;
-    }
+    this.credit = isStream ? STREAM_CREDIT_BYTES : UNARY_CREDIT_BYTES;
   }
 
   void chargeTo(int group) {
@@ -58,7 +51,7 @@ final class ResponseQueue {
   /// Whether the stream may produce a further response. If the account is full, it calls the waiter
   /// when it has room again.
   boolean isReady(Unread.Waiter waiter) {
-    if (asksForRoom ? queuedBytes >= WINDOW_BYTES : credit <= 0) {
+    if (queuedBytes >= WINDOW_BYTES) {
       return false;
     } else if (unread.isFull(home)) {
       unread.await(home, waiter);
@@ -99,7 +92,7 @@ final class ResponseQueue {
   }
 
   private void sendGranted() {
-    while (!queued.isEmpty() && (!asksForRoom || queued.element().bytes <= credit)) {
+    while (!queued.isEmpty() && queued.element().bytes <= credit) {
       var next = queued.remove();
       credit -= next.bytes;
       queuedBytes -= next.bytes;

@@ -1,6 +1,5 @@
 package io.quorate.services.groups;
 
-import io.quorate.base.FeatureLevel;
 import io.quorate.base.InvariantException;
 import io.quorate.journal.DamageException;
 import io.quorate.node.Fitness;
@@ -300,20 +299,6 @@ public final class GroupRegistry {
     return served.size() > directory.groups().size();
   }
 
-  /// Whether nodes have joined or left, or may. Until then, each node has all groups.
-  public boolean hasPlan() {
-    return plan.hasBegun();
-  }
-
-  /// Whether a node is known to reach a group. It does if it votes there. With placement, all nodes
-  /// run a version that reaches the replicas of others.
-  public boolean surelyReaches(long other, int number) {
-    var groupPlan = plan.groups().get(number);
-    return groupPlan == null
-        || plan.topology().isInUse()
-        || groupPlan.confirmed().hasVoterOn(other);
-  }
-
   /// Whether this node's directory has a group, with or without a replica here.
   public boolean exists(int number) {
     return served.containsKey(number) || listed.containsKey(number);
@@ -353,10 +338,8 @@ public final class GroupRegistry {
           case FIT, NO_QUORUM -> group.isStopped();
           case GONE -> true;
           case BEHIND, DISK_HANGS, DISK_FULL ->
-              node.allSupport(FeatureLevel.PLACEMENT.number())
-                  && group.replica().voters().stream()
-                      .anyMatch(
-                          voter -> voter.node() != node.id() && node.isReachable(voter.node()));
+              group.replica().voters().stream()
+                  .anyMatch(voter -> voter.node() != node.id() && node.isReachable(voter.node()));
         };
   }
 

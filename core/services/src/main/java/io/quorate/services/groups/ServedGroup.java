@@ -33,7 +33,7 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /// One group on this node, as its services use it: proposes the commands of callers, waits for
-/// barriers and feature levels, and encodes answers with the group's header.
+/// barriers, and encodes answers with the group's header.
 public final class ServedGroup {
   private static final int CLUSTER_ID_TAG = 1 << 3;
   private static final int MEMBER_ID_TAG = 2 << 3;
@@ -47,8 +47,6 @@ public final class ServedGroup {
 
   /// Decided entries that may wait to be applied before new requests are refused (etcd-14).
   private static final long MAX_UNAPPLIED = 5_000;
-
-  private static final long LEVEL_PATIENCE_NANOS = 3_000_000_000L;
 
   private final Node<Outcome> node;
   private final String name;
@@ -368,16 +366,8 @@ public final class ServedGroup {
   public void authorize(
       Caller caller, Command command, Callback<Outcome> call, Consumer<Bytes> then) {
     var authority = caller.authority(group.number(), command);
-    if (!isUsable(caller, authority, call)) {
-      return;
-    } else if (authority.version() == 0 || FeatureLevel.USERS.isReachedAt(store.featureLevel())) {
+    if (isUsable(caller, authority, call)) {
       then.accept(command.by(authority).encode());
-    } else {
-      whenSupported(
-          FeatureLevel.USERS,
-          Failure.NO_USERS_YET,
-          call,
-          () -> authorize(caller, command, call, then));
     }
   }
 
@@ -421,42 +411,6 @@ public final class ServedGroup {
         reply.fail(why);
       }
     };
-  }
-
-  /// Continues once the state has a feature level. Nodes with an earlier version would apply the
-  /// following command differently.
-  ///
-  /// A new cluster reaches the level soon after its start, so the call waits a little for that.
-  ///
-  /// @param otherwise the failure if some nodes do not support the level
-  public void whenSupported(
-      FeatureLevel level, Failure otherwise, Callback<Outcome> call, Runnable then) {
-    if (level.isReachedAt(store.featureLevel())) {
-      then.run();
-    } else {
-      long until = node.now() + LEVEL_PATIENCE_NANOS;
-      afterBarrier(call, () -> awaitLevel(level, until, otherwise, call, then));
-    }
-  }
-
-  private void awaitLevel(
-      FeatureLevel level, long until, Failure otherwise, Callback<Outcome> call, Runnable then) {
-    if (level.isReachedAt(store.featureLevel())) {
-      then.run();
-    } else if (node.now() < until && node.allSupport(level.number())) {
-      node.after(LEVEL_PATIENCE_NANOS / 50, () -> awaitLevel(level, until, otherwise, call, then));
-    } else {
-      call.onResult(new Outcome.Failed(otherwise));
-    }
-  }
-
-  /// Continues once the cluster supports the options of an era. Only for the group `default`.
-  public void whenSupported(Era.Options options, Callback<Outcome> call, Runnable then) {
-    if (options.hasLocalReads()) {
-      whenSupported(FeatureLevel.LOCAL_READS, Failure.NO_LOCAL_READS_YET, call, then);
-    } else {
-      then.run();
-    }
   }
 
   /// Like [#afterBarrier], for a client's linearizable read. With local reads, it usually continues

@@ -9,7 +9,6 @@ import io.quorate.api.quorate.SessionsGrpc;
 import io.quorate.api.quorate.SettleRequest;
 import io.quorate.api.quorate.SettleResponse;
 import io.quorate.base.Bytes;
-import io.quorate.base.FeatureLevel;
 import io.quorate.base.MalformedException;
 import io.quorate.base.WireReader;
 import io.quorate.base.WireWriter;
@@ -75,12 +74,8 @@ public final class SessionService {
     } else if (session.group() != served.group().number()) {
       call.onResult(new Outcome.Failed(Failure.SESSION_OF_ANOTHER_GROUP));
     } else {
-      admit(call, then);
+      then.run();
     }
-  }
-
-  private void admit(Callback<Outcome> call, Runnable then) {
-    served.whenSupported(FeatureLevel.SESSIONS, Failure.NO_SESSIONS_YET, call, then);
   }
 
   /// Continues if the caller may use a session. Other groups than the session's own cannot check
@@ -116,7 +111,7 @@ public final class SessionService {
     lease.u64(request.getLeaseId());
     var command = Command.of(SessionCommands.OPEN, lease.toBytes());
     var call = ServedGroup.replyTo(reply, outcome -> onOpened(outcome, reply));
-    admit(call, () -> served.propose(metadata.caller(), command, call));
+    served.propose(metadata.caller(), command, call);
   }
 
   private void onOpened(Outcome outcome, Rpc.Reply reply) {

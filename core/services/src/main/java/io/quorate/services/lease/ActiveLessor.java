@@ -1,7 +1,6 @@
 package io.quorate.services.lease;
 
 import io.quorate.api.errors.Failure;
-import io.quorate.base.FeatureLevel;
 import io.quorate.consensus.Self;
 import io.quorate.node.Group;
 import io.quorate.node.Scheduler;
@@ -128,7 +127,7 @@ final class ActiveLessor {
         group,
         LeaseTime.TICK_SECONDS * NANOS_PER_SECOND,
         () -> {
-          if (!hasEnded && FeatureLevel.LEASE_TICKS.isReachedAt(store.featureLevel())) {
+          if (!hasEnded) {
             group.propose(next.command(), Callback.of(_ -> again.run(), _ -> again.run()));
           } else {
             again.run();

@@ -103,10 +103,8 @@ public final class MemberServices {
   public void steer(Group<?> group) {
     group.onLeadership(_ -> steering.onChange());
     group.onRejoinRequest(member -> {
-      if (node.fullDisks().sparesReplicas()) {
-        planner.beginIfNeeded();
-        steering.onRejoinRequest(group.number(), member);
-      }
+      planner.beginIfNeeded();
+      steering.onRejoinRequest(group.number(), member);
     });
     steering.onChange();
   }

@@ -12,7 +12,6 @@ import io.quorate.api.quorate.MembersGrpc;
 import io.quorate.api.quorate.NodeState;
 import io.quorate.api.quorate.ReplaceMemberRequest;
 import io.quorate.api.quorate.ReplaceMemberResponse;
-import io.quorate.base.FeatureLevel;
 import io.quorate.consensus.Era;
 import io.quorate.node.Node;
 import io.quorate.node.messages.NodeReport;
@@ -128,11 +127,7 @@ final class MembersService {
 
   private void drain(Rpc.Metadata metadata, DrainMemberRequest request, Rpc.Reply reply) {
     var refusal = planner.replyTo(metadata.caller(), reply, Objection::sendTo, () -> {});
-    served.whenSupported(
-        FeatureLevel.PLACEMENT,
-        Failure.NO_PLACEMENT_YET,
-        served.replyTo(reply),
-        () -> planner.consider(refusal, check -> drain(metadata, request, check, reply)));
+    planner.consider(refusal, check -> drain(metadata, request, check, reply));
   }
 
   private void drain(

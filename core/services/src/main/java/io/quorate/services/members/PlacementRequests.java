@@ -1,6 +1,5 @@
 package io.quorate.services.members;
 
-import io.quorate.base.FeatureLevel;
 import io.quorate.node.Node;
 import io.quorate.services.rpc.Caller;
 import io.quorate.services.rpc.RpcError;
@@ -46,8 +45,7 @@ final class PlacementRequests implements Planner.Result {
 
   private boolean isNeeded() {
     var plan = store.plan();
-    if (!FeatureLevel.PLACEMENT.isReachedAt(store.featureLevel())
-        || node.group().leadership().leader() == null) {
+    if (node.group().leadership().leader() == null) {
       return false;
     } else if (plan.hasBegun()) {
       return !plan.topology().zoneOf(node.id()).equals(zone) && plan.isMember(node.id());

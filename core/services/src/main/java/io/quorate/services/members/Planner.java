@@ -1,7 +1,6 @@
 package io.quorate.services.members;
 
 import io.quorate.api.errors.Failure;
-import io.quorate.base.FeatureLevel;
 import io.quorate.node.Node;
 import io.quorate.node.requests.Callback;
 import io.quorate.services.groups.ServedGroup;
@@ -13,7 +12,6 @@ import io.quorate.store.cluster.directory.ClusterPlan;
 import io.quorate.store.cluster.directory.DirectoryCommands;
 import io.quorate.store.cluster.directory.NodeEntry;
 import io.quorate.store.cluster.directory.PlanChange;
-import io.quorate.store.cluster.directory.Publication;
 import io.quorate.store.etcd.command.Command;
 import io.quorate.store.etcd.request.Outcome;
 import java.util.ArrayList;
@@ -152,13 +150,9 @@ final class Planner {
         };
     if (store.plan().hasBegun()) {
       proposing.run();
-      return;
+    } else {
+      served.group().propose(beginning().command(), step(result, proposing));
     }
-    served.whenSupported(
-        FeatureLevel.CHANGES,
-        Failure.NO_CHANGES_YET,
-        step(result, () -> {}),
-        () -> served.group().propose(beginning().command(), step(result, proposing)));
   }
 
   private PlanChange beginning() {
@@ -174,42 +168,13 @@ final class Planner {
     }
   }
 
-  /// The same for a change that takes a node out, unless the others cannot go on without it. If
-  /// that node is down, it may run an earlier version and would block the feature level forever. So
-  /// the level is first published in its name.
+  /// Proposes a change that takes a node out, unless the others cannot go on without it.
   void proposeWithout(long leaving, QuorumCheck check, PlanChange change, Result result) {
     var objection = check.ofRemoval(leaving);
     if (objection != null) {
       result.onRefused(objection);
-      return;
-    }
-    var entry = store.directory().stream().filter(each -> each.id() == leaving).findAny();
-    if (FeatureLevel.CHANGES.isReachedAt(store.featureLevel())
-        || entry.isEmpty()
-        || check.isUp(leaving)) {
-      propose(change, result);
-      return;
-    }
-
-    served
-        .group()
-        .propose(
-            Publication.inNameOf(entry.get(), FeatureLevel.CHANGES.number()).command(),
-            step(result, () -> raiseLevel(check, () -> propose(change, result), result)));
-  }
-
-  /// The command has no effect unless all nodes have published the level.
-  private void raiseLevel(QuorumCheck check, Runnable then, Result result) {
-    if (check.up().keySet().stream()
-        .allMatch(each -> node.supports(each, FeatureLevel.CHANGES.number()))) {
-      served
-          .group()
-          .propose(
-              Command.ofNumber(DirectoryCommands.RAISE_LEVEL, FeatureLevel.CHANGES.number())
-                  .encode(),
-              step(result, then));
     } else {
-      result.onFailure(RpcError.of(Failure.NO_CHANGES_YET));
+      propose(change, result);
     }
   }
 

@@ -1,6 +1,5 @@
 package io.quorate.services.members;
 
-import io.quorate.base.FeatureLevel;
 import io.quorate.node.Node;
 import io.quorate.node.messages.NodeReport;
 import io.quorate.services.groups.ServedGroup;
@@ -50,8 +49,7 @@ final class Reports {
   }
 
   private boolean canReport(long other) {
-    return node.group().replica().era().memberOn(other) != null
-        && node.supports(other, FeatureLevel.CHANGES.number());
+    return node.group().replica().era().memberOn(other) != null;
   }
 
   private NodeReport report() {

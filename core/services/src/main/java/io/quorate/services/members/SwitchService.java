@@ -94,10 +94,7 @@ final class SwitchService {
               "with these options, the group would have no quorum without %s: start what is down, or choose smaller quorums"
                   .formatted(check.down(voters))));
     } else {
-      served.whenSupported(
-          target.options(),
-          served.replyTo(reply),
-          () -> planner.propose(new PlanChange.Retarget(number, target), result));
+      planner.propose(new PlanChange.Retarget(number, target), result);
     }
   }
 

@@ -38,8 +38,7 @@ public final class Survey<A> {
   }
 
   /// Joins the round that is under way, or begins one. It asks only once, so that many clients who
-  /// watch the cluster cause little traffic. A node whose version lacks the question gives no
-  /// answer.
+  /// watch the cluster cause little traffic.
   public void share(Consumer<SortedMap<Long, A>> then) {
     sharing.add(then);
     if (sharing.size() == 1) {

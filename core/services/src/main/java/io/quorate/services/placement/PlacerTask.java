@@ -133,9 +133,7 @@ public final class PlacerTask {
     var dead = new TreeSet<>(down);
     dead.removeIf(each -> node.downNanos(each) < deadAfterNanos);
     down.addAll(awaitingZone(node.now()));
-    Set<Long> full =
-        node.fullDisks().sparesReplicas() ? node.diskStates().fullNodes() : new TreeSet<>();
-    return new Situation(store.plan(), store.groups(), down, dead, full);
+    return new Situation(store.plan(), store.groups(), down, dead, node.diskStates().fullNodes());
   }
 
   /// A node that has not answered gets no replica, because its room is unknown.

@@ -50,7 +50,7 @@ public record SessionId(long cluster, long group, long number) {
   /// @param acknowledged the client needs no answers up to this number
   public record Sequence(SessionId session, long number, long acknowledged) {
 
-    /// Replicas of version 0.2.0 hang if the open numbers of a session can reach [Long#MAX_VALUE].
+    /// Keeps the open numbers of a session below [Long#MAX_VALUE].
     private static final long MAX_ACKNOWLEDGED =
         Long.MAX_VALUE - WriteLimits.MAX_UNACKNOWLEDGED - 1;
 

@@ -32,8 +32,8 @@ import org.jspecify.annotations.Nullable;
 ///
 /// The leader goes through the store in [Piece]s, and compares the hashes of the voters for each. A
 /// replica reads each piece from its present state, so the check keeps no dead file and no
-/// compacted history. [ReplicaHashes] sets the pace. A voter that gives no hash, because it is down
-/// or runs an earlier version, is left out for that piece.
+/// compacted history. [ReplicaHashes] sets the pace. A voter that gives no hash, for example
+/// because it is down, is left out for that piece.
 public final class CorruptionCheck {
   /// The member id of an alarm if it is unknown which node is corrupt (etcd-M9).
   static final long UNKNOWN_MEMBER = 0;
@@ -138,7 +138,7 @@ public final class CorruptionCheck {
 
   /// @param intervalNanos the time between the end of a check and the start of the next one
   public void addTo(GroupTasks tasks, long intervalNanos) {
-    ReplicaHashes.answerEarlierVersions(served);
+
     tasks.whenever(
         () -> true,
         done ->

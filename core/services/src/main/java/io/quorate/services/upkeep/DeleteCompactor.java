@@ -1,6 +1,5 @@
 package io.quorate.services.upkeep;
 
-import io.quorate.base.FeatureLevel;
 import io.quorate.node.requests.Callback;
 import io.quorate.services.groups.ServedGroup;
 import io.quorate.store.etcd.command.Command;
@@ -25,8 +24,7 @@ final class DeleteCompactor {
 
   void check(ServedGroup services) {
     var store = services.store();
-    if (FeatureLevel.FULL_DISKS.isReachedAt(store.featureLevel())
-        && services.group().fitness().refusal() == null
+    if (services.group().fitness().refusal() == null
         && (isWaitingHere(services) || isNeededByMember(services))
         && proposing.add(services.number())) {
       propose(services, store.compacted());

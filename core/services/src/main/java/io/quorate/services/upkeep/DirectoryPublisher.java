@@ -1,6 +1,5 @@
 package io.quorate.services.upkeep;
 
-import io.quorate.base.FeatureLevel;
 import io.quorate.node.Group;
 import io.quorate.node.GroupTasks;
 import io.quorate.node.Node;
@@ -36,29 +35,26 @@ public final class DirectoryPublisher {
 
   public void addTo(GroupTasks tasks) {
     tasks.whenever(
+        () -> store.directory().isEmpty() && group.isLeader(),
+        done -> group.proposeAtAnyLevel(creation().encode(), ending(done)));
+    tasks.whenever(
         () -> next() != null,
-        done ->
-            group.propose(
-                Objects.requireNonNull(next()).encode(),
-                Callback.of(_ -> done.after(0), _ -> done.after(GroupTasks.RETRY_NANOS))));
+        done -> group.propose(Objects.requireNonNull(next()).encode(), ending(done)));
+  }
+
+  private static Callback<Outcome> ending(GroupTasks.Done done) {
+    return Callback.of(_ -> done.after(0), _ -> done.after(GroupTasks.RETRY_NANOS));
   }
 
   /// Returns null if this node has nothing to publish now.
   private @Nullable Command next() {
     if (group.leadership().leader() == null) {
       return null;
-    } else if (store.directory().isEmpty()) {
-      return group.isLeader()
-          ? Command.ofNode(DirectoryCommands.CREATE, NodeEntry.LIST_CODEC.encode(initialNodes()))
-          : null;
     }
     var entry = entry();
     if (entry != null && !isPublished(entry)) {
       return Command.ofNode(DirectoryCommands.PUBLISH, Publication.CODEC.encode(own));
-    } else if (entry != null
-        && !entry.hasDisk()
-        && group.number() == Node.DEFAULT_GROUP
-        && FeatureLevel.CHANGES.isReachedAt(store.featureLevel())) {
+    } else if (entry != null && !entry.hasDisk() && group.number() == Node.DEFAULT_GROUP) {
       var disk = new PlanChange.PublishDisk(own.node(), node.disk().bytes());
       return Command.ofNode(DirectoryCommands.CHANGE_PLAN, PlanChange.CODEC.encode(disk));
     }
@@ -81,9 +77,8 @@ public final class DirectoryPublisher {
         && entry.understands() == own.understands();
   }
 
-  private List<NodeEntry> initialNodes() {
-    // All nodes support the level of the group `default`, also those that are down now.
-    long understands = node.group().replica().featureLevel();
+  private Command creation() {
+    long understands = FeatureLevelRaiser.levelOfAllNodes(node);
     var entries = new ArrayList<NodeEntry>();
     for (var member : node.members().nodes().values()) {
       var disk = member.id() == node.id() ? node.disk() : node.disks().get(member.id());
@@ -91,6 +86,6 @@ public final class DirectoryPublisher {
       entries.add(
           new NodeEntry(member.id(), id, "", member.peerUrls(), List.of(), "", understands));
     }
-    return entries;
+    return Command.ofNode(DirectoryCommands.CREATE, NodeEntry.LIST_CODEC.encode(entries));
   }
 }

@@ -1,6 +1,7 @@
 package io.quorate.services.upkeep;
 
 import io.quorate.base.FeatureLevel;
+import io.quorate.consensus.Quorum;
 import io.quorate.node.Group;
 import io.quorate.node.GroupTasks;
 import io.quorate.node.Node;
@@ -13,11 +14,16 @@ import io.quorate.store.etcd.command.Command;
 import io.quorate.store.etcd.request.Outcome;
 import java.util.function.Consumer;
 
-/// Raises the cluster's feature level when all nodes run a version that supports it. New kinds of
-/// commands wait for it, because an earlier version would not apply them.
+/// Raises the feature level of a group. The command has no effect unless the directory says that
+/// all nodes support the level.
 ///
-/// The leader proposes the level once every node has published it. A node that returns to an
-/// earlier version may not have published that yet, so its last hello to the leader counts as well.
+/// A new group begins at a low level, and so do the data of an old release. Such a group holds all
+/// other commands back until it has [FeatureLevel#OLDEST_PEER]. The handshake refuses each node
+/// below that level. So the leader publishes the level in the name of all nodes, also of lost ones.
+///
+/// A higher level of `default` waits until every node has published it itself. A node that returns
+/// to the previous release may not have published that yet, so its last hello counts as well. The
+/// other groups follow `default`.
 public final class FeatureLevelRaiser {
   private final Node<Outcome> node;
   private final Group<Outcome> group;
@@ -33,54 +39,66 @@ public final class FeatureLevelRaiser {
     this.log = log;
   }
 
+  /// The level that each node supports if it can take part at all.
+  static long levelOfAllNodes(Node<?> node) {
+    return Math.max(FeatureLevel.OLDEST_PEER, node.group().replica().featureLevel());
+  }
+
   public void addTo(GroupTasks tasks) {
     tasks.whenever(
-        () -> store.featureLevel() < FeatureLevel.UNDERSTOOD && group.isLeader(), this::raise);
+        () -> isBelow(FeatureLevel.UNDERSTOOD) && group.isLeader(),
+        done -> group.whenLeaderIsCurrent(() -> raise(done)));
+    tasks.whenever(
+        () -> isBelow(FeatureLevel.OLDEST_PEER) && !group.isLeader(),
+        done -> node.after(group, GroupTasks.RETRY_NANOS, () -> raiseAsFollower(done)));
+  }
+
+  private boolean isBelow(long level) {
+    return store.featureLevel() < level && !store.directory().isEmpty();
+  }
+
+  /// A leader with version 0.8.0 waits for a lost node indefinitely, while this node holds its
+  /// commands back. So a follower raises the level if its leader has not. It needs links to a
+  /// quorum, because otherwise the group may depend on nodes that are too old for the level.
+  private void raiseAsFollower(GroupTasks.Done done) {
+    var quorum = Quorum.ofElectedTerms(group.replica().era());
+    if (isBelow(FeatureLevel.OLDEST_PEER)
+        && quorum.suffices(voter -> node.isReachable(voter.node()))) {
+      group.barrier(Callback.of(_ -> raise(done), _ -> done.after(0)));
+    } else {
+      done.after(0);
+    }
   }
 
   private void raise(GroupTasks.Done done) {
-    long level = commonLevel();
-    if (level > store.featureLevel()) {
-      propose(level, done);
-    } else {
-      publishForAbsentNodes();
+    long certain = levelOfAllNodes(node);
+    long level = group.number() == Node.DEFAULT_GROUP ? highestSupported(certain) : certain;
+    if (level <= store.featureLevel()) {
       done.after(GroupTasks.RETRY_NANOS);
-    }
-  }
-
-  /// Another group lists the nodes of its first era. Some may be lost or removed, and never publish
-  /// a level again. But no node below the level of `default` can take part, so they all count as
-  /// having it.
-  private void publishForAbsentNodes() {
-    long level = node.group().replica().featureLevel();
-    if (group.number() == Node.DEFAULT_GROUP || !FeatureLevel.CHANGES.isReachedAt(level)) {
       return;
     }
     for (var entry : store.directory()) {
-      if (entry.understands() < level) {
-        group.propose(Publication.inNameOf(entry, level).command(), Callback.ignored());
+      if (entry.understands() < certain) {
+        group.proposeAtAnyLevel(Publication.inNameOf(entry, certain).command(), Callback.ignored());
       }
     }
+    propose(level, done);
   }
 
-  /// The highest level that all nodes support. During an upgrade, a new group needs the level of
-  /// the earlier version. No group gets ahead of `default`, whose level keeps earlier versions out.
-  private long commonLevel() {
-    long most =
-        group.number() == Node.DEFAULT_GROUP
-            ? FeatureLevel.UNDERSTOOD
-            : node.group().replica().featureLevel();
-    long level =
-        Math.min(
-            most, store.directory().stream().mapToLong(NodeEntry::understands).min().orElse(0));
-    while (level > 0 && !node.allSupport(level)) {
+  /// The highest level that all nodes have published and named in their hellos.
+  ///
+  /// @param certain the result if there is no higher one
+  private long highestSupported(long certain) {
+    long published = store.directory().stream().mapToLong(NodeEntry::understands).min().orElse(0);
+    long level = Math.min(published, FeatureLevel.UNDERSTOOD);
+    while (level > certain && !node.allSupport(level)) {
       level--;
     }
-    return level;
+    return Math.max(level, certain);
   }
 
   private void propose(long level, GroupTasks.Done done) {
-    group.propose(
+    group.proposeAtAnyLevel(
         Command.ofNumber(DirectoryCommands.RAISE_LEVEL, level).encode(),
         Callback.of(
             _ -> {

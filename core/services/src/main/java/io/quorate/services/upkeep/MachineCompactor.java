@@ -3,7 +3,6 @@ package io.quorate.services.upkeep;
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.quorate.api.RangeResponse;
 import io.quorate.base.Bytes;
-import io.quorate.base.FeatureLevel;
 import io.quorate.node.Group;
 import io.quorate.node.GroupTasks;
 import io.quorate.node.requests.Callback;
@@ -51,9 +50,7 @@ public final class MachineCompactor {
   }
 
   private boolean isNeeded() {
-    return group.isLeader()
-        && store.revision() > checked
-        && FeatureLevel.MACHINES.isReachedAt(store.featureLevel());
+    return group.isLeader() && store.revision() > checked;
   }
 
   private void check(GroupTasks.Done done) {

@@ -2,16 +2,13 @@ package io.quorate.services.upkeep;
 
 import io.quorate.api.errors.Failure;
 import io.quorate.node.Scheduler;
-import io.quorate.node.messages.StateHash;
 import io.quorate.node.requests.Callback;
 import io.quorate.services.groups.GroupRegistry;
 import io.quorate.services.groups.ServedGroup;
 import io.quorate.services.peers.NodeApi;
 import io.quorate.services.peers.NodeApi.PieceAnswer;
 import io.quorate.services.rpc.RpcMethods;
-import io.quorate.store.KvStore;
 import io.quorate.store.etcd.hash.Piece;
-import io.quorate.store.etcd.hash.StoreHash;
 import java.util.function.Consumer;
 
 /// Hashes the replicas of this node for the [CorruptionCheck] of their leaders.
@@ -70,31 +67,5 @@ public final class ReplicaHashes {
               served.checkProgress().onRead(hash, now);
               then.accept(new PieceAnswer(hash, restsUntil - now));
             });
-  }
-
-  /// Answers a leader before version 0.7.0, which asks for the hash of the whole store.
-  static void answerEarlierVersions(ServedGroup served) {
-    var group = served.group();
-    group
-        .questions()
-        .hashes()
-        .answerWith((upTo, then) ->
-            group.barrier(Callback.of(_ -> hashWhole(served.store(), upTo, then), _ -> {})));
-  }
-
-  /// For the compacted revision of a busy group, that leader has a hash from before the compaction,
-  /// with which this replica cannot be compared.
-  private static void hashWhole(KvStore store, long upTo, Consumer<StateHash> then) {
-    if (upTo > store.compacted() || upTo == store.revision()) {
-      store
-          .reads()
-          .hash(
-              upTo < store.revision() ? upTo : 0,
-              outcome -> {
-                if (outcome instanceof StoreHash hash && hash.revision() <= upTo) {
-                  then.accept(new StateHash(upTo, hash.compacted(), hash.hash()));
-                }
-              });
-    }
   }
 }

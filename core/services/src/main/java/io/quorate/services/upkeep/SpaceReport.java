@@ -1,6 +1,5 @@
 package io.quorate.services.upkeep;
 
-import io.quorate.base.FeatureLevel;
 import io.quorate.node.DiskStates;
 import io.quorate.node.GroupTasks;
 import io.quorate.node.Node;
@@ -135,14 +134,9 @@ public final class SpaceReport {
         .formatted(list(names));
   }
 
-  private String describeRefusing(List<String> names) {
-    return "puts to %s are refused, because %s. Reads, deletes and compactions work"
-        .formatted(
-            list(names),
-            node.fullDisks().sparesReplicas()
-                ? "too few voters are up, in step and have room on their disks"
-                : "a member's disk is full, and some node runs a version before 0.6.0 or has never"
-                    + " reported its version");
+  private static String describeRefusing(List<String> names) {
+    return "puts to %s are refused, because too few voters are up, in step and have room on their disks. Reads, deletes and compactions work"
+        .formatted(list(names));
   }
 
   static String list(List<String> names) {
@@ -157,11 +151,8 @@ public final class SpaceReport {
   /// [DeleteCompactor] ends the wait of a delete whose revision is compacted already.
   private static Optional<DeleteWait> waitOf(ServedGroup group) {
     var store = group.store();
-    boolean endsByItself = FeatureLevel.FULL_DISKS.isReachedAt(store.featureLevel());
-    return store
-        .disk()
-        .waitingDelete()
-        .filter(wait -> !endsByItself || wait.revision() > store.compacted());
+
+    return store.disk().waitingDelete().filter(wait -> wait.revision() > store.compacted());
   }
 
   private void logDelete(ServedGroup group) {
@@ -248,7 +239,7 @@ public final class SpaceReport {
     var enlarge = "give the disk %s more".formatted(DiskStates.inMebibytes(missingBytes));
     if (!fitsAlone) {
       return "Delete keys and compact, or " + enlarge;
-    } else if (number != Node.DEFAULT_GROUP && node.fullDisks().sparesReplicas()) {
+    } else if (number != Node.DEFAULT_GROUP) {
       return "The replica will leave its group and join again empty, while the others have a"
           + " quorum";
     }

@@ -2,7 +2,6 @@ package io.quorate.services.zookeeper;
 
 import io.quorate.api.errors.Failure;
 import io.quorate.base.Bytes;
-import io.quorate.base.FeatureLevel;
 import io.quorate.base.MalformedException;
 import io.quorate.base.WireWriter;
 import io.quorate.node.requests.Callback;
@@ -253,11 +252,7 @@ final class Connection implements StreamRpc.Requests, Watches.Client {
             accepted.onResult(outcome);
           }
         });
-    served.whenSupported(
-        FeatureLevel.TREES,
-        Failure.NO_TREES_YET,
-        call,
-        () -> commands.propose(handshake.command(tree.settings()), call));
+    commands.propose(handshake.command(tree.settings()), call);
   }
 
   private void onConnected(Handshake handshake, TreeSession granted, long began) {
@@ -321,14 +316,7 @@ final class Connection implements StreamRpc.Requests, Watches.Client {
       closeSession((_, out) -> out.raw(next.reply()));
     } else if (next.ends() != LoginResult.End.NOTHING) {
       refuse(out -> out.raw(next.reply()), Closing.REFUSED);
-    } else {
-      served.whenSupported(
-          FeatureLevel.SASL, Failure.NO_SASL_YET, whenDone(_ -> {}), () -> accept(next));
-    }
-  }
-
-  private void accept(LoginResult next) {
-    if (!identities.add(next.identities())) {
+    } else if (!identities.add(next.identities())) {
       close(Closing.TOO_MANY_IDENTITIES);
     } else if (!isClosed) {
       outbox.add(next.reply());

@@ -1,7 +1,6 @@
 package io.quorate.services.zookeeper;
 
 import io.quorate.base.Bytes;
-import io.quorate.base.FeatureLevel;
 import io.quorate.base.MalformedException;
 import io.quorate.base.WireWriter;
 import io.quorate.services.groups.ServedGroup;
@@ -10,14 +9,11 @@ import io.quorate.store.state.snapshot.SnapshotFormat;
 import io.quorate.store.zookeeper.TreeCommand;
 import io.quorate.store.zookeeper.TreeSession;
 import io.quorate.store.zookeeper.wire.ConnectRequest;
-import java.nio.ByteBuffer;
 
 /// Opens the session of a connection, or reconnects to it. Both are commands. So when the node
 /// answers, it has applied all that the client has seen at other nodes.
 ///
-/// A session keeps its password. But version 0.6.0 refuses the first writes of a client unless its
-/// password ends with the number of its last connection. So until all nodes have left that version,
-/// each reply to a reconnect updates this number.
+/// A session keeps its password.
 final class Handshake {
   /// Each session stays on the heap of every replica. Those that are being opened can exceed this.
   static final int MAX_SESSIONS = 100_000;
@@ -65,19 +61,13 @@ final class Handshake {
             settings.maxTimeoutMillis());
     return isNew()
         ? new TreeCommand.Open(session, hash(password), timeout)
-        : new TreeCommand.Reconnect(session, hash(password), hash(secret()), knownConnection());
+        : new TreeCommand.Reconnect(session, hash(password), hash(secret()));
   }
 
+  /// See [TreeCommand.Reconnect#secretHash].
   private Bytes secret() {
-    return hasUsualLength() ? password.slice(0, SECRET_BYTES) : password;
-  }
-
-  private int knownConnection() {
-    return hasUsualLength() ? ByteBuffer.wrap(password.toArray()).getInt(SECRET_BYTES) : 0;
-  }
-
-  private boolean hasUsualLength() {
-    return password.length() == ConnectRequest.PASSWORD_BYTES;
+    boolean hasUsualLength = password.length() == ConnectRequest.PASSWORD_BYTES;
+    return hasUsualLength ? password.slice(0, SECRET_BYTES) : password;
   }
 
   /// The hash also covers the cluster and the group. A session in a restored tree may have missed
@@ -100,15 +90,7 @@ final class Handshake {
   }
 
   void accept(TreeSession granted, WireWriter out) {
-    var next = password;
-    if (!FeatureLevel.FIXED_PASSWORDS.isReachedAt(served.store().featureLevel())
-        && granted.passwordHash().equals(hash(secret()))) {
-      var numbered = new WireWriter();
-      numbered.raw(secret());
-      numbered.u32((int) granted.connection());
-      next = numbered.toBytes();
-    }
-    request.accept(granted.timeoutMillis(), session, next, out);
+    request.accept(granted.timeoutMillis(), session, password, out);
   }
 
   void refuse(WireWriter out) {

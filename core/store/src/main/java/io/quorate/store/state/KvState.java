@@ -1,7 +1,6 @@
 package io.quorate.store.state;
 
 import io.quorate.api.errors.Failure;
-import io.quorate.base.FeatureLevel;
 import io.quorate.replica.ports.DiskRoom;
 import io.quorate.replica.ports.StateMachine.Image;
 import io.quorate.store.cluster.users.CommandAuthorizer;
@@ -16,7 +15,6 @@ import io.quorate.store.state.apply.Fetcher;
 import io.quorate.store.state.snapshot.BulkImage;
 import io.quorate.store.state.snapshot.EngineImage;
 import io.quorate.store.state.snapshot.StoreImage;
-import io.quorate.store.storage.CopySource;
 import io.quorate.store.storage.Storage;
 import io.quorate.store.storage.StoreLimits;
 import io.quorate.store.storage.StorePorts;
@@ -96,16 +94,9 @@ public final class KvState {
     observers.tell(LeaseObserver.class, LeaseObserver::onReplace);
   }
 
-  /// Takes an image in the format that all nodes can read.
+  /// Takes an image for another replica.
   public void image(Consumer<Image> taken) {
-    if (context.hasLevel(FeatureLevel.ENGINE_FILES)) {
-      storage.copySource(BulkImage::new, image -> handOver(image, taken));
-    } else if (context.hasLevel(FeatureLevel.BULK_IMAGES)) {
-      storage.snapshot(
-          snapshot -> new BulkImage(new CopySource(snapshot)), image -> handOver(image, taken));
-    } else {
-      storeImage(UnaryOperator.identity(), taken::accept);
-    }
+    storage.copySource(BulkImage::new, image -> handOver(image, taken));
   }
 
   /// @param raise gives the revisions of the image

@@ -117,7 +117,7 @@ public final class DeleteWriter extends BackgroundJob {
   ///
   /// @param grantedLease gives the lease that the command grants; 0 if it is no grant
   public boolean admits(LongSupplier grantedLease, Runnable ready) {
-    // An earlier version could not complete a delete whose keys were put again.
+    // Stored data must fit their level, and below this one no write follows a pending delete.
     // A lease with a reused id makes the delete search all keys, so it waits if the delete can end.
     boolean hasRoom = space.disk.hasRoom();
     isHoldingCommand =
@@ -207,8 +207,8 @@ public final class DeleteWriter extends BackgroundJob {
     return firstRevision() < space.compacted.getAsLong();
   }
 
-  /// Beside nodes of earlier versions, a command may have to wait for the slices. It holds back all
-  /// later commands, so the slices may then use the reserve.
+  /// In the log of a low feature level, a command may wait for the slices. It holds back all later
+  /// commands, so the slices may then use the reserve.
   private boolean hasRoom() {
     return space.disk.hasRoom() || (isHoldingCommand && space.disk.hasReserveLeft());
   }

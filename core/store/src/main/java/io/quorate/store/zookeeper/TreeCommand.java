@@ -53,17 +53,18 @@ public sealed interface TreeCommand extends Action.Writing {
   /// whole password by the hash of the secret. Such a session goes on accepting any number.
   ///
   /// @param passwordHash the hash of the whole password
-  /// @param knownConnection the number in the password, which only version 0.6.0 uses
-  record Reconnect(long session, Bytes passwordHash, Bytes secretHash, int knownConnection)
-      implements TreeCommand {
+  /// @param secretHash the hash of the password without that number
+  record Reconnect(long session, Bytes passwordHash, Bytes secretHash) implements TreeCommand {
     static Reconnect read(Bytes request) throws MalformedException {
       var in = new WireReader(request);
       long session = in.u64();
       var passwordHash = in.bytes();
-      // The command of version 0.5.0 ends here, and that version ignores the rest.
-      return in.remaining() == 0
-          ? new Reconnect(session, passwordHash, passwordHash, 0)
-          : new Reconnect(session, passwordHash, in.bytes(), in.u32());
+      if (in.remaining() == 0) { // in the log of version 0.5.0
+        return new Reconnect(session, passwordHash, passwordHash);
+      }
+      var secretHash = in.bytes();
+      in.u32(); // the number, which has no effect
+      return new Reconnect(session, passwordHash, secretHash);
     }
 
     @Override
@@ -72,7 +73,7 @@ public sealed interface TreeCommand extends Action.Writing {
       out.u64(session);
       out.bytes(passwordHash);
       out.bytes(secretHash);
-      out.u32(knownConnection);
+      out.u32(0);
       return Command.of(Tree.RECONNECT, out.toBytes());
     }
   }

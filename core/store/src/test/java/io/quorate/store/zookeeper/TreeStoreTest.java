@@ -192,10 +192,10 @@ class TreeStoreTest {
     assertThat(
             apply(
                     harness,
-                    new TreeCommand.Reconnect(SESSION, Bytes.utf8("other"), Bytes.utf8("other"), 0))
+                    new TreeCommand.Reconnect(SESSION, Bytes.utf8("other"), Bytes.utf8("other")))
                 .failure())
         .isEqualTo(Failure.SESSION_ENDED);
-    apply(harness, new TreeCommand.Reconnect(SESSION, HASH, HASH, 0));
+    apply(harness, new TreeCommand.Reconnect(SESSION, HASH, HASH));
 
     assertThat(apply(harness, writes(1, create("/a", 0))).failure())
         .isEqualTo(Failure.SESSION_ENDED);
@@ -226,7 +226,7 @@ class TreeStoreTest {
   }
 
   private TreeSession reconnect(String password) throws MalformedException {
-    var command = new TreeCommand.Reconnect(SESSION, Bytes.utf8(password), Bytes.utf8("secret"), 0);
+    var command = new TreeCommand.Reconnect(SESSION, Bytes.utf8(password), Bytes.utf8("secret"));
     return TreeSession.CODEC.decode(apply(harness, command).body());
   }
 
@@ -255,7 +255,7 @@ class TreeStoreTest {
     open(harness);
 
     assertThat(reconnect("hash").passwordHash()).isEqualTo(HASH);
-    var other = new TreeCommand.Reconnect(SESSION, Bytes.utf8("other"), Bytes.utf8("secret"), 0);
+    var other = new TreeCommand.Reconnect(SESSION, Bytes.utf8("other"), Bytes.utf8("secret"));
     assertThat(apply(harness, other).failure()).isEqualTo(Failure.SESSION_ENDED);
   }
 

@@ -53,8 +53,11 @@ class CausesTest extends ArchiveScenario {
   @Test
   void decisionIsKeptUntilItsPrepareIsCommitted() throws Exception {
     start(ONE_BASE);
-    long position = prepare(writing("b", "k", "1"));
+    world.run(SECOND / 2);
+    // The call that is waiting for entries still gets the prepare, but no later call gets its
+    // commit.
     backup.stall(group -> group == ZAB);
+    long position = prepare(writing("b", "k", "1"));
     decide(position, writing("a", "k", "1"));
     world.run(5 * SECOND);
     assertThat(scenario.store(world.host(0), PAXOS).transactions().isIdle()).isTrue();

@@ -19,6 +19,7 @@ import io.quorate.base.WireWriter;
 import io.quorate.node.Node;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
@@ -47,7 +48,11 @@ class DamageTest extends ArchiveScenario {
     intact = new TreeMap<>(backup.files.disk().image());
     intact.keySet().removeIf(name -> name.endsWith(".current"));
     states.put(new LogPoint(0, 0), "");
-    for (var id : backup.marks().keySet()) {
+    var moments = new ArrayList<>(backup.marks().keySet());
+    for (var generation : backup.catalog().generations()) {
+      moments.add(generation.at(new LogPoint(generation.number(), 0))); // its base
+    }
+    for (var id : moments) {
       states.put(id.point(), valuesAt(id));
     }
     assertThat(files(FileKind.BASE)).hasSize(2);

@@ -12,7 +12,6 @@ import io.quorate.api.quorate.ListGroupsResponse;
 import io.quorate.base.Bytes;
 import io.quorate.consensus.raft.Raft;
 import io.quorate.node.Node;
-import io.quorate.node.messages.StateHash;
 import io.quorate.services.rpc.Rpc;
 import io.quorate.services.rpc.RpcError;
 import io.quorate.simulation.checks.Checker;
@@ -174,30 +173,6 @@ class CorruptionCheckTest {
       scenario.lead(scenario.followers().getLast(), Node.DEFAULT_GROUP);
     }
     assertThat(millisSinceCheck(scenario.leader())).isPresent();
-  }
-
-  /// A leader before version 0.7.0 asks for the hash of the whole store.
-  @Test
-  void replicasAnswerAnEarlierVersion() {
-    var node = Scenario.nodeOf(scenario.leader());
-    var group = node.group();
-    long revision = scenario.store(scenario.leader()).revision();
-    var hashes = new ArrayList<StateHash>();
-    scenario
-        .leader()
-        .onLoop(() ->
-            group
-                .questions()
-                .hashes()
-                .ask(
-                    node,
-                    revision,
-                    group.replica().voters(),
-                    SECOND,
-                    1,
-                    answers -> hashes.addAll(answers.values())));
-    world.run(SECOND);
-    assertThat(hashes).hasSize(3).containsOnly(hashes.getFirst());
   }
 
   @Test

@@ -20,6 +20,8 @@ import io.quorate.simulation.trials.OutageTrial;
 import io.quorate.simulation.trials.StalledReader;
 import io.quorate.simulation.world.Draw;
 import io.quorate.simulation.world.SimulatedNetwork;
+import io.quorate.simulation.world.SimulatedStores;
+import io.quorate.simulation.world.World;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -185,7 +187,11 @@ class FitnessTest {
   @ParameterizedTest
   @MethodSource("io.quorate.simulation.scenarios.fixtures.Scenario#protocols")
   void slowDisksEverywhereKeepALeaderAndElectOne(Protocol protocol) {
-    var scenario = ChangeScenario.of(3, protocol);
+    // The segments are large, because the two flushes that begin a new one can outlast a call.
+    var settings = World.Settings.ofProduction(3, protocol);
+    var scenario = new ChangeScenario(settings, new SimulatedStores());
+    scenario.cluster.found(ChangeScenario.groups(protocol));
+    scenario.world.run(5 * SECOND);
     // As on TCP, no frame overtakes another. Zab would open a new link, which takes several
     // flushes.
     scenario.world.network().begin(SimulatedNetwork.Conditions.IDEAL);

@@ -77,7 +77,7 @@ class HangTest {
 
   @Test
   void leaderWithAHangingDiskIsReplaced() {
-    scenario.begin();
+    scenario.beginServing();
     var leader = scenario.leader();
     leader.hangDisk(HANGS);
     isReplaced(leader);
@@ -85,7 +85,7 @@ class HangTest {
 
   @Test
   void leaderWithHangingStorageIsReplaced() {
-    scenario.begin();
+    scenario.beginServing();
     var leader = scenario.leader();
     leader.hangStorage(HANGS);
     isReplaced(leader);

@@ -37,7 +37,7 @@ class QuotaTest {
 
   QuotaTest() {
     scenario.quota(20_000);
-    scenario.begin();
+    scenario.beginServing();
     node = scenario.followers().get(0);
     other = scenario.followers().get(1);
   }

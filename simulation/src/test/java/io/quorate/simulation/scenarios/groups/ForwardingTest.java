@@ -354,6 +354,7 @@ class ForwardingTest {
   void groupIsDeletedThroughTheNode() {
     scenario.cluster.checker.allowDeletions(GROUP_A);
     scenario.calls.await(scenario.calls.delete(joined, "a", false));
+    scenario.world.run(SECOND); // a replica that is still running would fail the put as it stops
     var put = scenario.calls.put(joined, "a", "late", "");
     scenario.until("the call ends", put::isOver);
     assertThat(put.error()).contains("there is no group \"a\"");

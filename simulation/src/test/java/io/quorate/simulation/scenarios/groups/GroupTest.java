@@ -105,7 +105,7 @@ class GroupTest extends GroupFixture {
     assertThat(get(2, "orders")).isEqualTo("new");
   }
 
-  /// Deleting a group needs a feature level that the new group has to reach first.
+  /// The new group takes no command before it has raised its feature level.
   @Test
   void groupCreatedWhileANodeIsDownCanBeDeleted() {
     world.host(2).crash(SimulatedDisk.Loss.EVERYTHING);

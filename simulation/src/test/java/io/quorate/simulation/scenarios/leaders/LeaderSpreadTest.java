@@ -58,9 +58,7 @@ class LeaderSpreadTest {
   }
 
   private void begin() {
-    scenario.begin();
-    scenario.serve();
-    world.run(SECOND); // until all nodes support groups
+    scenario.beginServing();
   }
 
   private void createGroups() {

@@ -84,14 +84,13 @@ class JoiningTest {
     return scenario;
   }
 
-  /// Like a node that was lost before an upgrade, it never says that it supports the feature level
-  /// that its replacement needs.
+  /// Like a node that was lost before an upgrade, it never says that it supports the feature level.
   @Test
   void founderThatNeverReportedItsLevelIsReplaced() {
     var scenario = withoutFifthFounder();
     var first = scenario.site(1);
     assertThat(scenario.group(first, Node.DEFAULT_GROUP).replica().featureLevel())
-        .isLessThan(FeatureLevel.CHANGES.number());
+        .isEqualTo(FeatureLevel.OLDEST_PEER);
     scenario.calls.await(scenario.put(first, GroupEntry.DEFAULT));
     scenario.cluster.loseDisk(scenario.site(5));
 

@@ -6,7 +6,7 @@ import io.quorate.base.FeatureLevel;
 /// Removes a group from the directory of groups.
 ///
 /// @param number the number of the group, so that a late command spares a new group with the same
-///   name. Below [FeatureLevel#NUMBERED_DELETIONS] it must be [#ANY]
+///   name. A log from before [FeatureLevel#NUMBERED_DELETIONS] has [#ANY]
 public record GroupDeletion(String name, long number) {
   public static final long ANY = 0;
 

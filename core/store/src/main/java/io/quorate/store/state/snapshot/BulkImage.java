@@ -28,8 +28,6 @@ import org.jspecify.annotations.Nullable;
 /// | 05 | in place of all entries: the name of one of the engine's own files, and its next bytes |
 /// | 06 | a span: see [SpanCopy] |
 /// | 00 | the end |
-///
-/// The kinds 05 and 06 occur from the feature level `ENGINE_FILES` on.
 public final class BulkImage extends EngineImage {
   static final int VERSION = 3;
   static final int END = 0;
@@ -41,7 +39,7 @@ public final class BulkImage extends EngineImage {
 
   private final StoredState state;
   private final Durable at;
-  private final SpanCopy.@Nullable Writer spans;
+  private final SpanCopy.Writer spans;
   private Engine.@Nullable Export engineFiles;
   private final PieceChain chain = new PieceChain();
   private boolean hasBegun;
@@ -120,7 +118,7 @@ public final class BulkImage extends EngineImage {
   private boolean addEntryOrSpan(WireWriter out) {
     if (family < FAMILIES.size()) {
       addEntry(out);
-    } else if (spans != null && spans.hasNext()) {
+    } else if (spans.hasNext()) {
       out.u8(SPAN);
       spans.writeNext(out);
     } else {

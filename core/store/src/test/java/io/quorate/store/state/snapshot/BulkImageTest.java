@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.quorate.base.Bytes;
 import io.quorate.base.FeatureLevel;
 import io.quorate.store.StoreHarness;
+import io.quorate.store.cluster.directory.Publication;
 import io.quorate.store.storage.StoreLimits;
 import io.quorate.store.storage.engine.Engine;
 import io.quorate.store.storage.engine.Engines;
@@ -68,14 +69,31 @@ class BulkImageTest {
     assertThat(installation.bufferedBytes()).isZero();
   }
 
-  @Test
-  void earlierVersionsGetTheFormatThatTheyRead() {
-    var earlier = filled(new HeapEngines(), FeatureLevel.BULK_IMAGES.number() - 1);
+  /// A replica may need an image before its group has raised the level.
+  @ParameterizedTest
+  @ValueSource(ints = {0, 3, 7, 11, 17})
+  void storeWithALowLevelIsCopiedAndRisesAlike(int level) throws Exception {
+    for (boolean sendsFiles : List.of(true, false)) {
+      var old = filled(new HeapEngines(), level);
+      old.hasRoom = sendsFiles;
+      var other = new StoreHarness(new HeapEngines(), ImageTest.SMALL);
+      other.install(old.imageForReplica(PIECE), "2");
+      assertThat(other.store.featureLevel()).isEqualTo(level);
 
-    assertThat((int) earlier.imageForReplica(PIECE).getFirst().at(PieceChain.HEAD))
-        .isEqualTo(ImageFormat.VERSION_WITH_LEVEL);
-    assertThat((int) store.imageForReplica(PIECE).getFirst().at(PieceChain.HEAD))
-        .isEqualTo(BulkImage.VERSION);
+      for (var each : List.of(old, other)) {
+        each.entry(
+            List.of(
+                new Publication(1, "", List.of(), "", FeatureLevel.UNDERSTOOD).command(),
+                StoreHarness.raiseLevel(FeatureLevel.UNDERSTOOD).getLast()));
+        each.put("k1", "later");
+        each.flush();
+      }
+      other.crash("2");
+      other.settle();
+      assertThat(other.store.featureLevel()).isEqualTo(FeatureLevel.UNDERSTOOD);
+      assertThat(other.all(0)).isEqualTo(old.all(0));
+      assertThat(other.store.disk().bytesInUse()).isEqualTo(old.store.disk().bytesInUse());
+    }
   }
 
   @Test
@@ -132,11 +150,7 @@ class BulkImageTest {
   }
 
   @Test
-  void earlierVersionsGetNeitherEngineFilesNorSpans() {
-    var pieces =
-        filled(new HeapEngines(), FeatureLevel.ENGINE_FILES.number() - 1).imageForReplica(1);
-    assertThat(has(pieces, BulkImage.ENGINE_FILE)).isFalse();
-    assertThat(has(pieces, BulkImage.SPAN)).isFalse();
+  void spansArriveWithTheImage() {
     assertThat(has(store.imageForReplica(1), BulkImage.SPAN)).isTrue();
   }
 

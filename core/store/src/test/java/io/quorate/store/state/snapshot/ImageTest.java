@@ -52,6 +52,11 @@ class ImageTest {
     return new StoreHarness(new HeapEngines(), SMALL);
   }
 
+  /// Version 0.8.0 sends the changes of a group with a low feature level.
+  private List<Bytes> image(int pieceBytes) {
+    return form == Form.CHANGES ? store.image(pieceBytes) : store.imageForReplica(pieceBytes);
+  }
+
   @BeforeEach
   void fill() {
     var nodes =
@@ -76,7 +81,7 @@ class ImageTest {
   void installedStateIsEqual() throws Exception {
     var other = newStore();
     other.put("what was there", "before");
-    other.install(store.imageForReplica(200), "2");
+    other.install(image(200), "2");
 
     assertThat(other.store.digest()).isEqualTo(store.store.digest());
     assertThat(other.store.revision()).isEqualTo(store.store.revision());
@@ -90,7 +95,7 @@ class ImageTest {
 
   @Test
   void imageOfANewerFormatIsRefusedWithBothNumbers() {
-    var first = store.imageForReplica(200).getFirst().toArray();
+    var first = image(200).getFirst().toArray();
     first[5] = 4;
     var crc = new CRC32C();
     crc.update(new byte[4]);
@@ -109,7 +114,7 @@ class ImageTest {
   void installedStateIsDurableBeforeItsUse() throws Exception {
     var other = newStore();
     var installation = other.store.install("2");
-    for (var piece : store.imageForReplica(200)) {
+    for (var piece : image(200)) {
       installation.add(piece);
     }
     installation.finish();
@@ -123,7 +128,7 @@ class ImageTest {
   @Test
   void installedStateContinuesEqually() throws Exception {
     var other = newStore();
-    other.install(store.imageForReplica(1_000), "2");
+    other.install(image(1_000), "2");
     for (var each : List.of(store, other)) {
       each.put("k1", "x");
       each.delete("k2", "k5");
@@ -138,7 +143,7 @@ class ImageTest {
   @Test
   void imageIsUnaffectedByLaterWrites() {
     store.flush();
-    var expected = store.imageForReplica(100);
+    var expected = image(100);
     var images = new ArrayList<Image>();
     store.store.image(images::add);
     store.settle();
@@ -172,12 +177,11 @@ class ImageTest {
 
   @Test
   void piecesHaveAboutTheRequestedSize() {
-    assertThat(store.imageForReplica(1)).hasSizeGreaterThan(20);
-    for (var piece : store.imageForReplica(300)) {
+    assertThat(image(1)).hasSizeGreaterThan(20);
+    for (var piece : image(300)) {
       assertThat(piece.length()).isLessThan(400);
     }
-    assertThat(store.imageForReplica(1 << 20))
-        .hasSize(1 + store.engines.open("1").folder().list().size());
+    assertThat(image(1 << 20)).hasSize(1 + store.engines.open("1").folder().list().size());
   }
 
   private void refuses(List<Bytes> pieces) {
@@ -198,7 +202,7 @@ class ImageTest {
 
   @Test
   void missingRepeatedAndReorderedPiecesAreRefused() {
-    var pieces = store.imageForReplica(100);
+    var pieces = image(100);
     int last = pieces.size() - 1;
 
     refuses(List.of());
@@ -223,7 +227,7 @@ class ImageTest {
 
   @Test
   void everyFlippedBitIsDetected() {
-    var pieces = store.imageForReplica(1_000);
+    var pieces = image(1_000);
     for (int piece = 0; piece < pieces.size(); piece++) {
       for (int at = 0; at < pieces.get(piece).length(); at += 7) {
         var damaged = pieces.get(piece).toArray();
@@ -237,9 +241,9 @@ class ImageTest {
 
   @Test
   void piecesOfDifferentImagesAreRefused() {
-    var first = store.imageForReplica(100);
+    var first = image(100);
     store.put("one", "more");
-    var second = store.imageForReplica(100);
+    var second = image(100);
     var mixed = new ArrayList<>(first.subList(0, 3));
     mixed.addAll(second.subList(3, second.size()));
 
@@ -252,7 +256,7 @@ class ImageTest {
     other.put("a", "1");
     var answered = new ArrayList<Outcome>();
     other.store.reads().range(StoreHarness.parsed(StoreHarness.rangeOf("a", "z")), answered::add);
-    other.install(store.imageForReplica(200), "2");
+    other.install(image(200), "2");
 
     assertThat(answered).hasSize(1);
     assertThat(other.engines.list()).containsExactly("2");
@@ -265,7 +269,7 @@ class ImageTest {
     var images = new ArrayList<Image>();
     other.store.image(images::add);
     other.settle();
-    other.install(store.imageForReplica(200), "2");
+    other.install(image(200), "2");
     assertThat(other.engines.list()).containsExactly("1", "2");
 
     assertThat(images.getFirst().next(100)).isNotNull();
