@@ -31,8 +31,9 @@ class FailedBuildIT {
         cd '%s' && cp --parents -t "$OLDPWD" quorate .build/* packaging/release packaging/bin/find-jdk \
           bench/run bench/micro bench/counts bench/machines/run && cd "$OLDPWD" &&
         git init -q && git add . && git -c user.name=test -c user.email=test commit -qm first
-        """;
-    Cluster.run(shell(script.formatted(Built.ROOT))).success();
+        """
+            .formatted(Built.ROOT);
+    Cluster.run(shell(script)).success();
   }
 
   private ProcessBuilder shell(String command) {
