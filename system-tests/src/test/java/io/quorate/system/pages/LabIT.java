@@ -318,7 +318,7 @@ class LabIT {
     press(".diagram [data-node='3']", "Enter");
     assertThat(browser.text(".inspector"))
         .containsIgnoringWhitespaces(
-            "Node n4", "Role follower Term 2 Voted for n1 Commit index 11");
+            "Node n4", "Role follower Term 2 Voted for n1 Commit index 10");
     goTo(1_400);
     assertThat(browser.text(".inspector")).containsIgnoringWhitespaces("Term 3 Voted for n3");
     assertNothingIsObstructed();
