@@ -50,7 +50,7 @@ class MoveLeaderTest {
 
   @Test
   void targetTakesOver() {
-    scenario.begin();
+    scenario.beginServing();
     var leader = scenario.leader();
     var target = scenario.follower();
     move(leader, target);
@@ -62,7 +62,7 @@ class MoveLeaderTest {
   /// etcd-M17.
   @Test
   void transferToAnUnreachableTargetTimesOut() {
-    scenario.begin();
+    scenario.beginServing();
     var leader = scenario.leader();
     var target = scenario.follower();
     world.network().cut(leader.id(), target.id());

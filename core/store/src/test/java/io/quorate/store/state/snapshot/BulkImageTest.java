@@ -92,7 +92,8 @@ class BulkImageTest {
       other.settle();
       assertThat(other.store.featureLevel()).isEqualTo(FeatureLevel.UNDERSTOOD);
       assertThat(other.all(0)).isEqualTo(old.all(0));
-      assertThat(other.store.disk().bytesInUse()).isEqualTo(old.store.disk().bytesInUse());
+      assertThat(other.store.disk().space().countedBytes())
+          .isEqualTo(old.store.disk().recountedBytes());
     }
   }
 

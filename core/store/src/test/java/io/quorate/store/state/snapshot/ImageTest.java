@@ -145,7 +145,11 @@ class ImageTest {
     store.flush();
     var expected = image(100);
     var images = new ArrayList<Image>();
-    store.store.image(images::add);
+    if (form == Form.CHANGES) {
+      store.store.imageOfChanges(images::add);
+    } else {
+      store.store.image(images::add);
+    }
     store.settle();
     store.put("later", "1");
     store.store.flush();
