@@ -9,7 +9,7 @@ public final class Suite {
   /// Runs in `mvn verify`. It may need nothing but the JDK.
   public static final String SMOKE = "smoke";
 
-  /// Runs in `.ci/run`. It tries one way into the product.
+  /// Runs in `.ci/run`. It tries one way into the product, or opens some recorded data.
   public static final String DOOR = "door";
 
   /// Runs a linter or a type checker, or tests a script of the build, in `.ci/run`.
