@@ -95,7 +95,8 @@ class RollingUpgradeIT {
         }
       }
     }
-    assertThat(RunningBackup.json("verify", archive).getAsJsonArray("gaps")).isEmpty();
+    RunningBackup.command("verify", archive).success();
+    assertThat(RunningBackup.json("list", archive).getAsJsonArray("gaps")).isEmpty();
   }
 
   private static void createGroups(QuorateClient client, String protocol) {
