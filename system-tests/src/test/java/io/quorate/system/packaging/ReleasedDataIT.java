@@ -128,6 +128,7 @@ class ReleasedDataIT {
       recorded.launchAll();
       cluster.awaitReady(1);
       cluster.awaitReady(2);
+      recorded.awaitCurrentLevel(1, 2);
       var replace = Cluster.quorate("member", "replace", "n3", "--endpoints=" + endpoints.get(0));
       assertThat(Cluster.run(replace).success()).endsWith("replaced n3");
       cluster.awaitReady(3);
