@@ -332,7 +332,7 @@ final class NodeLifecycle {
         .formatted(
             other.label(),
             String.join(" or ", other.peerUrls()),
-            refusal == null ? "" : " (it refuses this node: %s)".formatted(refusal));
+            refusal == null ? "" : " (the handshake fails: %s)".formatted(refusal));
   }
 
   /// See [Server#outOfService].

@@ -396,7 +396,7 @@ public final class Node<R> implements Scheduler {
         .allMatch(node -> connections.handshake.supports(node, level));
   }
 
-  /// The reasons for which other nodes refuse this one, by node.
+  /// The reasons for which other nodes refuse this one, or are too old for it, by node.
   public Map<Long, String> refusedBy() {
     return connections.admission.refusedBy();
   }

@@ -276,7 +276,7 @@ final class Survey {
       node.refusals().stream()
           .distinct()
           .forEach(refusal ->
-              answer.problems.add(new Problem(endpoint, "rejected by another node: " + refusal)));
+              answer.problems.add(new Problem(endpoint, "no link to another node: " + refusal)));
     } catch (QuorateException e) {
       answer.failures.add(e);
       if (!missing.excuses(client, e)) {

@@ -73,7 +73,7 @@ public final class Admission {
     excludedBy.remove(node);
   }
 
-  /// The reasons for which other nodes refuse this one, by node.
+  /// The reasons for which other nodes refuse this one, or are too old for it, by node.
   public Map<Long, String> refusedBy() {
     return refusedBy;
   }
