@@ -305,7 +305,7 @@ public final class Cluster implements AutoCloseable {
   }
 
   /// Small hosts have no client loops by default. So in a full run, the odd nodes get them unless
-  /// their test decides. Earlier releases may lack the flag.
+  /// their test decides. A node with another program keeps its default.
   private boolean getsClientLoops(int node) {
     return Suite.isFull() && node % 2 == 1 && launch(node).program == null;
   }

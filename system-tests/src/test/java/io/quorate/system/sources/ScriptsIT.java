@@ -28,6 +28,8 @@ class ScriptsIT {
         "compat/etcd/check",
         "compat/etcd/find",
         "compat/released/build",
+        "compat/released/write",
+        "compat/released/write-old",
         "compat/kubernetes/rig",
         "compat/zookeeper/c/build",
         "models/lint",
