@@ -59,7 +59,6 @@ public final class Distances implements Proximity {
 
   private long reportAt = Long.MIN_VALUE;
 
-  /// @param isSupported whether all nodes support [io.quorate.base.FeatureLevel#DISTANCES]
   public Distances(LongSupplier self, LongPredicate isReachable, Consumer<GroupMessage> toOthers) {
 
     this.self = self;
