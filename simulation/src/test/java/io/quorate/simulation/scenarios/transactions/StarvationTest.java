@@ -25,6 +25,8 @@ import io.quorate.store.etcd.request.Footprint;
 import io.quorate.store.storage.mvcc.KeyRange;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// Transactions overlap, so that some keys of group `b` are always locked. Other requests for these
 /// keys have to be served nevertheless.
@@ -102,9 +104,12 @@ class StarvationTest extends TransactionScenario {
     }
   }
 
-  @Test
-  void leaseExpiresAmongReaders() {
+  /// The readers begin at several times, because the expiry may find a gap between them by chance.
+  @ParameterizedTest
+  @ValueSource(ints = {0, 7, 19})
+  void leaseExpiresAmongReaders(int delayMillis) {
     leased("alive", 2);
+    world.run(delayMillis * SECOND / 1_000);
     keepReading("alive");
     keepReading("alive"); // with fewer readers, the expiry finds a gap without a claim
     assertThat(get(1, "b", "alive")).isEqualTo("1");

@@ -13,10 +13,13 @@ import io.quorate.replica.ports.StateMachine.Image;
 import io.quorate.store.StoreHarness;
 import io.quorate.store.cluster.directory.DirectoryCommands;
 import io.quorate.store.cluster.directory.NodeEntry;
+import io.quorate.store.cluster.restore.GroupLoader;
+import io.quorate.store.cluster.restore.LoadPart;
 import io.quorate.store.etcd.command.Command;
 import io.quorate.store.etcd.request.Outcome;
 import io.quorate.store.storage.StoreLimits;
 import io.quorate.store.storage.engine.HeapEngines;
+import io.quorate.store.storage.mvcc.Meta;
 import io.quorate.store.storage.values.ValueLog;
 import java.util.ArrayList;
 import java.util.List;
@@ -91,6 +94,19 @@ class ImageTest {
     assertThat(other.store.durableState())
         .isEqualTo(new Durable(new Point(store.index, 1), Bytes.utf8("kept " + store.index)));
     assertThat(other.engines.list()).containsExactly("2");
+  }
+
+  @Test
+  void imageRecordsThatARestoreIsComplete() throws Exception {
+    var restored = newStore();
+    var end = new LoadPart.End(new Meta.Revisions(5, -1), false);
+    var part = LoadPart.CODEC.encode(new LoadPart(0, List.of(), List.of(), end));
+    restored.entry(List.of(Command.of(GroupLoader.LOAD_PART, part).encode()));
+    restored.hasRoom = store.hasRoom;
+
+    var other = newStore();
+    other.install(form == Form.CHANGES ? restored.image(200) : restored.imageForReplica(200), "2");
+    assertThat(other.store.subject(GroupLoader.class).progress().isComplete()).isTrue();
   }
 
   @Test
