@@ -48,7 +48,6 @@ public enum Failure {
       Code.FAILED_PRECONDITION,
       "quorate: only a group that was never written can become a tree of znodes, and default"
           + " cannot: create another group"),
-
   LEASE_NOT_FOUND(Code.NOT_FOUND, "etcdserver: requested lease not found"),
   LEASE_EXISTS(Code.FAILED_PRECONDITION, "etcdserver: lease already exists"),
   LEASE_TTL_TOO_LARGE(Code.OUT_OF_RANGE, "etcdserver: too large lease TTL"),
@@ -104,7 +103,6 @@ public enum Failure {
       Code.NOT_FOUND,
       "quorate: the session belongs to another group: name that group in the metadata"
           + " quorate-group"),
-
   ACKNOWLEDGED(
       Code.OUT_OF_RANGE,
       FORGOTTEN,
@@ -147,12 +145,10 @@ public enum Failure {
   DIVERGED(
       Code.FAILED_PRECONDITION,
       "quorate: a change of etcd does not follow from the keys that the group has"),
-
   TOO_MANY_GROUPS(
       Code.RESOURCE_EXHAUSTED,
       "quorate: the cluster has %s groups: delete one that is not needed"
           .formatted(WriteLimits.MAX_GROUPS)),
-
   /// The transaction never takes effect.
   TRANSACTION_CONFLICT(
       Code.ABORTED,

@@ -8,13 +8,11 @@ import io.quorate.node.messages.NodeReport;
 
 /// The kinds of [Questions] that the members of a group ask each other.
 public final class GroupQuestions {
-
   private final Questions<NodeReport> reports;
   private final Questions<NodeProgress> positions;
   private final Questions<Bytes> activity;
 
   GroupQuestions(ReplicaId self, long incarnation, GroupMessage.Sender sender) {
-
     this.reports =
         new Questions<>(
             self, incarnation, sender, GroupMessage.AskReport::new, GroupMessage.Report::new);

@@ -40,7 +40,6 @@ final class PeerLinks implements Links {
     this.tickNanos = tickNanos;
     this.distances =
         new Distances(node::id, node::isReachable, message -> node.group().sendToOthers(message));
-
     this.backlogs =
         new Backlogs(
             network,

@@ -43,7 +43,6 @@ public final class Distances implements Proximity {
 
   private final LongSupplier self;
   private final LongPredicate isReachable;
-
   private final Consumer<GroupMessage> toOthers;
   private final Map<Long, Row> rows = new TreeMap<>();
   private SortedMap<Long, Long> own = new TreeMap<>();
@@ -60,10 +59,8 @@ public final class Distances implements Proximity {
   private long reportAt = Long.MIN_VALUE;
 
   public Distances(LongSupplier self, LongPredicate isReachable, Consumer<GroupMessage> toOthers) {
-
     this.self = self;
     this.isReachable = isReachable;
-
     this.toOthers = toOthers;
   }
 

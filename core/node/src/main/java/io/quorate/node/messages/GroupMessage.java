@@ -173,7 +173,6 @@ public sealed interface GroupMessage {
       case AskLessor request -> request.authority.length() == 0 ? 6 : 15;
       case LessorAnswer answer -> answer.state.refusal() == null ? 7 : 16;
       case NoLessor _ -> 8;
-
       case KeepLeaders _ -> 11;
       case Ping _ -> 12;
       case AskReport _ -> 13;
@@ -237,7 +236,6 @@ public sealed interface GroupMessage {
               out.u64(state.remainingNanos());
             }
             case NoLessor(long number) -> out.varint(number);
-
             case KeepLeaders(long nanos) -> out.varint(nanos);
             case Ping _, AskRejoin _, LacksRoom _ -> {}
             case AskReport(long number) -> out.varint(number);
@@ -315,7 +313,6 @@ public sealed interface GroupMessage {
             case 6 -> new AskLessor(in.count(), in.bool(), in.u64(), Bytes.EMPTY);
             case 7 -> new LessorAnswer(in.count(), new LeaseState(in.count(), in.u64()));
             case 8 -> new NoLessor(in.count());
-
             case 11 -> new KeepLeaders(in.count());
             case 12 -> new Ping();
             case 13 -> new AskReport(in.count());

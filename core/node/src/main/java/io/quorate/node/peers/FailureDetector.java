@@ -24,12 +24,10 @@ public final class FailureDetector {
 
   private final Map<Long, Peer> peers = new TreeMap<>();
   private final Self.Timing timing;
-
   private final Listener listener;
 
   public FailureDetector(Self.Timing timing, Listener listener) {
     this.timing = timing;
-
     this.listener = listener;
   }
 

@@ -30,7 +30,6 @@ public final class TransactionResolver {
   private static final long PATIENCE_NANOS = 2_000_000_000;
 
   private final Scheduler node;
-
   private final Participants participants;
   private final ServedGroup own;
 
@@ -40,7 +39,6 @@ public final class TransactionResolver {
   public TransactionResolver(Scheduler node, Participants participants, ServedGroup own) {
     this.participants = participants;
     this.node = node;
-
     this.own = own;
   }
 

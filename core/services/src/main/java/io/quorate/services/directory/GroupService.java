@@ -179,7 +179,6 @@ public final class GroupService {
   }
 
   private void delete(Caller caller, String name, int group, Rpc.Reply reply) {
-
     propose(
         caller,
         Command.of(GroupChanges.DELETE, GroupDeletion.CODEC.encode(new GroupDeletion(name, group))),

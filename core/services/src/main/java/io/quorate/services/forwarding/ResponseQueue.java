@@ -29,7 +29,6 @@ final class ResponseQueue {
 
   private final Call call;
   private final Unread unread;
-
   private final ArrayDeque<Queued> queued = new ArrayDeque<>(2);
 
   private int home = User.NO_HOME;

@@ -138,7 +138,6 @@ public final class CorruptionCheck {
 
   /// @param intervalNanos the time between the end of a check and the start of the next one
   public void addTo(GroupTasks tasks, long intervalNanos) {
-
     tasks.whenever(
         () -> true,
         done ->
