@@ -84,7 +84,7 @@ class FailedBuildIT {
 
     assertThat(failure)
         .contains("an early error", "lacks its AOT caches", "execution failed", "the root cause")
-        .doesNotContain("Frame.java", "Scanning");
+        .doesNotContain("Frame.java", "Scanning", "getcwd");
     assertThat(logOf(failure)).content().contains("Scanning", "Frame.java:100");
   }
 
