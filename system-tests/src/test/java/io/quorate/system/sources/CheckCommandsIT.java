@@ -146,6 +146,7 @@ class CheckCommandsIT {
     assertThat(ran.exit()).isEqualTo(2);
     assertThat(ran.err()).contains("The parts are: build lint");
     assertThat(shell(".ci/full soak").err()).endsWith("Run: .ci/release soak");
+    assertThat(shell(".ci/full --again").err()).contains("There is no option --again");
     assertThat(copy.resolve("calls.log")).doesNotExist();
   }
 
