@@ -1,7 +1,6 @@
 package io.quorate.simulation.scenarios.calls;
 
 import static io.quorate.simulation.scenarios.fixtures.Scenario.MILLISECOND;
-import static io.quorate.simulation.scenarios.fixtures.Scenario.SECOND;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.InvalidProtocolBufferException;
@@ -38,8 +37,7 @@ class SameAnswersTest {
 
     Client(Protocol protocol, long seed) {
       scenario = Scenario.ofThree(protocol);
-      scenario.begin();
-      scenario.world.run(2 * SECOND);
+      scenario.beginServing();
       draw = new Draw(seed);
       requests = new KvRequests(draw.split(), CALLS);
     }

@@ -17,6 +17,7 @@ import io.quorate.simulation.scenarios.fixtures.Scenario;
 import io.quorate.simulation.scenarios.fixtures.Variants;
 import io.quorate.simulation.world.SimulatedDisk;
 import io.quorate.simulation.world.SimulatedHost;
+import io.quorate.simulation.world.SimulatedStores;
 import io.quorate.simulation.world.World;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -46,7 +47,8 @@ class LaggingFollowerTest {
             Self.Limits.DEFAULT,
             new Journal.Options(1 << 18),
             1 << 20);
-    scenario = new Scenario(1, settings);
+    // An image takes a piece for each value file, so the files need their real size.
+    scenario = new Scenario(1, settings, SimulatedStores.ofProduction());
     world = scenario.world;
   }
 
@@ -76,7 +78,7 @@ class LaggingFollowerTest {
 
   @Test
   void followerCatchesUpUnderLoad() {
-    scenario.begin();
+    scenario.beginServing();
     var leader = scenario.leader();
     var follower = scenario.follower();
     for (var host : world.hosts()) {
