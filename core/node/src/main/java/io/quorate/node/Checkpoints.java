@@ -29,6 +29,7 @@ final class Checkpoints<R> {
   }
 
   private void turn() {
+    node.table().formerLogs().trim();
     var groups = node.groups();
     int first = next;
     int done = 0;

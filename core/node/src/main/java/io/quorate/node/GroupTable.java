@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNull;
 
 import io.quorate.base.Bytes;
 import io.quorate.base.MalformedException;
+import io.quorate.consensus.Entry;
 import io.quorate.consensus.Era;
 import io.quorate.consensus.Links;
 import io.quorate.consensus.ReplicaId;
@@ -20,6 +21,7 @@ import io.quorate.replica.Replica;
 import io.quorate.replica.ReplicaPorts;
 import io.quorate.replica.ReplicaSettings;
 import io.quorate.replica.catchup.ImageLimits;
+import io.quorate.replica.log.FormerLogs;
 import io.quorate.replica.log.JournalHistory;
 import io.quorate.replica.ports.DiskSpace;
 import io.quorate.replica.ports.ImageEvent;
@@ -34,6 +36,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
 
@@ -110,6 +113,7 @@ public final class GroupTable<R> {
   private final BitSet deleted = new BitSet();
 
   private @Nullable Group<R> ofDefault;
+  private @Nullable FormerLogs formerLogs;
   private BiConsumer<Integer, ImageEvent> imageListener = (_, _) -> {};
   private boolean isWithheld;
   private KnownGroups known = KnownGroups.NONE;
@@ -153,6 +157,10 @@ public final class GroupTable<R> {
   /// @param own the replica of `default`
   /// @param era the era with which it begins, unless the journal knows it
   void openAll(ReplicaId own, Era era) throws DamageException {
+    var former = new FormerLogs(node.journal());
+    formerLogs = former;
+    histories.forEach((number, history) ->
+        history.formerLogs(node.journal(), number, ports.reader()).forEach(former::add));
     var journaled = requireNonNull(histories.remove(Node.DEFAULT_GROUP));
     ofDefault = add(Node.DEFAULT_GROUP, own, journaled, era);
     for (var each : histories.entrySet()) {
@@ -201,6 +209,7 @@ public final class GroupTable<R> {
       closed.replica().withhold(true); // its listeners learn that it has no leader any more
       closed.leave();
       retired.put(number, closed);
+      formerLogs().add(closed.replica().formerLog());
     }
   }
 
@@ -240,6 +249,22 @@ public final class GroupTable<R> {
       if (number + 1 < next) {
         ports.storage().run(() -> stateMachines.deleteRemains(number + 1, next), () -> {});
       }
+    }
+  }
+
+  FormerLogs formerLogs() {
+    return requireNonNull(formerLogs);
+  }
+
+  /// Reads decided entries of a group's present replica, or of an earlier one on this node.
+  ///
+  /// @param then takes no entries if the journal lacks the first one
+  public void readDecided(int number, long from, int maxBytes, Consumer<List<Entry>> then) {
+    var group = byNumber.get(number);
+    if (group != null && group.replica().holdsEntry(from)) {
+      group.replica().readApplied(from, maxBytes, then);
+    } else {
+      formerLogs().read(number, from, maxBytes, then);
     }
   }
 

@@ -124,6 +124,7 @@ final class NodeTurns {
       if (isNeeded) {
         connections.peerDiskIds.checkpointNow();
         groups.all().forEach(each -> each.replica().trimLog());
+        groups.formerLogs().trim();
       }
     }
   }

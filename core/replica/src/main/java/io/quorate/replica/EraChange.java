@@ -9,7 +9,6 @@ import io.quorate.consensus.Payload;
 import io.quorate.consensus.ReplicaId;
 import io.quorate.replica.apply.Applier;
 import io.quorate.replica.apply.ReplicaMetadata;
-import io.quorate.replica.catchup.ArchivedLog;
 import io.quorate.replica.catchup.CatchUp;
 import io.quorate.replica.era.EraAnnouncer;
 import io.quorate.replica.era.Eras;
@@ -34,7 +33,6 @@ final class EraChange {
   private final DurabilityGate gate;
   private final Applier<?> applier;
   private final CatchUp catchUp;
-  private final ArchivedLog archived;
   private final EraAnnouncer announcer;
   private final EarlyMessages early;
 
@@ -50,7 +48,6 @@ final class EraChange {
       DurabilityGate gate,
       Applier<?> applier,
       CatchUp catchUp,
-      ArchivedLog archived,
       EraAnnouncer announcer) {
     this.replica = replica;
     this.ports = ports;
@@ -60,7 +57,6 @@ final class EraChange {
     this.gate = gate;
     this.applier = applier;
     this.catchUp = catchUp;
-    this.archived = archived;
     this.announcer = announcer;
     this.early = new EarlyMessages(ports.memory().early());
   }
@@ -194,7 +190,6 @@ final class EraChange {
     gate.dropMessages();
     ports.memory().undecided().releaseAll();
     catchUp.onEra(replica.others());
-    archived.onEra(next.number());
     if (replica.hasLeft()) {
       dropEarlyMessages();
     }

@@ -15,9 +15,9 @@ import io.quorate.consensus.ReplicaId;
 import io.quorate.consensus.Standing;
 import io.quorate.consensus.Status;
 import io.quorate.journal.DamageException;
-import io.quorate.replica.catchup.ArchivedLog;
 import io.quorate.replica.era.EraConsensus;
 import io.quorate.replica.era.ReplicaState;
+import io.quorate.replica.log.FormerLogs;
 import io.quorate.replica.log.JournalHistory;
 import io.quorate.replica.messages.ReplicaMessage;
 import io.quorate.replica.ports.ReplicaListener;
@@ -581,8 +581,9 @@ public final class Replica<R> {
     parts.reader.read(from, applied(), maxBytes, then);
   }
 
-  public ArchivedLog archived() {
-    return parts.catchUpSource.archived();
+  /// What stays readable when this replica is out of service.
+  public FormerLogs.Log formerLog() {
+    return new FormerLogs.Log(parts.settings.group(), parts.index, parts.reader, applied());
   }
 
   /// The size of the undecided entries in memory.

@@ -144,16 +144,7 @@ final class ReplicaParts<R>
             self.incarnation());
     this.eraChange =
         new EraChange(
-            participation,
-            ports,
-            electionNanos,
-            eras,
-            log,
-            gate,
-            applier,
-            catchUp,
-            catchUpSource.archived(),
-            announcer);
+            participation, ports, electionNanos, eras, log, gate, applier, catchUp, announcer);
     this.imageSwitch =
         new ImageSwitch(
             participation,

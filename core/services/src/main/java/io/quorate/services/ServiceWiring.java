@@ -16,6 +16,7 @@ import io.quorate.services.auth.TreeGuard;
 import io.quorate.services.backup.BackupService;
 import io.quorate.services.backup.CutServer;
 import io.quorate.services.backup.LogService;
+import io.quorate.services.backup.OlderEntries;
 import io.quorate.services.backup.RestoreService;
 import io.quorate.services.backup.RestoreTimeout;
 import io.quorate.services.commit.Participants;
@@ -228,7 +229,8 @@ public final class ServiceWiring {
         UnfinishedTransactions.METHODS, new UnfinishedTransactions(served, registry, participants));
     served.offer(
         BackupService.METHODS, new BackupService(ofDefault.services(), registry, forwarder));
-    served.offer(LogService.METHODS, new LogService(served, registry));
+    var olderEntries = new OlderEntries(node, forwarder);
+    served.offer(LogService.METHODS, new LogService(served, registry, olderEntries));
     served.offer(DevService.METHODS, dev);
     served.offer(TakeoverService.METHODS, takeovers);
     var own =
@@ -239,6 +241,7 @@ public final class ServiceWiring {
     CutServer.addTo(forNodes, registry);
     participants.addTo(forNodes);
     lists.addTo(forNodes);
+    olderEntries.addTo(forNodes);
     recoveries.addTo(forNodes);
     if (settings.corruptionCheckNanos() > 0) {
       hashes.addTo(forNodes, registry);

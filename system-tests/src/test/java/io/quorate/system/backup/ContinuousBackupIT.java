@@ -324,19 +324,45 @@ class ContinuousBackupIT {
     }
   }
 
-  /// The old replica is deleted with its log, so the move waits for a command that has just read.
+  @Test
+  void moveWhileTheCommandIsStoppedLeavesNoGap() throws Exception {
+    try (var cluster = Cluster.of(3, "archive-former-replica").startAll();
+        var client = cluster.connect()) {
+      int holder = placeOnlyReplica(cluster);
+      try (var backup = new RunningBackup(archive, cluster)) {
+        backup.awaitMark();
+      }
+      client.inGroup("placed").put("before the move", "");
+      cluster.command("member", "drain", "n" + holder).success();
+      client.inGroup("placed").put("after the move", "");
+      cluster.kill(holder);
+      cluster.start(holder);
+      try (var backup = new RunningBackup(archive, cluster)) {
+        backup.awaitMark();
+        assertThat(backup.metric("gaps_total")).as("%s", backup.process.lines()).isZero();
+      }
+      assertThat(command("changes", archive, "", "--prefix", "--group=placed").success())
+          .contains("before the move", "after the move");
+    }
+  }
+
+  /// Creates the group `placed`, and returns the node with its only replica.
+  private static int placeOnlyReplica(Cluster cluster) throws Exception {
+    cluster.command("group", "create", "placed", "--replicas=1").success();
+    cluster.command("group", "set", "default", "--replicas=2").success();
+    return IntStream.rangeClosed(1, 3)
+        .filter(node -> cluster.log(node).contains("group placed:"))
+        .findFirst()
+        .orElseThrow();
+  }
+
+  /// A removed node takes its journal with it, so it waits for the next poll.
   @Test
   void moveOfTheOnlyReplicaLeavesNoGap() throws Exception {
     try (var cluster = Cluster.of(3, "archive-only-replica").startAll();
         var client = cluster.connect()) {
-      cluster.command("group", "create", "placed", "--replicas=1").success();
-      cluster.command("group", "set", "default", "--replicas=2").success();
+      int holder = placeOnlyReplica(cluster);
       var placed = client.inGroup("placed");
-      int holder =
-          IntStream.rangeClosed(1, 3)
-              .filter(node -> cluster.log(node).contains("group placed:"))
-              .findFirst()
-              .orElseThrow();
       try (var backup = new RunningBackup(archive, cluster)) {
         backup.awaitMark();
         placed.put("before the move", "");

@@ -146,7 +146,7 @@ final class GroupReader {
     }
   }
 
-  /// A node that has just received an image lacks entries that other nodes still have.
+  /// The node that has the entry may be out of reach for the one that has answered.
   private void onGone() {
     isInDoubt = true;
     if (++goneAnswers > source.nodes()) {

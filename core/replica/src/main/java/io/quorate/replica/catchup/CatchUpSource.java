@@ -111,7 +111,6 @@ public final class CatchUpSource implements ImageLimits.Sender {
   private final CatchUpReaders readers;
   private final ImageLimits limits;
   private final Setbacks setbacks;
-  private final ArchivedLog archived;
   private final Map<Long, OpenImage> images = new TreeMap<>();
 
   /// Replicas for which an image is being taken, with the number of their latest request.
@@ -142,11 +141,6 @@ public final class CatchUpSource implements ImageLimits.Sender {
     this.readers = readers;
     this.limits = limits;
     this.nextImage = incarnation << 32;
-    this.archived = new ArchivedLog(clock);
-  }
-
-  public ArchivedLog archived() {
-    return archived;
   }
 
   /// Answers with entries, or with the offer of an image if the journal no longer has them.
@@ -243,7 +237,6 @@ public final class CatchUpSource implements ImageLimits.Sender {
               ReplicaMessage.MAX_PIECES);
       images.put(id, new OpenImage(to, offer, image, clock.getAsLong()));
       readers.onImage(to, offer.at().index());
-      archived.onImage(offer.at().index());
       answers.send(to, offer);
     });
   }

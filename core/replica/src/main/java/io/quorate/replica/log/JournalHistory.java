@@ -11,8 +11,10 @@ import io.quorate.consensus.JournalRecord;
 import io.quorate.consensus.Point;
 import io.quorate.consensus.Protocol;
 import io.quorate.journal.DamageException;
+import io.quorate.journal.Journal;
 import io.quorate.replica.era.Eras;
 import io.quorate.replica.ports.StateMachine;
+import io.quorate.replica.ports.Worker;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Function;
@@ -37,6 +39,11 @@ public final class JournalHistory {
   /// Whether records came without an era. The last records of a deleted replica can begin a segment
   /// without a checkpoint. The segments before them are kept until its deletion is durable.
   private boolean awaitsDeletion;
+
+  /// A deleted replica, whose entries are still in the journal.
+  private record Former(EntryIndex index, Eras eras, long decided) {}
+
+  private final List<Former> former = new ArrayList<>();
 
   public JournalHistory(Function<String, Protocol> protocols) {
     this.protocols = protocols;
@@ -94,6 +101,7 @@ public final class JournalHistory {
 
   /// Later items belong to another replica, which shares nothing with the deleted one.
   private void clear() {
+    former.add(new Former(index, eras, decided));
     index = new EntryIndex();
     records.clear();
     eras = new Eras();
@@ -161,6 +169,16 @@ public final class JournalHistory {
       throw new DamageException("journal", 0, "it has records of a group, but not their era");
     }
     return era;
+  }
+
+  /// The logs of the group's deleted replicas.
+  public List<FormerLogs.Log> formerLogs(Journal journal, int group, Worker worker) {
+    var logs = new ArrayList<FormerLogs.Log>();
+    for (var each : former) {
+      var reader = new EntryReader(journal, group, each.index, each.eras, protocols, worker);
+      logs.add(new FormerLogs.Log(group, each.index, reader, each.decided));
+    }
+    return logs;
   }
 
   /// The number of the era that added the replica.

@@ -11,7 +11,9 @@ import io.quorate.node.Group;
 import io.quorate.node.Node;
 import io.quorate.node.requests.CallFailure;
 import io.quorate.services.groups.ServedGroup;
+import io.quorate.services.peers.NodeApi;
 import io.quorate.services.rpc.Rpc;
+import io.quorate.services.rpc.RpcError;
 import io.quorate.store.KvStore;
 import io.quorate.store.etcd.request.Outcome;
 import java.util.ArrayList;
@@ -25,6 +27,7 @@ final class LogRead {
   private final ServedGroup ofDefault;
   private final Group<Outcome> group;
   private final KvStore store;
+  private final OlderEntries older;
   private final ReadLogRequest request;
   private final Rpc.Reply reply;
   private final ReadLogResponse.Builder response = ReadLogResponse.newBuilder();
@@ -35,11 +38,13 @@ final class LogRead {
       ServedGroup ofDefault,
       Group<Outcome> group,
       KvStore store,
+      OlderEntries older,
       ReadLogRequest request,
       Rpc.Reply reply) {
     this.ofDefault = ofDefault;
     this.group = group;
     this.store = store;
+    this.older = older;
     this.request = request;
     this.reply = reply;
     this.bytesLeft = Math.clamp(Integer.toUnsignedLong(request.getMaxBytes()), 1, MAX_BYTES);
@@ -71,6 +76,11 @@ final class LogRead {
       complete(Result.OTHER_LOG);
     } else if (request.getChecksum() != 0 && replica.holdsEntry(after)) {
       replica.readApplied(after, 1, this::compare);
+    } else if (request.getChecksum() != 0
+        && after < replica.applied()
+        && !replica.holdsEntry(after + 1)) {
+      older.read(
+          new NodeApi.EntriesRequest(group.number(), after, 1), found -> compare(found.entries()));
     } else {
       readNext();
     }
@@ -92,7 +102,7 @@ final class LogRead {
     }
   }
 
-  /// @param known has the caller's last entry, unless the journal is rewriting it
+  /// @param known has the caller's last entry, unless it is gone or the journal is rewriting it
   private void compare(List<Entry> known) {
     if (!known.isEmpty() && checksumOf(known.getFirst()) != request.getChecksum()) {
       complete(Result.OTHER_LOG);
@@ -108,10 +118,25 @@ final class LogRead {
     long next = response.getLast() + 1;
     if (next > response.getApplied() || bytesLeft <= 0) {
       complete(Result.READ);
-    } else if (!group.replica().holdsEntry(next)) {
-      complete(entries.isEmpty() ? Result.GONE : Result.READ);
-    } else {
+    } else if (group.replica().holdsEntry(next)) {
       group.replica().readApplied(next, (int) bytesLeft, this::add);
+    } else if (entries.isEmpty()) {
+      older.read(new NodeApi.EntriesRequest(group.number(), next, (int) bytesLeft), this::addOlder);
+    } else {
+      complete(Result.READ);
+    }
+  }
+
+  private void addOlder(OlderEntries.Found found) {
+    if (!found.entries().isEmpty()) {
+      add(found.entries());
+    } else if (!found.haveAllAnswered()
+        && older.isWorthWaiting(group.number(), response.getLast() + 1)) {
+      reply.fail(
+          RpcError.outOfService(
+              "it lacks the next entries, and waits for a node that may have them"));
+    } else {
+      complete(Result.GONE);
     }
   }
 
@@ -139,9 +164,6 @@ final class LogRead {
       response
           .setEntries(UnsafeByteOperations.unsafeWrap(out.array(), 0, out.length()))
           .setChecksum(checksumOf(entries.getLast()));
-    }
-    if (result == Result.READ) {
-      group.replica().archived().onRead(response.getLast());
     }
     reply.complete(response.setHeader(ofDefault.header(0)).setResult(result));
   }

@@ -41,11 +41,13 @@ public final class LogService {
 
   private final ServedGroup ofDefault;
   private final GroupRegistry groups;
+  private final OlderEntries older;
 
   /// By the number of the group.
   private final Map<Integer, Waiting> waiting = new TreeMap<>();
 
-  public LogService(ServedGroup ofDefault, GroupRegistry groups) {
+  public LogService(ServedGroup ofDefault, GroupRegistry groups, OlderEntries older) {
+    this.older = older;
     this.ofDefault = ofDefault;
     this.groups = groups;
   }
@@ -76,7 +78,7 @@ public final class LogService {
   }
 
   private void begin(Group<Outcome> group, KvStore store, ReadLogRequest request, Rpc.Reply reply) {
-    var call = new LogRead(ofDefault, group, store, request, reply);
+    var call = new LogRead(ofDefault, group, store, older, request, reply);
     if (call.refuseIfUnfit()) {
       return;
     }

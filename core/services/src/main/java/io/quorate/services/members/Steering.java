@@ -10,9 +10,11 @@ import io.quorate.node.requests.Callback;
 import io.quorate.replica.ports.Setbacks.Work;
 import io.quorate.services.groups.ServedGroup;
 import io.quorate.store.ClusterView;
+import io.quorate.store.cluster.directory.ClusterPlan;
 import io.quorate.store.cluster.directory.GroupPlan;
 import io.quorate.store.cluster.directory.Placement;
 import io.quorate.store.cluster.directory.PlanChange;
+import io.quorate.store.cluster.directory.Seat;
 import io.quorate.store.etcd.request.Outcome;
 import java.util.List;
 import java.util.Map;
@@ -46,6 +48,9 @@ final class Steering {
   /// others.
   private static final long TURN_NANOS = 10_000_000_000L;
 
+  /// A continuous backup that keeps up has read an entry after this time.
+  private static final long BACKUP_LAG_NANOS = 2_000_000_000L;
+
   private static final int MAX_CONFIRMED_AT_ONCE = 256;
 
   /// A stop-sign or a no-op that this node has proposed.
@@ -71,6 +76,11 @@ final class Steering {
   private long intervalNanos = MIN_INTERVAL_NANOS;
 
   private boolean isConfirming;
+
+  /// Changes whenever a group gets a new voter.
+  private long newVoters;
+
+  private long keepsJournalsUntil = Long.MIN_VALUE;
 
   /// @param deadAfterNanos a node that has been down for this time counts as dead
   Steering(ServedGroup ofDefault, long deadAfterNanos) {
@@ -102,6 +112,7 @@ final class Steering {
     var plan = store.plan();
     stopSigns.entrySet().removeIf(each -> isOver(each.getKey(), each.getValue()));
     rejoins.values().removeIf(each -> node.now() - each.at > 2 * node.timing().electionNanos());
+    noteNewVoters(plan);
     var placements = plan.placements();
     var unconfirmed = new TreeMap<Integer, Era>();
     moving.keySet().removeIf(number -> !leads(number));
@@ -192,7 +203,7 @@ final class Steering {
                   replica.membersInStep(),
                   this::isGone,
                   voters -> mostComplete(group, suitedToLead(group, voters)));
-      if (next != null && !waitsForBackup(group, next)) {
+      if (next != null && !losesUnreadEntries(group, next)) {
         stopSigns.put(group.number(), new Proposal(group.leadership().term(), node.now()));
         replica.proposeStopSign(next);
       }
@@ -200,17 +211,25 @@ final class Steering {
     return true;
   }
 
-  /// Whether the oldest voter stays a little longer, because the others lack entries that a
-  /// continuous backup may not have read. Only a single voter sees all reads of the backup.
-  private static boolean waitsForBackup(Group<Outcome> group, Era next) {
-    var replica = group.replica();
-    long oldest = next.voters().stream().mapToLong(ReplicaId::era).min().orElseThrow();
-    if (replica.voters().stream().noneMatch(voter -> voter.era() < oldest)) {
-      return false;
+  private void noteNewVoters(ClusterPlan plan) {
+    long sum =
+        plan.groups().values().stream()
+            .flatMap(each -> each.confirmed().voters().stream())
+            .mapToLong(voter -> voter.era() - 1)
+            .sum();
+    if (sum != newVoters) {
+      newVoters = sum;
+      keepsJournalsUntil = node.now() + BACKUP_LAG_NANOS;
     }
-    return replica.archived().isReadBeforeImage()
-        || (replica.voters().size() > 1
-            && replica.archived().isRecent(Math.max(oldest, replica.id().era())));
+  }
+
+  /// A node that leaves `default` takes its journal with it. So it stays until a continuous backup
+  /// has had the time to read the entries that new voters lack.
+  private boolean losesUnreadEntries(Group<Outcome> group, Era next) {
+    return group.number() == Node.DEFAULT_GROUP
+        && node.now() < keepsJournalsUntil
+        && store.plan().nodes(Seat::isLeaving).stream()
+            .anyMatch(each -> next.memberOn(each) == null && node.isReachable(each));
   }
 
   private @Nullable ReplicaId rejoiningMemberOf(Group<Outcome> group) {

@@ -6,6 +6,7 @@ import io.quorate.base.Bytes;
 import io.quorate.base.Codec;
 import io.quorate.base.MalformedException;
 import io.quorate.base.WireReader;
+import io.quorate.consensus.Entry;
 import io.quorate.store.etcd.hash.Piece;
 import io.quorate.store.etcd.request.Outcome;
 import io.quorate.store.etcd.request.TransactionId;
@@ -22,6 +23,9 @@ public final class NodeApi {
 
   /// @param restNanos for how long the node wants to get no further piece
   public record PieceAnswer(Piece.Hash hash, long restNanos) {}
+
+  /// @param maxBytes the answer ends with the entry that reaches this size
+  public record EntriesRequest(int group, long from, int maxBytes) {}
 
   /// The rest of a message, without a length.
   private static final Codec<Bytes> REST =
@@ -86,6 +90,19 @@ public final class NodeApi {
           "node/WhoIsUp",
           REST,
           Codec.<Long>of((node, out) -> out.u64(node), WireReader::u64).list(Long.BYTES));
+
+  /// Decided entries from the node's journal, for a continuous backup.
+  public static final NodeMethod<EntriesRequest, List<Entry>> READ_ENTRIES =
+      new NodeMethod<>(
+          "node/ReadEntries",
+          Codec.of(
+              (request, out) -> {
+                out.u32(request.group);
+                out.varint(request.from);
+                out.u32(request.maxBytes);
+              },
+              in -> new EntriesRequest(in.u32(), in.count(), in.u32())),
+          Entry.LIST_CODEC);
 
   /// A stream for one group of a backup. Each step gets a report, and the last request the
   /// snapshot.
