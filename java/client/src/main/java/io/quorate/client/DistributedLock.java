@@ -182,7 +182,7 @@ public final class DistributedLock implements Lock {
     boolean isLost = hold.lock.isLost();
     if (--hold.count == 0) {
       holds.remove(this);
-      hold.lock.close();
+      isLost |= !hold.lock.release();
       turn.release();
     }
     if (isLost) {

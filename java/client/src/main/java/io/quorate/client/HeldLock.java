@@ -117,10 +117,21 @@ public final class HeldLock implements AutoCloseable {
   /// until a node answers.
   @Override
   public void close() {
+    release();
+  }
+
+  /// Returns whether the lock was held until now.
+  boolean release() {
     isReleased = true;
     otherCalls.close();
-    origin.calls().start(task -> hold.release()).awaitEnd();
-    ended.complete(Done.DONE);
-    shell.remove(events);
+    var release = origin.calls().start(task -> hold.releaseChecking());
+    try {
+      return release.awaitUninterruptibly();
+    } catch (QuorateException e) {
+      return false; // the client is closed
+    } finally {
+      ended.complete(Done.DONE);
+      shell.remove(events);
+    }
   }
 }

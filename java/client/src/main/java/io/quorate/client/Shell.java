@@ -67,6 +67,7 @@ final class Shell {
   private final GrpcTransport transport;
   private final InProcessTransport inProcess;
   private final ClientCore core;
+  private final ReleaserLink releaser;
   private final Thread hook = new Thread(this::exit, "quorate-client-exit");
   private final Set<Dependent> dependents = ConcurrentHashMap.newKeySet();
   private final ThreadHolds threadHolds = new ThreadHolds();
@@ -92,10 +93,11 @@ final class Shell {
     this.transport = new GrpcTransport(loop, threads, tls, sharesStreams);
     this.inProcess = new InProcessTransport(loop, ports, transport);
     this.core = new ClientCore(loop, inProcess, addresses);
+    this.releaser = new ReleaserLink(core, tls == null ? null : tls.settings(), threads);
     try {
       Runtime.getRuntime().addShutdownHook(hook);
     } catch (IllegalStateException e) {
-      loop.execute(core::prepareExit); // the JVM is ending already
+      post(() -> core.finishExit(releaser::add)); // the JVM is ending already
     }
   }
 
@@ -113,7 +115,10 @@ final class Shell {
   }
 
   void useCredentials(String user, String password) {
-    post(() -> core.useCredentials(user, password));
+    post(() -> {
+      core.useCredentials(user, password);
+      releaser.useCredentials(user, password);
+    });
   }
 
   void followMembers(Duration interval, boolean hasTlsSettings) {
@@ -278,6 +283,8 @@ final class Shell {
     var prepared = start(View.DEFAULT, task -> core.prepareExit());
     tellDependents(Dependent::onExit).join();
     prepared.awaitEnd();
+    start(View.DEFAULT, task -> core.finishExit(releaser::add)).awaitEnd();
+    releaser.awaitSent();
   }
 
   private CompletableFuture<Void> tellDependents(
@@ -312,6 +319,7 @@ final class Shell {
         .completeOnTimeout(Done.DONE, HOLDER_PATIENCE_SECONDS, TimeUnit.SECONDS)
         .join();
     start(View.DEFAULT, task -> core.close()).awaitEnd();
+    releaser.dismiss();
     inProcess.close();
     transport.close();
     loop.stop();

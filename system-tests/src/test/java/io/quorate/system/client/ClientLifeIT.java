@@ -11,6 +11,7 @@ import io.quorate.client.QuorateClient;
 import io.quorate.client.QuorateException;
 import io.quorate.client.Watch;
 import io.quorate.client.WatchListener;
+import io.quorate.embedded.EmbeddedCluster;
 import io.quorate.system.Cluster;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -126,6 +127,51 @@ class ClientLifeIT {
       assertThat(ran.out().lines()).as(ran.err()).containsExactly("elected", "job done");
       assertThat(client.lock("job").tryAcquire(PATIENCE)).isPresent();
       assertThat(client.election("scheduler").leader()).isEmpty();
+    }
+  }
+
+  /// The process that releases the locks needs the program's login, group and certificates.
+  @Test
+  void locksOfAUserEndWithItsProgram(@TempDir Path directory) throws Exception {
+    quorate(List.of("certs", "--dir", directory.toString(), "--node", "n1=127.0.0.1"));
+    var ca = directory.resolve("ca.crt");
+    try (var cluster =
+            EmbeddedCluster.builder()
+                .tls(ca, directory.resolve("n1.crt"), directory.resolve("n1.key"))
+                .rootPassword("secret")
+                .start();
+        var client = cluster.connect()) {
+      client.groups().create("jobs");
+      var ran =
+          Cluster.run(
+              List.of(
+                  Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                  "-XX:TieredStopAtLevel=1",
+                  "-cp",
+                  System.getProperty("java.class.path"),
+                  LoggedIn.class.getName(),
+                  cluster.addresses().getFirst(),
+                  directory.toString()));
+
+      assertThat(ran.exit()).as(ran.err()).isZero();
+      assertThat(client.inGroup("jobs").lock("job").tryAcquire(PATIENCE)).isPresent();
+    }
+  }
+
+  /// Takes a lock, and ends.
+  static final class LoggedIn {
+    private LoggedIn() {}
+
+    public static void main(String[] arguments) throws InterruptedException {
+      QuorateClient.builder()
+          .endpoints(arguments[0])
+          .caCertificate(Path.of(arguments[1], "ca.crt"))
+          .clientCertificate(Path.of(arguments[1], "n1.crt"), Path.of(arguments[1], "n1.key"))
+          .user("root", "secret")
+          .group("jobs")
+          .build()
+          .lock("job", LONG_LEASE, NOBODY)
+          .acquire();
     }
   }
 

@@ -75,7 +75,6 @@ class RoutesDeniedIT {
           "Sessions/Open",
           "Sessions/Settle",
           "Sessions/Acknowledge",
-          "Sessions/TieLease",
           "Transactions/Reserve");
 
   @TempDir Path folder;

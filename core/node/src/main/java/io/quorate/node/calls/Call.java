@@ -10,13 +10,9 @@ public interface Call {
   interface Receiver {
     void onMessage(Bytes message);
 
-    /// The other end has closed the call. Any of the sent messages may have arrived.
+    /// The other end has closed the call, or the connection has broken or fallen silent. Any of the
+    /// sent messages may have arrived.
     void onClosed();
-
-    /// The connection has broken or fallen silent. The other end may not know that yet.
-    default void onBroken() {
-      onClosed();
-    }
   }
 
   /// Queues a message of any size. It is dropped if the call is closed.

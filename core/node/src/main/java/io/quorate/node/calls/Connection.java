@@ -116,7 +116,7 @@ final class Connection {
       List.copyOf(sending).forEach(End::dropQueued);
       unacknowledged.clear();
       early.clear();
-      open.forEach(call -> call.end(Call.Receiver::onBroken));
+      open.forEach(End::end);
     }
   }
 
@@ -324,14 +324,14 @@ final class Connection {
           incomplete.clear();
           requireNonNull(receiver).onMessage(message);
         }
-        case CALL -> end(Call.Receiver::onClosed);
+        case CALL -> end();
       }
     }
 
-    void end(Consumer<Call.Receiver> event) {
+    void end() {
       if (calls.remove(number) != null) {
         dropQueued();
-        event.accept(requireNonNull(receiver));
+        requireNonNull(receiver).onClosed();
       }
     }
   }

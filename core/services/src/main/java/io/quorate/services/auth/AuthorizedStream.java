@@ -185,20 +185,11 @@ final class AuthorizedStream implements StreamRpc.Requests, Authorizer.Lasting {
 
   @Override
   public void onCancel() {
-    end(StreamRpc.Requests::onCancel);
-  }
-
-  @Override
-  public void onInterrupted() {
-    end(StreamRpc.Requests::onInterrupted);
-  }
-
-  private void end(Consumer<StreamRpc.Requests> event) {
     var requests = service;
     close();
     service = null;
     if (requests != null) {
-      event.accept(requests);
+      requests.onCancel();
     }
   }
 
@@ -218,7 +209,7 @@ final class AuthorizedStream implements StreamRpc.Requests, Authorizer.Lasting {
       authorizer.audit(method, metadata, Bytes.EMPTY, caller, error.code().number());
       close();
       client.fail(error);
-      onInterrupted();
+      onCancel();
     }
   }
 

@@ -68,7 +68,7 @@ final class GuardedStream implements StreamRpc.Responses {
   private void refuse(RpcError why) {
     if (!isOver) {
       fail(why);
-      node.after(0, () -> service.onInterrupted());
+      node.after(0, () -> service.onCancel());
     }
   }
 

@@ -2,12 +2,10 @@ package io.quorate.services.etcd;
 
 import io.quorate.api.LeaseGrpc;
 import io.quorate.api.LeaseLeasesResponse;
-import io.quorate.api.LeaseRevokeRequest;
 import io.quorate.api.LeaseStatus;
 import io.quorate.api.LeaseTimeToLiveRequest;
 import io.quorate.api.LeaseTimeToLiveResponse;
 import io.quorate.api.errors.Failure;
-import io.quorate.api.quorate.SessionsGrpc;
 import io.quorate.base.Bytes;
 import io.quorate.node.messages.LeaseState;
 import io.quorate.node.requests.CallFailure;
@@ -17,7 +15,6 @@ import io.quorate.services.groups.Quota;
 import io.quorate.services.groups.ServedGroup;
 import io.quorate.services.lease.Lessor;
 import io.quorate.services.rpc.ApiMethod;
-import io.quorate.services.rpc.Caller;
 import io.quorate.services.rpc.MethodTable;
 import io.quorate.services.rpc.Reader;
 import io.quorate.services.rpc.Right;
@@ -26,7 +23,6 @@ import io.quorate.services.rpc.RpcError;
 import io.quorate.services.rpc.Scope;
 import io.quorate.services.rpc.StreamRpc;
 import io.quorate.store.cluster.users.User;
-import io.quorate.store.etcd.command.Command;
 import io.quorate.store.etcd.lease.LeaseCommands;
 import io.quorate.store.etcd.request.Outcome;
 import io.quorate.store.etcd.request.Request;
@@ -59,9 +55,7 @@ final class LeaseService {
               .unary(LeaseService::leases),
           ApiMethod.of(LeaseGrpc.getLeaseKeepAliveMethod(), Scope.GROUP, Right.USER)
               .at("lease/keepalive")
-              .stream(Right.ToOpen.USER, LeaseService::keepAlive),
-          ApiMethod.of(SessionsGrpc.getTieLeaseMethod(), Scope.GROUP, Right.USER).stream(
-              Right.ToOpen.USER, LeaseService::tie));
+              .stream(Right.ToOpen.USER, LeaseService::keepAlive));
 
   private static final long NANOS = 1_000_000_000;
 
@@ -122,25 +116,6 @@ final class LeaseService {
   private void revoke(
       Rpc.Metadata metadata, Request.LeaseRevoke revoke, Bytes bytes, Rpc.Reply reply) {
     served.propose(LeaseCommands.REVOKE, metadata, revoke, bytes, served.replyTo(reply));
-  }
-
-  private StreamRpc.Requests tie(Rpc.Metadata metadata, StreamRpc.Responses responses) {
-    return new LeaseTie(served, responses, lease -> revokeTied(metadata.caller(), lease));
-  }
-
-  /// No caller waits for the outcome. After a failure, the lease expires.
-  private void revokeTied(Caller caller, long lease) {
-    var request = LeaseRevokeRequest.newBuilder().setID(lease).build().toByteArray();
-    served.propose(
-        caller,
-        Command.of(LeaseCommands.REVOKE, Bytes.of(request)),
-        Callback.of(
-            outcome -> {
-              if (outcome instanceof Outcome.Failed(var why) && why == Failure.POLICY_CHANGED) {
-                caller.checkAgain(() -> revokeTied(caller, lease), _ -> {});
-              }
-            },
-            _ -> {}));
   }
 
   // Time to live

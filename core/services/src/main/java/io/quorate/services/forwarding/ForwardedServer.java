@@ -15,7 +15,6 @@ import io.quorate.services.rpc.Unread;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /// Serves one call that another node has forwarded, like the call of a client.
@@ -65,7 +64,7 @@ public final class ForwardedServer implements Call.Receiver, Unread.Waiter {
     } catch (MalformedException e) {
       node.log("dropped a forwarded call: " + e.getMessage());
       call.close();
-      onBroken();
+      onClosed();
     }
   }
 
@@ -135,15 +134,6 @@ public final class ForwardedServer implements Call.Receiver, Unread.Waiter {
 
   @Override
   public void onClosed() {
-    abandon(StreamRpc.Requests::onCancel);
-  }
-
-  @Override
-  public void onBroken() {
-    abandon(StreamRpc.Requests::onInterrupted);
-  }
-
-  private void abandon(Consumer<StreamRpc.Requests> event) {
     var service = requests;
     isCancelled = true;
     isOver = true;
@@ -153,7 +143,7 @@ public final class ForwardedServer implements Call.Receiver, Unread.Waiter {
       responses.drop();
     }
     if (service != null) {
-      event.accept(service);
+      service.onCancel();
     } else if (cancel != null) {
       cancel.run();
     }

@@ -24,11 +24,6 @@ public interface StreamRpc {
     /// The call has ended: the client has gone, or the node has ended it.
     void onCancel();
 
-    /// The call has ended, although its client may still be connected.
-    default void onInterrupted() {
-      onCancel();
-    }
-
     /// The client reads again, after [Responses#isReady()] was false.
     void onReady();
   }

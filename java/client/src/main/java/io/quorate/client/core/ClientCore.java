@@ -27,6 +27,9 @@ public final class ClientCore {
   /// The longest wait for the cluster when the client or its program ends.
   public static final long FAREWELL = 3 * Loop.SECOND;
 
+  /// Many programs release their locks right at the start of their shutdown.
+  private static final long RELEASE_WAIT = 200 * Loop.MILLISECOND;
+
   private final Loop loop;
   private final Endpoints endpoints;
   private final NearestEndpoint nearest;
@@ -48,7 +51,7 @@ public final class ClientCore {
   private final ClusterIdentity cluster = new ClusterIdentity();
 
   private Promise<Done> firstList = Promise.done();
-  private boolean isExiting;
+  private Consumer<TrustedLease> onLeftOver = lease -> {};
 
   /// Connects on first use.
   public ClientCore(Loop loop, Transport transport, List<String> addresses) {
@@ -164,22 +167,40 @@ public final class ClientCore {
 
   void add(TrustedLease lease) {
     leases.add(lease);
-    if (isExiting) {
-      lease.tieToConnection();
-    }
+  }
+
+  void onKeyAdded(TrustedLease lease) {
+    onLeftOver.accept(lease);
   }
 
   void remove(TrustedLease lease) {
     leases.remove(lease);
   }
 
-  /// The program is about to end. The client keeps working, and its leases end with the process.
+  /// The program is about to end. The client keeps working, and keeps its locks.
   public Promise<Done> prepareExit() {
-    isExiting = true;
+    return farewell(TrustedLease::prepareExit);
+  }
+
+  /// The last step of an exit. Revokes the unused leases, and reports each lease that has keys, now
+  /// or later. Those must stay until the process has ended, because a job may run until then.
+  public Promise<Done> finishExit(Consumer<TrustedLease> listener) {
+    return (leasesWithKeys().isEmpty() ? Promise.done() : begin(View.DEFAULT).sleep(RELEASE_WAIT))
+        .then(done -> {
+          onLeftOver = listener;
+          leasesWithKeys().forEach(listener);
+          return farewell(TrustedLease::discardIfUnused);
+        });
+  }
+
+  private List<TrustedLease> leasesWithKeys() {
+    return leases.stream().filter(each -> !each.keys().isEmpty()).toList();
+  }
+
+  private Promise<Done> farewell(Function<TrustedLease, Promise<Done>> step) {
     Promise<Done> ready =
         begin(View.DEFAULT.within(FAREWELL)).promise(() -> CallError.late("the cluster"));
-    Promise.allEnded(List.copyOf(leases).stream().map(TrustedLease::prepareExit).toList())
-        .forwardTo(ready);
+    Promise.allEnded(List.copyOf(leases).stream().map(step).toList()).forwardTo(ready);
     return ready.ended();
   }
 

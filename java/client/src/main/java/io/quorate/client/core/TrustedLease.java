@@ -5,8 +5,6 @@ import io.quorate.api.LeaseGrantRequest;
 import io.quorate.api.LeaseGrantResponse;
 import io.quorate.api.LeaseGrpc;
 import io.quorate.api.LeaseRevokeRequest;
-import io.quorate.api.quorate.SessionsGrpc;
-import io.quorate.api.quorate.TieLeaseRequest;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.LinkedHashSet;
@@ -214,48 +212,38 @@ public final class TrustedLease {
 
   Promise<Done> revoke(Task task) {
     end();
+    return revoke(task.with(life.view()), id);
+  }
+
+  /// Revokes any lease of the task's group. The result never fails.
+  public static Promise<Done> revoke(Task task, long id) {
     var request = LeaseRevokeRequest.newBuilder().setID(id).build();
-    return task.with(life.view())
-        .call(Call.Kind.IDEMPOTENT_WRITE, LeaseGrpc.getLeaseRevokeMethod(), request)
+    return task.call(Call.Kind.IDEMPOTENT_WRITE, LeaseGrpc.getLeaseRevokeMethod(), request)
         .start()
         .ended();
   }
 
   Promise<Done> prepareExit() {
     return Promise.allEnded(List.copyOf(users).stream().map(User::onExit).toList())
-        .then(done -> users.isEmpty() ? discard() : tieToConnection());
+        .then(done -> discardIfUnused());
   }
 
-  /// Asks a node to revoke the lease when the connection closes. If it breaks while the program
-  /// still runs, the lease is lost. etcd lacks the call, so there the lease expires.
-  Promise<Done> tieToConnection() {
-    if (isOver) {
-      return Promise.done();
-    }
-    // Not a part of the lease's life: ending the call would revoke a lease that is only lost.
-    var task = core.begin(life.view().within(Loop.FOREVER));
-    var request = TieLeaseRequest.newBuilder().setLeaseId(id).build();
-    var call = task.call(Call.Kind.WRITE, SessionsGrpc.getTieLeaseMethod(), request);
-    var tied = call.start();
-    tied.handle(
-        response ->
-            call.exchange()
-                .next(task)
-                .whenEnded(() -> {
-                  lose();
-                  call.exchange().cancel();
-                }),
-        why -> {
-          if (why.effect() != CallError.Effect.NONE) {
-            lose();
-          }
-        });
-    return tied.ended();
+  Promise<Done> discardIfUnused() {
+    return users.isEmpty() ? discard() : Promise.done();
   }
 
-  /// The keys of its users, who keep the set current.
+  public String group() {
+    return life.view().group();
+  }
+
+  /// The keys of its users.
   public Set<ByteString> keys() {
     return keys;
+  }
+
+  public void addKey(ByteString key) {
+    keys.add(key);
+    core.onKeyAdded(this);
   }
 
   /// A number for the next key on this lease.

@@ -41,6 +41,10 @@ public final class Tls {
     this.context = build(files);
   }
 
+  public TlsSettings settings() {
+    return settings;
+  }
+
   private static Files read(TlsSettings settings) {
     return new Files(
         Optional.ofNullable(settings.authorities()).map(TlsFile::read).orElse(null),

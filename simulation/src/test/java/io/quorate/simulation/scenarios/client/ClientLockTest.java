@@ -251,27 +251,50 @@ class ClientLockTest extends ClientScenario {
   }
 
   @Test
-  void lockOfAnExitingProgramEndsWithItsConnection() {
-    hold(client);
+  void lockOfAnExitingProgramOutlastsItsConnection() {
+    var hold = hold(client);
     register();
+    var leftOver = new ArrayList<TrustedLease>();
     result(client.core().prepareExit());
-    run(20 * SECOND);
+    result(client.core().finishExit(leftOver::add));
     assertThat(get(other, View.DEFAULT, "service").getCount()).isZero();
-    assertThat(isFree()).isFalse();
+    assertThat(leftOver).containsExactly(hold.lease());
+
+    client.network().reset();
+    run(20 * SECOND);
+    assertThat(heard).isEmpty();
     client.pause(60 * SECOND);
     client.network().reset();
-    run(SECOND / 2);
+    run(3 * SECOND);
+    assertThat(isFree()).isFalse();
+    run(5 * SECOND);
     assertThat(isFree()).isTrue();
   }
 
   @Test
-  void exitingProgramIsToldIfItsConnectionBreaks() {
-    hold(client);
-    result(client.core().prepareExit());
-    client.network().reset();
-    run(10 * MILLISECOND);
-    assertThat(heard).containsExactly("lost");
-    assertThat(isFree()).isFalse();
+  void exitReportsOnlyLeasesWithKeys() {
+    var early = hold(client);
+    var leftOver = new ArrayList<TrustedLease>();
+    var exit = client.core().finishExit(leftOver::add);
+    result(early.release());
+    result(exit);
+    assertThat(leftOver).isEmpty();
+
+    var late = hold(client);
+    assertThat(leftOver).containsExactly(late.lease());
+  }
+
+  @Test
+  void releaseNoticesADeletionBeforeTheWatchDoes() {
+    assertThat(result(hold(client).releaseChecking())).isTrue();
+
+    var broken = hold(client);
+    var deletion = DeleteRangeRequest.newBuilder().setKey(broken.key()).build();
+    var released =
+        KeyValueCalls.delete(client.core().begin(View.DEFAULT), deletion)
+            .then(deleted -> broken.releaseChecking());
+    assertThat(result(released)).isFalse();
+    assertThat(heard).isEmpty();
   }
 
   @Test

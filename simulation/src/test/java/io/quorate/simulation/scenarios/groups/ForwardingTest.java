@@ -29,7 +29,6 @@ import io.quorate.api.quorate.CommitRequest;
 import io.quorate.api.quorate.CommitResponse;
 import io.quorate.api.quorate.OpenSessionRequest;
 import io.quorate.api.quorate.OpenSessionResponse;
-import io.quorate.api.quorate.TieLeaseRequest;
 import io.quorate.base.Bytes;
 import io.quorate.consensus.raft.Raft;
 import io.quorate.node.requests.CallFailure;
@@ -279,30 +278,6 @@ class ForwardingTest {
     joined.host.pause(20 * SECOND);
     scenario.world.run(6 * SECOND);
     assertThat(content()).extracting(KeyValue::getLease).contains(1L).doesNotContain(2L);
-  }
-
-  private Stream tieLease() {
-    var put =
-        PutRequest.newBuilder().setKey(ByteString.copyFromUtf8("tied")).setLease(grant(7, 600));
-    call(joined, "etcdserverpb.KV/Put", put, PutResponse.parser());
-    return new Stream("quorate.v1.Sessions/TieLease", TieLeaseRequest.newBuilder().setLeaseId(7));
-  }
-
-  @Test
-  void tiedLeaseEndsWithTheConnectionOfItsClient() {
-    var tie = tieLease();
-    joined.host.onLoop(() -> requireNonNull(tie.requests).onCancel());
-    scenario.world.run(SECOND);
-    assertThat(content()).extracting(KeyValue::getLease).doesNotContain(7L);
-  }
-
-  /// The client still has its connection, and may trust its lock.
-  @Test
-  void tiedLeaseOutlastsAPauseOfTheNodeThatForwards() {
-    tieLease();
-    joined.host.pause(20 * SECOND);
-    scenario.world.run(10 * SECOND);
-    assertThat(content()).extracting(KeyValue::getLease).contains(7L);
   }
 
   @Test

@@ -41,12 +41,7 @@ class DenialTest extends AuthFixture {
 
   /// They need some permission in the group, but none for a key.
   private static final Set<String> FOR_USERS_OF_THE_GROUP =
-      Set.of(
-          "Cluster/MemberList",
-          "Maintenance/Status",
-          "Inspect/Status",
-          "Lease/LeaseTimeToLive",
-          "Sessions/TieLease");
+      Set.of("Cluster/MemberList", "Maintenance/Status", "Inspect/Status", "Lease/LeaseTimeToLive");
 
   /// They work for the user who has the keys, the lease and the session of the request.
   private static final Set<String> FOR_THE_OWNER =

@@ -122,6 +122,13 @@ public final class Hold {
         });
   }
 
+  /// Releases it, and returns whether it was held until then. The watch may not have reported a
+  /// deletion yet, but the answer to the release does.
+  public Promise<Boolean> releaseChecking() {
+    boolean wasHeld = isHeld();
+    return release().map(done -> wasHeld && !own.wasMissing());
+  }
+
   /// Releases it. The result never fails.
   public Promise<Done> release() {
     if (release == null) {

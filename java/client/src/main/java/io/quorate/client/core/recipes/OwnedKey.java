@@ -37,13 +37,15 @@ final class OwnedKey implements TrustedLease.User {
   /// Whether a request that creates the key may still be on its way.
   private boolean mayReappear;
 
+  private boolean wasMissing;
+
   private OwnedKey(View view, TrustedLease lease, ByteString key, int number) {
     this.view = view;
     this.lease = lease;
     this.key = key;
     this.number = number;
     lease.enter(this);
-    lease.keys().add(key);
+    lease.addKey(key);
   }
 
   /// Chooses an unused key, and does not create it yet.
@@ -217,8 +219,16 @@ final class OwnedKey implements TrustedLease.User {
             .addCompare(isOurs)
             .addSuccess(RequestOp.newBuilder().setRequestDeleteRange(deletion))
             .build();
-    return task.call(Call.Kind.IDEMPOTENT_WRITE, KVGrpc.getTxnMethod(), request)
-        .start()
-        .map(response -> Done.DONE);
+    var call = task.call(Call.Kind.IDEMPOTENT_WRITE, KVGrpc.getTxnMethod(), request);
+    return call.start()
+        .map(response -> {
+          wasMissing |= !response.getSucceeded() && !call.hasStrayAttempt();
+          return Done.DONE;
+        });
+  }
+
+  /// Whether its release has shown that somebody else had deleted it.
+  boolean wasMissing() {
+    return wasMissing;
   }
 }
