@@ -10,6 +10,7 @@ import java.util.regex.Pattern;
 public enum Page {
   CONTINUOUS_BACKUP("docs/operations/continuous-backup.md"),
   KUBERNETES("docs/operations/kubernetes.md"),
+  PYTHON_AND_GO("docs/guides/python-and-go.md"),
   SYSTEMD("docs/operations/systemd.md");
 
   private static final Pattern BLOCK = Pattern.compile("(?s)```sh\n(.*?)```");

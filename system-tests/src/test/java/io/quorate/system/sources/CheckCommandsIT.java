@@ -36,12 +36,12 @@ class CheckCommandsIT {
     shell(
             """
             set -e
-            mkdir -p bin packaging/bin compat/etcd models system-tests/target
+            mkdir -p bin packaging/bin compat/etcd examples models system-tests/target
             cp -r '%s' .
             chmod +x stand-in
             touch system-tests/target/classpath
             for each in bin/mvn quorate; do cp stand-in $each; done
-            for each in .ci/tools packaging/bin/find-jdk compat/etcd/check models/lint models/run; do
+            for each in .ci/tools packaging/bin/find-jdk compat/etcd/check examples/lint models/lint models/run; do
               cp /bin/true $each
             done
             printf '#!/bin/sh\\necho; echo disk 0 0 ${FREE_MIB:-5000}' >bin/df

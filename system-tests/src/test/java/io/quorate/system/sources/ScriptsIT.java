@@ -32,6 +32,7 @@ class ScriptsIT {
         "compat/released/write-old",
         "compat/kubernetes/rig",
         "compat/zookeeper/c/build",
+        "examples/lint",
         "models/lint",
         "models/run",
         "packaging/archive",
