@@ -18,7 +18,7 @@ record Started(RpcMethods rpcs, Optional<ServiceWiring> groups, @Nullable String
 
   /// The process keeps running, so that it does not restart in vain, but refuses all requests.
   static Started damaged(Exception damage) {
-    var why = String.valueOf(damage.getMessage());
+    var why = damage.getMessage() + "; put the files back if you have moved or replaced any";
     return new Started(EtcdServices.outOfService(why), Optional.empty(), why);
   }
 

@@ -143,7 +143,7 @@ public final class RocksEngines implements Engines, AutoCloseable {
   }
 
   private static EngineException missing(Path file) {
-    return EngineException.damage(file + " is missing: put the files back if you have moved them");
+    return EngineException.damage(file + " is missing");
   }
 
   private synchronized void divideOpenFiles() {

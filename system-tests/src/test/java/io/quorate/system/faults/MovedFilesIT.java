@@ -88,7 +88,7 @@ class MovedFilesIT {
       }
     }
     var before = content(data);
-    assertThat(refusal(nodes)).as(names[0]).contains(error);
+    assertThat(refusal(nodes)).as(names[0]).contains(error).containsOnlyOnce("put the files back");
     assertThat(content(data)).as(names[0]).isEqualTo(before);
     for (int i = 0; i < names.length; i++) {
       Directories.delete(data.resolve(names[i]));

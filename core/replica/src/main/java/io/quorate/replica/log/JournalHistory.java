@@ -205,7 +205,7 @@ public final class JournalHistory {
     long last = max(decided, index.last());
     if (applied > last) {
       throw new DamageException(
-          "the journal is older than the database %s, which has entry %s of a group whose journal ends at %s: put the files back if you have moved them"
+          "the journal is older than the database %s, which has entry %s of a group whose journal ends at %s"
               .formatted(stored.database(), applied, last));
     } else if (era == null) {
       return;

@@ -50,8 +50,7 @@ public interface StateMachine<R> extends AutoCloseable {
     /// @param what what is wrong with the database if it exists
     public DamageException mismatch(String what) {
       return new DamageException(
-          "the database %s %s: put the files back if you have moved them"
-              .formatted(database, exists ? what : "is missing"));
+          "the database %s %s".formatted(database, exists ? what : "is missing"));
     }
   }
 

@@ -59,8 +59,7 @@ final class StoreInspection {
   private static DamageException replaced(Stored stored) {
     return new DamageException(
         ("the journal names a state in %s that is missing, and its group has another one. So the"
-                + " journal or that database is an older copy: put the files back if you have"
-                + " moved them")
+                + " journal or that database is an older copy")
             .formatted(stored.database()));
   }
 

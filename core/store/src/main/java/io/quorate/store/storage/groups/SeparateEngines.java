@@ -75,8 +75,7 @@ final class SeparateEngines {
       engine.close();
     }
     throw EngineException.damage(
-        "the database groups/%s is missing or empty: put its files back if you have moved them"
-            .formatted(location.separateName()));
+        "the database groups/%s is missing or empty".formatted(location.separateName()));
   }
 
   /// An engine may be left from before the loss of the shared one, which had its marker.
