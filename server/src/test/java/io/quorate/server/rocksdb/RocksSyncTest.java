@@ -7,6 +7,9 @@ import io.quorate.store.storage.engine.Batch;
 import io.quorate.store.storage.engine.Engine;
 import io.quorate.store.storage.engine.Engine.Family;
 import java.nio.file.Path;
+import jdk.jfr.Recording;
+import jdk.jfr.consumer.RecordingFile;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -22,6 +25,24 @@ class RocksSyncTest {
       batch.put(family, KEY, value);
     }
     engine.write(batch);
+  }
+
+  /// Otherwise a power loss could bring the directory back after its marker is gone.
+  @Test
+  void deletionOfADatabaseIsForced(@TempDir Path directory) throws Exception {
+    var root = directory.resolve("groups");
+    var events = directory.resolve("events.jfr");
+    try (var engines = new RocksEngines(root);
+        var recording = new Recording()) {
+      engines.open("1").close();
+      recording.enable("jdk.FileForce").withoutThreshold();
+      recording.start();
+      engines.delete("1");
+      recording.dump(events);
+    }
+    assertThat(RecordingFile.readAllEvents(events))
+        .map(event -> event.getString("path"))
+        .contains(root.toString());
   }
 
   /// The earlier flush stands for one that a full memtable or a defragmentation has begun. It
