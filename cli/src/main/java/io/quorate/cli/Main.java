@@ -1,5 +1,6 @@
 package io.quorate.cli;
 
+import io.quorate.base.Risk;
 import io.quorate.cli.admin.AlarmCommand;
 import io.quorate.cli.admin.DefragCommand;
 import io.quorate.cli.admin.backup.BackupCommand;
@@ -32,6 +33,7 @@ import io.quorate.cli.demo.DemoCommand;
 import io.quorate.cli.kubernetes.RolloutCommand;
 import io.quorate.cli.lab.LabCommand;
 import io.quorate.cli.local.DevCommand;
+import io.quorate.cli.options.AcceptOption;
 import io.quorate.cli.options.CommandGroup;
 import io.quorate.cli.options.SecurityOptions;
 import io.quorate.cli.output.Failures;
@@ -184,6 +186,7 @@ public final class Main extends CommandGroup {
     // An argument that begins with @ is a key or value, not a file of arguments.
     commandLine.setExpandAtFiles(false);
     commandLine.registerConverter(Path.class, Main::path);
+    commandLine.registerConverter(Risk.class, AcceptOption::parse);
     commandLine.setParameterExceptionHandler(Main::misused);
     commandLine.setExecutionExceptionHandler((e, failed, _) -> failed(e, failed.getErr()));
     commandLine.setExecutionStrategy(parsed -> {

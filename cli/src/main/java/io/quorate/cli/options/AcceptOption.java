@@ -5,6 +5,7 @@ import io.quorate.cli.output.Output;
 import io.quorate.server.config.UsageException;
 import java.util.List;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.TypeConversionException;
 
 /// The option with which the operator accepts a [Risk].
 public final class AcceptOption {
@@ -16,6 +17,16 @@ public final class AcceptOption {
           "Continue although the step widens access or may lose data. The refusal names the risk."
               + " Can be repeated.")
   public List<Risk> risks = List.of();
+
+  public static Risk parse(String name) {
+    for (var risk : Risk.values()) {
+      if (risk.toString().equalsIgnoreCase(name)) {
+        return risk;
+      }
+    }
+    throw new TypeConversionException(
+        "'%s' is not one of the risks %s".formatted(name, List.of(Risk.values())));
+  }
 
   /// Prints a finding as a warning if its risk is accepted.
   ///

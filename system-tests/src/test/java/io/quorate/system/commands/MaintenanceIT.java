@@ -314,7 +314,7 @@ class MaintenanceIT {
       for (var save : List.of(saveAll, saveOne)) {
         var refused = Cluster.run(save);
         assertThat(refused.exit()).isEqualTo(1);
-        assertThat(refused.err()).contains("nothing is saved", "--allow-stale");
+        assertThat(refused.err()).contains("the snapshot was not saved", "--allow-stale");
         save.add("--allow-stale");
       }
       assertThat(file).hasContent("earlier");

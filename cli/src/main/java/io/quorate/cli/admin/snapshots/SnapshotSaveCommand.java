@@ -131,7 +131,7 @@ final class SnapshotSaveCommand extends ClusterCommand {
     var why = Failures.withoutProgram(String.valueOf(cause.getMessage()));
     if (!allowStale) {
       throw new IOException(
-          ("nothing is saved, because the snapshot %s. Cause: %s. See quorate status. To save the"
+          ("the snapshot was not saved, because it %s. Cause: %s. See quorate status. To save the"
                   + " data of a survivor, add --allow-stale")
               .formatted(risk, why));
     }

@@ -18,7 +18,7 @@ import java.util.function.Consumer;
 /// they may be only on a node that no longer has the group.
 public final class OlderEntries {
   /// How long a backup waits for a node that may have its next entry. That outlasts a restart. It
-  /// is not longer, because the backup archives nothing of the group until its next base.
+  /// is not longer, because later writes to the group are not safe before the next base.
   private static final long PATIENCE_NANOS = 30_000_000_000L;
 
   /// @param entries empty if no node that has answered has the first one
