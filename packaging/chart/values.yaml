@@ -81,7 +81,7 @@ backup:
   claim: ""
   # In UTC.
   schedule: "17 3 * * *"
-  # The number of backups to keep.
+  # The number of backups to keep. Those of an earlier installation are never deleted.
   keep: 7
   timeoutSeconds: 3600
   # Like jobs, for the pods of these backups.
@@ -120,6 +120,8 @@ restore:
   backup: latest
   # By default, the revisions continue above all earlier ones. A number adds that many instead, and 0 keeps them.
   # bumpRevision: 0
+  # open-access restores the data of a cluster that only client certificates protected without tls.clientSecret.
+  # accept: open-access
 
 # Helm reports success only when the cluster has all its voters, and the backups work. It waits up to its --timeout.
 verify:

@@ -124,6 +124,9 @@ readinessProbe:
 - --mark-compacted
 {{- end }}
 {{- end }}
+{{- with .Values.restore.accept }}
+- --accept={{ . }}
+{{- end }}
 {{- with .Values.flags.protocol }}
 - {{ printf "--protocol=%s" . | quote }}
 {{- end }}

@@ -19,6 +19,7 @@ import io.quorate.server.disk.FileDisk;
 import io.quorate.server.metrics.Measurements;
 import io.quorate.server.metrics.ProcessFacts;
 import io.quorate.server.net.NettyNetwork;
+import io.quorate.server.restore.GroupStores;
 import io.quorate.server.rocksdb.RocksEngines;
 import io.quorate.server.rpc.ClientLoops;
 import io.quorate.server.tls.PeerGuard;
@@ -95,7 +96,7 @@ final class Parts {
                 HELLO_MILLIS, Math.toIntExact(2 * config.consensus().electionMillis())));
     engines =
         new RocksEngines(
-            config.dataDir().resolve("store"),
+            config.dataDir().resolve(GroupStores.STORE),
             ConnectionLimit.filesOfEngine(ProcessFacts.maxOpenFiles()),
             config.storage().caches().storage());
     fileCheck =
@@ -117,7 +118,7 @@ final class Parts {
                 null,
                 new PointerCache(config.storage().caches().pointers()).of(Node.DEFAULT_GROUP)),
             new GroupEngines(
-                engines.in(config.dataDir().resolve("groups")),
+                engines.in(config.dataDir().resolve(GroupStores.GROUPS)),
                 GroupEngines.Limits.DEFAULT,
                 LOG::info),
             StoreLimits.forHeap(Runtime.getRuntime().maxMemory())

@@ -4,6 +4,7 @@ import io.quorate.journal.DiskException;
 import io.quorate.server.config.ServerConfig;
 import io.quorate.server.config.UsageException;
 import io.quorate.server.restore.ForcedCluster;
+import io.quorate.server.restore.Restore;
 import io.quorate.server.rpc.DirectPort;
 import io.quorate.services.dev.NodeControl;
 import java.io.IOException;
@@ -42,6 +43,10 @@ public final class Server {
     ForcedCluster.prepare(config);
     synchronized (change) {
       life = new NodeLifecycle(config, new Events(), failed, control);
+    }
+    if (outOfService() == null) {
+      // From now on, other TLS flags are the operator's own change. A file that stays does no harm.
+      var _ = config.dataDir().resolve(Restore.NEEDS_CERTIFICATES).toFile().delete();
     }
   }
 

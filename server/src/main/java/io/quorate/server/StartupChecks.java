@@ -1,5 +1,6 @@
 package io.quorate.server;
 
+import io.quorate.base.Risk;
 import io.quorate.consensus.Era;
 import io.quorate.journal.DiskException;
 import io.quorate.journal.Identity;
@@ -8,6 +9,7 @@ import io.quorate.server.config.ServerConfig;
 import io.quorate.server.config.UsageException;
 import io.quorate.server.restore.ClusterSnapshot;
 import io.quorate.server.restore.ForcedCluster;
+import io.quorate.server.restore.GroupStores;
 import io.quorate.server.restore.Restore;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -27,6 +29,7 @@ final class StartupChecks {
   static void requireWayIntoCluster(ServerConfig config) {
     if (Files.exists(config.dataDir().resolve(Identity.FILE))) {
       requireRestoredStore(config.dataDir());
+      requireRestoredProtection(config);
       return;
     }
     if (Files.exists(config.dataDir().resolve(Restore.BUILDING))) {
@@ -68,7 +71,8 @@ final class StartupChecks {
 
   /// Before the first start, the journal does not know the restored data.
   private static void requireRestoredStore(Path dataDir) {
-    if (Files.exists(dataDir.resolve(Restore.RESTORED)) && !hasFiles(dataDir.resolve("store"))) {
+    if (Files.exists(dataDir.resolve(Restore.RESTORED))
+        && !hasFiles(dataDir.resolve(GroupStores.STORE))) {
       throw new UsageException(
           ("%s was restored from a snapshot, but its directory store is missing or empty: put the"
                   + " files back if you have moved them, or else empty the data directory")
@@ -76,10 +80,23 @@ final class StartupChecks {
     }
   }
 
+  /// A snapshot has no flags, so a restore alone would drop this protection.
+  private static void requireRestoredProtection(ServerConfig config) {
+    if (Files.exists(config.dataDir().resolve(Restore.NEEDS_CERTIFICATES))
+        && config.tls().client().trusted().isEmpty()) {
+      throw new UsageException(
+          ("%s was restored from a cluster that only client certificates protected, but this node"
+                  + " would serve every client: give it https URLs and --trusted-ca-file, or"
+                  + " restore the snapshot again with --accept %s")
+              .formatted(config.dataDir().toAbsolutePath(), Risk.OPEN_ACCESS));
+    }
+  }
+
   /// The start itself reports a journal without an identity.
   private static void requireNoStores(Path dataDir) {
     if (!hasFiles(dataDir.resolve("journal"))
-        && (hasFiles(dataDir.resolve("store")) || hasFiles(dataDir.resolve("groups")))) {
+        && (hasFiles(dataDir.resolve(GroupStores.STORE))
+            || hasFiles(dataDir.resolve(GroupStores.GROUPS)))) {
       throw new UsageException(
           ("%s has the databases of a node, but its identity and its journal are missing: put the"
                   + " files back if you have moved them. To start empty, empty the directory")

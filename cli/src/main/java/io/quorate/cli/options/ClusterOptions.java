@@ -225,6 +225,22 @@ public final class ClusterOptions {
     return client.build();
   }
 
+  /// Whether an endpoint answers a client that shows no certificate. Call it only when the cluster
+  /// has just answered, because a node that is down counts as one that refuses.
+  public boolean admitsClientsWithoutCertificate() {
+    var tls = security.tls(System.getenv());
+    if (tls.certificate() == null) {
+      return true;
+    }
+    var stranger = builder(givenEndpoints()).insecureSkipTlsVerify();
+    try (var client = stranger.build()) {
+      var _ = client.status();
+      return true;
+    } catch (QuorateException e) {
+      return false;
+    }
+  }
+
   private QuorateClient connect(List<String> addresses, String name) {
     var client = builder(addresses);
     security.applyTo(client, System.getenv());

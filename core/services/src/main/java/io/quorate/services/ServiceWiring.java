@@ -77,6 +77,7 @@ import io.quorate.store.cluster.directory.Retention;
 import io.quorate.store.cluster.users.Rights;
 import io.quorate.store.etcd.command.GroupKind;
 import io.quorate.store.etcd.request.Outcome;
+import io.quorate.store.state.snapshot.Protection;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
@@ -264,7 +265,6 @@ public final class ServiceWiring {
 
   private ServedGroup start(String name, Group<Outcome> group) {
     var services = serve(name, group).services();
-    services.protectBy(() -> ofDefault.store().policy().isEnabled());
     services.continueTermsAfter(ofDefault.store().groups().restores().erasBefore(group.number()));
     complete(services);
     return services;
@@ -278,6 +278,11 @@ public final class ServiceWiring {
 
   /// Starts those parts of a group that need other groups.
   private void complete(ServedGroup services) {
+    services.protectBy(() ->
+        Protection.of(
+            services.number() == Node.DEFAULT_GROUP,
+            ofDefault.store().policy().isEnabled(),
+            settings.services().peers().clientsNeedCertificates()));
     members.serve(services);
     minVersions.serve(services);
     startTasks(services);

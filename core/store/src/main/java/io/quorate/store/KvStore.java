@@ -25,6 +25,7 @@ import io.quorate.store.etcd.session.Sessions;
 import io.quorate.store.etcd.watch.WriteObserver;
 import io.quorate.store.state.KvReads;
 import io.quorate.store.state.KvState;
+import io.quorate.store.state.snapshot.Protection;
 import io.quorate.store.state.snapshot.SnapshotFormat;
 import io.quorate.store.state.snapshot.StoreCopier;
 import io.quorate.store.state.snapshot.StoreInstallation;
@@ -382,15 +383,13 @@ public final class KvStore implements StateMachine<Outcome>, KeyView, LeaseView,
   /// @param cluster the cluster id to record in the file
   /// @param then is called on the loop, unless the store is deleted
   public void snapshot(long cluster, Consumer<StoreSnapshot> then) {
-    snapshot(cluster, false, UnaryOperator.identity(), then);
+    snapshot(cluster, Protection.NONE, UnaryOperator.identity(), then);
   }
 
   /// The same with other revisions, which must not be lower than those of the store.
-  ///
-  /// @param needsLogin see [SnapshotFormat.Head]
   public void snapshot(
       long cluster,
-      boolean needsLogin,
+      Protection protection,
       UnaryOperator<Meta.Revisions> raise,
       Consumer<StoreSnapshot> then) {
     if (!isDeleted) {
@@ -400,7 +399,7 @@ public final class KvStore implements StateMachine<Outcome>, KeyView, LeaseView,
           image ->
               then.accept(
                   new StoreSnapshot(
-                      image, new SnapshotFormat.Head(cluster, needsLogin, image.head()), reader)));
+                      image, new SnapshotFormat.Head(cluster, protection, image.head()), reader)));
     }
   }
 

@@ -179,9 +179,13 @@ public final class ForcedCluster {
   }
 
   private UsageException unusable(Exception why) {
+    var advice =
+        why instanceof MissingReplicaException
+            ? ""
+            : "put the files back if you have moved or replaced any, or else ";
     return new UsageException(
-        "--force-new-cluster cannot use %s: %s; use another node, or restore a snapshot"
-            .formatted(place, why.getMessage()));
+        "--force-new-cluster cannot use %s: %s; %suse another node, or restore a snapshot"
+            .formatted(place, why.getMessage(), advice));
   }
 
   private void build(FileDisk disk, Identity old)
@@ -226,7 +230,7 @@ public final class ForcedCluster {
   private Map<String, Restored> fill(Path next, Survivor survivor, Members members)
       throws IOException, DamageException, MalformedException {
     long self = members.nodes().keySet().iterator().next();
-    var stores = new GroupStores(members, self, OptionalLong.empty());
+    var stores = new GroupStores(members, self, OptionalLong.empty(), Map.of());
     Map<String, Restored> restored;
     try (var disk = Restore.open(next)) {
       restored =

@@ -11,6 +11,7 @@ import io.quorate.server.rocksdb.RocksEngines;
 import io.quorate.store.cluster.directory.GroupDirectory;
 import io.quorate.store.cluster.directory.GroupEntry;
 import io.quorate.store.cluster.directory.Target;
+import io.quorate.store.cluster.directory.Zoning;
 import io.quorate.store.state.snapshot.SnapshotReader;
 import io.quorate.store.state.snapshot.SnapshotReader.Restored;
 import io.quorate.store.state.snapshot.StoreImport;
@@ -20,6 +21,8 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.Deque;
 import java.util.HexFormat;
 import java.util.LinkedHashMap;
@@ -33,11 +36,14 @@ import java.util.TreeMap;
 /// @param members of the new cluster
 /// @param self the id of the node that gets the stores
 /// @param bump the value of `--bump-revision`; empty to continue at the floor
-record GroupStores(Members members, long self, OptionalLong bump) {
+/// @param zones the zones of the old cluster's nodes, by their names. The new nodes report theirs
+///   only when they run, so each is expected in the zone of its namesake
+public record GroupStores(
+    Members members, long self, OptionalLong bump, Map<String, String> zones) {
   /// The names of a new node's files.
-  static final String STORE = "store";
+  public static final String STORE = "store";
 
-  static final String GROUPS = "groups";
+  public static final String GROUPS = "groups";
   private static final String FIRST = "1";
 
   /// Holds the store of a group that this node does not get, while its origin is computed.
@@ -62,7 +68,7 @@ record GroupStores(Members members, long self, OptionalLong bump) {
       var entries = new ArrayList<GroupEntry>();
       var turns = new ArrayDeque<>(members.nodes().values());
       for (var entry : groups.groups()) {
-        var hosts = next(groups.replicasOf(entry.number()), turns);
+        var hosts = next(groups.replicasOf(entry.number()), groups.zoningOf(entry.number()), turns);
         var groupStore =
             hosts.nodes().containsKey(self)
                 ? restore(entry, source, others.of(entry.number()))
@@ -79,21 +85,36 @@ record GroupStores(Members members, long self, OptionalLong bump) {
     return restored;
   }
 
-  /// The nodes of the next group. They take turns in the order of their ids, so all nodes choose
-  /// the same.
+  /// The nodes of the next group. They are spread over its zones, and take turns in the order of
+  /// their ids, so all nodes choose the same. Other zones count only if the group admits them, or
+  /// if no node is known to be in its zones.
   ///
   /// @param replicas 0 for all nodes
-  private Members next(int replicas, Deque<Members.Member> turns) {
-    if (replicas == 0 || replicas >= turns.size()) {
+  private Members next(int replicas, Zoning zoning, Deque<Members.Member> turns) {
+    if (replicas == 0) {
       return members;
     }
+    var left = new ArrayList<>(turns);
+    if (left.stream().map(this::zoneOf).anyMatch(zoning::admitsVoterIn)) {
+      left.removeIf(node -> !zoning.admitsVoterIn(zoneOf(node)));
+    }
     var chosen = new TreeMap<Long, Members.Member>(Long::compareUnsigned);
-    while (chosen.size() < replicas) {
-      var node = turns.removeFirst();
+    var byFit =
+        Comparator.<Members.Member, Boolean>comparing(node -> !zoning.allowsVoterIn(zoneOf(node)))
+            .thenComparingLong(node ->
+                chosen.values().stream().map(this::zoneOf).filter(zoneOf(node)::equals).count());
+    while (chosen.size() < replicas && !left.isEmpty()) {
+      var node = Collections.min(left, byFit);
+      left.remove(node);
+      turns.remove(node);
       turns.addLast(node);
       chosen.put(node.id(), node);
     }
     return new Members(members.cluster(), chosen);
+  }
+
+  private String zoneOf(Members.Member node) {
+    return zones.getOrDefault(node.name(), "");
   }
 
   private Restored restore(GroupEntry entry, Source source, Engines into)

@@ -30,6 +30,7 @@ import java.util.Map;
 import java.util.OptionalLong;
 import java.util.SequencedMap;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -42,7 +43,8 @@ import org.slf4j.LoggerFactory;
 ///
 /// @param config of the member
 /// @param bump the number to add to the revisions; empty to continue at the floor
-public record Restore(ServerConfig config, OptionalLong bump) {
+/// @param needsCertificates whether the member's first start must demand client certificates
+public record Restore(ServerConfig config, OptionalLong bump, boolean needsCertificates) {
   private static final Logger LOG = LoggerFactory.getLogger(Restore.class);
 
   private static final String JOURNAL = "journal";
@@ -52,6 +54,10 @@ public record Restore(ServerConfig config, OptionalLong bump) {
 
   /// This file says that the node must have a store, although its journal may still be empty.
   public static final String RESTORED = "restored";
+
+  /// This file says that only client certificates protected the restored data. The first start
+  /// deletes it.
+  public static final String NEEDS_CERTIFICATES = "needs-certificates";
 
   /// Entries that a directory without data may contain.
   private static final Set<String> REMAINS =
@@ -135,9 +141,9 @@ public record Restore(ServerConfig config, OptionalLong bump) {
   /// start.
   private static void moveUp(Path building, Path place) throws IOException {
     var names = new ArrayList<>(List.of(JOURNAL, GroupStores.STORE, Membership.FILE, RESTORED));
-    if (Files.exists(building.resolve(GroupStores.GROUPS))) {
-      names.add(GroupStores.GROUPS);
-    }
+    Stream.of(GroupStores.GROUPS, NEEDS_CERTIFICATES)
+        .filter(name -> Files.exists(building.resolve(name)))
+        .forEach(names::add);
     names.add(Identity.FILE);
     for (var name : names) {
       Files.move(building.resolve(name), place.resolve(name), StandardCopyOption.ATOMIC_MOVE);
@@ -163,7 +169,7 @@ public record Restore(ServerConfig config, OptionalLong bump) {
     }
     try {
       var first = found.firstEntry().getValue();
-      var stores = new GroupStores(members, self, bump);
+      var stores = new GroupStores(members, self, bump, first.summary().zonesByName());
       var restored =
           first.isOfEtcd()
               ? stores.fillFromEtcd(building, snapshot.of(GroupEntry.DEFAULT), first)
@@ -172,6 +178,9 @@ public record Restore(ServerConfig config, OptionalLong bump) {
                   (_, group, reader) -> snapshot.of(group).readInto(reader),
                   snapshot.groups(found));
       Files.createFile(building.resolve(RESTORED), OwnerOnly.FILE);
+      if (needsCertificates) {
+        Files.createFile(building.resolve(NEEDS_CERTIFICATES), OwnerOnly.FILE);
+      }
       Directories.force(building);
       return restored;
     } catch (MalformedException e) {

@@ -5,6 +5,7 @@ import io.quorate.base.MalformedException;
 import io.quorate.server.config.UsageException;
 import io.quorate.server.disk.FileDisk;
 import io.quorate.store.cluster.directory.GroupDirectory;
+import io.quorate.store.cluster.directory.Topology;
 import io.quorate.store.cluster.restore.LoadPart;
 import io.quorate.store.state.snapshot.PartWriter;
 import io.quorate.store.state.snapshot.SnapshotFormat;
@@ -22,6 +23,7 @@ import java.nio.file.Path;
 import java.security.DigestInputStream;
 import java.util.Arrays;
 import java.util.HexFormat;
+import java.util.List;
 
 /// A snapshot file of Quorate or etcd. It is verified completely before use.
 public final class SnapshotFile {
@@ -63,7 +65,8 @@ public final class SnapshotFile {
     Status restoredIn(long cluster, Meta.Revisions revisions) {
       var head = new SnapshotFormat.Head(cluster, revisions.newest(), revisions.compacted());
       var restored =
-          new SnapshotReader.Summary(head, summary.changes(), summary.groups(), revisions.gap());
+          new SnapshotReader.Summary(
+              head, summary.changes(), summary.groups(), revisions.gap(), List.of(), Topology.NONE);
       return new Status(restored, bytes, sha256);
     }
   }

@@ -24,11 +24,14 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.OptionalLong;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /// Restores groups with numbers of replicas onto four nodes.
 class GroupStoresTest {
@@ -80,6 +83,38 @@ class GroupStoresTest {
     return Bytes.utf8(group + number);
   }
 
+  /// The nodes n1 and n2 were in `eu`, n3 in `us`, and n4 is new.
+  @ParameterizedTest
+  @CsvSource({
+    "eu, 2, n1 n2",
+    "us, 1, n3",
+    "eu, 3, n1 n2",
+    "eu us, 3, n1 n2 n3",
+    "us *, 4, n1 n2 n3 n4",
+    "asia, 4, n1 n2 n3 n4"
+  })
+  void groupBeginsInItsZones(String zones, int replicas, String hosts) throws Exception {
+    var members = members();
+    var old = Era.first("raft", List.of(new ReplicaId(7, 1)));
+    var zoning = new Zoning(List.of(zones.split(" ")), List.of(), "");
+    var none = GroupLimits.OF_NODE;
+    var saved =
+        GroupDirectory.EMPTY
+            .with(new GroupEntry(0, "g", old))
+            .withLimits(2, new GroupLimits(none.quotaBytes(), none.retention(), replicas, zoning));
+    var oldZones = Map.of("n1", "eu", "n2", "eu", "n3", "us");
+
+    new GroupStores(members, members.named("n1").id(), OptionalLong.empty(), oldZones)
+        .fill(root, GroupStoresTest::read, saved);
+
+    try (var engines = new RocksEngines(root.resolve(GroupStores.STORE))) {
+      var groups = new StoreHarness(engines, StoreLimits.DEFAULT, "1").store.groups();
+      assertThat(groups.groups().getFirst().firstEra().voters())
+          .map(voter -> members.label(voter.node()))
+          .containsExactlyInAnyOrder(hosts.split(" "));
+    }
+  }
+
   @Test
   void nodesAgreeOnAnEvenPlacementAndWriteOnlyTheirStores() throws Exception {
     var members = members();
@@ -87,7 +122,7 @@ class GroupStoresTest {
     for (long node : members.nodes().keySet()) {
       var building = Files.createDirectory(root.resolve(Long.toHexString(node)));
       var restored =
-          new GroupStores(members, node, OptionalLong.empty())
+          new GroupStores(members, node, OptionalLong.empty(), Map.of())
               .fill(building, GroupStoresTest::read, saved());
       origins.add(requireNonNull(restored.get(GroupEntry.DEFAULT)).origin());
 

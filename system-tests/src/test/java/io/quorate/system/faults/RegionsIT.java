@@ -10,10 +10,12 @@ import io.quorate.client.ZoneDistance;
 import io.quorate.system.Cluster;
 import io.quorate.system.PrivateNetwork;
 import io.quorate.system.Suite;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 /// Clusters across regions, on a private network with real distance. [#main] runs there.
 class RegionsIT {
@@ -56,6 +58,32 @@ class RegionsIT {
                     .containsExactly("a", "b", "c"));
       }
       assertThat(cluster.awaitSuccess("status")).contains("A WRITE TO default");
+    }
+  }
+
+  @Test
+  void restoredGroupsBeginInTheirZones(@TempDir Path directory) throws Exception {
+    var backup = directory.resolve("backup");
+    var groups = List.of("first", "second", "third");
+    try (var cluster = Cluster.of(2, "zones-saved")) {
+      cluster.start(1, "--zone=us");
+      cluster.start(2, "--zone=eu");
+      for (var group : groups) {
+        cluster.awaitSuccess("group", "create", group, "--zones=eu");
+      }
+      cluster.command("snapshot", "save", backup.toString(), "--all-groups").success();
+    }
+    try (var cluster = Cluster.of(2, "zones-restored")) {
+      cluster.restore(1, backup).success();
+      cluster.restore(2, backup).success();
+      assertThat(cluster.data(1).resolve("groups")).doesNotExist();
+      cluster.start(1, "--zone=us");
+      cluster.start(2, "--zone=eu");
+      for (var group : groups) {
+        cluster.awaitSuccess("put", "key", "value", "--group=" + group);
+        assertThat(cluster.log(1)).doesNotContain("group %s:".formatted(group));
+        assertThat(cluster.log(2)).contains("group %s:".formatted(group));
+      }
     }
   }
 

@@ -88,6 +88,14 @@ class ChartIT {
   }
 
   @Test
+  void restoreAcceptsOnlyANamedRisk() throws Exception {
+    var restore = "replicas=1,restore.claim=c";
+    assertThat(render(restore, "statefulset.yaml")).doesNotContain("--accept");
+    assertThat(render(restore + ",restore.accept=open-access", "statefulset.yaml"))
+        .contains("--accept=open-access");
+  }
+
+  @Test
   void compilerIsPassedToTheNodes() throws Exception {
     assertThat(render("compiler=quick", "statefulset.yaml"))
         .contains("{name: QUORATE_COMPILER, value: quick}");

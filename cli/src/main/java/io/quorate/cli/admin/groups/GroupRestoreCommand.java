@@ -119,7 +119,7 @@ final class GroupRestoreCommand extends ClusterCommand {
     SnapshotFile.requireRoom(content.summary.head(), revisions.bump(false).orElse(0));
     try (var client = cluster.connectToAllGroups()) {
       if (!isOfZooKeeper) {
-        source.checkDroppedUsers(content.summary.head(), client, accepted, output);
+        source.checkProtection(content.summary.head(), cluster, client, accepted, output);
       }
       boolean exists = revisionOfOldGroup(client).isPresent();
       if (content.largest != null && !fits(content.largest, client)) {

@@ -2,6 +2,7 @@ package io.quorate.cli.admin.snapshots;
 
 import io.quorate.base.Risk;
 import io.quorate.cli.options.AcceptOption;
+import io.quorate.cli.options.ClusterOptions;
 import io.quorate.cli.output.Output;
 import io.quorate.client.QuorateClient;
 import io.quorate.server.config.UsageException;
@@ -9,6 +10,7 @@ import io.quorate.server.restore.ClusterSnapshot;
 import io.quorate.server.restore.Progress;
 import io.quorate.server.restore.SnapshotFile;
 import io.quorate.server.restore.zookeeper.ZooKeeperData;
+import io.quorate.store.state.snapshot.Protection;
 import io.quorate.store.state.snapshot.SnapshotFormat;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -49,16 +51,29 @@ public final class SnapshotOptions {
     return new SnapshotFile(file, skipHashCheck, progressOn(output));
   }
 
-  /// Checks what it means that a restored group gets none of the users in the file. Those in a file
-  /// of Quorate usually are the cluster's own.
-  public void checkDroppedUsers(
-      SnapshotFormat.Head head, QuorateClient client, AcceptOption accepted, Output output) {
+  /// Checks what it means that a restored group gets neither the users in the file nor the TLS
+  /// settings of its old nodes. The users in a file of Quorate usually are the cluster's own.
+  public void checkProtection(
+      SnapshotFormat.Head head,
+      ClusterOptions cluster,
+      QuorateClient client,
+      AcceptOption accepted,
+      Output output) {
     var users = singleFile(output).users();
-    if ((users.isEnabled() || head.needsLogin()) && !client.auth().status().enabled()) {
+    boolean neededLogin = users.isEnabled() || head.protection() == Protection.LOGIN;
+    if (neededLogin && !client.auth().status().enabled()) {
       accepted.require(
           Risk.OPEN_ACCESS,
           "authentication was on where the snapshot was saved, but is off in this cluster, so every"
               + " client can use all keys",
+          output);
+    } else if (head.protection() == Protection.CERTIFICATE
+        && !client.auth().status().enabled()
+        && cluster.admitsClientsWithoutCertificate()) {
+      accepted.require(
+          Risk.OPEN_ACCESS,
+          "clients needed a certificate where the snapshot was saved, but this cluster demands"
+              + " neither a certificate nor a login, so every client can use all keys",
           output);
     } else if (head.cluster() == 0 && !users.users().isEmpty()) {
       accepted.require(

@@ -6,6 +6,7 @@ import io.quorate.cli.options.BaseCommand;
 import io.quorate.cli.output.Output;
 import io.quorate.server.config.ServerConfig;
 import io.quorate.server.restore.Restore;
+import io.quorate.store.state.snapshot.Protection;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -72,7 +73,8 @@ final class SnapshotRestoreCommand extends BaseCommand {
     var config = config();
     var found = snapshot.check();
     var first = found.firstEntry().getValue();
-    if (first.summary().head().needsLogin()) {
+    var protection = first.summary().head().protection();
+    if (protection == Protection.LOGIN) {
       accepted.require(
           Risk.OPEN_ACCESS,
           "the file has one group, but not the users that protected it, so the new cluster will"
@@ -80,7 +82,9 @@ final class SnapshotRestoreCommand extends BaseCommand {
           output);
     }
     var bump = revisions.bump(first.isOfEtcd() && source.isVerified());
-    var restored = new Restore(config, bump).from(snapshot, found);
+    boolean needsCertificates =
+        protection == Protection.CERTIFICATE && !accepted.risks.contains(Risk.OPEN_ACCESS);
+    var restored = new Restore(config, bump, needsCertificates).from(snapshot, found);
     SnapshotStatusCommand.print(output, snapshot.coversAllGroups(), restored);
     if (!output.isJson()) {
       if (restored.firstEntry().getValue().summary().gap().isOpen()) {

@@ -9,7 +9,9 @@ import io.quorate.cli.output.Output;
 import io.quorate.cli.output.Table;
 import io.quorate.server.restore.SnapshotFile;
 import io.quorate.store.cluster.directory.GroupEntry;
+import io.quorate.store.cluster.directory.NodeEntry;
 import java.util.ArrayList;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import picocli.CommandLine.Command;
@@ -77,6 +79,11 @@ final class SnapshotStatusCommand extends BaseCommand {
     var head = status.summary().head();
     object.addProperty("sha256", status.sha256());
     object.addProperty("cluster", cluster(status));
+    var disks = new JsonArray();
+    status.summary().nodes().stream()
+        .filter(NodeEntry::hasDisk)
+        .forEach(node -> disks.add(HexFormat.of().formatHex(node.disk().toArray())));
+    object.add("disks", disks);
     object.addProperty("revision", head.newest());
     object.addProperty("compactRevision", head.compacted());
     object.addProperty("totalKey", status.summary().changes());

@@ -1,7 +1,5 @@
 package io.quorate.archive.replay;
 
-import static java.util.Objects.requireNonNull;
-
 import io.quorate.archive.format.Archive;
 import io.quorate.archive.format.ArchiveException;
 import io.quorate.archive.format.BaseIndex;
@@ -11,7 +9,6 @@ import io.quorate.archive.format.FileKind;
 import io.quorate.archive.format.Generation;
 import io.quorate.archive.format.LogPoint;
 import io.quorate.archive.format.MomentId;
-import io.quorate.node.Node;
 import io.quorate.store.etcd.command.Command;
 import io.quorate.store.etcd.command.GroupKind;
 import io.quorate.store.etcd.commit.SurvivingDecisions;
@@ -281,21 +278,19 @@ public final class Extraction implements Closeable {
 
   /// Writes the snapshot of a group.
   ///
-  /// @param bump if it is above 0, the snapshot has a revision that is this much above all that the
-  ///   archive knows of the group and its successors, and no history. If it is empty, the restore
-  ///   will continue at the floor
+  /// @param bump if it is above 0, the snapshot has a revision that is this much above all archived
+  ///   revisions of the group and its successors, and no history. If it is empty, the restore will
+  ///   continue at the floor
   /// @return the revision of the snapshot
   public long write(ReplayedGroup group, OptionalLong bump, Sink sink) throws IOException {
     endTransactions();
     var store = group.store();
     var revisions = revisionsOf(group, bump);
-    var ofDefault = requireNonNull(replay.all().get(Node.DEFAULT_GROUP));
-    boolean needsLogin =
-        group.number() != Node.DEFAULT_GROUP && ofDefault.store().policy().isEnabled();
+    var protection = replay.protectionOf(group);
     var work = group.work();
     StoreSnapshot snapshot =
         work.result(
-            then -> store.snapshot(generation.base().cluster(), needsLogin, _ -> revisions, then));
+            then -> store.snapshot(generation.base().cluster(), protection, _ -> revisions, then));
     try {
       work.await(snapshot::measure);
       StoreSnapshot.Chunk chunk;

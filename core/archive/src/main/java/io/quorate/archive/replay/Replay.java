@@ -21,6 +21,7 @@ import io.quorate.node.Node;
 import io.quorate.replica.ports.DiskRoom;
 import io.quorate.store.cluster.directory.GroupDirectory;
 import io.quorate.store.cluster.directory.GroupEntry;
+import io.quorate.store.state.snapshot.Protection;
 import io.quorate.store.state.snapshot.SnapshotInstallation;
 import java.io.Closeable;
 import java.io.IOException;
@@ -102,6 +103,9 @@ public final class Replay implements Closeable {
   private long time;
   private long lagMillis;
 
+  /// The log does not record the flags of the nodes, so the base tells for its whole generation.
+  private boolean needsCertificate;
+
   Replay(Ports ports, Generation generation, Selection selection, Observer observer)
       throws IOException {
     this.ports = ports;
@@ -176,7 +180,7 @@ public final class Replay implements Closeable {
         ports.progress.onProgress(Progress.Step.BASE, frames.position(), generation.baseBytes());
       }
     }
-    installation.finish();
+    needsCertificate |= installation.finish().protection() == Protection.CERTIFICATE;
     return add(new ReplayedGroup(number, name, store, first, workspace.work()));
   }
 
@@ -356,6 +360,12 @@ public final class Replay implements Closeable {
   }
 
   // The result
+
+  Protection protectionOf(ReplayedGroup group) {
+    boolean needsLogin =
+        requireNonNull(groups.get(Node.DEFAULT_GROUP)).store().policy().isEnabled();
+    return Protection.of(group.number() == Node.DEFAULT_GROUP, needsLogin, needsCertificate);
+  }
 
   /// The time of the last applied mark, or of the base.
   public long time() {

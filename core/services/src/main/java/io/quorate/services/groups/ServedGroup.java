@@ -30,9 +30,9 @@ import io.quorate.store.etcd.command.GroupKind;
 import io.quorate.store.etcd.request.Outcome;
 import io.quorate.store.etcd.request.Request;
 import io.quorate.store.etcd.request.Validation;
+import io.quorate.store.state.snapshot.Protection;
 import io.quorate.store.state.snapshot.StoreSnapshot;
 import java.util.List;
-import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
@@ -78,7 +78,7 @@ public final class ServedGroup {
   private final TreeCounts treeCounts = new TreeCounts();
   private final CheckProgress checkProgress = new CheckProgress();
   private Supplier<List<String>> warningsForRoot = List::of;
-  private BooleanSupplier needsLogin = () -> false;
+  private Supplier<Protection> protection = () -> Protection.NONE;
   private long termsBefore;
 
   /// @param maxRequestBytes maximum size of a command
@@ -138,15 +138,14 @@ public final class ServedGroup {
     return warningsForRoot.get();
   }
 
-  /// Sets who knows whether the users of `default` protect this other group.
-  public void protectBy(BooleanSupplier isAuthenticationOn) {
-    needsLogin = isAuthenticationOn;
+  /// Sets who knows what the snapshots of this group must record about its protection.
+  public void protectBy(Supplier<Protection> source) {
+    protection = source;
   }
 
   /// Takes a snapshot for a backup. See [KvStore#snapshot].
   public void snapshot(Consumer<StoreSnapshot> then) {
-    store.snapshot(
-        node.members().cluster(), needsLogin.getAsBoolean(), UnaryOperator.identity(), then);
+    store.snapshot(node.members().cluster(), protection.get(), UnaryOperator.identity(), then);
   }
 
   public SessionService sessions() {

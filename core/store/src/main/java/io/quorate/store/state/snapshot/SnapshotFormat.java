@@ -8,6 +8,7 @@ import io.quorate.base.WireReader;
 import io.quorate.base.WireWriter;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
+import java.util.List;
 
 /// The format of a snapshot file, which etcd's clients can save as well (etcd-M13, M14):
 ///
@@ -31,19 +32,24 @@ public final class SnapshotFormat {
   /// @param cluster id of the cluster in which it was taken
   /// @param newest the newest revision
   /// @param compacted the compacted revision; -1 if nothing was compacted
-  /// @param needsLogin whether users protected the group that are not in the file, because they
-  ///   belong to `default`. It is recorded from [FeatureLevel#REVISION_FLOOR] on
-  public record Head(long cluster, long newest, long compacted, boolean needsLogin) {
+  /// @param protection is recorded from [FeatureLevel#REVISION_FLOOR] on
+  public record Head(long cluster, long newest, long compacted, Protection protection) {
+    /// In the order of their codes.
+    private static final List<Protection> PROTECTIONS =
+        List.of(Protection.NONE, Protection.LOGIN, Protection.CERTIFICATE);
+
     public Head(long cluster, long newest, long compacted) {
-      this(cluster, newest, compacted, false);
+      this(cluster, newest, compacted, Protection.NONE);
     }
 
-    public Head(long cluster, boolean needsLogin, ImageFormat.Head image) {
+    public Head(long cluster, Protection protection, ImageFormat.Head image) {
       this(
           cluster,
           image.revisions().newest(),
           image.revisions().compacted(),
-          needsLogin && FeatureLevel.REVISION_FLOOR.isReachedAt(image.featureLevel()));
+          FeatureLevel.REVISION_FLOOR.isReachedAt(image.featureLevel())
+              ? protection
+              : Protection.NONE);
     }
 
     public static final Codec<Head> CODEC =
@@ -52,11 +58,19 @@ public final class SnapshotFormat {
               out.u64(head.cluster);
               out.varint(head.newest);
               out.varint(head.compacted);
-              if (head.needsLogin) {
-                out.bool(true);
+              if (head.protection != Protection.NONE) {
+                out.u8(PROTECTIONS.indexOf(head.protection));
               }
             },
-            in -> new Head(in.u64(), in.count(), in.varint(), in.remaining() > 0 && in.bool()));
+            in -> new Head(in.u64(), in.count(), in.varint(), readProtection(in)));
+
+    private static Protection readProtection(WireReader in) throws MalformedException {
+      int code = in.remaining() > 0 ? in.u8() : 0;
+      if (code >= PROTECTIONS.size()) {
+        throw new MalformedException("its head names the unknown protection " + code);
+      }
+      return PROTECTIONS.get(code);
+    }
   }
 
   private SnapshotFormat() {}

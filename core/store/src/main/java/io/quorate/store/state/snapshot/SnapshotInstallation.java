@@ -1,8 +1,11 @@
 package io.quorate.store.state.snapshot;
 
+import static java.util.Objects.requireNonNull;
+
 import io.quorate.base.Bytes;
 import io.quorate.base.MalformedException;
 import io.quorate.replica.ports.StateMachine;
+import org.jspecify.annotations.Nullable;
 
 /// Gives a store the state of a snapshot file, with its sessions and its position in the log. So
 /// unlike a restore, the store can apply the entries that followed the snapshot.
@@ -12,7 +15,7 @@ public final class SnapshotInstallation {
   private final StateMachine<?> store;
   private final StateMachine.Installation installation;
   private final SnapshotParts parts = new SnapshotParts(this::addPart);
-  private boolean hasHead;
+  private SnapshotFormat.@Nullable Head head;
 
   /// @param directory a name that no state of this store has had
   public SnapshotInstallation(StateMachine<?> store, String directory) {
@@ -26,15 +29,18 @@ public final class SnapshotInstallation {
   }
 
   private void addPart(Bytes part) throws MalformedException {
-    if (hasHead) {
+    if (head == null) {
+      head = SnapshotFormat.Head.CODEC.decode(part);
+    } else {
       installation.add(part);
     }
-    hasHead = true; // The image repeats the revisions of the head.
   }
 
+  /// @return the head of the snapshot
   /// @throws MalformedException if the snapshot is incomplete
-  public void finish() throws MalformedException {
+  public SnapshotFormat.Head finish() throws MalformedException {
     installation.finish();
     store.switchTo(installation);
+    return requireNonNull(head);
   }
 }

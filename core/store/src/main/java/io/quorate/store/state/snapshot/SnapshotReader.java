@@ -6,6 +6,8 @@ import io.quorate.base.WireReader;
 import io.quorate.base.WireWriter;
 import io.quorate.replica.ports.Worker;
 import io.quorate.store.cluster.directory.GroupDirectory;
+import io.quorate.store.cluster.directory.NodeEntry;
+import io.quorate.store.cluster.directory.Topology;
 import io.quorate.store.etcd.commit.TransactionRecord;
 import io.quorate.store.etcd.request.Outcome.Settled;
 import io.quorate.store.etcd.session.SessionState;
@@ -16,7 +18,10 @@ import io.quorate.store.storage.mvcc.Version;
 import io.quorate.store.storage.values.PointerCache;
 import io.quorate.store.storage.values.ValueLog;
 import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.Map;
 import java.util.OptionalLong;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /// Validates the parts of a snapshot file ([SnapshotFormat]). Optionally restores them into an
@@ -54,10 +59,23 @@ public final class SnapshotReader {
   /// @param changes number of changes
   /// @param groups the cluster's other groups, whose data are not in it. Each has its confirmed era
   ///   in place of the first
+  /// @param nodes the members of the cluster
   public record Summary(
-      SnapshotFormat.Head head, long changes, GroupDirectory groups, RevisionGap gap) {
+      SnapshotFormat.Head head,
+      long changes,
+      GroupDirectory groups,
+      RevisionGap gap,
+      List<NodeEntry> nodes,
+      Topology topology) {
     public Summary(SnapshotFormat.Head head, long changes, GroupDirectory groups) {
-      this(head, changes, groups, RevisionGap.NONE);
+      this(head, changes, groups, RevisionGap.NONE, List.of(), Topology.NONE);
+    }
+
+    /// The zone of each member; empty for one without a zone.
+    public Map<String, String> zonesByName() {
+      var zones = new TreeMap<String, String>();
+      nodes.forEach(node -> zones.put(node.name(), topology.zoneOf(node.id())));
+      return zones;
     }
 
     public Meta.Revisions revisions() {
@@ -136,7 +154,9 @@ public final class SnapshotReader {
         head,
         pieces.count(),
         image.plan().withConfirmedEras(image.groups()),
-        image.revisions().gap());
+        image.revisions().gap(),
+        image.nodes(),
+        image.plan().topology());
   }
 
   /// Turns the restored state into the initial state of a new cluster. The sessions of the old
