@@ -1,5 +1,5 @@
 #!/bin/sh
-# backup.sh DIRECTORY KEEP: saves all groups to DIRECTORY/TIME, and deletes all but the newest KEEP backups.
+# backup.sh DIRECTORY KEEP: saves all groups to DIRECTORY/TIME, and keeps the newest KEEP backups of this cluster.
 set -eu
 cd "$1"
 keep=$2
@@ -21,4 +21,18 @@ ln -sfn "$time" latest
 sync .
 echo "saved $time"
 
-printf '%s\n' [0-9]*T[0-9]*Z | sort -r | tail -n "+$((keep + 1))" | xargs -r rm -r
+# A release that is installed again has the same cluster id, so a backup is this cluster's only if it names one of its
+# disks. The file disks.txt spares later jobs the reading of the snapshot.
+kept=0
+for backup in "$time" $(printf '%s\n' [0-9]*T[0-9]*Z | grep -vx "$time" | sort -r); do
+  if [ ! -s "$backup/disks.txt" ]; then
+    quorate snapshot status "$backup/default.db" -o json | grep -oE '"[0-9a-f]{32}"' >"$backup/disks.txt" || true
+  fi
+  if [ "$backup" != "$time" ] && ! grep -qsFf "$time/disks.txt" "$backup/disks.txt"; then
+    echo "kept $backup, because it is damaged or belongs to another cluster: delete it when you no longer need it"
+  elif [ "$kept" -lt "$keep" ]; then
+    kept=$((kept + 1))
+  else
+    rm -r "$backup"
+  fi
+done

@@ -185,6 +185,34 @@ class ChartScriptsIT {
     assertThat(data.resolve("latest")).doesNotExist();
   }
 
+  /// Real nodes with the same flags have the same cluster id, as the pods of a reinstalled release.
+  @Test
+  void backupsOfAnEarlierInstallationAreNeverDeleted() throws Exception {
+    try (var cluster = Cluster.of(1, "chart-retention").startAll()) {
+      var quorate = "exec '%s' \"$@\"".formatted(Built.ROOT.resolve("packaging/bin/quorate"));
+      variables.put("QUORATE_LIB", Built.LIB.toAbsolutePath().toString());
+      variables.put("QUORATE_ENDPOINTS", cluster.endpoints());
+      var good = data.resolve("20200101T000000Z");
+      cluster.command("snapshot", "save", good.toString(), "--all-groups").success();
+      cluster.kill(1);
+      cluster.wipe(1);
+      cluster.startAll();
+      var expired = data.resolve("20200102T000000Z");
+      var recent = data.resolve("20200103T000000Z");
+      for (var backup : List.of(expired, recent)) {
+        cluster.command("snapshot", "save", backup.toString(), "--all-groups").success();
+      }
+
+      assertThat(run(quorate, "backup.sh", data.toString(), "2").success())
+          .contains("kept 20200101T000000Z");
+
+      assertThat(expired).doesNotExist();
+      for (var backup : List.of(good, recent, data.resolve("latest"))) {
+        assertThat(backup.resolve("default.db")).exists();
+      }
+    }
+  }
+
   /// The pods answer with these statuses, and further ones do not exist.
   @ParameterizedTest
   @CsvSource({
