@@ -71,7 +71,8 @@ public enum FeatureLevel {
   SEPARATE_ENGINES(25),
 
   /// A restored store continues at a revision from the clock, and knows which revisions are lost. A
-  /// group suspends its transactions before a restore replaces it.
+  /// group suspends its transactions before a restore replaces it. A tree remembers that it has had
+  /// a restricting ACL. A session has a random id, and may come with a lease of its own.
   REVISION_FLOOR(26);
 
   /// The number of the highest level that this version supports. A node does not join an era, nor

@@ -13,6 +13,7 @@ import io.quorate.services.groups.GroupLocation;
 import io.quorate.services.groups.GroupRegistry;
 import io.quorate.services.rpc.ApiMethod;
 import io.quorate.services.rpc.Demand;
+import io.quorate.services.rpc.InterceptedReply;
 import io.quorate.services.rpc.Rpc;
 import io.quorate.services.rpc.RpcError;
 import io.quorate.services.rpc.RpcMethods;
@@ -119,8 +120,9 @@ public final class TreeGuard {
       Consumer<Runnable> ifAllowed = then -> check(method, metadata, request, then, reply::fail);
       boolean isRead =
           isOfOneGroup(method) || !method.demand(metadata, request, maxTxnOps).equals(Demand.ROOT);
-      ifAllowed.accept(
-          () -> rpc.call(metadata, request, isRead ? new GuardedReply(reply, ifAllowed) : reply));
+      var checked =
+          new InterceptedReply(reply, response -> ifAllowed.accept(() -> reply.complete(response)));
+      ifAllowed.accept(() -> rpc.call(metadata, request, isRead ? checked : reply));
     };
   }
 
@@ -242,33 +244,6 @@ public final class TreeGuard {
       } else if (--missing == 0) {
         allowed.run();
       }
-    }
-  }
-
-  private record GuardedReply(Rpc.Reply reply, Consumer<Runnable> ifAllowed) implements Rpc.Reply {
-    @Override
-    public void complete(Bytes response) {
-      ifAllowed.accept(() -> reply.complete(response));
-    }
-
-    @Override
-    public void fail(RpcError why) {
-      reply.fail(why);
-    }
-
-    @Override
-    public void metadata(String key, String value) {
-      reply.metadata(key, value);
-    }
-
-    @Override
-    public void whenCancelled(Runnable action) {
-      reply.whenCancelled(action);
-    }
-
-    @Override
-    public boolean isCancelled() {
-      return reply.isCancelled();
     }
   }
 }

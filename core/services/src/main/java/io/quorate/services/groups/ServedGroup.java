@@ -392,17 +392,25 @@ public final class ServedGroup {
   /// Proposes a command, unless too many decided entries wait to be applied (etcd-14). If it meets
   /// a lock of a transaction across groups, it is proposed again after that transaction.
   public void propose(Caller caller, Command command, Callback<Outcome> call) {
-    var replica = group().replica();
+    whenFit(
+        call,
+        () -> {
+          if (group.replica().backlog() > MAX_UNAPPLIED) {
+            call.onFailure(CallFailure.TOO_MANY_REQUESTS);
+          } else {
+            authorize(
+                caller, command, call, encoded -> locks.propose(encoded, caller.timer(), call));
+          }
+        });
+  }
+
+  /// Continues if this replica is fit, once it no longer awaits `default`.
+  private void whenFit(Callback<?> call, Runnable then) {
     if (group.awaitsDefault()) {
-      whenConfirmed(call, () -> propose(caller, command, call));
-      return;
-    } else if (!isFit(call)) {
-      return;
-    } else if (replica.backlog() > MAX_UNAPPLIED) {
-      call.onFailure(CallFailure.TOO_MANY_REQUESTS);
-      return;
+      whenConfirmed(call, () -> whenFit(call, then));
+    } else if (isFit(call)) {
+      then.run();
     }
-    authorize(caller, command, call, encoded -> locks.propose(encoded, caller.timer(), call));
   }
 
   /// Encodes a command with the authority of its caller.
@@ -497,24 +505,6 @@ public final class ServedGroup {
   }
 
   public void afterBarrier(Callback<Outcome> call, Runnable then) {
-    if (group.awaitsDefault()) {
-      whenConfirmed(call, () -> afterBarrier(call, then));
-      return;
-    } else if (!isFit(call)) {
-      return;
-    }
-    group()
-        .barrier(
-            new Callback<>() {
-              @Override
-              public void onResult(Long index) {
-                then.run();
-              }
-
-              @Override
-              public void onFailure(CallFailure why) {
-                call.onFailure(why);
-              }
-            });
+    whenFit(call, () -> group.barrier(Callback.of(_ -> then.run(), call::onFailure)));
   }
 }

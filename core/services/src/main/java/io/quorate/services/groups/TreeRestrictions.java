@@ -3,13 +3,14 @@ package io.quorate.services.groups;
 import io.quorate.store.KvStore;
 import io.quorate.store.etcd.command.GroupKind;
 import io.quorate.store.zookeeper.RestrictionScan;
+import io.quorate.store.zookeeper.Tree;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
 
-/// Knows whether a replica holds znodes that ACLs protect. It scans the tree at the first question,
-/// and follows its writes. It forgets no ACL until the node stops, because the log has those
-/// znodes.
+/// Knows whether a replica has held znodes that ACLs protect. The tree itself remembers the ACLs
+/// that commands have written. Those of an import or of an older version need a scan, which runs at
+/// the first question.
 public final class TreeRestrictions {
   private final KvStore store;
   private final List<Consumer<Boolean>> waiting = new ArrayList<>();
@@ -32,6 +33,7 @@ public final class TreeRestrictions {
 
   /// Answers at once, unless the tree has to be scanned. If that fails, it counts as restricted.
   public void ask(Consumer<Boolean> then) {
+    isRestricted |= store.subject(Tree.class).wasRestricted();
     if (isRestricted || isScanned || store.kind() != GroupKind.TREE) {
       then.accept(isRestricted);
       return;

@@ -9,6 +9,7 @@ import io.quorate.api.ClusterGrpc;
 import io.quorate.api.Member;
 import io.quorate.base.Bytes;
 import io.quorate.services.rpc.ApiMethod;
+import io.quorate.services.rpc.InterceptedReply;
 import io.quorate.services.rpc.Rpc;
 import io.quorate.services.rpc.RpcMethods;
 import io.quorate.store.ClusterView;
@@ -45,13 +46,14 @@ public final class UrlGroups {
             metadata,
             request,
             metadata.isGroupOfUrl()
-                ? new RewrittenReply(
+                ? new InterceptedReply(
                     reply,
                     response ->
-                        withUrlsOf(
-                            metadata.groupName(),
-                            directory.directory(),
-                            parse(prototype, response)))
+                        reply.complete(
+                            withUrlsOf(
+                                metadata.groupName(),
+                                directory.directory(),
+                                parse(prototype, response))))
                 : reply);
   }
 

@@ -10,6 +10,7 @@ import io.quorate.base.MalformedException;
 import io.quorate.base.WireReader;
 import io.quorate.base.WireWriter;
 import io.quorate.services.rpc.ApiMethod;
+import io.quorate.services.rpc.InterceptedReply;
 import io.quorate.services.rpc.Rpc;
 
 /// Removes the term from an answer of `default` to an owner, or to a client at the URL of a group.
@@ -21,7 +22,7 @@ final class WithoutTerm {
   private WithoutTerm() {}
 
   static Rpc.Reply of(Rpc.Reply reply) {
-    return new RewrittenReply(reply, WithoutTerm::rewrite);
+    return new InterceptedReply(reply, response -> reply.complete(rewrite(response)));
   }
 
   /// Whether the responses of a method begin with a header.

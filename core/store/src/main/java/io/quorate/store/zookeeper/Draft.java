@@ -2,6 +2,7 @@ package io.quorate.store.zookeeper;
 
 import io.quorate.base.Bytes;
 import io.quorate.store.etcd.keys.KvWrites;
+import io.quorate.store.zookeeper.wire.Acl;
 import io.quorate.store.zookeeper.wire.EventType;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -56,9 +57,14 @@ final class Draft extends TreeView {
   }
 
   void putStat(Bytes path, Znode znode) {
-    var key = TreeKeys.stat(path);
-    put(key, Znode.CODEC.encode(znode), znode.owner());
-    if (RestrictionScan.restricts(key, znode.acl())) {
+    put(TreeKeys.stat(path), Znode.CODEC.encode(znode), znode.owner());
+    reportIfRestricted(path, znode);
+  }
+
+  /// It also gets a znode that loses its ACL, which an import or an older version may have written.
+  void reportIfRestricted(Bytes path, Znode znode) {
+    if (!znode.acl().equals(Acl.OPEN)
+        && RestrictionScan.restricts(TreeKeys.stat(path), znode.acl())) {
       report(new TreeChange.Restriction());
     }
   }
@@ -80,6 +86,7 @@ final class Draft extends TreeView {
   void delete(Bytes path, Znode znode, Znode parent) {
     remove(path);
     remove(TreeKeys.stat(path));
+    reportIfRestricted(path, znode);
     if (znode.isSwept()) {
       remove(TreeKeys.sweep(path));
     }

@@ -2,7 +2,9 @@ package io.quorate.store.zookeeper;
 
 import io.quorate.api.errors.Failure;
 import io.quorate.base.Bytes;
+import io.quorate.base.Codec;
 import io.quorate.base.FeatureLevel;
+import io.quorate.base.WireWriter;
 import io.quorate.store.etcd.alarm.Alarms;
 import io.quorate.store.etcd.command.Action;
 import io.quorate.store.etcd.command.ApplyContext;
@@ -15,14 +17,16 @@ import io.quorate.store.etcd.lease.LeaseCommands;
 import io.quorate.store.etcd.lease.Leases;
 import io.quorate.store.etcd.request.Outcome;
 import io.quorate.store.etcd.request.Request;
+import io.quorate.store.storage.memtable.RecordType;
 import io.quorate.store.storage.mvcc.Keys;
+import io.quorate.store.storage.mvcc.MetaKey;
 import io.quorate.store.zookeeper.wire.Operation;
 import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /// Applies the [TreeCommand]s, and the ends of a tree's sessions.
-public final class Tree {
+public final class Tree implements Subject.Digested {
   public static final Subject<Tree> SUBJECT = new Subject<>(Tree.class, Tree::new);
 
   public static final CommandType OPEN =
@@ -51,18 +55,45 @@ public final class Tree {
           .withKeys(TreeCommand.Sweep.class)
           .answers(Tree::apply);
 
+  private static final RecordType<Boolean> RESTRICTED =
+      RecordType.of(MetaKey.RESTRICTED_TREE, Codec.of((_, _) -> {}, _ -> true));
+
   private final ApplyContext context;
   private final KvWrites writes;
   private final TreeView view;
-  private final TreeChange.Observer observer;
+  private final TreeChange.Observer observer = this::report;
+  private boolean wasRestricted;
 
   private Tree(ApplyContext context) {
     this.context = context;
     this.writes = context.get(KvWrites.class);
     this.view = new TreeView(writes.keys());
-    this.observer =
-        change -> context.observers().tell(TreeChange.Observer.class, by -> by.accept(change));
+    this.wasRestricted = RESTRICTED.get(context.stored(), false);
     context.provide(TreeChange.Observer.class, observer);
+  }
+
+  private void report(TreeChange change) {
+    if (change instanceof TreeChange.Restriction
+        && !wasRestricted
+        && context.hasLevel(FeatureLevel.REVISION_FLOOR)) {
+      wasRestricted = true;
+      RESTRICTED.set(context.memtable(), true);
+    }
+    context.observers().tell(TreeChange.Observer.class, by -> by.accept(change));
+  }
+
+  /// Whether a command has written or removed an ACL that denies something to somebody. The tree
+  /// remembers that for ever, because the journal keeps such znodes after a compaction.
+  public boolean wasRestricted() {
+    return wasRestricted;
+  }
+
+  /// It writes nothing for other trees, so that nodes of mixed versions get the same digest.
+  @Override
+  public void write(WireWriter out) {
+    if (wasRestricted) {
+      out.bool(true);
+    }
   }
 
   private boolean exists() {

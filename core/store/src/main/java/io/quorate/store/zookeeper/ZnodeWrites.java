@@ -213,6 +213,7 @@ final class ZnodeWrites {
     var before = draft.get(set.path());
     access.require(before, Acl.ADMIN);
     var after = before.with(acl, nextVersion(set.version(), before.aversion()));
+    draft.reportIfRestricted(set.path(), before);
     draft.putStat(set.path(), after);
     after.writeStat(body);
   }

@@ -8,6 +8,7 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.Empty;
 import com.google.protobuf.Message;
 import io.quorate.api.AuthUserAddRequest;
+import io.quorate.api.CompactionRequest;
 import io.quorate.api.LeaseRevokeRequest;
 import io.quorate.api.RangeRequest;
 import io.quorate.api.RequestOp;
@@ -235,6 +236,30 @@ class TreeGuardTest {
     scenario.restart(withTree);
     scenario.world.run(3 * SECOND);
     assertThat(get(withTree, STRANGER)).contains(DENIAL);
+  }
+
+  /// The journal still has the secret, although no key and no history has it.
+  @Test
+  void journalStaysProtectedAfterACompactionAndARestart() {
+    protect();
+    write(new TreeRequest.Delete("/own"));
+    write(new TreeRequest.Create("/later", "", 0));
+    owner.disconnect();
+    var store = scenario.cluster.machines.of(withTree.host, TREE);
+    var compaction = CompactionRequest.newBuilder().setRevision(store.revision()).setPhysical(true);
+    assertThat(call(withTree, Credentials.NONE, "etcdserverpb.KV/Compact", compaction.build()))
+        .startsWith("answer");
+    withTree.host.onLoop(() -> store.makeDurable(() -> {}));
+    scenario.world.run(SECOND);
+    scenario.restart(withTree);
+    scenario.world.run(3 * SECOND);
+
+    var read = ReadLogRequest.newBuilder().setGroup(TREE).setAfter(1).setMaxBytes(1 << 20).build();
+    for (var at : List.of(withTree, elsewhere)) {
+      assertThat(call(at, STRANGER, "quorate.v1.Backups/ReadLog", read))
+          .doesNotContain(SECRET)
+          .contains(DENIAL);
+    }
   }
 
   @Test

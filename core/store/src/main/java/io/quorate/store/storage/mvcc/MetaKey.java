@@ -53,7 +53,9 @@ public enum MetaKey {
   LEASE_TICKS(0x15),
 
   /// Absent unless the group follows an etcd, or has done so.
-  FOLLOWING(0x16);
+  FOLLOWING(0x16),
+  /// Present if the group is a tree that has had a restricting ACL. The value is empty.
+  RESTRICTED_TREE(0x17);
 
   static {
     int next = 0;

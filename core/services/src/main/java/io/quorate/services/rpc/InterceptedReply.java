@@ -1,15 +1,15 @@
-package io.quorate.services.routing;
+package io.quorate.services.rpc;
 
 import io.quorate.base.Bytes;
-import io.quorate.services.rpc.Rpc;
-import io.quorate.services.rpc.RpcError;
-import java.util.function.UnaryOperator;
+import java.util.function.Consumer;
 
-/// Changes a response on its way to the client.
-record RewrittenReply(Rpc.Reply reply, UnaryOperator<Bytes> change) implements Rpc.Reply {
+/// A reply whose response takes another way. All else goes straight to the client.
+///
+/// @param onResponse answers `reply`, at once or later
+public record InterceptedReply(Rpc.Reply reply, Consumer<Bytes> onResponse) implements Rpc.Reply {
   @Override
   public void complete(Bytes response) {
-    reply.complete(change.apply(response));
+    onResponse.accept(response);
   }
 
   @Override
