@@ -113,7 +113,7 @@ final class ServerTraining {
     client.leases().renew(lease);
     client.leases().status(lease, true);
     client.leases().revoke(lease);
-    client.writingOnce().put("once", "value");
+    client.writingPlainly().put("plain", "value");
     var lock = client.lock("lock");
     lock.lock();
     try {

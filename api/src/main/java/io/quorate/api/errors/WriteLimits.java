@@ -28,6 +28,9 @@ public final class WriteLimits {
   /// Sessions that one lease may have.
   public static final int MAX_SESSIONS = 16;
 
+  /// Sessions that a full group still admits, so that its clients can delete keys.
+  public static final int RESERVED_SESSIONS = 10_000;
+
   /// How far the number of a session's command may be above the acknowledged one.
   public static final int MAX_UNACKNOWLEDGED = 128;
 

@@ -5,17 +5,19 @@ import io.quorate.bench.report.Table;
 import io.quorate.bench.systems.Contender;
 import io.quorate.client.QuorateClient;
 import java.time.Duration;
+import java.util.List;
 import java.util.Locale;
 
-/// Measures puts of the Java client without and with `writingOnce()`. The latter numbers each write
-/// of a session. The two take turns every quarter of a second, because the speed of the machine
-/// varies more than they differ.
+/// Measures what the sessions of the Java client cost: it compares its puts with those of
+/// `writingPlainly()`. The two take turns every quarter of a second, because the speed of the
+/// machine varies more than they differ.
 public final class SessionCost {
-  private static final int THREADS = 64;
+  /// The second number of calls in flight needs more than one session.
+  private static final List<Integer> THREADS = List.of(64, 256);
+
   private static final String VALUE = "v".repeat(256);
   private static final int RUNS = 5;
   private static final int TURNS_PER_SECOND = 4;
-  private static final String PUTS = "puts of the Java client, %s threads".formatted(THREADS);
 
   private final Contender contender;
   private final Table table;
@@ -32,33 +34,45 @@ public final class SessionCost {
   public void measure() throws Exception {
     int leader = contender.awaitLeader();
     try (var client = QuorateClient.connect(contender.addresses().get(leader))) {
-      var once = client.writingOnce();
-      putsPerSecond(client, warmUpSeconds);
-      putsPerSecond(once, warmUpSeconds);
-      for (int run = 0; run < RUNS; run++) {
-        int turns = seconds * TURNS_PER_SECOND;
-        double plain = 0;
-        double numbered = 0;
-        for (int turn = 0; turn < turns; turn++) {
-          boolean isPlainFirst = turn % 2 == 0;
-          double first = putsPerSecond(isPlainFirst ? client : once, 1.0 / TURNS_PER_SECOND);
-          double second = putsPerSecond(isPlainFirst ? once : client, 1.0 / TURNS_PER_SECOND);
-          plain += (isPlainFirst ? first : second) / turns;
-          numbered += (isPlainFirst ? second : first) / turns;
-        }
-        System.err.printf(
-            Locale.ROOT, "  %,.0f puts/s, %,.0f with writingOnce()%n", plain, numbered);
-        table.add(PUTS + ": per second", contender.system, plain);
-        table.add(PUTS + ", writingOnce(): per second", contender.system, numbered);
-        table.add(
-            PUTS + ", writingOnce(): rate relative to plain", contender.system, numbered / plain);
+      for (int threads : THREADS) {
+        measure(client, threads);
       }
     }
   }
 
-  private static double putsPerSecond(QuorateClient client, double seconds) {
+  private void measure(QuorateClient once, int threads) {
+    var client = once.writingPlainly();
+    var puts = "puts of the Java client, %s threads".formatted(threads);
+    putsPerSecond(client, threads, warmUpSeconds);
+    putsPerSecond(once, threads, warmUpSeconds);
+
+    for (int run = 0; run < RUNS; run++) {
+      int turns = seconds * TURNS_PER_SECOND;
+      double plain = 0;
+      double numbered = 0;
+      for (int turn = 0; turn < turns; turn++) {
+        boolean isPlainFirst = turn % 2 == 0;
+        double first = putsPerSecond(isPlainFirst ? client : once, threads, 1.0 / TURNS_PER_SECOND);
+        double second =
+            putsPerSecond(isPlainFirst ? once : client, threads, 1.0 / TURNS_PER_SECOND);
+        plain += (isPlainFirst ? first : second) / turns;
+        numbered += (isPlainFirst ? second : first) / turns;
+      }
+      System.err.printf(
+          Locale.ROOT,
+          "  %s threads: %,.0f plain puts/s, %,.0f in sessions%n",
+          threads,
+          plain,
+          numbered);
+      table.add(puts + ", plain: per second", contender.system, plain);
+      table.add(puts + ": per second", contender.system, numbered);
+      table.add(puts + ": rate relative to plain", contender.system, numbered / plain);
+    }
+  }
+
+  private static double putsPerSecond(QuorateClient client, int threads, double seconds) {
     var time = Duration.ofMillis(Math.round(seconds * 1_000));
-    return Generator.inThreads(THREADS, time, thread -> client.put("session-cost/" + thread, VALUE))
+    return Generator.inThreads(threads, time, thread -> client.put("session-cost/" + thread, VALUE))
         .perSecond();
   }
 }

@@ -22,7 +22,7 @@ public final class ClientBuilder {
   private ByteSequence namespace = ByteSequence.of("");
   private @Nullable String group;
   private @Nullable Consistency consistency;
-  private boolean isWritingOnce;
+  private boolean isWritingOnce = true;
   private boolean sharesStreams = true;
   private @Nullable Duration followInterval;
   private @Nullable Path authorities;
@@ -96,8 +96,7 @@ public final class ClientBuilder {
   }
 
   /// How long calls are repeated, with growing pauses, while no node is available. By default, each
-  /// endpoint is tried once. A write is repeated only if it was certainly not sent, or with
-  /// [#writingOnce()].
+  /// endpoint is tried once for a read, and a write is repeated until its timeout.
   public ClientBuilder retryFor(Duration limit) {
     if (limit.isNegative()) {
       throw new IllegalArgumentException("the time for retries must not be negative: " + limit);
@@ -126,9 +125,15 @@ public final class ClientBuilder {
     return this;
   }
 
-  /// Makes each write take effect once, as [QuorateClient#writingOnce] does.
+  /// Makes each write take effect once, as [QuorateClient#writingOnce] does. This is the default.
   public ClientBuilder writingOnce() {
     isWritingOnce = true;
+    return this;
+  }
+
+  /// Writes without a session, as [QuorateClient#writingPlainly] does.
+  public ClientBuilder writingPlainly() {
+    isWritingOnce = false;
     return this;
   }
 
@@ -191,6 +196,6 @@ public final class ClientBuilder {
     if (followInterval != null) {
       shell.followMembers(followInterval, tls.areGiven());
     }
-    return new QuorateClient(new Calls(shell, isWritingOnce ? view.writingOnce() : view), false);
+    return new QuorateClient(new Calls(shell, view.writingOnce(isWritingOnce)), false);
   }
 }

@@ -4,9 +4,7 @@ import java.util.function.LongUnaryOperator;
 
 /// A number in the store that clients change atomically. It is stored as decimal text, so every
 /// other client can read it. A key that does not exist counts as 0.
-///
-/// If the answer to a change is lost, the methods throw [QuorateException.Unknown]. The methods of
-/// a client with [QuorateClient#writingOnce] repeat the change safely.
+
 public final class DistributedCounter {
   private final QuorateClient client;
   private final String key;

@@ -21,8 +21,8 @@ import org.jspecify.annotations.Nullable;
 ///
 /// A call that fails throws a [QuorateException]: `Refused` if nothing happened, `Unknown` if a
 /// write may have taken effect. Reads are linearizable unless the query says otherwise. If an
-/// endpoint is unavailable, reads are retried at the next one, and writes only if the request was
-/// certainly not sent.
+/// endpoint is unavailable, a call is repeated at the next one. A write still takes effect only
+/// once, and never after it was refused.
 public final class QuorateClient implements KeyValues, AutoCloseable {
   private static final Duration LEASE = Duration.ofSeconds(30);
   private static final Duration MAX_AGE = Duration.ofSeconds(4);
@@ -84,15 +84,20 @@ public final class QuorateClient implements KeyValues, AutoCloseable {
     return with(calls.view().reading(level == null ? null : level.level()));
   }
 
-  /// Returns a client whose writes take effect once, and which shares the connections of this one.
-  /// If the answer to a write is lost, it repeats the write at other nodes until the timeout. Then
-  /// it finds out whether the write took effect. So [QuorateException.Unknown] is left for a
-  /// cluster that no node answers for.
-  ///
-  /// This needs a session in the store, which is opened before the first write. All clients with
-  /// these connections share it. With an etcd server, writes are not repeated.
+  /// Returns a client whose writes take effect once, as they do by default. It shares the
+  /// connections of this one. If the answer to a write is lost, it repeats the write at other nodes
+  /// until the timeout. Then it cancels the write, unless that has taken effect. So
+  /// [QuorateException.Unknown] is left for a cluster that no node answers for. With an etcd
+  /// server, writes are plain.
   public QuorateClient writingOnce() {
-    return with(calls.view().writingOnce());
+    return with(calls.view().writingOnce(true));
+  }
+
+  /// Returns a client that writes as etcd's clients do, without a session. It shares the
+  /// connections of this one. A write whose answer is lost throws [QuorateException.Unknown], and
+  /// may still take effect after later writes.
+  public QuorateClient writingPlainly() {
+    return with(calls.view().writingOnce(false));
   }
 
   /// Returns a client that calls only one of the addresses, and shares the connections of this one.

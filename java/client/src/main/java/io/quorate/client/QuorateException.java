@@ -53,7 +53,8 @@ public abstract class QuorateException extends RuntimeException {
     }
   }
 
-  /// The write may or may not have taken effect. Read the key to find out.
+  /// The write may or may not have taken effect. Read the key with the same client to find out,
+  /// because the client cancels the write before its next write or linearizable read.
   public static final class Unknown extends QuorateException {
     private static final long serialVersionUID = 1;
 

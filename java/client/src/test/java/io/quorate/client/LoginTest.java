@@ -149,7 +149,8 @@ class LoginTest {
   @Test
   void loginWithoutAnswerLeavesAWriteWithoutEffect() {
     loginFailures.add(Status.UNAVAILABLE);
-    assertThatThrownBy(() -> client.put("a", "1")).isInstanceOf(QuorateException.Refused.class);
+    assertThatThrownBy(() -> client.writingPlainly().put("a", "1"))
+        .isInstanceOf(QuorateException.Refused.class);
     assertThat(tokens).isEmpty();
   }
 

@@ -61,6 +61,7 @@ class RetiredConnectionTest {
             .start();
     client =
         QuorateClient.connect("127.0.0.1:" + proxy.getLocalPort())
+            .writingPlainly()
             .within(Duration.ofSeconds(PATIENCE_SECONDS));
     inBackground(this::accept);
   }

@@ -37,7 +37,7 @@ public record QuorateProperties(
     @DefaultValue("") String namespace,
     @DefaultValue("10s") @DurationUnit(ChronoUnit.SECONDS) Duration timeout,
     @DefaultValue("0s") @DurationUnit(ChronoUnit.SECONDS) Duration retryFor,
-    boolean writingOnce,
+    @DefaultValue("true") boolean writingOnce,
     boolean followingMembers,
     @DefaultValue("") String user,
     @DefaultValue("") String password,
@@ -122,8 +122,8 @@ public record QuorateProperties(
     } else if (!password.isEmpty()) {
       throw invalid("user", null, "quorate.password is set, so set the name of its user, too.");
     }
-    if (writingOnce) {
-      builder.writingOnce();
+    if (!writingOnce) {
+      builder.writingPlainly();
     }
     if (followingMembers) {
       builder.followingMembers();

@@ -5,13 +5,17 @@ import static io.quorate.simulation.checks.ViolationException.check;
 import java.util.Map;
 import java.util.TreeMap;
 
-/// What the Java client reports about its writes (K4). Each write puts a key of its own, so the
+/// What the Java client reports about its writes (K4, K6). Each write puts a key of its own, so the
 /// key's version shows how often it took effect.
 public final class ClientWrites {
   /// The least and the greatest possible version.
   private record Bounds(int least, int most) {}
 
   private final Map<String, Bounds> writes = new TreeMap<>();
+
+  /// For a write with an unknown outcome, the revision of a call that its client has made
+  /// afterwards.
+  private final Map<String, Long> followedAt = new TreeMap<>();
 
   /// Returns the key for a new write.
   public String begin() {
@@ -26,6 +30,22 @@ public final class ClientWrites {
 
   public void onRefused(String key) {
     writes.put(key, new Bounds(0, 0));
+  }
+
+  public void onFollowed(String key, long revision) {
+    followedAt.put(key, revision);
+  }
+
+  /// Checks the revision at which a key was last written.
+  public void verifyRevision(String key, long revision) {
+    long last = followedAt.getOrDefault(key, revision);
+    check(
+        revision <= last,
+        "K6",
+        "%s failed before its client saw revision %s, but took effect at %s",
+        key,
+        last,
+        revision);
   }
 
   /// @param versions the versions of all keys after the last write

@@ -569,6 +569,10 @@ class ReleasedDataIT {
     var missing = new ArrayList<>(Files.readAllLines(released));
     assertThat(missing).isNotEmpty();
     missing.removeAll(today.lines().toList());
-    assertThat(missing).as("removed or changed since %s", Releases.last()).isEmpty();
+    assertThat(missing)
+        .as(
+            "removed or changed since %s, each with its upgrade step in the changelog",
+            Releases.last())
+        .containsExactly("property quorate.writing-once: Boolean, default false");
   }
 }

@@ -321,7 +321,7 @@ public final class TransactionService {
 
     if (sequence == null) {
       refuse("a transaction that writes needs the metadata " + Headers.SESSION, reply);
-    } else if (sequence.session().cluster() == served.node().members().cluster()
+    } else if (sequence.session().mayBeOf(served.node().members().cluster())
         && sequence.session().group() != coordinator.number()) {
       if (!groups.exists((int) sequence.session().group())) {
         reply.fail(Failure.SESSION_ENDED); // its group is deleted

@@ -6,6 +6,8 @@ import io.quorate.api.LeaseStatus;
 import io.quorate.api.LeaseTimeToLiveRequest;
 import io.quorate.api.LeaseTimeToLiveResponse;
 import io.quorate.api.errors.Failure;
+import io.quorate.api.quorate.OpenSessionRequest;
+import io.quorate.api.quorate.SessionsGrpc;
 import io.quorate.base.Bytes;
 import io.quorate.node.messages.LeaseState;
 import io.quorate.node.requests.CallFailure;
@@ -26,7 +28,9 @@ import io.quorate.store.cluster.users.User;
 import io.quorate.store.etcd.lease.LeaseCommands;
 import io.quorate.store.etcd.request.Outcome;
 import io.quorate.store.etcd.request.Request;
+import io.quorate.store.etcd.session.Sessions;
 import io.quorate.store.storage.mvcc.KeySet;
+import java.util.function.LongConsumer;
 
 /// etcd's `Lease` (etcd-153 to 168). Grants and revocations are proposed. Renewals and remaining
 /// times come from the lessor.
@@ -40,6 +44,8 @@ final class LeaseService {
                   Right.USER)
               .at("lease/grant")
               .unary(LeaseService::grant),
+          ApiMethod.of(SessionsGrpc.getOpenMethod(), Scope.GROUP, Right.USER)
+              .unary(LeaseService::openSession),
           ApiMethod.of(
                   LeaseGrpc.getLeaseRevokeMethod(),
                   Request.LeaseRevoke::read,
@@ -72,17 +78,45 @@ final class LeaseService {
   }
 
   private void grant(Rpc.Metadata metadata, Request.LeaseGrant asked, Rpc.Reply reply) {
-    quota.admit(asked, reply, () -> grantAdmitted(metadata, asked, reply));
+    quota.admit(
+        asked,
+        reply,
+        () -> admitTtl(metadata, asked, reply, ttl -> grant(ttl, asked.id(), metadata, reply)));
   }
 
-  private void grantAdmitted(Rpc.Metadata metadata, Request.LeaseGrant asked, Rpc.Reply reply) {
+  /// A session may come with a new lease, for which a full group has a reserve.
+  private void openSession(Rpc.Metadata metadata, OpenSessionRequest request, Rpc.Reply reply) {
+    var asked = new Request.LeaseGrant(request.getTtl(), 0);
+    Runnable withNewLease =
+        () ->
+            admitTtl(
+                metadata,
+                asked,
+                reply,
+                ttl -> served.sessions().open(metadata.caller(), pick(), ttl, reply));
+
+    if (request.getTtl() == 0) {
+      served.sessions().open(metadata.caller(), request.getLeaseId(), 0, reply);
+    } else if (request.getTtl() < 0 || request.getLeaseId() != 0) {
+      reply.fail(
+          Failure.INVALID_REQUEST, "quorate: a session needs either a lease_id or a positive ttl");
+    } else if (served.store().subject(Sessions.class).hasReserve()) {
+      withNewLease.run();
+    } else {
+      quota.admit(asked, reply, withNewLease);
+    }
+  }
+
+  /// @param then takes the TTL in seconds with which the caller may grant a lease
+  private void admitTtl(
+      Rpc.Metadata metadata, Request.LeaseGrant asked, Rpc.Reply reply, LongConsumer then) {
     if (asked.ttlSeconds() > Request.LeaseGrant.MAX_TTL) {
       reply.fail(Failure.LEASE_TTL_TOO_LARGE);
     } else if (metadata.caller().home() != User.NO_HOME
         && served.store().leases().ttls().size() >= OwnerLimits.MAX_LEASES) {
       reply.fail(OwnerLimits.TOO_MANY_LEASES);
     } else {
-      grant(Math.max(asked.ttlSeconds(), lessor.minTtlSeconds()), asked.id(), metadata, reply);
+      then.accept(Math.max(asked.ttlSeconds(), lessor.minTtlSeconds()));
     }
   }
 

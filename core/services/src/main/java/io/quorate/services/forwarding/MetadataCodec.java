@@ -83,7 +83,7 @@ final class MetadataCodec {
   }
 
   private static void writeSequence(SessionId.Sequence sequence, WireWriter out) {
-    out.u64(sequence.session().cluster());
+    out.u64(sequence.session().origin());
     out.u64(sequence.session().group());
     out.u64(sequence.session().number());
     out.u64(sequence.number());

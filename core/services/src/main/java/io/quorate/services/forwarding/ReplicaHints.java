@@ -9,6 +9,7 @@ import io.quorate.api.PutResponse;
 import io.quorate.api.ResponseHeader;
 import io.quorate.api.WatchGrpc;
 import io.quorate.api.quorate.QueuesGrpc;
+import io.quorate.api.quorate.SessionsGrpc;
 import io.quorate.base.Bytes;
 import io.quorate.store.ClusterView;
 import java.io.IOException;
@@ -27,6 +28,7 @@ public final class ReplicaHints {
               KVGrpc.getTxnMethod(),
               WatchGrpc.getWatchMethod(),
               LeaseGrpc.getLeaseGrantMethod(),
+              SessionsGrpc.getOpenMethod(),
               LeaseGrpc.getLeaseKeepAliveMethod(),
               QueuesGrpc.getEnterMethod(),
               QueuesGrpc.getAwaitMethod())

@@ -3,15 +3,11 @@ package io.quorate.services.groups;
 import io.quorate.api.errors.Failure;
 import io.quorate.api.quorate.AcknowledgeRequest;
 import io.quorate.api.quorate.AcknowledgeResponse;
-import io.quorate.api.quorate.OpenSessionRequest;
 import io.quorate.api.quorate.OpenSessionResponse;
 import io.quorate.api.quorate.SessionsGrpc;
 import io.quorate.api.quorate.SettleRequest;
 import io.quorate.api.quorate.SettleResponse;
 import io.quorate.base.Bytes;
-import io.quorate.base.MalformedException;
-import io.quorate.base.WireReader;
-import io.quorate.base.WireWriter;
 import io.quorate.node.requests.Callback;
 import io.quorate.services.rpc.ApiMethod;
 import io.quorate.services.rpc.Caller;
@@ -24,19 +20,18 @@ import io.quorate.store.etcd.command.Command;
 import io.quorate.store.etcd.command.CommandType;
 import io.quorate.store.etcd.request.Outcome;
 import io.quorate.store.etcd.session.SessionCommands;
+import io.quorate.store.etcd.session.Sessions;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /// Opens sessions, and settles and acknowledges their requests. A node keeps no state of a session
 /// outside the store, so each request may go to any node.
 ///
-/// Whether a session still exists is decided when the command is applied. This node's own state may
-/// be behind.
+/// A node checks the salt of an id before it proposes a command, because a session never changes
+/// its salt. Whether the session still exists is decided again when the command is applied.
 public final class SessionService {
   public static final MethodTable<SessionService> METHODS =
       MethodTable.of(
-          ApiMethod.of(SessionsGrpc.getOpenMethod(), Scope.GROUP, Right.USER)
-              .unary(SessionService::open),
           ApiMethod.of(SessionsGrpc.getSettleMethod(), Scope.GROUP, Right.USER)
               .unary(SessionService::settle),
           ApiMethod.of(SessionsGrpc.getAcknowledgeMethod(), Scope.GROUP, Right.USER)
@@ -69,70 +64,75 @@ public final class SessionService {
   ///
   /// @param call gets the failure otherwise
   public void admit(SessionId session, Callback<Outcome> call, Runnable then) {
-    if (session.cluster() != served.node().members().cluster()) {
+    if (!session.mayBeOf(served.node().members().cluster())) {
       call.onResult(new Outcome.Failed(Failure.FOREIGN_SESSION));
     } else if (session.group() != served.group().number()) {
       call.onResult(new Outcome.Failed(Failure.SESSION_OF_ANOTHER_GROUP));
+    } else if (stored().contains(session.number())) {
+      checkSalt(session, call, then);
+    } else {
+      served.afterBarrier(call, () -> checkSalt(session, call, then)); // this replica may be behind
+    }
+  }
+
+  private void checkSalt(SessionId session, Callback<Outcome> call, Runnable then) {
+    var salt = stored().saltOf(session.number());
+
+    if (salt.isEmpty()) {
+      call.onResult(new Outcome.Failed(Failure.SESSION_ENDED));
+    } else if (session.origin() != (served.node().members().cluster() ^ salt.getAsLong())) {
+      call.onResult(new Outcome.Failed(Failure.FOREIGN_SESSION));
     } else {
       then.run();
     }
   }
 
-  /// Continues if the caller may use a session. Other groups than the session's own cannot check
-  /// that.
+  private Sessions stored() {
+    return served.store().subject(Sessions.class);
+  }
+
+  /// Continues if the caller may use an [admitted][#admit] session. Other groups than the session's
+  /// own cannot check that.
   ///
   /// @param call gets the failure otherwise
   public void requireOwner(Caller caller, long session, Callback<Outcome> call, Runnable then) {
     var user = caller.permit().user();
-    if (user == null || user.isRoot()) {
-      then.run();
-      return;
-    }
-    Runnable check =
-        () -> {
-          var guard = served.store().authorizer();
-          if (!guard.isOpen(session)) {
-            call.onResult(new Outcome.Failed(Failure.SESSION_ENDED));
-          } else if (guard.belongsToAnother(session, user.id())) {
-            call.onResult(new Outcome.Failed(Failure.PERMISSION_DENIED));
-          } else {
-            then.run();
-          }
-        };
-    if (served.store().authorizer().isOpen(session)) {
-      check.run();
+
+    if (user != null
+        && !user.isRoot()
+        && served.store().authorizer().belongsToAnother(session, user.id())) {
+      call.onResult(new Outcome.Failed(Failure.PERMISSION_DENIED));
     } else {
-      served.afterBarrier(call, check);
+      then.run();
     }
   }
 
-  private void open(Rpc.Metadata metadata, OpenSessionRequest request, Rpc.Reply reply) {
-    var lease = new WireWriter(Long.BYTES);
-    lease.u64(request.getLeaseId());
-    var command = Command.of(SessionCommands.OPEN, lease.toBytes());
-    var call = ServedGroup.replyTo(reply, outcome -> onOpened(outcome, reply));
-    served.propose(metadata.caller(), command, call);
+  /// Opens a session on a lease.
+  ///
+  /// @param ttlSeconds the TTL with which the lease is to be granted; 0 if it exists
+  public void open(Caller caller, long lease, long ttlSeconds, Rpc.Reply reply) {
+    long salt = served.node().random().nextLong() >>> (Long.SIZE - SessionId.SALT_BITS);
+    var open = new SessionCommands.Open(lease, salt, ttlSeconds);
+    var command = Command.of(SessionCommands.OPEN, SessionCommands.Open.CODEC.encode(open));
+    served.propose(
+        caller, command, ServedGroup.replyTo(reply, outcome -> onOpened(open, outcome, reply)));
   }
 
-  private void onOpened(Outcome outcome, Rpc.Reply reply) {
-    if (!(outcome instanceof Outcome.Done(long revision, Bytes id))) {
+  private void onOpened(SessionCommands.Open open, Outcome outcome, Rpc.Reply reply) {
+    if (!(outcome instanceof Outcome.Done done)) {
       served.answer(outcome, reply);
       return;
     }
+    // The store ignores the salt below its feature level.
+    long salt = stored().saltOf(done.position()).orElse(open.salt());
     var session =
-        new SessionId(served.node().members().cluster(), served.group().number(), numberIn(id));
+        new SessionId(served.node().members().cluster() ^ salt, served.number(), done.position());
     reply.complete(
         OpenSessionResponse.newBuilder()
-            .setHeader(served.header(revision))
-            .setSession(session.toString()));
-  }
-
-  private static long numberIn(Bytes id) {
-    try {
-      return new WireReader(id).u64();
-    } catch (MalformedException e) {
-      throw new IllegalStateException("the store returned an invalid session id: " + id, e);
-    }
+            .setHeader(served.header(done.revision()))
+            .setSession(session.toString())
+            .setLeaseId(open.lease())
+            .setTtl(open.ttlSeconds()));
   }
 
   private void settle(Rpc.Metadata metadata, SettleRequest request, Rpc.Reply reply) {

@@ -5,11 +5,19 @@ import io.quorate.api.errors.WriteLimits;
 
 /// The id of a session as clients know it: three hexadecimal numbers, separated by hyphens.
 ///
-/// @param cluster the cluster id, so that a restore into a new cluster does not bring sessions back
+/// @param origin the cluster id, whose lower bits are flipped by the session's random *salt*. So no
+///   other cluster repeats the id, even if it has the same cluster id
 /// @param group the number of the group
 /// @param number the session's id in the group's store
 
-public record SessionId(long cluster, long group, long number) {
+public record SessionId(long origin, long group, long number) {
+  public static final int SALT_BITS = 40;
+
+  /// Whether a cluster with this id may have opened the session.
+  public boolean mayBeOf(long cluster) {
+    return (origin ^ cluster) >>> SALT_BITS == 0;
+  }
+
   /// Parses an id.
   ///
   /// @throws IllegalArgumentException with a message for the client if it is not valid
@@ -41,7 +49,7 @@ public record SessionId(long cluster, long group, long number) {
   @Override
   public String toString() {
     return String.join(
-        "-", Long.toHexString(cluster), Long.toHexString(group), Long.toHexString(number));
+        "-", Long.toHexString(origin), Long.toHexString(group), Long.toHexString(number));
   }
 
   /// The place of a request in a session.

@@ -33,7 +33,7 @@ public final class Main {
   private final Bank bank;
 
   private Main(QuorateClient quorate) {
-    bank = new Bank(quorate.writingOnce().within(TIMEOUT));
+    bank = new Bank(quorate.within(TIMEOUT));
   }
 
   public static void main(String[] arguments) throws InterruptedException {

@@ -36,7 +36,7 @@ public final class Main {
   private final FileSystem files;
 
   private Main(QuorateClient quorate) {
-    files = new FileSystem(quorate.writingOnce().within(TIMEOUT));
+    files = new FileSystem(quorate.within(TIMEOUT));
   }
 
   public static void main(String[] arguments) {

@@ -26,7 +26,8 @@ import org.jspecify.annotations.Nullable;
 ///
 /// The endpoints of the group's [Route] come first, and the others follow in circular order.
 ///
-/// An attempt waits for the client's [Login], and is repeated if a node refuses its token.
+/// A write first waits for the [Cancellations] of its group. An attempt waits for the client's
+/// [Login], and is repeated if a node refuses its token.
 public final class Call<Q, A> {
 
   /// How a request may be repeated.
@@ -73,6 +74,9 @@ public final class Call<Q, A> {
   /// One for each endpoint that was tried.
   private final List<Target> targets = new ArrayList<>(1);
 
+  /// The groups whose cancellations come before this call.
+  private List<String> followsCancellationsIn;
+
   private int first;
 
   /// The longest wait for a silent node before the next one is tried, and the longest pause.
@@ -113,6 +117,7 @@ public final class Call<Q, A> {
     this.request = request;
     this.first = endpoints.first(task.view());
     this.patience = MAX_PATIENCE;
+    this.followsCancellationsIn = kind.isWrite ? List.of(task.view().group()) : List.of();
     if (!task.view().group().equals(View.DEFAULT_GROUP)) {
       metadata.put(Headers.GROUP, task.view().group());
     }
@@ -132,6 +137,12 @@ public final class Call<Q, A> {
 
   public Call<Q, A> reading(ReadLevel level) {
     level.addTo(metadata, task.group().history().seenRevision());
+    return this;
+  }
+
+  /// The call waits for the [Cancellations] of these groups, and of no others.
+  Call<Q, A> afterCancellationsIn(List<String> groups) {
+    followsCancellationsIn = groups;
     return this;
   }
 
@@ -175,7 +186,7 @@ public final class Call<Q, A> {
   Call<Q, A> loggingInAt(int endpoint) {
     isLogin = true;
     first = endpoint;
-    return this;
+    return afterCancellationsIn(List.of());
   }
 
   public Promise<A> start() {
@@ -184,8 +195,20 @@ public final class Call<Q, A> {
     tryingAllWithin(Math.min(task.view().timeout(), task.deadline() - nextStart - waitAtNode));
     result.handle(response -> count(false), why -> count(true));
     task.onCancel(result, this::fail);
-    advance();
+    beginAfterCancellations();
     return result;
+  }
+
+  private void beginAfterCancellations() {
+    for (var group : followsCancellationsIn) {
+      var earlier = task.core().group(group).cancellations();
+
+      if (!earlier.areFinished()) {
+        earlier.await(task).handle(done -> beginAfterCancellations(), this::fail);
+        return;
+      }
+    }
+    advance();
   }
 
   /// The time of a wait for a lock, or of a cancelled call, says nothing about the cluster.

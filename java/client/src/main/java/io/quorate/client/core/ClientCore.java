@@ -149,7 +149,10 @@ public final class ClientCore {
     switch (cluster.observe(header)) {
       case SAME -> {}
       case UNCLEAR -> List.copyOf(groups.values()).forEach(GroupState::verifyHistory);
-      case MOVED -> groups.values().forEach(GroupState::forgetNumber);
+      case MOVED -> {
+        missing.remove(Service.SESSIONS);
+        groups.values().forEach(GroupState::forgetNumber);
+      }
       case OTHER_DISKS ->
           onOtherCluster(
               "cluster %s was restored or founded again".formatted(Long.toHexString(former)));

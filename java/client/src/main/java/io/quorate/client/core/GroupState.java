@@ -17,6 +17,7 @@ import io.quorate.api.ResponseHeader;
 import io.quorate.api.TxnResponse;
 import io.quorate.api.WatchResponse;
 import io.quorate.api.connection.ClusterIdentity;
+import io.quorate.api.quorate.OpenSessionResponse;
 import io.quorate.api.quorate.PlaceResponse;
 import io.quorate.api.quorate.SettleResponse;
 import java.util.Map;
@@ -35,7 +36,9 @@ public final class GroupState {
   private final ClientCore core;
   private final View view;
   private final Route route;
-  private final SharedResource<Session> session;
+  private final SharedResource<SessionPool> sessions =
+      new SharedResource<>(SessionPool::open, SessionPool::isUsable);
+  private final Cancellations cancellations = new Cancellations();
 
   /// The leases of locks and registrations, by their TTL in seconds.
   private final Map<Long, SharedResource<TrustedLease>> leases = new TreeMap<>();
@@ -55,7 +58,6 @@ public final class GroupState {
     this.view = View.DEFAULT.inGroup(name);
     this.route = new Route(core, view);
     this.history = new History(core.begin(view));
-    this.session = new SharedResource<>(Session::open, Session::isUsable);
   }
 
   public History history() {
@@ -72,8 +74,12 @@ public final class GroupState {
     return route;
   }
 
-  Promise<Session> session(Task task) {
-    return session.get(task);
+  Promise<SessionPool> sessions(Task task) {
+    return sessions.get(task);
+  }
+
+  Cancellations cancellations() {
+    return cancellations;
   }
 
   /// Returns the lease that all keys with this TTL share, so that a lock costs a single write.
@@ -198,6 +204,8 @@ public final class GroupState {
       return list.getHeader();
     } else if (response instanceof CompactionResponse compaction) {
       return compaction.getHeader();
+    } else if (response instanceof OpenSessionResponse opened) {
+      return opened.getHeader();
     } else if (response instanceof SettleResponse settled) {
       return settled.getHeader();
     }

@@ -12,6 +12,9 @@ import io.quorate.api.RangeResponse;
 import io.quorate.api.RequestOp;
 import io.quorate.api.TxnRequest;
 import io.quorate.api.TxnResponse;
+import io.quorate.api.quorate.CommitRequest;
+import io.quorate.api.quorate.GroupPart;
+import java.util.List;
 import java.util.stream.Stream;
 
 /// Reads at the consistency level of a task's view, and writes with or without a session.
@@ -61,8 +64,15 @@ public final class KeyValueCalls {
   public static <Q, A> Promise<A> write(
       Task task, MethodDescriptor<Q, A> method, Q request, NumberedWrite.Needs needs) {
     return task.view().writesOnce()
-        ? NumberedWrite.once(task, method, request, needs)
+        ? NumberedWrite.onceIfPossible(task, method, request, needs)
         : task.write(method, request);
+  }
+
+  /// The groups whose keys a request uses.
+  static List<String> groupsOf(Task task, Object request) {
+    return request instanceof CommitRequest commit
+        ? commit.getPartsList().stream().map(GroupPart::getGroup).toList()
+        : List.of(task.view().group());
   }
 
   private static boolean isDeeperThan(int levels, TxnRequest request) {
@@ -88,8 +98,11 @@ public final class KeyValueCalls {
 
   private static <Q, A> Promise<A> read(Task task, MethodDescriptor<Q, A> method, Q request) {
     var level = task.view().level();
-    if (level == null) {
-      return task.read(method, request);
+    if (level == null || level.name().equals(ReadLevel.LINEARIZABLE.name())) {
+      var call = task.call(Call.Kind.READ, method, request);
+      boolean isSerializable = request instanceof RangeRequest range && range.getSerializable();
+      call.afterCancellationsIn(isSerializable ? List.of() : groupsOf(task, request));
+      return (level == null ? call : call.reading(level)).start();
     } else if (!level.isSequential()) {
       return task.call(Call.Kind.READ, method, request).reading(level).start();
     }

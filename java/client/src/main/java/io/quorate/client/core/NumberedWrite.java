@@ -3,16 +3,25 @@ package io.quorate.client.core;
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
 import io.quorate.api.connection.Headers;
+import io.quorate.api.errors.Failure;
 import io.quorate.api.quorate.SessionsGrpc;
 import io.quorate.api.quorate.SettleRequest;
 import io.quorate.api.quorate.SettleResponse;
 import io.quorate.client.core.CallError.Effect;
+import java.util.List;
 import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
 
 /// A write with a number of a [Session]. It is repeated at any node, and takes effect at most once.
+/// Before it fails, it is *settled*: it is cancelled, unless it has taken effect. If no node
+/// answers that in time, the outcome is unknown, and the write is among the [Cancellations] of its
+/// groups.
 public final class NumberedWrite {
   /// A quarter of a write's time is kept for settling it, but no more than this.
   private static final long MAX_SETTLING = 2 * Loop.SECOND;
+
+  private static final Promise<Done> FINISHED = Promise.done();
 
   /// What a caller needs of an answer. A repeated answer above 4 KiB is cut to its summary.
   public enum Needs {
@@ -21,15 +30,20 @@ public final class NumberedWrite {
     SUMMARY
   }
 
+  private final SessionPool pool;
   private final Session session;
   private final long number;
 
-  /// Whether the only attempt found no session, so that the write was never tried.
+  /// Ends when the write can no longer take effect.
+  private Promise<?> cancellation = FINISHED;
+
+  /// Whether the write was never tried, because its session could not be used any more.
   private boolean cameTooLate;
 
-  NumberedWrite(Session session, long number) {
+  NumberedWrite(SessionPool pool, Session session) {
+    this.pool = pool;
     this.session = session;
-    this.number = number;
+    this.number = session.takeNumber();
   }
 
   /// Takes a number, which the caller must [#end]. Empty if the server has no sessions.
@@ -38,7 +52,7 @@ public final class NumberedWrite {
     if (!core.mayHave(ClientCore.Service.SESSIONS)) {
       return Promise.of(Optional.empty());
     }
-    return Session.nextNumber(task)
+    return SessionPool.nextNumber(task)
         .then(
             write -> Promise.of(Optional.of(write)),
             why ->
@@ -50,24 +64,46 @@ public final class NumberedWrite {
   /// Makes a write take effect once. Without sessions, it is not repeated.
   public static <Q, A> Promise<A> once(
       Task task, MethodDescriptor<Q, A> method, Q request, Needs needs) {
-    return once(task, method, request, needs, true);
+    return once(task, method, request, needs, why -> false, true);
   }
 
+  /// The same, but also writes plainly if the caller may open no session: if it lacks the right,
+  /// has reached a limit, or the group is a tree.
+  static <Q, A> Promise<A> onceIfPossible(
+      Task task, MethodDescriptor<Q, A> method, Q request, Needs needs) {
+    return once(task, method, request, needs, NumberedWrite::forbidsSessions, true);
+  }
+
+  private static boolean forbidsSessions(CallError why) {
+    return why.is(Status.Code.PERMISSION_DENIED)
+        || why.reason() == Failure.TOO_MANY_LEASES
+        || why.reason() == Failure.NO_SPACE
+        || why.reason() == Failure.WRITE_IN_TREE;
+  }
+
+  /// @param allowsPlainWrite judges the failure to open a session
   private static <Q, A> Promise<A> once(
-      Task task, MethodDescriptor<Q, A> method, Q request, Needs needs, boolean isFirst) {
+      Task task,
+      MethodDescriptor<Q, A> method,
+      Q request,
+      Needs needs,
+      Predicate<CallError> allowsPlainWrite,
+      boolean isFirst) {
     return begin(task)
-        .then(numbered -> {
-          if (numbered.isEmpty()) {
-            return task.write(method, request);
-          }
-          var write = numbered.get();
-          var result = write.send(task, method, request, needs);
-          result.whenEnded(write::end);
-          return result.recover(why ->
-              isFirst && write.cameTooLate
-                  ? once(task, method, request, needs, false)
-                  : Promise.failed(why));
-        });
+        .then(
+            numbered -> {
+              if (numbered.isEmpty()) {
+                return task.write(method, request);
+              }
+              var write = numbered.get();
+              var result = write.send(task, method, request, needs);
+              result.whenEnded(write::end);
+              return result.recover(why ->
+                  isFirst && write.cameTooLate
+                      ? once(task, method, request, needs, allowsPlainWrite, false)
+                      : Promise.failed(why));
+            },
+            why -> allowsPlainWrite.test(why) ? task.write(method, request) : Promise.failed(why));
   }
 
   /// The ID of the transaction across groups that is committed with this number: the numbers of
@@ -87,20 +123,40 @@ public final class NumberedWrite {
     var persistent = task.persistent();
     long settling = Math.min((task.deadline() - task.now()) / 4, MAX_SETTLING);
     var call = call(persistent.until(task.deadline() - settling), method, request);
-    return answer(call, needs)
+    var groups = KeyValueCalls.groupsOf(task, request);
+
+    return answer(call.afterCancellationsIn(groups), needs)
         .recover(why -> {
-          if (call.sent() == 0 || call.isSettled() || why.effect() == Effect.APPLIED) {
+          if (call.sent() == 0
+              || call.isSettled()
+              || why.effect() == Effect.APPLIED
+              || (why.effect() == Effect.NONE && !mayConcernSession(why))) {
             return Promise.failed(why);
           }
-          return settle(persistent)
+          return settling(persistent)
+              .start()
               .then(
                   settled ->
                       settled.getTookEffect()
                           ? storedAnswer(call(persistent, method, request), needs)
                           : Promise.failed(why.with(Effect.NONE)),
-                  unsettled ->
-                      Promise.failed(why.with(effectWithoutSettling(call, why, unsettled))));
+                  unsettled -> {
+                    if (mayConcernSession(unsettled)) {
+                      pool.onUnusable();
+                      cameTooLate =
+                          why.effect() == Effect.NONE
+                              || (call.sent() == 1 && why.is(Status.Code.NOT_FOUND));
+                    } else if (why.effect() != Effect.NONE) {
+                      cancelInBackground(task, groups, why);
+                    }
+                    return Promise.failed(cameTooLate ? why.with(Effect.NONE) : why);
+                  });
         });
+  }
+
+  /// Whether a failure may mean that the session has ended, or that its user was replaced.
+  private static boolean mayConcernSession(CallError why) {
+    return why.is(Status.Code.NOT_FOUND) || why.is(Status.Code.PERMISSION_DENIED);
   }
 
   private static <A> Promise<A> answer(Call<?, A> call, Needs needs) {
@@ -112,30 +168,38 @@ public final class NumberedWrite {
   }
 
   private static <A> Promise<A> storedAnswer(Call<?, A> call, Needs needs) {
-    return answer(call, needs).recover(why -> Promise.failed(why.with(Effect.APPLIED)));
+    return answer(call.afterCancellationsIn(List.of()), needs)
+        .recover(why -> Promise.failed(why.with(Effect.APPLIED)));
   }
 
   /// Cancels the write, unless it has taken effect.
-  private Promise<SettleResponse> settle(Task task) {
+  private Call<SettleRequest, SettleResponse> settling(Task task) {
     var request =
         SettleRequest.newBuilder()
             .setSession(session.id())
             .setSequence(number)
             .setAcknowledged(session.acknowledged())
             .build();
-    return task.call(Call.Kind.IDEMPOTENT_WRITE, SessionsGrpc.getSettleMethod(), request).start();
+    return task.call(Call.Kind.IDEMPOTENT_WRITE, SessionsGrpc.getSettleMethod(), request)
+        .afterCancellationsIn(List.of());
   }
 
-  private Effect effectWithoutSettling(Call<?, ?> call, CallError why, CallError unsettled) {
-    if (unsettled.is(Status.Code.NOT_FOUND)) {
-      session.onMissing();
-      cameTooLate = call.sent() == 1 && why.is(Status.Code.NOT_FOUND);
-    }
-    return cameTooLate ? Effect.NONE : Effect.UNKNOWN;
+  /// Continues to settle the write until a node answers.
+  private void cancelInBackground(Task task, List<String> groups, CallError why) {
+    var concerned = groups.stream().map(name -> task.core().group(name).cancellations()).toList();
+    Consumer<CallError> onObstacle = failure -> concerned.forEach(each -> each.onObstacle(failure));
+    var background = task.core().begin(task.view().inBackground()).endless();
+
+    onObstacle.accept(why.isTransient() ? why : CallError.late("the cluster"));
+    cancellation = settling(background).onRetry(onObstacle).start().ended();
+    concerned.forEach(each -> each.add(cancellation));
   }
 
   /// Tells the store that no answer is needed any more.
   public void end() {
-    session.end(number);
+    cancellation.whenEnded(() -> {
+      session.end(number);
+      pool.admitWaiters();
+    });
   }
 }

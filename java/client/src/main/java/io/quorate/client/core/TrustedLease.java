@@ -2,13 +2,13 @@ package io.quorate.client.core;
 
 import com.google.protobuf.ByteString;
 import io.quorate.api.LeaseGrantRequest;
-import io.quorate.api.LeaseGrantResponse;
 import io.quorate.api.LeaseGrpc;
 import io.quorate.api.LeaseRevokeRequest;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -61,10 +61,10 @@ public final class TrustedLease {
   private Loop.Timer timer = Loop.Timer.NONE;
   private @Nullable Promise<Done> revocation;
 
-  private TrustedLease(Task granting, LeaseGrantResponse granted, Instants sent) {
+  private TrustedLease(Task granting, long id, long seconds, Instants sent) {
     this.core = granting.core();
-    this.id = granted.getID();
-    this.ttl = Renewals.nanos(granted.getTTL());
+    this.id = id;
+    this.ttl = Renewals.nanos(seconds);
     this.life = core.begin(granting.view().inBackground()).endless();
     this.renewed = sent;
     this.renewals = new Renewals(life.child(), id, new Results());
@@ -76,18 +76,26 @@ public final class TrustedLease {
     var call = task.call(Call.Kind.IDEMPOTENT_WRITE, LeaseGrpc.getLeaseGrantMethod(), request);
     return call.onRetry(onRetry)
         .start()
-        .then(granted -> {
-          var sent = call.exchange().sent();
-          if (sent.elapsedNanos(task.core().loop()) > Renewals.nanos(granted.getTTL()) / 2) {
-            return grant(task, seconds, onRetry); // too little time is left for its first renewal
-          }
-          var lease = new TrustedLease(task, granted, sent);
-          task.core().add(lease);
-          task.group().history().onEnd(lease.life.cancellation(), why -> lease.lose());
-          lease.renewals.begin(granted.getTTL());
-          lease.check();
-          return Promise.of(lease);
-        });
+        .then(granted ->
+            adopt(task, granted.getID(), granted.getTTL(), call.exchange().sent())
+                .map(Promise::of)
+                .orElseGet(() -> grant(task, seconds, onRetry)));
+  }
+
+  /// Begins to renew a lease that was just granted.
+  ///
+  /// @param sent a time before the grant
+  /// @return empty if too little time is left for its first renewal
+  static Optional<TrustedLease> adopt(Task task, long id, long seconds, Instants sent) {
+    if (sent.elapsedNanos(task.core().loop()) > Renewals.nanos(seconds) / 2) {
+      return Optional.empty();
+    }
+    var lease = new TrustedLease(task, id, seconds, sent);
+    task.core().add(lease);
+    task.group().history().onEnd(lease.life.cancellation(), why -> lease.lose());
+    lease.renewals.begin(seconds);
+    lease.check();
+    return Optional.of(lease);
   }
 
   public long id() {

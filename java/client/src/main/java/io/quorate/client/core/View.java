@@ -26,7 +26,7 @@ public record View(
   private static final Pattern GROUP_NAME = Pattern.compile("[A-Za-z0-9][A-Za-z0-9._-]*");
 
   public static final View DEFAULT =
-      new View(DEFAULT_GROUP, null, ANY_ENDPOINT, 10 * Loop.SECOND, 0, null, false);
+      new View(DEFAULT_GROUP, null, ANY_ENDPOINT, 10 * Loop.SECOND, 0, null, true);
 
   public View inGroup(String name) {
     if (name.equals(group)) {
@@ -59,12 +59,12 @@ public record View(
     return new View(group, namespace, endpoint, timeout, retryFor, other, writesOnce);
   }
 
-  public View writingOnce() {
-    return new View(group, namespace, endpoint, timeout, retryFor, level, true);
+  public View writingOnce(boolean isOn) {
+    return new View(group, namespace, endpoint, timeout, retryFor, level, isOn);
   }
 
   /// The same keys with default settings, for work that outlasts its caller.
   public View inBackground() {
-    return new View(group, namespace, ANY_ENDPOINT, DEFAULT.timeout, 0, null, false);
+    return new View(group, namespace, ANY_ENDPOINT, DEFAULT.timeout, 0, null, DEFAULT.writesOnce);
   }
 }

@@ -7,7 +7,7 @@
 /// - A [View] holds only settings. A [Task] adds a deadline and can be cancelled.
 /// - [Call] makes the attempts of a request, and [CallError] classifies each failure.
 /// - A [Route] knows which endpoints have a replica of a group.
-/// - [Session], [TrustedLease], [ResumingWatch] and [MemberFollower] are built on calls.
+/// - [SessionPool], [TrustedLease], [ResumingWatch] and [MemberFollower] are built on calls.
 /// - [RangeFollower] keeps the [RangeCopy] of a local view current.
 @NullMarked
 package io.quorate.client.core;

@@ -6,6 +6,8 @@ import static io.quorate.simulation.checks.ViolationException.check;
 
 import com.google.protobuf.ByteString;
 import io.quorate.api.PutRequest;
+import io.quorate.api.PutResponse;
+import io.quorate.api.RangeResponse;
 import io.quorate.api.WatchCreateRequest;
 import io.quorate.api.mvcc.Event;
 import io.quorate.client.core.CallError;
@@ -107,7 +109,7 @@ public final class ClientProgram {
     var view =
         VIEW.within((long) draw.magnitude(50 * MILLISECOND, 5 * SECOND))
             .retryingFor(draw.chance(0.3) ? draw.below(SECOND) : 0);
-    return draw.chance(0.5) ? view.writingOnce() : view;
+    return view.writingOnce(draw.chance(0.8));
   }
 
   /// Sometimes cancels a task, as an interrupt of its thread does.
@@ -133,8 +135,9 @@ public final class ClientProgram {
   private void write() {
     var name = writes.begin();
     var put = PutRequest.newBuilder().setKey(bytes(name)).build();
+    var view = view();
     client
-        .call(view(), task -> KeyValueCalls.put(interruptible(task), put))
+        .call(view, task -> KeyValueCalls.put(interruptible(task), put))
         .handle(
             response -> {
               writes.onApplied(name);
@@ -144,10 +147,36 @@ public final class ClientProgram {
               switch (why.effect()) {
                 case NONE -> writes.onRefused(name);
                 case APPLIED -> writes.onApplied(name);
-                case UNKNOWN -> {}
+                case UNKNOWN -> {
+                  if (view.writesOnce() && !usesEtcd) {
+                    callAfter(name);
+                  }
+                }
               }
               world.coverage().record("write of the client fails with effect " + why.effect());
             });
+  }
+
+  /// A write with an unknown outcome takes no effect after the client's next write or linearizable
+  /// read (K6).
+  private void callAfter(String unknown) {
+    var view = view().within(10 * SECOND);
+    var key = bytes("later");
+    var put = PutRequest.newBuilder().setKey(key).build();
+    var later =
+        draw.chance(0.5)
+            ? client.call(view, task -> KeyValueCalls.put(task, put).map(PutResponse::getHeader))
+            : client.call(
+                view,
+                task ->
+                    KeyValueCalls.range(task, Keys.single(key).range().build())
+                        .map(RangeResponse::getHeader));
+    later.handle(
+        header -> {
+          writes.onFollowed(unknown, header.getRevision());
+          world.coverage().record("call of the client follows a write with an unknown outcome");
+        },
+        why -> {});
   }
 
   /// A sequential client sees its write at any node (K5).

@@ -115,6 +115,7 @@ final class ClientPrograms {
       for (var found : RangeResponse.parseFrom(response.asByteBuffer()).getKvsList()) {
         var key = found.getKey().substring(ClientProgram.NAMESPACE.key().size()).toStringUtf8();
         versions.put(key, found.getVersion());
+        writes.verifyRevision(key, found.getModRevision());
         if (found.getLease() != 0) {
           remaining.add(key);
         }

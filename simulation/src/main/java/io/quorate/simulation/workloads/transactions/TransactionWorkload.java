@@ -166,7 +166,7 @@ public final class TransactionWorkload implements Workload {
 
     private View someView() {
       var view = View.DEFAULT.within((long) (draw.magnitude(30, 3_000) * MILLISECOND));
-      view = draw.chance(0.3) ? view.writingOnce() : view;
+      view = view.writingOnce(draw.chance(0.8));
       return draw.chance(0.2)
           ? view.reading(draw.pick(List.of(ReadLevel.SEQUENTIAL, ReadLevel.EVENTUAL)))
           : view;

@@ -24,6 +24,7 @@ import org.junit.jupiter.api.Test;
 
 /// Scenarios for the cause that the real Java client adds to the error of a call.
 class ClientDiagnosisTest extends ClientScenario {
+  private static final View PLAIN = View.DEFAULT.writingOnce(false);
   private static final View ONLY_FIRST = View.DEFAULT.only(0);
   private static final String TWO_ARE_DOWN = "no quorum: 2 of 3 nodes cannot be reached";
 
@@ -59,9 +60,8 @@ class ClientDiagnosisTest extends ClientScenario {
     crash(others());
     var why = failure(client.call(View.DEFAULT, task -> hold.guard(task, put)));
     assertThat(why.effect()).isEqualTo(CallError.Effect.UNKNOWN);
-    assertThat(why.explained().getCode()).isEqualTo(Status.Code.DEADLINE_EXCEEDED);
-    assertThat(why.explained().getDescription())
-        .startsWith("context deadline exceeded; no quorum: ");
+    assertThat(why.explained().getCode()).isEqualTo(Status.Code.UNAVAILABLE);
+    assertThat(why.explained().getDescription()).endsWith(TWO_ARE_DOWN);
   }
 
   @Test
@@ -77,7 +77,7 @@ class ClientDiagnosisTest extends ClientScenario {
   @Test
   void writeThatWaitsForASessionWithoutAQuorum() {
     crash(others());
-    assertThat(message(put(client, View.DEFAULT.writingOnce(), "k", "v"))).endsWith(TWO_ARE_DOWN);
+    assertThat(message(put(client, View.DEFAULT, "k", "v"))).endsWith(TWO_ARE_DOWN);
   }
 
   @Test
@@ -94,8 +94,8 @@ class ClientDiagnosisTest extends ClientScenario {
         List.of(
             read(View.DEFAULT),
             read(View.DEFAULT.retryingFor(3 * SECOND)),
-            put(client, View.DEFAULT, "k", "v"),
-            put(client, View.DEFAULT.writingOnce(), "k", "v"))) {
+            put(client, PLAIN, "k", "v"),
+            put(client, View.DEFAULT, "k", "v"))) {
       assertThat(message(call)).matches("cannot connect to \\w+; none of 3 nodes answers");
     }
     assertThat(message(read(ONLY_FIRST))).isEqualTo("cannot connect to " + first);
@@ -123,7 +123,7 @@ class ClientDiagnosisTest extends ClientScenario {
   void nodeThatIsCutOffIsNamed() {
     scenario.cutOff(first);
     run(3 * SECOND);
-    assertThat(message(put(client, View.DEFAULT, "k", "v")))
+    assertThat(message(put(client, PLAIN, "k", "v")))
         .isEqualTo(
             "context deadline exceeded; no quorum: %s is cut off from the majority, or the majority"
                 + " is down",
@@ -153,8 +153,7 @@ class ClientDiagnosisTest extends ClientScenario {
   void lostAnswerOfOneNodeSaysNothingAboutTheOthers() {
     result(read(View.DEFAULT));
     client.network().silence(first, Fault.Way.OUT, 20 * SECOND);
-    assertThat(message(put(client, View.DEFAULT, "k", "v")))
-        .isEqualTo(first + " did not answer in time");
+    assertThat(message(put(client, PLAIN, "k", "v"))).isEqualTo(first + " did not answer in time");
   }
 
   @Test

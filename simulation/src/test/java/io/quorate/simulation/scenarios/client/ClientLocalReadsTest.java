@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 
 /// The Java client in a group with local reads.
 class ClientLocalReadsTest extends ClientScenario {
-  private static final View CONFIG = View.DEFAULT.inGroup("config").writingOnce();
+  private static final View CONFIG = View.DEFAULT.inGroup("config");
 
   private int sentPuts;
 

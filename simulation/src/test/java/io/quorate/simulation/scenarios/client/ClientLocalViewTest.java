@@ -80,13 +80,12 @@ class ClientLocalViewTest extends ClientScenario {
   }
 
   private long write(String key, String value) {
-    return result(put(other, View.DEFAULT.writingOnce(), key, value)).getHeader().getRevision();
+    return result(put(other, View.DEFAULT, key, value)).getHeader().getRevision();
   }
 
   private long delete(String key) {
     var request = DeleteRangeRequest.newBuilder().setKey(bytes(key)).build();
-    return result(
-            other.call(View.DEFAULT.writingOnce(), task -> KeyValueCalls.delete(task, request)))
+    return result(other.call(View.DEFAULT, task -> KeyValueCalls.delete(task, request)))
         .getHeader()
         .getRevision();
   }

@@ -97,7 +97,7 @@ class ClientRouteTest {
   }
 
   private PutResponse put(String value) {
-    return result(ClientScenario.put(client, IN_A.writingOnce(), "watched", value));
+    return result(ClientScenario.put(client, IN_A, "watched", value));
   }
 
   private boolean isPutForwarded() {
@@ -134,7 +134,8 @@ class ClientRouteTest {
 
   @Test
   void hintNamesTheServingNodeFirst() {
-    var header = result(ClientScenario.put(client, IN_A, "other", "")).getHeader();
+    var header =
+        result(ClientScenario.put(client, IN_A.writingOnce(false), "other", "")).getHeader();
 
     var serving = requireNonNull(scenario.cluster.siteOf(header.getMemberId()));
     assertThat(header.getReplicaUrlsList())

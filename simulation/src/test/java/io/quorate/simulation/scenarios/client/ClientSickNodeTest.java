@@ -19,7 +19,6 @@ import org.junit.jupiter.api.Test;
 
 /// The Java client leaves a node that is silent or slow.
 class ClientSickNodeTest extends ClientScenario {
-  private static final View ONCE = View.DEFAULT.writingOnce();
 
   private int sentPuts;
   private int probes;
@@ -41,7 +40,7 @@ class ClientSickNodeTest extends ClientScenario {
 
   private long timeOfPut(String key) {
     long start = now();
-    result(put(client, ONCE, key, ""));
+    result(put(client, View.DEFAULT, key, ""));
     return now() - start;
   }
 
@@ -71,7 +70,7 @@ class ClientSickNodeTest extends ClientScenario {
     var local =
         RangeRequest.newBuilder().setKey(ByteString.copyFromUtf8("key")).setSerializable(true);
     scenario.leader().pause(600 * MILLISECOND);
-    var put = put(client, ONCE, "key", "");
+    var put = put(client, View.DEFAULT, "key", "");
 
     while (!put.hasEnded()) {
       result(client.call(View.DEFAULT, task -> task.read(KVGrpc.getRangeMethod(), local.build())));

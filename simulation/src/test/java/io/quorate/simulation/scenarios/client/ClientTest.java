@@ -40,7 +40,7 @@ import org.junit.jupiter.api.Test;
 
 /// Scenarios for the calls, sessions and watches of the real Java client.
 class ClientTest extends ClientScenario {
-  private static final View ONCE = View.DEFAULT.writingOnce();
+  private static final View PLAIN = View.DEFAULT.writingOnce(false);
   private static final View ORDERS = View.DEFAULT.inGroup("orders");
 
   private final List<String> heard = new ArrayList<>();
@@ -111,10 +111,10 @@ class ClientTest extends ClientScenario {
   }
 
   @Test
-  void writeThatWasSentIsNotRepeated() {
+  void plainWriteThatWasSentIsNotRepeated() {
     get(client, View.DEFAULT, "a");
     client.network().silence(first, Fault.Way.OUT, 60 * SECOND);
-    var write = put(client, View.DEFAULT, "a", "1");
+    var write = put(client, PLAIN, "a", "1");
     run(3 * SECOND);
     client.network().reset();
     assertThat(failure(write).effect()).isEqualTo(Effect.UNKNOWN);
@@ -125,7 +125,7 @@ class ClientTest extends ClientScenario {
   void firstWriteOfASessionSkipsASilentNode() {
     get(client, View.DEFAULT, "a");
     first.pause(60 * SECOND);
-    assertThat(result(put(client, ONCE.within(SECOND), "a", "1")).getHeader().getRevision())
+    assertThat(result(put(client, View.DEFAULT.within(SECOND), "a", "1")).getHeader().getRevision())
         .isEqualTo(2);
   }
 
@@ -139,35 +139,36 @@ class ClientTest extends ClientScenario {
 
   @Test
   void cutAnswerIsNoResult() {
-    result(put(client, ONCE, "a", "x".repeat(5_000)));
+    result(put(client, View.DEFAULT, "a", "x".repeat(5_000)));
     client.network().silence(first, Fault.Way.OUT, 60 * SECOND);
     var delete = DeleteRangeRequest.newBuilder().setKey(bytes("a")).setPrevKv(true).build();
-    assertThat(failure(client.call(ONCE, task -> KeyValueCalls.delete(task, delete))).effect())
+    assertThat(
+            failure(client.call(View.DEFAULT, task -> KeyValueCalls.delete(task, delete))).effect())
         .isEqualTo(Effect.APPLIED);
   }
 
   @Test
   void writeIsSettledWithinItsDeadline() {
-    result(put(client, ONCE, "a", "1"));
+    result(put(client, View.DEFAULT, "a", "1"));
     client.network().cutOff(9 * SECOND);
-    result(put(client, ONCE, "a", "2"));
+    result(put(client, View.DEFAULT, "a", "2"));
     assertThat(get(other, View.DEFAULT, "a").getKvs(0).getVersion()).isEqualTo(2);
   }
 
   @Test
   void finalRefusalOfANumberedWriteComesAtOnce() {
     long start = now();
-    assertThat(failure(put(client, ONCE, "", "1")).effect()).isEqualTo(Effect.NONE);
+    assertThat(failure(put(client, View.DEFAULT, "", "1")).effect()).isEqualTo(Effect.NONE);
     assertThat(now() - start).isLessThan(SECOND / 2);
   }
 
   @Test
   void viewsShareOneSessionThatUsesAllNodes() {
     createOrders();
-    result(put(client, ORDERS.writingOnce().only(0), "a", "1"));
+    result(put(client, ORDERS.only(0), "a", "1"));
     first.crash(SimulatedDisk.Loss.NOTHING);
     IntStream.range(0, 300)
-        .mapToObj(i -> put(client, ONCE.inGroup("orders"), "a", "1"))
+        .mapToObj(i -> put(client, View.DEFAULT.inGroup("orders"), "a", "1"))
         .toList()
         .forEach(this::result);
     assertThat(get(other, ORDERS, "a").getKvs(0).getVersion()).isEqualTo(301);
@@ -176,9 +177,9 @@ class ClientTest extends ClientScenario {
 
   @Test
   void revokedSessionIsReplaced() {
-    result(put(client, ONCE, "a", "1"));
+    result(put(client, View.DEFAULT, "a", "1"));
     revoke(leases(View.DEFAULT).getFirst());
-    result(put(client, ONCE, "a", "2"));
+    result(put(client, View.DEFAULT, "a", "2"));
     assertThat(get(other, View.DEFAULT, "a").getKvs(0).getVersion()).isEqualTo(2);
   }
 
@@ -209,14 +210,14 @@ class ClientTest extends ClientScenario {
   void newGroupOfTheSameNameIsAnotherHistory() {
     createOrders();
     watch(ORDERS);
-    result(put(client, ORDERS.writingOnce(), "a", "old"));
+    result(put(client, ORDERS, "a", "old"));
     client.network().cutOff(2 * SECOND);
     // A new connection, so that the watch misses the end of the old group.
     client.network().reset();
     deleteOrders();
     createOrders();
     assertThat(get(client, ORDERS.reading(ReadLevel.SEQUENTIAL), "a").getCount()).isZero();
-    result(put(client, ORDERS.writingOnce(), "watched", "new"));
+    result(put(client, ORDERS, "watched", "new"));
     run(SECOND);
     assertThat(heard).singleElement().asString().contains("deleted and created again");
   }

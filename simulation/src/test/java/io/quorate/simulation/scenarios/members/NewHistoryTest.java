@@ -102,7 +102,7 @@ class NewHistoryTest extends ClientScenario {
     scenario.begin();
     scenario.serve();
     for (int node = 0; node < 3; node++) {
-      result(put(client, View.DEFAULT.writingOnce(), "key", "value"));
+      result(put(client, View.DEFAULT, "key", "value"));
       get(client, View.DEFAULT.only(node), "key");
     }
     assertThat(history()).isSameAs(before);

@@ -1,7 +1,7 @@
 package io.quorate.store.etcd.session;
 
 import io.quorate.api.errors.Failure;
-import io.quorate.base.WireReader;
+import io.quorate.base.Codec;
 import io.quorate.store.etcd.command.Action;
 import io.quorate.store.etcd.command.CommandType;
 import io.quorate.store.etcd.command.Subject;
@@ -13,7 +13,7 @@ public final class SessionCommands {
 
   public static final CommandType OPEN =
       SUBJECT
-          .ofClients(10, "OpenSession", bytes -> new Open(new WireReader(bytes).u64()))
+          .ofClients(10, "OpenSession", Open.CODEC::decode)
           .withKeys(Open.class)
           .answers(Sessions::open);
 
@@ -23,8 +23,25 @@ public final class SessionCommands {
   /// Only acknowledges answers of the session.
   public static final CommandType ACKNOWLEDGE = withoutRequest(12, "Acknowledge");
 
-  /// Opens a session that ends with a lease. The request is the lease's id (8 bytes).
-  record Open(long lease) implements Action.Naming {
+  /// Opens a session that ends with a lease. Below feature level 26, only the lease counts.
+  ///
+  /// @param salt the random part of the session's id for clients
+  /// @param ttlSeconds the TTL with which the command grants the lease; 0 if the lease exists
+  public record Open(long lease, long salt, long ttlSeconds) implements Action.Naming {
+    public static final Codec<Open> CODEC =
+        Codec.of(
+            (open, out) -> {
+              out.u64(open.lease);
+              out.u64(open.salt);
+              out.varint(open.ttlSeconds);
+            },
+            in -> {
+              long lease = in.u64();
+              return in.remaining() == 0
+                  ? new Open(lease, 0, 0)
+                  : new Open(lease, in.u64(), in.count());
+            });
+
     @Override
     public void declareLeases(Set<Long> leases) {
       leases.add(lease);

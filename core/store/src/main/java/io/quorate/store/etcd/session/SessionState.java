@@ -10,14 +10,19 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param lease the session ends with this lease
 /// @param acknowledged commands up to this number have no effect any more
-public record SessionState(long lease, long acknowledged) {
+/// @param salt the random part of its id for clients; 0 if it has none
+public record SessionState(long lease, long acknowledged, long salt) {
+  /// A state ends with its salt if it has one, so this codec reads only a whole record.
   public static final Codec<SessionState> CODEC =
       Codec.of(
           (state, out) -> {
             out.u64(state.lease);
             out.varint(state.acknowledged);
+            if (state.salt != 0) {
+              out.u64(state.salt);
+            }
           },
-          in -> new SessionState(in.u64(), in.count()));
+          in -> new SessionState(in.u64(), in.count(), in.remaining() > 0 ? in.u64() : 0));
 
   public static final RecordType<SessionState> RECORDS = RecordType.of(MetaKey.SESSION, CODEC);
 

@@ -6,6 +6,7 @@ import static java.util.Objects.requireNonNull;
 import io.quorate.api.errors.Failure;
 import io.quorate.api.errors.WriteLimits;
 import io.quorate.base.Bytes;
+import io.quorate.base.FeatureLevel;
 import io.quorate.base.WireWriter;
 import io.quorate.store.etcd.alarm.Alarms;
 import io.quorate.store.etcd.command.ApplyContext;
@@ -23,6 +24,7 @@ import io.quorate.store.storage.mvcc.MetaKey;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalLong;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.LongPredicate;
@@ -51,6 +53,7 @@ public final class Sessions implements Subject.Digested {
   private static final class Session {
     final long id;
     final long lease;
+    final long salt;
     final Answers answers;
 
     /// The id of the user who has opened it; 0 if there is none.
@@ -64,11 +67,12 @@ public final class Sessions implements Subject.Digested {
     Session(long id, SessionState state) {
       this.id = id;
       this.lease = state.lease();
+      this.salt = state.salt();
       this.answers = new Answers(state.acknowledged());
     }
 
     SessionState state() {
-      return new SessionState(lease, answers.acknowledged());
+      return new SessionState(lease, answers.acknowledged(), salt);
     }
   }
 
@@ -166,11 +170,32 @@ public final class Sessions implements Subject.Digested {
         + (settled.answer() instanceof Outcome.Done(_, Bytes body) ? body.length() : 0);
   }
 
+  /// Whether a further session may open although the group is full.
+  public boolean hasReserve() {
+    return sessions.size() < WriteLimits.RESERVED_SESSIONS;
+  }
+
+  /// The random part of a session's id for clients; empty if the session is not open.
+  public OptionalLong saltOf(long id) {
+    var session = sessions.get(id);
+    return session == null ? OptionalLong.empty() : OptionalLong.of(session.salt);
+  }
+
   /// Opens a session. The response is its id (8 bytes).
-  Outcome open(SessionCommands.Open request) {
-    long lease = request.lease();
+  Outcome open(SessionCommands.Open asked) {
+    long lease = asked.lease();
+    boolean hasLevel = context.hasLevel(FeatureLevel.REVISION_FLOOR);
+    var request = hasLevel ? asked : new SessionCommands.Open(lease, 0, 0);
+    var grant = new Request.LeaseGrant(request.ttlSeconds(), lease);
     // A session takes up space, like a lease.
-    var failure = context.get(Alarms.class).refusal(new Request.LeaseGrant(1, lease));
+    var failure = context.get(Alarms.class).refusal(grant);
+
+    if (failure == Failure.NO_SPACE && hasLevel && hasReserve()) {
+      failure = null;
+    }
+    if (failure == null && request.ttlSeconds() > 0) {
+      failure = context.get(Leases.class).grant(grant);
+    }
     if (failure != null) {
       return new Outcome.Failed(failure);
     } else if (!context.get(Leases.class).contains(lease)) {
@@ -178,7 +203,7 @@ public final class Sessions implements Subject.Digested {
     } else if (byLease.getOrDefault(lease, new TreeSet<>()).size() >= WriteLimits.MAX_SESSIONS) {
       return new Outcome.Failed(Failure.TOO_MANY_SESSIONS);
     }
-    var session = new Session(context.position(), new SessionState(lease, 0));
+    var session = new Session(context.position(), new SessionState(lease, 0, request.salt()));
     add(session);
     onChange(session);
     context.get(Owners.class).onSessionOpen(session.id, context.command().authority());

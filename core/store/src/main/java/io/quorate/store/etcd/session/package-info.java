@@ -8,11 +8,11 @@
 /// - To cancel a command, the client *settles* its number. If the command has not taken effect by
 ///   then, it never will.
 /// - A session ends with its lease. Its id contains the position of the command that opened it, so
-///   an id is never used twice.
+///   a log never uses an id twice. Clients know the id together with a random *salt*, because
+///   another cluster or a recovered log may repeat the position.
 ///
 /// Sessions are part of images and the same on all replicas, so nothing here may depend on the
-/// settings or the memory of a node. A restore into a new cluster ends all sessions, and their
-/// leases and keys with them.
+/// settings or the memory of a node. A restore into a new cluster ends all sessions.
 @NullMarked
 package io.quorate.store.etcd.session;
 

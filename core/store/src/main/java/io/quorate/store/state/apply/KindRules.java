@@ -10,6 +10,7 @@ import io.quorate.store.etcd.keys.KeyCommands.KeyWrite;
 import io.quorate.store.etcd.keys.KvWrites;
 import io.quorate.store.etcd.request.Outcome;
 import io.quorate.store.etcd.request.Request;
+import io.quorate.store.etcd.session.SessionCommands;
 import io.quorate.store.zookeeper.Tree;
 import io.quorate.store.zookeeper.TreeChange;
 import io.quorate.store.zookeeper.TreeCommand;
@@ -34,7 +35,11 @@ final class KindRules {
       return refusal(ofPart.part().writes(), isTree);
     }
     boolean isOfEtcd =
-        request instanceof Request.LeaseGrant || request instanceof TransactionCommands.Reserve;
+        request instanceof Request.LeaseGrant
+            || request instanceof TransactionCommands.Reserve
+            || (request instanceof SessionCommands.Open open
+                && open.ttlSeconds() > 0
+                && context.hasLevel(FeatureLevel.REVISION_FLOOR));
     return isTree && isOfEtcd ? Failure.WRITE_IN_TREE : null;
   }
 

@@ -24,10 +24,11 @@ import java.util.List;
 /// An image consists of pieces: see [PieceChain].
 ///
 /// The content of all pieces, joined: the [Head]; each lease as 02, id, TTL, or as 07, id, TTL,
-/// start; each session as 03, id, state; each stored answer as 04, session, number, answer; each
-/// transaction across groups as 05, record; each record about users and roles as 06, key, value;
-/// each change as 01, revision, position, encoded `mvccpb.KeyValue`; finally 00 and the number of
-/// changes. The keys attached to a lease follow from the changes. No item is split between pieces.
+/// start; each session as 03, id, state, or as 08, id, state with a salt; each stored answer as 04,
+/// session, number, answer; each transaction across groups as 05, record; each record about users
+/// and roles as 06, key, value; each change as 01, revision, position, encoded `mvccpb.KeyValue`;
+/// finally 00 and the number of changes. The keys attached to a lease follow from the changes. No
+/// item is split between pieces.
 final class ImageFormat {
   static final int VERSION = 1;
 
@@ -42,6 +43,7 @@ final class ImageFormat {
   static final int TRANSACTION = 5;
   static final int AUTH = 6;
   static final int STARTED_LEASE = 7;
+  static final int SALTED_SESSION = 8;
 
   /// The start of an image.
   ///

@@ -177,9 +177,10 @@ public final class StoreImage extends EngineImage {
           out.varint(lease.start());
         }
       } else if (sessions.next()) {
-        out.u8(ImageFormat.SESSION);
+        var session = sessions.value();
+        out.u8(session.salt() == 0 ? ImageFormat.SESSION : ImageFormat.SALTED_SESSION);
         out.u64(sessions.number(0));
-        SessionState.CODEC.write(sessions.value(), out);
+        SessionState.CODEC.write(session, out);
       } else if (answers.next()) {
         out.u8(ImageFormat.ANSWER);
         out.u64(answers.number(0));

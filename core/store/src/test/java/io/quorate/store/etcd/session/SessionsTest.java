@@ -20,11 +20,13 @@ import io.quorate.api.TxnResponse;
 import io.quorate.api.errors.Failure;
 import io.quorate.api.errors.WriteLimits;
 import io.quorate.base.Bytes;
+import io.quorate.base.FeatureLevel;
 import io.quorate.base.MalformedException;
 import io.quorate.base.WireReader;
 import io.quorate.base.WireWriter;
 import io.quorate.consensus.Point;
 import io.quorate.store.StoreHarness;
+import io.quorate.store.etcd.alarm.Alarm;
 import io.quorate.store.etcd.alarm.Alarms;
 import io.quorate.store.etcd.command.Command;
 import io.quorate.store.etcd.command.CommandType;
@@ -34,6 +36,7 @@ import io.quorate.store.etcd.request.Outcome;
 import io.quorate.store.etcd.request.Outcome.Done;
 import io.quorate.store.etcd.request.Outcome.Failed;
 import io.quorate.store.etcd.request.Outcome.Settled;
+import io.quorate.store.etcd.request.Request;
 import io.quorate.store.storage.StoreLimits;
 import io.quorate.store.storage.engine.HeapEngines;
 import java.util.ArrayList;
@@ -70,6 +73,53 @@ class SessionsTest {
     var lease = new WireWriter();
     lease.u64(LEASE);
     return Command.of(SessionCommands.OPEN, lease.toBytes()).encode();
+  }
+
+  private Outcome open(long lease, long salt, long ttlSeconds) {
+    var open = new SessionCommands.Open(lease, salt, ttlSeconds);
+    return apply(
+        Command.of(SessionCommands.OPEN, SessionCommands.Open.CODEC.encode(open)).encode());
+  }
+
+  private void raiseLevel() {
+    StoreHarness.raiseLevel(FeatureLevel.REVISION_FLOOR.number()).forEach(this::apply);
+  }
+
+  /// Replicas of 0.8.0 read only the lease of that command.
+  @Test
+  void saltAndTtlCountOnlyFromTheirFeatureLevel() throws MalformedException {
+    assertThat(open(8, 42, 60)).isEqualTo(new Failed(Failure.LEASE_NOT_FOUND));
+    assertThat(store.store.subject(Sessions.class).saltOf(id(open(LEASE, 42, 0)))).hasValue(0);
+
+    raiseLevel();
+    assertThat(store.store.subject(Sessions.class).saltOf(id(open(8, 42, 60)))).hasValue(42);
+    assertThat(store.store.leases().ttls()).containsEntry(8L, 60L);
+    assertThat(open(8, 42, 60)).isEqualTo(new Failed(Failure.LEASE_EXISTS));
+  }
+
+  @Test
+  void saltTravelsWithImages() throws MalformedException {
+    raiseLevel();
+    long salted = id(open(LEASE, 42, 0));
+
+    for (var image : List.of(store.image(1_000), store.imageForReplica(1_000))) {
+      var copy = new StoreHarness();
+      copy.install(image, "2");
+      assertThat(copy.store.subject(Sessions.class).saltOf(salted)).hasValue(42);
+      assertThat(copy.store.subject(Sessions.class).saltOf(session)).hasValue(0);
+    }
+  }
+
+  @Test
+  void fullGroupOpensOnlyItsReserveOfSessions() throws MalformedException {
+    raiseLevel();
+    var alarm = new Request.ChangeAlarm(Request.ChangeAlarm.Action.ACTIVATE, 1, Alarm.NO_SPACE);
+    apply(Command.of(Alarms.CHANGE, alarm.encode()).encode());
+
+    for (int open = 1; open < WriteLimits.RESERVED_SESSIONS; open++) {
+      id(open(100 + open, 1, 60));
+    }
+    assertThat(open(8, 1, 60)).isEqualTo(new Failed(Failure.NO_SPACE));
   }
 
   private static long id(Outcome opened) throws MalformedException {

@@ -1,0 +1,168 @@
+package io.quorate.client.core;
+
+import io.grpc.Status;
+import io.quorate.api.errors.Failure;
+import io.quorate.api.errors.WriteLimits;
+import io.quorate.api.quorate.OpenSessionRequest;
+import io.quorate.api.quorate.OpenSessionResponse;
+import io.quorate.api.quorate.SessionsGrpc;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.function.Consumer;
+
+/// The [Session]s of a client in one group, which share one lease. The pool opens at the first
+/// write, grows with the writes that are under way, and ends when the client no longer writes.
+final class SessionPool implements TrustedLease.User {
+  private static final long LEASE_SECONDS = 30;
+
+  /// The pool ends after one or two such periods without a write, because its lease keeps the group
+  /// awake.
+  private static final long IDLE = 30 * Loop.SECOND;
+
+  private static final CallError CONGESTED =
+      CallError.refused(
+          Status.DEADLINE_EXCEEDED,
+          "the write has waited in vain for earlier writes of this client");
+
+  private final TrustedLease lease;
+  private final Task background;
+  private final List<Session> sessions = new ArrayList<>();
+  private final Set<Promise<Done>> waiters = new LinkedHashSet<>();
+  private boolean isGrowing;
+  private boolean isAdmitting;
+  private boolean wasUsed;
+
+  private SessionPool(TrustedLease lease, View view, String firstSession) {
+    this.lease = lease;
+    this.background = lease.begin(view);
+    sessions.add(new Session(firstSession, background));
+    lease.enter(this);
+    background.after(IDLE, this::endIfUnused);
+  }
+
+  /// Opens the first session together with its lease. A group below feature level 26 ignores the
+  /// TTL, and so finds no lease. It needs two calls.
+  static Promise<SessionPool> open(Task task, Consumer<CallError> onRetry) {
+    var call =
+        opening(task, OpenSessionRequest.newBuilder().setTtl(LEASE_SECONDS)).onRetry(onRetry);
+    return call.start()
+        .then(
+            opened ->
+                TrustedLease.adopt(
+                        task, opened.getLeaseId(), opened.getTtl(), call.exchange().sent())
+                    .map(lease ->
+                        Promise.of(new SessionPool(lease, task.view(), opened.getSession())))
+                    .orElseGet(() -> open(task, onRetry)),
+            why ->
+                why.reason() == Failure.LEASE_NOT_FOUND
+                    ? TrustedLease.grant(task, LEASE_SECONDS, onRetry)
+                        .then(lease -> openOn(lease, task, onRetry))
+                    : Promise.failed(why));
+  }
+
+  private static Promise<SessionPool> openOn(
+      TrustedLease lease, Task task, Consumer<CallError> onRetry) {
+    var opened =
+        opening(task, OpenSessionRequest.newBuilder().setLeaseId(lease.id()))
+            .onRetry(onRetry)
+            .start();
+    opened.handle(response -> {}, why -> lease.discard());
+    return opened.map(response -> new SessionPool(lease, task.view(), response.getSession()));
+  }
+
+  private static Call<OpenSessionRequest, OpenSessionResponse> opening(
+      Task task, OpenSessionRequest.Builder request) {
+    return task.call(Call.Kind.IDEMPOTENT_WRITE, SessionsGrpc.getOpenMethod(), request.build());
+  }
+
+  boolean isUsable() {
+    return lease.takesUsers();
+  }
+
+  /// A node has said that a session does not exist, or belongs to another user.
+  void onUnusable() {
+    lease.lose();
+  }
+
+  @Override
+  public void onLost() {
+    admitWaiters();
+  }
+
+  @Override
+  public Promise<Done> onExit() {
+    endIfIdle();
+    return Promise.done();
+  }
+
+  private void endIfUnused() {
+    if (!wasUsed) {
+      endIfIdle();
+    }
+    wasUsed = false;
+    background.after(IDLE, this::endIfUnused);
+  }
+
+  private void endIfIdle() {
+    if (sessions.stream().allMatch(Session::isIdle)) {
+      lease.retire();
+      lease.leave(this);
+    }
+  }
+
+  /// Takes a number in the task's group. Waits while all sessions are full.
+  static Promise<NumberedWrite> nextNumber(Task task) {
+    return task.group().sessions(task).then(pool -> pool.take(task));
+  }
+
+  private Promise<NumberedWrite> take(Task task) {
+    wasUsed = true;
+
+    for (var session : sessions) {
+      if (session.hasRoom()) {
+        return Promise.of(new NumberedWrite(this, session));
+      }
+    }
+    Promise<Done> waiter = task.promise(() -> CONGESTED);
+    waiters.add(waiter);
+    waiter.whenEnded(() -> waiters.remove(waiter));
+    grow();
+    return waiter.then(done -> nextNumber(task));
+  }
+
+  /// Opens a further session, so that one slow write does not hold up all later ones. If that
+  /// fails, the writes wait for the sessions that exist.
+  private void grow() {
+    if (isGrowing || waiters.isEmpty() || sessions.size() == WriteLimits.MAX_SESSIONS) {
+      return;
+    }
+    isGrowing = true;
+    opening(background, OpenSessionRequest.newBuilder().setLeaseId(lease.id()))
+        .start()
+        .handle(
+            opened -> {
+              isGrowing = false;
+              sessions.add(new Session(opened.getSession(), background));
+              admitWaiters();
+              grow();
+            },
+            why -> {
+              // Attempts whose answers were lost may have filled the lease. It then stays full.
+              isGrowing = why.reason() == Failure.TOO_MANY_SESSIONS;
+            });
+  }
+
+  /// Lets waiting writes take the numbers that have become free.
+  void admitWaiters() {
+    if (!isAdmitting) { // a waiter may end its write at once
+      isAdmitting = true;
+
+      while (!waiters.isEmpty() && (sessions.stream().anyMatch(Session::hasRoom) || !isUsable())) {
+        waiters.iterator().next().complete(Done.DONE);
+      }
+      isAdmitting = false;
+    }
+  }
+}
