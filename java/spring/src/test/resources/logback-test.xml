@@ -4,6 +4,7 @@
       <pattern>%level %logger{0}: %msg%n</pattern>
     </encoder>
   </appender>
+  <logger name="io.r2dbc.h2" level="ERROR"/>
   <root level="WARN">
     <appender-ref ref="console"/>
   </root>

@@ -25,8 +25,8 @@ public final class CacheLookup<V> {
     return Optional.ofNullable(value);
   }
 
-  boolean isAnswered() {
-    return reading != null;
+  boolean canStore() {
+    return reading != null && !reading.isChanging();
   }
 
   /// Stores a value that was read from the source after this lookup. The value is dropped if the

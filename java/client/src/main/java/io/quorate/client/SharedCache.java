@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 /// - A hit fulfils the cache's [level][CacheBuilder#consistency]. If the cache cannot keep its
 ///   level, a lookup is a miss, or [fails][CacheBuilder#failingWhenUnavailable].
 /// - A value that was loaded before an eviction is never stored after it. So change the source
-///   first, and then call [#evict].
+///   first, and then call [#evict]. Or use a [#change], which also covers the time between.
 /// - A program always sees its own evictions and puts. If one of them fails, the cache misses that
 ///   key and repeats the eviction, until the cluster confirms it or the cache is closed.
 ///
@@ -105,7 +105,7 @@ public final class SharedCache<V> implements AutoCloseable {
       // A waiter reads again. The value of the other thread may be older than an eviction.
       var found = read(key);
       long left = end - lookups.shell().now();
-      if (found.value().isPresent() || !found.isAnswered() || left <= 0) {
+      if (found.value().isPresent() || !found.canStore() || left <= 0) {
         return valueOrLoad(key, found, loader);
       } else if (loading.enterOrAwait(key, left)) {
         try {
@@ -257,6 +257,8 @@ public final class SharedCache<V> implements AutoCloseable {
       var present = decode(found);
       if (present != null) {
         return Optional.of(present);
+      } else if (found.isChanging()) {
+        return Optional.empty(); // as if the change had evicted the value at once
       } else if (writes.run(task -> protocol.storeOnce(task, found, bytes))) {
         counters.puts.increment();
         return Optional.empty();
@@ -282,11 +284,33 @@ public final class SharedCache<V> implements AutoCloseable {
     counters.evictions.increment();
   }
 
+  /// Returns a change that has no keys yet. It calls no node.
+  public CacheChange change() {
+    return new CacheChange(this, protocol);
+  }
+
   /// An interrupt does not prevent the write, because the source has changed already.
   private void write(Function<Task, Promise<Done>> work) {
     requireOpen();
+    await(start(work));
+  }
+
+  /// @param key null for all keys
+  <T> T evict(@Nullable String key, Function<Task, Promise<T>> work) {
+    requireOpen();
+    requireValid(Objects.requireNonNullElse(key, ""));
+    var result = await(start(work));
+    counters.evictions.increment();
+    return result;
+  }
+
+  <T> Shell.Job<T> start(Function<Task, Promise<T>> work) {
+    return writes.start(work);
+  }
+
+  <T> T await(Shell.Job<T> write) {
     try {
-      writes.start(work).awaitUninterruptibly();
+      return write.awaitUninterruptibly();
     } catch (QuorateException e) {
       counters.failures.increment();
       throw e;

@@ -2,7 +2,9 @@ package io.quorate.spring;
 
 import io.quorate.client.AsyncClient;
 import java.lang.reflect.Method;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.BiConsumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -38,6 +40,14 @@ final class AnnotatedCall {
   /// Whether the future of an asynchronous method has completed.
   private volatile boolean hasCompleted;
 
+  /// That of the caller's thread. A reactive one is known only at the subscription.
+  private volatile @Nullable CacheTransaction transaction = CacheTransaction.current();
+
+  /// The writes before the subscription, which are repeated for a reactive transaction.
+  private final List<Runnable> earlyWrites = new CopyOnWriteArrayList<>();
+
+  private volatile boolean hasCommitted;
+  private volatile boolean hasRolledBack;
   private volatile boolean usesQuorate;
   private volatile boolean hasReturned;
   private volatile @Nullable RuntimeException failure;
@@ -49,6 +59,30 @@ final class AnnotatedCall {
 
   void onHandleCreated() {
     usesQuorate = true;
+  }
+
+  @Nullable CacheTransaction transaction() {
+    return transaction;
+  }
+
+  /// A transaction commits within the method.
+  void onCommit() {
+    hasCommitted = true;
+  }
+
+  /// A transaction rolls back within the method, whose result may still show its writes.
+  void onRollback() {
+    hasRolledBack = true;
+  }
+
+  /// After a commit, only a load may be stored: puts need not arrive in the order of their commits.
+  boolean mayStore(Use use) {
+    return transaction == null && !hasRolledBack && (use.isLoad() || !hasCommitted);
+  }
+
+  private void join(CacheTransaction reactive) {
+    transaction = reactive;
+    earlyWrites.forEach(Runnable::run);
   }
 
   /// Runs a write, at once or after the earlier ones of this call.
@@ -74,6 +108,9 @@ final class AnnotatedCall {
       writeNow(handled);
     } else {
       writeLater(threads, handled);
+      if (use.isBeforeInvocation()) {
+        earlyWrites.add(() -> writeLater(threads, handled));
+      }
     }
   }
 
@@ -129,6 +166,6 @@ final class AnnotatedCall {
         return takeWrites().thenApply(ended -> value);
       });
     }
-    return Publishers.delayed(result, this::takeWrites);
+    return Publishers.delayed(result, this::join, this::takeWrites);
   }
 }

@@ -4,16 +4,15 @@ import io.quorate.client.AsyncClient;
 import io.quorate.client.CacheLookup;
 import io.quorate.client.SharedCache;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
+import org.springframework.cache.interceptor.CacheErrorHandler;
 import org.springframework.core.ResolvableType;
 
 /// A cache as one annotation uses it in one call.
 final class AnnotationHandle extends CacheHandle {
   private final AnnotatedCall.Use use;
   private final ResolvableType type;
-
-  /// A handle is created on the caller's thread, but a future may complete on another.
-  private final @Nullable TransactionEvictions transaction = TransactionEvictions.current();
 
   private volatile @Nullable CacheLookup<ValueWrapper> miss;
 
@@ -29,8 +28,18 @@ final class AnnotationHandle extends CacheHandle {
   }
 
   @Override
-  @Nullable TransactionEvictions transaction() {
-    return transaction;
+  @Nullable CacheTransaction transaction() {
+    return use.call().transaction();
+  }
+
+  @Override
+  boolean isLoad() {
+    return use.isLoad();
+  }
+
+  @Override
+  boolean mayStore() {
+    return use.call().mayStore(use);
   }
 
   @Override
@@ -64,47 +73,16 @@ final class AnnotationHandle extends CacheHandle {
   /// Spring also puts a loaded value into caches that it has not asked. They do not store it,
   /// because nothing shows whether the load began before an eviction.
   @Override
-  public void put(Object key, @Nullable Object value) {
-    var text = KeyTexts.of(key);
+  Runnable storing(String key, ValueWrapper value) {
     var lookup = miss;
-    if (use.isLoad() && lookup == null) {
-      return;
+    if (lookup != null) {
+      return () -> lookup.store(value);
     }
-    evictAfterTransaction(text);
-    Runnable write =
-        () -> {
-          if (transaction != null) {
-            cache.evict(text);
-          } else if (lookup == null) {
-            cache.put(text, wrap(value));
-          } else {
-            lookup.store(wrap(value));
-          }
-        };
-    use.call()
-        .write(
-            use,
-            threads,
-            () -> unlessRefused(write),
-            (handler, e) -> handler.handleCachePutError(e, this, key, value));
+    return isLoad() ? () -> {} : () -> cache.put(key, value);
   }
 
   @Override
-  public void evict(Object key) {
-    var text = KeyTexts.of(key);
-    evictAfterTransaction(text);
-    use.call()
-        .write(
-            use,
-            threads,
-            () -> cache.evict(text),
-            (handler, e) -> handler.handleCacheEvictError(e, this, key));
-  }
-
-  @Override
-  public void clear() {
-    evictAfterTransaction(null);
-    use.call()
-        .write(use, threads, cache::clear, (handler, e) -> handler.handleCacheClearError(e, this));
+  void write(Runnable write, BiConsumer<CacheErrorHandler, RuntimeException> onFailure) {
+    use.call().write(use, threads, write, onFailure);
   }
 }

@@ -1,21 +1,28 @@
 package io.quorate.spring;
 
+import static java.util.Objects.requireNonNull;
+
+import io.quorate.client.SharedCache;
 import java.lang.reflect.Method;
 import java.util.Collection;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
+import org.springframework.aop.framework.AopProxyUtils;
 import org.springframework.beans.factory.BeanFactory;
 import org.springframework.beans.factory.BeanFactoryAware;
 import org.springframework.beans.factory.config.BeanPostProcessor;
 import org.springframework.cache.Cache;
+import org.springframework.cache.interceptor.CacheEvictOperation;
 import org.springframework.cache.interceptor.CacheInterceptor;
 import org.springframework.cache.interceptor.CacheOperation;
 import org.springframework.cache.interceptor.CacheOperationInvocationContext;
 import org.springframework.cache.interceptor.CacheOperationInvoker;
 import org.springframework.cache.interceptor.CacheResolver;
+import org.springframework.cache.interceptor.CacheableOperation;
 import org.springframework.core.PriorityOrdered;
 
 /// Spring's interceptor for the cache annotations, which also tells [QuorateCacheManager] for which
@@ -44,6 +51,9 @@ final class BindingInterceptor extends CacheInterceptor {
 
     @Override
     public Object postProcessAfterInitialization(Object bean, String name) {
+      if (CacheTransaction.IS_POSSIBLE) {
+        ThreadTransactions.listenTo(bean);
+      }
       return bean.getClass() == CacheInterceptor.class && beans != null
           ? new BindingInterceptor((CacheInterceptor) bean, beans)
           : bean;
@@ -68,7 +78,65 @@ final class BindingInterceptor extends CacheInterceptor {
       CacheOperationInvoker invoker, Object target, Method method, Object[] arguments) {
     boolean mayBlock = !isAsync.computeIfAbsent(method, BindingInterceptor::returnsLater);
     var call = new AnnotatedCall(mayBlock, this::getErrorHandler);
-    return call.delayed(with(CALL, call, () -> super.execute(invoker, target, method, arguments)));
+    var following = followingCommits(invoker, call, target, method, arguments);
+    return call.delayed(
+        with(CALL, call, () -> super.execute(following, target, method, arguments)));
+  }
+
+  /// Returns an invoker that evicts the keys of a method's evictions and puts before its commits.
+  private CacheOperationInvoker followingCommits(
+      CacheOperationInvoker invoker,
+      AnnotatedCall call,
+      Object target,
+      Method method,
+      Object[] arguments) {
+    var bean = AopProxyUtils.ultimateTargetClass(target);
+    var all = requireNonNull(getCacheOperationSource()).getCacheOperations(method, bean);
+    if (!CacheTransaction.IS_POSSIBLE || all == null) {
+      return invoker;
+    }
+    var changes = all.stream().filter(each -> !(each instanceof CacheableOperation)).toList();
+    Consumer<CacheTransaction> evictions =
+        transaction -> {
+          call.onCommit();
+          for (var each : changes) {
+            CacheTransaction.logFailure(() ->
+                new EarlyContext(getCacheOperationMetadata(each, method, bean), arguments, target)
+                    .evict(transaction));
+          }
+        };
+    return () -> {
+      var result = ThreadTransactions.invoke(invoker, call, evictions);
+      var adapter =
+          result == null || changes.isEmpty() ? null : Publishers.adapterOf(result.getClass());
+      return result != null && adapter != null && ReactiveTransactions.isTransactional(method, bean)
+          ? ReactiveTransactions.evicting(adapter, result, evictions)
+          : result;
+    };
+  }
+
+  /// Evaluates an annotation before the method has a result.
+  private final class EarlyContext extends CacheOperationContext {
+    private static final String RESULT = "#result";
+
+    EarlyContext(CacheOperationMetadata metadata, Object[] arguments, Object target) {
+      super(metadata, arguments, target);
+    }
+
+    void evict(CacheTransaction transaction) {
+      var operation = getOperation();
+      boolean isClear = operation instanceof CacheEvictOperation evict && evict.isCacheWide();
+      if ((!isClear && operation.getKey().contains(RESULT))
+          || (!operation.getCondition().contains(RESULT) && !isConditionPassing(null))) {
+        return;
+      }
+      for (var each : getCaches()) {
+        if (each.getNativeCache() instanceof SharedCache<?> cache) {
+          var key = isClear ? null : KeyTexts.of(requireNonNull(generateKey(null)));
+          CacheTransaction.logFailure(() -> CacheTransaction.evict(transaction, cache, key));
+        }
+      }
+    }
   }
 
   private static boolean returnsLater(Method method) {
@@ -90,7 +158,7 @@ final class BindingInterceptor extends CacheInterceptor {
     return with(USE, use, () -> super.getCaches(context, resolver));
   }
 
-  private static <V, T extends @Nullable Object> T with(
+  static <V, T extends @Nullable Object> T with(
       ThreadLocal<@Nullable V> variable, V value, Supplier<T> work) {
     var before = variable.get();
     variable.set(value);

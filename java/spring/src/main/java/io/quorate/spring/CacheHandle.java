@@ -7,9 +7,11 @@ import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.BiConsumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.springframework.cache.Cache;
+import org.springframework.cache.interceptor.CacheErrorHandler;
 
 /// Spring's view of a [SharedCache].
 ///
@@ -18,7 +20,7 @@ import org.springframework.cache.Cache;
 /// does what is right for both.
 ///
 /// Within a transaction, no value is stored: it may be rolled back, or come from a snapshot that is
-/// older than the miss. A put becomes an eviction.
+/// older than the miss. A put becomes an eviction, and a `putIfAbsent` waits for the commit.
 abstract sealed class CacheHandle implements Cache permits AnnotationHandle, ManualHandle {
   final SharedCache<ValueWrapper> cache;
   final AsyncClient threads;
@@ -29,17 +31,22 @@ abstract sealed class CacheHandle implements Cache permits AnnotationHandle, Man
   }
 
   /// The caller's transaction; null if it has none.
-  abstract @Nullable TransactionEvictions transaction();
+  abstract @Nullable CacheTransaction transaction();
 
-  /// Repeats an eviction at the end of the caller's transaction, if it has one.
+  /// Whether a put can only be the result of a load.
+  abstract boolean isLoad();
+
+  /// Whether the caller's value is committed, so that other instances may get it.
+  abstract boolean mayStore();
+
+  /// Returns what a put does if it [may store][#mayStore]. It takes the put's miss, if there is
+  /// one.
+  abstract Runnable storing(String key, ValueWrapper value);
+
+  /// Runs a write, now or before the caller gets its result.
   ///
-  /// @param key null for all keys
-  final void evictAfterTransaction(@Nullable String key) {
-    var transaction = transaction();
-    if (transaction != null) {
-      transaction.add(cache, key);
-    }
-  }
+  /// @param onFailure passes a failure to the application's handler
+  abstract void write(Runnable write, BiConsumer<CacheErrorHandler, RuntimeException> onFailure);
 
   /// Whether the caller can use a cached value.
   abstract boolean accepts(ValueWrapper found);
@@ -88,7 +95,7 @@ abstract sealed class CacheHandle implements Cache permits AnnotationHandle, Man
   }
 
   private @Nullable ValueWrapper lookUp(
-      String key, boolean isAsync, @Nullable TransactionEvictions transaction) {
+      String key, boolean isAsync, @Nullable CacheTransaction transaction) {
     CacheLookup<ValueWrapper> lookup;
     try {
       lookup = cache.lookup(key);
@@ -104,14 +111,52 @@ abstract sealed class CacheHandle implements Cache permits AnnotationHandle, Man
   }
 
   private @Nullable ValueWrapper hit(
-      String key, CacheLookup<ValueWrapper> lookup, @Nullable TransactionEvictions transaction) {
+      String key, CacheLookup<ValueWrapper> lookup, @Nullable CacheTransaction transaction) {
     boolean isChanged = transaction != null && transaction.covers(cache, key);
     return isChanged ? null : lookup.value().filter(this::accepts).orElse(null);
   }
 
   @Override
   public @Nullable ValueWrapper putIfAbsent(Object key, @Nullable Object value) {
-    return cache.putIfAbsent(KeyTexts.of(key), wrap(value)).orElse(null);
+    var text = KeyTexts.of(key);
+    var wrapped = wrap(value);
+    var transaction = transaction();
+    if (transaction == null) {
+      return cache.putIfAbsent(text, wrapped).orElse(null);
+    }
+    var lookup = cache.lookup(text);
+    var found = hit(text, lookup, transaction);
+    return found != null
+        ? found
+        : transaction.add(cache, text, wrapped, () -> lookup.store(wrapped));
+  }
+
+  @Override
+  public void put(Object key, @Nullable Object value) {
+    var text = KeyTexts.of(key);
+    var store = storing(text, wrap(value));
+    if (mayStore() || !isLoad()) {
+      write(
+          mayStore()
+              ? () -> unlessRefused(store)
+              : () -> CacheTransaction.evict(transaction(), cache, text),
+          (handler, e) -> handler.handleCachePutError(e, this, key, value));
+    }
+  }
+
+  @Override
+  public void evict(Object key) {
+    var text = KeyTexts.of(key);
+    write(
+        () -> CacheTransaction.evict(transaction(), cache, text),
+        (handler, e) -> handler.handleCacheEvictError(e, this, key));
+  }
+
+  @Override
+  public void clear() {
+    write(
+        () -> CacheTransaction.evict(transaction(), cache, null),
+        (handler, e) -> handler.handleCacheClearError(e, this));
   }
 
   @Override
@@ -140,7 +185,7 @@ abstract sealed class CacheHandle implements Cache permits AnnotationHandle, Man
   }
 
   private ValueWrapper getLoadingOnce(
-      String key, @Nullable TransactionEvictions transaction, Supplier<ValueWrapper> loader) {
+      String key, @Nullable CacheTransaction transaction, Supplier<ValueWrapper> loader) {
     if (transaction != null) {
       var found = hit(key, cache.lookup(key), transaction);
       return found != null ? found : loader.get();
@@ -150,6 +195,9 @@ abstract sealed class CacheHandle implements Cache permits AnnotationHandle, Man
         () -> {
           var value = loader.get();
           loaded.set(value);
+          if (!mayStore()) {
+            throw new RefusedValueException("its transaction has not committed");
+          }
           return value;
         };
     try {
@@ -172,7 +220,7 @@ abstract sealed class CacheHandle implements Cache permits AnnotationHandle, Man
   }
 
   /// A value that the codec refuses is not cached. The codec has logged why.
-  static void unlessRefused(Runnable write) {
+  private static void unlessRefused(Runnable write) {
     try {
       write.run();
     } catch (RefusedValueException e) {

@@ -6,7 +6,9 @@ import io.quorate.client.SharedCache;
 import java.util.BitSet;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
+import org.springframework.cache.interceptor.CacheErrorHandler;
 
 /// A cache that the application calls by itself, and may keep. A put after a miss of the same
 /// thread may be a load or a replacement. Any other put is a replacement.
@@ -37,8 +39,8 @@ final class ManualHandle extends CacheHandle {
   }
 
   @Override
-  @Nullable TransactionEvictions transaction() {
-    return TransactionEvictions.current();
+  @Nullable CacheTransaction transaction() {
+    return CacheTransaction.current();
   }
 
   @Override
@@ -77,32 +79,27 @@ final class ManualHandle extends CacheHandle {
   }
 
   @Override
-  public void put(Object key, @Nullable Object value) {
-    var text = KeyTexts.of(key);
-    var miss = takeMiss(text);
-    unlessRefused(() -> {
-      if (transaction() != null) {
-        evict(key);
-      } else if (miss == null) {
-        cache.put(text, wrap(value));
-      } else if (miss.lookup == null) {
-        cache.evict(text);
-      } else {
-        miss.lookup.storeOrEvict(wrap(value));
-      }
-    });
+  boolean isLoad() {
+    return false;
   }
 
   @Override
-  public void evict(Object key) {
-    var text = KeyTexts.of(key);
-    evictAfterTransaction(text);
-    cache.evict(text);
+  boolean mayStore() {
+    return transaction() == null;
   }
 
   @Override
-  public void clear() {
-    evictAfterTransaction(null);
-    cache.clear();
+  Runnable storing(String key, ValueWrapper value) {
+    var miss = takeMiss(key);
+    if (miss == null) {
+      return () -> cache.put(key, value);
+    }
+    var lookup = miss.lookup;
+    return lookup == null ? () -> cache.evict(key) : () -> lookup.storeOrEvict(value);
+  }
+
+  @Override
+  void write(Runnable write, BiConsumer<CacheErrorHandler, RuntimeException> onFailure) {
+    write.run();
   }
 }

@@ -3,12 +3,12 @@ package io.quorate.spring;
 import java.lang.reflect.Method;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.springframework.core.ReactiveAdapter;
 import org.springframework.core.ReactiveAdapterRegistry;
 import org.springframework.util.ClassUtils;
-import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
 /// The reactive types whose content Spring caches. It does that only if Reactor is present.
@@ -33,21 +33,35 @@ final class Publishers {
   }
 
   /// Returns a publisher of the same kind that ends only after a future.
-  static Object delayed(Object publisher, Supplier<CompletableFuture<?>> future) {
+  ///
+  /// @param onTransaction receives the transaction of each subscriber that has one
+  static Object delayed(
+      Object publisher,
+      Consumer<CacheTransaction> onTransaction,
+      Supplier<CompletableFuture<?>> future) {
     var adapter = adapterOf(publisher.getClass());
-    return adapter == null ? publisher : WithReactor.delayed(adapter, publisher, future);
+    return adapter == null
+        ? publisher
+        : WithReactor.delayed(adapter, publisher, onTransaction, future);
   }
 
   /// The JVM loads this class only if there is an adapter.
   private static final class WithReactor {
     static Object delayed(
-        ReactiveAdapter adapter, Object publisher, Supplier<CompletableFuture<?>> future) {
+        ReactiveAdapter adapter,
+        Object publisher,
+        Consumer<CacheTransaction> onTransaction,
+        Supplier<CompletableFuture<?>> future) {
+      Mono<CacheTransaction> begin =
+          CacheTransaction.IS_POSSIBLE
+              ? ReactiveTransactions.current().doOnNext(onTransaction)
+              : Mono.empty();
       Mono<Object> end = Mono.defer(() -> Mono.fromFuture(future.get(), true)).then(Mono.empty());
       var source = adapter.<Object>toPublisher(publisher);
       return adapter.fromPublisher(
           adapter.isMultiValue()
-              ? Flux.from(source).concatWith(end)
-              : Mono.from(source).delayUntil(value -> end).switchIfEmpty(end));
+              ? begin.thenMany(source).concatWith(end)
+              : begin.then(Mono.from(source)).delayUntil(value -> end).switchIfEmpty(end));
     }
   }
 }

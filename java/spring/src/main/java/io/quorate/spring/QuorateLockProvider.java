@@ -16,6 +16,8 @@ import net.javacrumbs.shedlock.core.ClockProvider;
 import net.javacrumbs.shedlock.core.ExtensibleLockProvider;
 import net.javacrumbs.shedlock.core.LockConfiguration;
 import net.javacrumbs.shedlock.core.SimpleLock;
+import org.apache.commons.logging.Log;
+import org.apache.commons.logging.LogFactory;
 
 /// Keeps ShedLock's locks in Quorate. The key `quorate/shedlock/NAME` holds the time until which
 /// the lock is taken.
@@ -25,6 +27,7 @@ import net.javacrumbs.shedlock.core.SimpleLock;
 /// clocks of the instances decide for `lockAtLeastFor`, and for a lock that is too short for a
 /// lease.
 public final class QuorateLockProvider implements ExtensibleLockProvider {
+  private static final Log LOG = LogFactory.getLog(QuorateLockProvider.class);
   private static final String PREFIX = "quorate/shedlock/";
   private static final Duration SHORTEST_LEASE = Duration.ofSeconds(2);
   private static final long NO_LEASE = 0;
@@ -106,13 +109,19 @@ public final class QuorateLockProvider implements ExtensibleLockProvider {
               revision);
     }
 
-    /// Also works in a job that a shutdown has interrupted.
+    /// Also works in a job that a shutdown has interrupted. It does not throw for a lost lock,
+    /// because ShedLock defines `lockAtMostFor` as the regular end of a lock.
     @Override
     protected void doUnlock() {
       boolean wasInterrupted = Thread.interrupted();
       try {
         var until = lockConfiguration.getLockAtLeastUntil().toString();
-        client.txn().when(isOwn).then(Put.of(key(lockConfiguration), until)).commit();
+        var unlock = client.txn().when(isOwn).then(Put.of(key(lockConfiguration), until));
+        if (!unlock.commit().succeeded()) {
+          LOG.warn(
+              "Job \"%s\" has outlived its lock, so another instance may have run it too. Check lockAtMostFor."
+                  .formatted(lockConfiguration.getName()));
+        }
         discard(lease);
       } finally {
         if (wasInterrupted) {

@@ -1,6 +1,6 @@
 package io.quorate.spring;
 
-/// A value would not come back from JSON as it is, so it must not be cached.
+/// A value must not be cached: it would not come back from JSON as it is, or is not committed.
 final class RefusedValueException extends IllegalArgumentException {
   private static final long serialVersionUID = 1;
 

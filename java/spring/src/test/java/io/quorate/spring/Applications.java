@@ -29,7 +29,12 @@ abstract class Applications {
 
   private final List<ConfigurableApplicationContext> started = new ArrayList<>();
 
-  @EnableAutoConfiguration
+  /// Only [CacheTransactionTest] needs a database, and it brings its own.
+  @EnableAutoConfiguration(
+      excludeName = {
+        "org.springframework.boot.autoconfigure.jdbc.DataSourceAutoConfiguration",
+        "org.springframework.boot.autoconfigure.r2dbc.R2dbcAutoConfiguration"
+      })
   static class Plain {}
 
   static ConditionFactory soon() {

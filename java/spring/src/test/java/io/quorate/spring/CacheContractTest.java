@@ -1,6 +1,5 @@
 package io.quorate.spring;
 
-import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -332,54 +331,6 @@ class CacheContractTest extends Applications {
       assertThat(south.price("tea")).isEqualTo(101);
     });
     assertThat(south.price("tea")).isEqualTo(102);
-  }
-
-  @Test
-  void evictionIsRepeatedAfterTheCommit() {
-    var context = instance(Shop.class);
-    var north = context.getBean(Catalog.class);
-    var prices = requireNonNull(context.getBean(CacheManager.class).getCache("prices"));
-    var south = catalog();
-    List<Runnable> changes =
-        List.of(
-            () -> north.raise("tea"),
-            () -> north.putLater("tea", Mono.just(-1)).block(),
-            () -> north.clearFirst(Mono.just(0)).block(),
-            () -> prices.put("tea", -1),
-            () -> prices.evict("tea"),
-            prices::clear);
-    for (var change : changes) {
-      new TransactionTemplate(new PseudoTransactionManager())
-          .executeWithoutResult(status -> {
-            change.run();
-            int committed = CompletableFuture.supplyAsync(() -> south.price("tea")).join();
-            assertThat(committed).isEqualTo(PRICE.getAndIncrement());
-            assertThat(north.price("tea")).as("its own write").isEqualTo(PRICE.get());
-          });
-      assertThat(south.price("tea")).isEqualTo(PRICE.get());
-    }
-  }
-
-  @Test
-  void valueThatATransactionHasLoadedIsNotShared() {
-    var context = instance(Shop.class);
-    var north = context.getBean(Catalog.class);
-    var prices = requireNonNull(context.getBean(CacheManager.class).getCache("prices"));
-    var south = catalog();
-    new TransactionTemplate(new PseudoTransactionManager())
-        .executeWithoutResult(status -> {
-          PRICE.set(1);
-          north.price("tea");
-          north.loadLater("rum", Mono.just(1)).block();
-          prices.get("gin", () -> 1);
-          assertThat(prices.get("ale")).isNull();
-          status.setRollbackOnly();
-        });
-    PRICE.set(100);
-    prices.put("ale", 1);
-    for (var product : List.of("tea", "rum", "gin", "ale")) {
-      assertThat(south.price(product)).as(product).isEqualTo(100);
-    }
   }
 
   @Test

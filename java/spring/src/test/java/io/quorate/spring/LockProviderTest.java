@@ -4,6 +4,9 @@ import static io.quorate.spring.Applications.soon;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.read.ListAppender;
 import io.quorate.client.QuorateClient;
 import io.quorate.client.QuorateException;
 import io.quorate.embedded.EmbeddedCluster;
@@ -18,6 +21,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.slf4j.LoggerFactory;
 
 /// ShedLock's test kit without changes, and the promises that go beyond it.
 @Tag("slow")
@@ -89,7 +93,11 @@ class LockProviderTest extends AbstractExtensibleLockProviderIntegrationTest {
     var late = getLockProvider().lock(lockConfig(LOCK_NAME1, atMost, Duration.ZERO)).orElseThrow();
     soon().until(() -> getLockProvider().lock(lockConfig(LOCK_NAME1)).isPresent());
     assertThat(Duration.ofNanos(System.nanoTime() - start)).isGreaterThanOrEqualTo(atMost);
+    var log = new ListAppender<ILoggingEvent>();
+    log.start();
+    ((Logger) LoggerFactory.getLogger(QuorateLockProvider.class)).addAppender(log);
     late.unlock();
+    assertThat(log.list).singleElement().asString().contains("has outlived its lock");
     assertThat(getLockProvider().lock(lockConfig(LOCK_NAME1))).isEmpty();
   }
 

@@ -136,6 +136,13 @@ class LockRegistryTest extends Applications {
   }
 
   @Test
+  void shortWorkFailsIfItsLockWasBroken() {
+    CheckedRunnable<RuntimeException> work = () -> other.locks().forEach(other::breakLock);
+    assertThatThrownBy(() -> registry.executeLocked("short", work))
+        .isInstanceOf(QuorateException.LockLost.class);
+  }
+
+  @Test
   void keyWithoutAStableTextIsRefused() {
     assertThatThrownBy(() -> registry.obtain(new Object()))
         .isInstanceOf(IllegalArgumentException.class)

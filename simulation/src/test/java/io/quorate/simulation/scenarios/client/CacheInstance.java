@@ -68,6 +68,14 @@ final class CacheInstance {
     return client.call(view, task -> protocol.evict(task, key));
   }
 
+  Promise<Optional<Hold>> beginChange(@Nullable String key) {
+    return client.call(view, task -> protocol.beginChange(task, key));
+  }
+
+  Promise<Done> endChange(@Nullable String key, Optional<Hold> hold) {
+    return client.call(view, task -> protocol.endChange(task, key, hold));
+  }
+
   Promise<Optional<Hold>> awaitTurn(String key, long limit) {
     return protocol.awaitTurn(client.core().begin(view), key, limit);
   }

@@ -27,6 +27,7 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.NullSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// Scenarios for the shared cache of the real Java client.
@@ -99,6 +100,53 @@ class ClientCacheTest extends ClientScenario {
     assertThat(get(south, "tea")).isNull();
     assertThat(get(south, "rum")).isEqualTo(others > 1_000 ? null : Long.valueOf(5));
     copy(north, "tea", 4);
+  }
+
+  private boolean loads(CacheInstance cache, String key) {
+    return result(cache.store(result(cache.lookup(key)), 1));
+  }
+
+  /// @param key null for a change of all keys
+  @ParameterizedTest
+  @NullSource
+  @ValueSource(strings = "tea")
+  void keyIsNotStoredUntilItsLastChangeHasEnded(@Nullable String key) {
+    result(south.put("tea", 3));
+    var early = result(south.lookup("tea"));
+    var own = result(north.beginChange(key));
+    var foreign = result(south.beginChange(key));
+    assertThat(result(south.store(early, 3))).isFalse();
+    assertThat(loads(south, "tea/green")).isEqualTo(key != null);
+
+    result(south.endChange(key, foreign));
+    result(south.clear());
+    result(south.put("tea", 4));
+    assertThat(get(south, "tea")).isNull();
+    assertThat(loads(south, "tea")).isFalse();
+
+    result(north.endChange(key, own));
+    assertThat(loads(south, "tea")).isTrue();
+  }
+
+  @Test
+  void loadDuringTheChangeOfADeadClientIsNeverStored() {
+    result(north.beginChange("tea"));
+    var miss = result(south.lookup("tea"));
+    client.pause(600 * SECOND);
+    run(15 * SECOND);
+    assertThat(result(south.store(miss, 3))).isFalse();
+    assertThat(loads(south, "tea")).isTrue();
+  }
+
+  @Test
+  void changeThatHasLostItsLeaseEvictsAtItsEnd() {
+    var hold = result(north.beginChange("tea"));
+    client.pause(15 * SECOND);
+    run(14 * SECOND);
+    assertThat(loads(south, "tea")).isTrue();
+    run(2 * SECOND);
+    result(north.endChange("tea", hold));
+    assertThat(get(south, "tea")).isNull();
   }
 
   @Test

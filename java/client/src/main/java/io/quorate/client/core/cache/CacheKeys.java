@@ -10,6 +10,7 @@ import io.quorate.client.core.recipes.Keys;
 import io.quorate.client.core.recipes.LockQueue;
 import java.nio.charset.StandardCharsets;
 import java.util.zip.CRC32;
+import org.jspecify.annotations.Nullable;
 
 /// The keys of one cache in the store, and the transactions that change them.
 ///
@@ -19,6 +20,8 @@ import java.util.zip.CRC32;
 /// | `markers/SLOT` | is written whenever a key of this slot is evicted or replaced |
 /// | `cleared` | is written whenever the cache is cleared |
 /// | `loads/KEY/` | the queue of those who want to load the key |
+/// | `changes/KEY/`, `clears/` | a key on a lease for each open change of the source |
+/// | `stamp` | names the data in which the entries were stored: see [DataStamp] |
 ///
 /// Markers never expire. A client can pause for any time between its last look at a clock and the
 /// arrival of its request, so no life of a marker would be long enough. Keys share a fixed number
@@ -73,6 +76,43 @@ final class CacheKeys {
     return new LockQueue(directory + "loads/" + escaped(key) + "/", false);
   }
 
+  /// @param key null for the changes that concern all keys
+  LockQueue changes(@Nullable String key) {
+    return new LockQueue(directory + changeFolder(key) + "/", true);
+  }
+
+  private static String changeFolder(@Nullable String key) {
+    return key == null ? "clears" : "changes/" + escaped(key);
+  }
+
+  /// Succeeds if no change of the key's source is open.
+  TxnRequest.Builder unlessChanging(String key) {
+    return TxnRequest.newBuilder()
+        .addCompare(isEmpty(below(changeFolder(key))))
+        .addCompare(isEmpty(below(changeFolder(null))));
+  }
+
+  private static Compare isEmpty(Keys range) {
+    return Compare.newBuilder()
+        .setKey(range.key())
+        .setRangeEnd(range.end())
+        .setTarget(Compare.CompareTarget.CREATE)
+        .setCreateRevision(0)
+        .build();
+  }
+
+  Keys stamp() {
+    return single("stamp");
+  }
+
+  /// Clears the cache and writes a stamp, unless another client has done so after a revision.
+  TxnRequest restamp(ByteString stamp, long revision) {
+    return clear().toBuilder()
+        .addCompare(isUnchangedSince(revision, stamp()))
+        .addSuccess(put(stamp(), stamp, 0))
+        .build();
+  }
+
   /// Stores a value, unless the key was stored, evicted or cleared after a revision.
   TxnRequest store(String key, ByteString value, long lease, long revision) {
     return TxnRequest.newBuilder()
@@ -99,9 +139,11 @@ final class CacheKeys {
         .build();
   }
 
-  /// Writes the marker too, because the entry may expire before a slow load ends.
+  /// Writes the marker too, because the entry may expire before a slow load ends. During a change
+  /// it evicts, because the commit of that change would outdate the value.
   TxnRequest replace(String key, ByteString value, long lease) {
-    return TxnRequest.newBuilder()
+    return unlessChanging(key)
+        .addAllFailure(evict(key).getSuccessList())
         .addSuccess(put(entry(key), value, lease))
         .addSuccess(mark(marker(key)))
         .build();

@@ -2,6 +2,7 @@ package io.quorate.client.core.cache;
 
 import com.google.protobuf.ByteString;
 import io.quorate.api.KVGrpc;
+import io.quorate.api.RangeResponse;
 import io.quorate.api.TxnRequest;
 import io.quorate.api.TxnResponse;
 import io.quorate.client.core.Call;
@@ -30,10 +31,11 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param <V> the type of decoded values
 public final class CacheProtocol<V> {
-  /// The others wait this long for a client that dies while it loads.
-  private static final Acquirable.Claim LOADING = new Acquirable.Claim(ByteString.EMPTY, 10);
+  /// The others wait this long for a client that dies while it loads, or changes a source.
+  private static final Acquirable.Claim CLAIM = new Acquirable.Claim(ByteString.EMPTY, 10);
 
   private final CacheKeys keys;
+  private final DataStamp stamp;
   private final EntryLeases leases;
   private final Invalidator<V> invalidator;
   private final OwedEvictions owed = new OwedEvictions(this::evictOnce, this::clearOnce);
@@ -45,6 +47,7 @@ public final class CacheProtocol<V> {
     long millis = level.maxStalenessMillis();
     boolean isLimited = millis >= 0 && millis < Loop.FOREVER / Loop.MILLISECOND;
     keys = new CacheKeys(name);
+    stamp = new DataStamp(keys);
     leases = new EntryLeases(lifeSeconds);
     invalidator =
         new Invalidator<>(keys, copies, isLimited ? millis * Loop.MILLISECOND : Loop.FOREVER);
@@ -79,17 +82,33 @@ public final class CacheProtocol<V> {
   }
 
   private Promise<Reading<V>> read(Task task, String key, ReadLevel level) {
-    boolean isOutdated = owed.covers(key);
-    var result =
-        KeyValueCalls.range(task.with(task.view().reading(level)), keys.entry(key).range().build())
-            .map(found ->
-                new Reading<V>(
-                    key,
-                    task.group().history(),
-                    found.getHeader().getRevision(),
-                    isOutdated || found.getKvsCount() == 0 ? null : found.getKvs(0).getValue()));
+    var result = readStamped(task.with(task.view().reading(level)), key, owed.covers(key));
     invalidator.keep(key, result);
     return result;
+  }
+
+  private Promise<Reading<V>> readStamped(Task task, String key, boolean isOutdated) {
+    return stamp
+        .check(task)
+        .then(history ->
+            KeyValueCalls.range(task, keys.entry(key).range().build())
+                .then(found ->
+                    history.equals(task.group().history())
+                        ? reading(task, key, found, isOutdated)
+                        : readStamped(task, key, isOutdated)));
+  }
+
+  /// A miss asks for open changes. One that begins later writes a marker, which stops the store.
+  /// Asking at the store would be too late, because a change that expires writes no marker.
+  private Promise<Reading<V>> reading(
+      Task task, String key, RangeResponse found, boolean isOutdated) {
+    var history = task.group().history();
+    long revision = found.getHeader().getRevision();
+    if (!isOutdated && found.getKvsCount() > 0) {
+      return Promise.of(new Reading<>(key, history, revision, found.getKvs(0).getValue(), false));
+    }
+    return KeyValueCalls.txn(task, keys.unlessChanging(key).build())
+        .map(settled -> new Reading<>(key, history, revision, null, !settled.getSucceeded()));
   }
 
   /// Stores a value that was loaded after a miss.
@@ -109,6 +128,9 @@ public final class CacheProtocol<V> {
       Reading<V> miss,
       ByteString value,
       Function<TxnRequest, Promise<TxnResponse>> send) {
+    if (miss.isChanging()) {
+      return Promise.of(false);
+    }
     return leases.write(
         task,
         lease -> {
@@ -116,9 +138,12 @@ public final class CacheProtocol<V> {
             return Promise.of(false);
           }
           return send.apply(keys.store(miss.key, value, lease, miss.revision))
-              .map(response -> {
+              .then(response -> {
                 invalidator.invalidate(miss.key, response.getHeader().getRevision());
-                return response.getSucceeded();
+                // Restored data may have lower revisions, with which every store succeeds.
+                return miss.history.equals(task.group().history())
+                    ? Promise.of(response.getSucceeded())
+                    : evict(task, miss.key).map(done -> false);
               });
         });
   }
@@ -132,7 +157,7 @@ public final class CacheProtocol<V> {
   /// Writes a value that is either the result of a load after a miss, or a replacement. If the key
   /// has changed since the miss, only an eviction is right for both.
   public Promise<Done> storeOrEvict(Task task, Reading<V> miss, ByteString value) {
-    if (!miss.history.equals(task.group().history())) {
+    if (miss.isChanging() || !miss.history.equals(task.group().history())) {
       return evict(task, miss.key);
     }
     return replace(
@@ -142,7 +167,7 @@ public final class CacheProtocol<V> {
   }
 
   private Promise<Done> replace(Task task, String key, LongFunction<Promise<TxnResponse>> write) {
-    var written = leases.write(task, write);
+    var written = stamp.check(task).then(history -> leases.write(task, write));
     written.handle(
         response -> {},
         why -> {
@@ -171,6 +196,28 @@ public final class CacheProtocol<V> {
     return result;
   }
 
+  /// Evicts a key, and keeps all clients from storing it until [#endChange], or until the lease of
+  /// this client ends. The eviction is also made or owed after a failure.
+  ///
+  /// @param key null for all keys
+  public Promise<Optional<Hold>> beginChange(Task task, @Nullable String key) {
+    var hold = keys.changes(key).acquire(task, CLAIM, 0);
+    var result = hold.ended().then(done -> evictOrClear(task, key)).then(done -> hold);
+    result.handle(begun -> {}, why -> hold.map(held -> held.map(Hold::release)));
+    return result;
+  }
+
+  /// Evicts the key again, because the hold may have been lost.
+  public Promise<Done> endChange(Task task, @Nullable String key, Optional<Hold> hold) {
+    var eviction = evictOrClear(task, key);
+    return hold.map(Hold::release).orElseGet(Promise::done).then(done -> eviction);
+  }
+
+  /// @param key null for all keys
+  public Promise<Done> evictOrClear(Task task, @Nullable String key) {
+    return key == null ? clear(task) : evict(task, key);
+  }
+
   private Promise<Done> evictOnce(Task task, String key) {
     return discarding(key, remove(task, keys.evict(key), keys.entry(key)));
   }
@@ -194,7 +241,7 @@ public final class CacheProtocol<V> {
         () -> task.write(KVGrpc.getDeleteRangeMethod(), CacheKeys.deletion(entries)));
   }
 
-  private static Promise<TxnResponse> repeatable(Task task, TxnRequest request) {
+  static Promise<TxnResponse> repeatable(Task task, TxnRequest request) {
     return task.call(Call.Kind.IDEMPOTENT_WRITE, KVGrpc.getTxnMethod(), request).start();
   }
 
@@ -214,6 +261,6 @@ public final class CacheProtocol<V> {
   /// @param limit nanoseconds to wait for the others
   /// @return empty if they take longer
   public Promise<Optional<Hold>> awaitTurn(Task task, String key, long limit) {
-    return keys.loads(key).acquire(task, LOADING, limit);
+    return keys.loads(key).acquire(task, CLAIM, limit);
   }
 }

@@ -16,17 +16,25 @@ public final class Reading<V> {
   final History history;
   final long revision;
   private final @Nullable ByteString bytes;
+  private final boolean isChanging;
   private volatile @Nullable V value;
 
   /// Whether it was a hit since [LocalCopies] last looked. A lost update only costs a read.
   boolean isUsed;
 
   /// @param bytes null for a miss
-  Reading(String key, History history, long revision, @Nullable ByteString bytes) {
+  Reading(
+      String key, History history, long revision, @Nullable ByteString bytes, boolean isChanging) {
     this.key = key;
     this.history = history;
     this.revision = revision;
     this.bytes = bytes;
+    this.isChanging = isChanging;
+  }
+
+  /// Whether a change of the source was open, so that a loaded value must not be stored.
+  public boolean isChanging() {
+    return isChanging;
   }
 
   public boolean isHit() {

@@ -1,0 +1,66 @@
+package io.quorate.client;
+
+import io.quorate.client.core.Done;
+import io.quorate.client.core.cache.CacheProtocol;
+import io.quorate.client.core.recipes.Hold;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/// Keeps keys out of a [SharedCache] while their source changes. Evict them before the commit, and
+/// close this object after it. No program then gets an old value after the commit, even if this one
+/// dies. The keys of a dead program are cached again after ten seconds.
+///
+/// It is not thread-safe.
+public final class CacheChange implements AutoCloseable {
+  private final SharedCache<?> cache;
+  private final CacheProtocol<?> protocol;
+
+  /// Null stands for all keys. The hold is missing if the eviction has failed.
+  private final Map<@Nullable String, Optional<Hold>> holds = new LinkedHashMap<>();
+
+  CacheChange(SharedCache<?> cache, CacheProtocol<?> protocol) {
+    this.cache = cache;
+    this.protocol = protocol;
+  }
+
+  /// Removes the value of a key. No program stores another one until [#close].
+  ///
+  /// @throws QuorateException if other programs may still get or store the old value
+  public void evict(String key) {
+    begin(Objects.requireNonNull(key, "the key is null"));
+  }
+
+  /// The same for all keys.
+  public void clear() {
+    begin(null);
+  }
+
+  private void begin(@Nullable String key) {
+    var known = holds.computeIfAbsent(key, each -> Optional.empty());
+    if (known.filter(Hold::isHeld).isEmpty()) {
+      known.ifPresent(lost -> cache.start(task -> lost.release()));
+      holds.put(key, cache.evict(key, task -> protocol.beginChange(task, key)));
+    }
+  }
+
+  /// Whether this change concerns a key.
+  public boolean covers(String key) {
+    return holds.containsKey(key) || holds.containsKey(null);
+  }
+
+  /// Lets all programs store the keys again.
+  ///
+  /// @throws QuorateException if the cluster does not confirm it. The cache then retries it
+  @Override
+  public void close() {
+    var ends = new ArrayList<Shell.Job<Done>>();
+    holds.forEach(
+        (key, hold) -> ends.add(cache.start(task -> protocol.endChange(task, key, hold))));
+    holds.clear();
+    ends.forEach(cache::await);
+  }
+}

@@ -1,0 +1,122 @@
+package io.quorate.spring;
+
+import io.quorate.client.CacheChange;
+import io.quorate.client.SharedCache;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.concurrent.locks.Lock;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Supplier;
+import org.apache.commons.logging.Log;
+import org.apache.commons.logging.LogFactory;
+import org.jspecify.annotations.Nullable;
+import org.springframework.cache.Cache.ValueWrapper;
+import org.springframework.util.ClassUtils;
+
+/// What one Spring transaction does to the caches. Its evicted keys stay out of them until its end,
+/// because other callers would load the old values, and store them again.
+final class CacheTransaction {
+  /// If not, [ThreadTransactions] and [ReactiveTransactions] cannot be loaded.
+  static final boolean IS_POSSIBLE =
+      ClassUtils.isPresent(
+          "org.springframework.transaction.TransactionManager",
+          CacheTransaction.class.getClassLoader());
+
+  private static final Log LOG = LogFactory.getLog(CacheTransaction.class);
+
+  private record Entry(SharedCache<?> cache, String key) {}
+
+  /// The value of a `putIfAbsent`, which waits for the commit.
+  private record Addition(ValueWrapper value, Runnable store) {}
+
+  /// Futures write from other threads. A monitor would pin a virtual thread during each call.
+  private final Lock lock = new ReentrantLock();
+
+  private final Map<SharedCache<?>, CacheChange> changes = new HashMap<>();
+  private final Map<Entry, Addition> additions = new HashMap<>();
+  private boolean hasEnded;
+
+  /// That of this thread; null if it has none.
+  static @Nullable CacheTransaction current() {
+    return IS_POSSIBLE ? ThreadTransactions.current() : null;
+  }
+
+  private <T extends @Nullable Object> T locked(Supplier<T> work) {
+    lock.lock();
+    try {
+      return work.get();
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  private void runLocked(Runnable work) {
+    locked(() -> {
+      work.run();
+      return true;
+    });
+  }
+
+  /// @param transaction null outside a transaction
+  /// @param key null for all keys
+  static void evict(
+      @Nullable CacheTransaction transaction, SharedCache<?> cache, @Nullable String key) {
+    if (transaction != null && transaction.locked(() -> transaction.change(cache, key))) {
+      return;
+    } else if (key == null) {
+      cache.clear();
+    } else {
+      cache.evict(key);
+    }
+  }
+
+  /// Returns false if the transaction has ended.
+  private boolean change(SharedCache<?> cache, @Nullable String key) {
+    if (hasEnded) {
+      return false;
+    }
+    var change = changes.computeIfAbsent(cache, SharedCache::change);
+    if (key == null) {
+      additions.keySet().removeIf(each -> each.cache.equals(cache));
+      change.clear();
+    } else {
+      additions.remove(new Entry(cache, key));
+      change.evict(key);
+    }
+    return true;
+  }
+
+  /// Whether the transaction has changed the source of a key, so that a hit could hide its write.
+  boolean covers(SharedCache<?> cache, String key) {
+    return locked(() -> changes.containsKey(cache) && changes.get(cache).covers(key));
+  }
+
+  /// Plans a store for the commit. Returns the value of an earlier call for the key, if any.
+  @Nullable ValueWrapper add(SharedCache<?> cache, String key, ValueWrapper value, Runnable store) {
+    var addition = new Addition(value, store);
+    var earlier = locked(() -> additions.putIfAbsent(new Entry(cache, key), addition));
+    return earlier == null ? null : earlier.value;
+  }
+
+  void onPartialRollback() {
+    runLocked(additions::clear);
+  }
+
+  void end(boolean isCommitted) {
+    runLocked(() -> {
+      hasEnded = true;
+      changes.values().forEach(change -> logFailure(change::close));
+      if (isCommitted) {
+        additions.values().forEach(addition -> logFailure(addition.store));
+      }
+    });
+  }
+
+  static void logFailure(Runnable write) {
+    try {
+      write.run();
+    } catch (RuntimeException e) {
+      LOG.warn("A cache cannot follow a transaction. It retries each eviction that has failed.", e);
+    }
+  }
+}

@@ -1,0 +1,94 @@
+package io.quorate.spring;
+
+import java.util.ArrayList;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+import org.springframework.cache.interceptor.CacheOperationInvoker;
+import org.springframework.transaction.ConfigurableTransactionManager;
+import org.springframework.transaction.PlatformTransactionManager;
+import org.springframework.transaction.TransactionExecution;
+import org.springframework.transaction.TransactionExecutionListener;
+import org.springframework.transaction.support.TransactionSynchronization;
+import org.springframework.transaction.support.TransactionSynchronizationManager;
+
+/// Connects the caches to the transactions that Spring binds to a thread.
+final class ThreadTransactions {
+  /// An annotated method on this thread's stack.
+  private record Invocation(AnnotatedCall call, Runnable evict, @Nullable Invocation outer) {}
+
+  private static final ThreadLocal<@Nullable Invocation> INNERMOST = new ThreadLocal<>();
+
+  private ThreadTransactions() {}
+
+  /// Null if this thread has no transaction.
+  static @Nullable CacheTransaction current() {
+    if (!TransactionSynchronizationManager.isActualTransactionActive()
+        || !TransactionSynchronizationManager.isSynchronizationActive()) {
+      return null;
+    }
+    for (var each : TransactionSynchronizationManager.getSynchronizations()) {
+      if (each instanceof Synchronization own) {
+        return own.transaction;
+      }
+    }
+    var added = new CacheTransaction();
+    TransactionSynchronizationManager.registerSynchronization(new Synchronization(added));
+    return added;
+  }
+
+  private record Synchronization(CacheTransaction transaction)
+      implements TransactionSynchronization {
+    @Override
+    public void savepointRollback(Object savepoint) {
+      transaction.onPartialRollback();
+    }
+
+    @Override
+    public void afterCompletion(int status) {
+      transaction.end(status == STATUS_COMMITTED);
+    }
+  }
+
+  /// Invokes a method. Spring evicts only after it, which is too late for a commit within it.
+  ///
+  /// @param evictions runs before each such commit
+  static @Nullable Object invoke(
+      CacheOperationInvoker method, AnnotatedCall call, Consumer<CacheTransaction> evictions) {
+    var transaction = new CacheTransaction();
+    var invocation = new Invocation(call, () -> evictions.accept(transaction), INNERMOST.get());
+    try {
+      return BindingInterceptor.with(INNERMOST, invocation, method::invoke);
+    } finally {
+      transaction.end(false);
+    }
+  }
+
+  /// Lets a bean report its commits and rollbacks to [#invoke], if it is a transaction manager.
+  static void listenTo(Object bean) {
+    if (bean instanceof PlatformTransactionManager
+        && bean instanceof ConfigurableTransactionManager manager) {
+      var listeners = new ArrayList<>(manager.getTransactionExecutionListeners());
+      listeners.add(new Listener());
+      manager.setTransactionExecutionListeners(listeners);
+    }
+  }
+
+  private static final class Listener implements TransactionExecutionListener {
+    @Override
+    public void beforeCommit(TransactionExecution transaction) {
+      tell(transaction, each -> each.evict.run());
+    }
+
+    @Override
+    public void beforeRollback(TransactionExecution transaction) {
+      tell(transaction, each -> each.call.onRollback());
+    }
+
+    private static void tell(TransactionExecution transaction, Consumer<Invocation> event) {
+      var each = transaction.isReadOnly() ? null : INNERMOST.get();
+      for (; each != null; each = each.outer) {
+        event.accept(each);
+      }
+    }
+  }
+}

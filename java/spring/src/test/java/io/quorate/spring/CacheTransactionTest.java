@@ -1,0 +1,487 @@
+package io.quorate.spring;
+
+import static java.util.Objects.requireNonNull;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.r2dbc.h2.H2ConnectionConfiguration;
+import io.r2dbc.h2.H2ConnectionFactory;
+import io.r2dbc.spi.ConnectionFactory;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import javax.sql.DataSource;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.springframework.cache.Cache;
+import org.springframework.cache.CacheManager;
+import org.springframework.cache.annotation.CacheEvict;
+import org.springframework.cache.annotation.CachePut;
+import org.springframework.cache.annotation.Cacheable;
+import org.springframework.cache.annotation.EnableCaching;
+import org.springframework.context.annotation.Bean;
+import org.springframework.jdbc.core.JdbcTemplate;
+import org.springframework.jdbc.datasource.DataSourceTransactionManager;
+import org.springframework.jdbc.datasource.DriverManagerDataSource;
+import org.springframework.r2dbc.connection.R2dbcTransactionManager;
+import org.springframework.r2dbc.core.DatabaseClient;
+import org.springframework.transaction.PlatformTransactionManager;
+import org.springframework.transaction.ReactiveTransactionManager;
+import org.springframework.transaction.TransactionDefinition;
+import org.springframework.transaction.TransactionStatus;
+import org.springframework.transaction.annotation.EnableTransactionManagement;
+import org.springframework.transaction.annotation.Transactional;
+import org.springframework.transaction.reactive.GenericReactiveTransaction;
+import org.springframework.transaction.reactive.TransactionSynchronizationManager;
+import org.springframework.transaction.reactive.TransactionalOperator;
+import org.springframework.transaction.support.DefaultTransactionStatus;
+import org.springframework.transaction.support.TransactionTemplate;
+import reactor.core.publisher.Flux;
+import reactor.core.publisher.Mono;
+
+/// Two instances share a cache and a real database. The first makes the changes. The second reads
+/// right before and right after each commit, before any callback of Spring has run.
+@Tag("slow")
+class CacheTransactionTest extends Applications {
+  private static final String NAME = "mem:prices;DB_CLOSE_DELAY=-1";
+  private static final DataSource SOURCE = new DriverManagerDataSource("jdbc:h2:" + NAME, "sa", "");
+  private static final ConnectionFactory CONNECTIONS =
+      new H2ConnectionFactory(
+          H2ConnectionConfiguration.builder().url(NAME).username("sa").password("").build());
+  private static final JdbcTemplate DATABASE = new JdbcTemplate(SOURCE);
+  private static final String SELECT = "select price from prices";
+  private static final String RAISE = "update prices set price = price + 1";
+
+  private static volatile Runnable aroundCommit = () -> {};
+
+  private final List<String> wrongAnswers = new CopyOnWriteArrayList<>();
+  private int tests;
+  private Instance north;
+  private Instance south;
+
+  private record Instance(
+      Prices prices,
+      Cache cache,
+      PlatformTransactionManager manager,
+      TransactionalOperator reactive) {}
+
+  private static int stored() {
+    return requireNonNull(DATABASE.queryForObject(SELECT, Integer.class));
+  }
+
+  private static int raise() {
+    DATABASE.update(RAISE);
+    return stored();
+  }
+
+  private static Mono<Integer> storedLater() {
+    return DatabaseClient.create(CONNECTIONS).sql(SELECT).mapValue(Integer.class).one();
+  }
+
+  private static Mono<Integer> raiseLater() {
+    return DatabaseClient.create(CONNECTIONS).sql(RAISE).then().then(storedLater());
+  }
+
+  public static class Prices {
+    @Cacheable(cacheNames = "prices", key = "'tea'")
+    public Integer load(Supplier<Integer> query) {
+      return query.get();
+    }
+
+    @Cacheable(cacheNames = "prices", key = "'tea'", sync = true)
+    public Integer loadOnce(Supplier<Integer> query) {
+      return query.get();
+    }
+
+    @CacheEvict(cacheNames = "prices", key = "'tea'")
+    public Integer evict(Supplier<Integer> change) {
+      return change.get();
+    }
+
+    @CacheEvict(cacheNames = "prices", key = "'tea'", beforeInvocation = true)
+    public Integer evictFirst(Supplier<Integer> change) {
+      return change.get();
+    }
+
+    @CacheEvict(cacheNames = "prices", allEntries = true)
+    public Integer clear(Supplier<Integer> change) {
+      return change.get();
+    }
+
+    @CachePut(cacheNames = "prices", key = "'tea'")
+    public Integer put(Supplier<Integer> change) {
+      return change.get();
+    }
+
+    @CachePut(cacheNames = "prices", key = "#result > 0 ? 'tea' : 'rum'")
+    public Integer putByResult(Supplier<Integer> change) {
+      return change.get();
+    }
+
+    @Transactional("blocking")
+    @CacheEvict(cacheNames = "prices", key = "#p0")
+    public void raiseInOwnTransaction(String product) {
+      raise();
+    }
+
+    @Cacheable(cacheNames = "prices", key = "'tea'")
+    public Mono<Integer> loadLater() {
+      return storedLater();
+    }
+
+    @Cacheable(cacheNames = "prices", key = "'tea'", sync = true)
+    public Mono<Integer> loadOnceLater() {
+      return storedLater();
+    }
+
+    @CacheEvict(cacheNames = "prices", key = "'tea'")
+    public Mono<Integer> evictLater() {
+      return raiseLater();
+    }
+
+    @CacheEvict(cacheNames = "prices", allEntries = true, beforeInvocation = true)
+    public Flux<Integer> clearFirstLater() {
+      return raiseLater().flux();
+    }
+
+    @CachePut(cacheNames = "prices", key = "'tea'")
+    public Mono<Integer> putLater() {
+      return raiseLater();
+    }
+
+    @Transactional("reactive")
+    @CachePut(cacheNames = "prices", key = "'tea'")
+    public Mono<Integer> putInOwnTransactionLater() {
+      return raiseLater();
+    }
+  }
+
+  static class Shop {
+    @Bean
+    Prices prices() {
+      return new Prices();
+    }
+
+    @Bean
+    @SuppressWarnings("serial")
+    DataSourceTransactionManager blocking() {
+      return new DataSourceTransactionManager(SOURCE) {
+        @Override
+        protected void doCommit(DefaultTransactionStatus status) {
+          aroundCommit.run();
+          super.doCommit(status);
+          aroundCommit.run();
+        }
+      };
+    }
+
+    @Bean
+    @SuppressWarnings("serial")
+    R2dbcTransactionManager reactive() {
+      return new R2dbcTransactionManager(CONNECTIONS) {
+        @Override
+        protected Mono<Void> doCommit(
+            TransactionSynchronizationManager manager, GenericReactiveTransaction status) {
+          Mono<Void> read = Mono.fromRunnable(aroundCommit);
+          return read.then(super.doCommit(manager, status)).then(read);
+        }
+      };
+    }
+  }
+
+  @EnableCaching(order = 0)
+  @EnableTransactionManagement(order = 1)
+  static class CacheOutside extends Shop {}
+
+  @EnableCaching(order = 1)
+  @EnableTransactionManagement(order = 0)
+  static class CacheInside extends Shop {}
+
+  private Instance instance(Class<?> beans) {
+    var context =
+        start(
+            beans,
+            "spring.cache.quorate.enabled=true",
+            "spring.cache.quorate.lookup-timeout=30s",
+            "quorate.namespace=" + tests + "/");
+    return new Instance(
+        context.getBean(Prices.class),
+        requireNonNull(context.getBean(CacheManager.class).getCache("prices")),
+        context.getBean(PlatformTransactionManager.class),
+        TransactionalOperator.create(context.getBean(ReactiveTransactionManager.class)));
+  }
+
+  @BeforeEach
+  void begin() {
+    tests++;
+    wrongAnswers.clear();
+    DATABASE.execute("drop table if exists prices; create table prices (price int) as select 100");
+    north = instance(CacheOutside.class);
+    south = instance(CacheOutside.class);
+    aroundCommit = this::readElsewhere;
+  }
+
+  private void readElsewhere() {
+    CompletableFuture.runAsync(
+            () -> {
+              int cached = south.prices.load(CacheTransactionTest::stored);
+              if (cached != stored()) {
+                wrongAnswers.add("%s instead of %s".formatted(cached, stored()));
+              }
+            })
+        .join();
+  }
+
+  /// All reads were right, and the key is cached again.
+  private void assertRight(Object step) {
+    readElsewhere();
+    assertThat(wrongAnswers).as("%s", step).isEmpty();
+    assertThat(south.prices.load(() -> -1)).as("a hit after %s", step).isEqualTo(stored());
+  }
+
+  private void inTransaction(int propagation, Consumer<TransactionStatus> work) {
+    var template = new TransactionTemplate(north.manager);
+    template.setPropagationBehavior(propagation);
+    template.executeWithoutResult(work);
+  }
+
+  private void inTransaction(Consumer<TransactionStatus> work) {
+    inTransaction(TransactionDefinition.PROPAGATION_REQUIRED, work);
+  }
+
+  private Supplier<Integer> raiseInTransaction(boolean commits) {
+    return () ->
+        requireNonNull(
+            new TransactionTemplate(north.manager)
+                .execute(status -> {
+                  if (!commits) {
+                    status.setRollbackOnly();
+                  }
+                  return raise();
+                }));
+  }
+
+  private Map<String, Consumer<Supplier<Integer>>> annotatedChanges() {
+    var prices = north.prices;
+    return Map.of(
+        "evict", prices::evict,
+        "evict first", prices::evictFirst,
+        "clear", prices::clear,
+        "put", prices::put);
+  }
+
+  private List<Runnable> changes() {
+    var all = new ArrayList<Runnable>();
+    annotatedChanges().values().forEach(each -> all.add(() -> each.accept(() -> raise())));
+    all.add(() -> north.prices.putByResult(() -> raise()));
+    all.add(() -> north.cache.put("tea", raise()));
+    all.add(() -> north.cache.evict(raise() > 0 ? "tea" : ""));
+    all.add(() -> {
+      north.cache.clear();
+      raise();
+    });
+    return all;
+  }
+
+  private List<Supplier<Integer>> loads() {
+    return List.of(
+        () -> north.prices.load(() -> stored()),
+        () -> north.prices.loadOnce(() -> stored()),
+        () -> requireNonNull(north.cache.get("tea", () -> stored())));
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void onlyItsTransactionSeesAChangeBeforeTheCommit(boolean commits) {
+    for (var change : changes()) {
+      inTransaction(status -> {
+        change.run();
+        loads().forEach(load -> assertThat(load.get()).isEqualTo(stored()));
+        readElsewhere();
+        if (!commits) {
+          status.setRollbackOnly();
+        }
+      });
+      assertRight(change);
+    }
+  }
+
+  @Test
+  void valueThatATransactionHasLoadedIsNotShared() {
+    inTransaction(status -> {
+      raise();
+      loads().forEach(load -> assertThat(load.get()).isEqualTo(101));
+      assertThat(north.cache.get("tea")).isNull();
+      readElsewhere();
+      status.setRollbackOnly();
+    });
+    assertRight("the rollback");
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void transactionWithinAMethodIsFollowed(boolean commits) {
+    annotatedChanges()
+        .forEach((name, change) -> {
+          change.accept(raiseInTransaction(commits));
+          assertRight(name);
+        });
+  }
+
+  @Test
+  void loadWithItsOwnTransactionIsStoredUnlessThatRollsBack() {
+    aroundCommit = () -> {};
+    north.prices.load(raiseInTransaction(false));
+    north.prices.loadOnce(raiseInTransaction(false));
+    assertThat(south.cache.get("tea")).isNull();
+
+    north.prices.load(raiseInTransaction(true));
+    assertThat(south.cache.get("tea", Integer.class)).isEqualTo(101);
+  }
+
+  @Test
+  void putThatALaterCommitHasOvertakenIsNotStored() {
+    aroundCommit = () -> {};
+    north.prices.putByResult(() -> {
+      int older = raiseInTransaction(true).get();
+      CompletableFuture.runAsync(() -> south.prices.evict(() -> raise())).join();
+      return older;
+    });
+    assertRight("both commits");
+  }
+
+  @Test
+  void orderOfTheInterceptorsDoesNotMatter() {
+    for (var prices : List.of(north.prices, instance(CacheInside.class).prices)) {
+      prices.raiseInOwnTransaction("tea");
+      assertRight("a blocking method");
+      prices.putInOwnTransactionLater().block();
+      assertRight("a reactive method");
+    }
+    assertThat(stored()).isEqualTo(104);
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      ints = {
+        TransactionDefinition.PROPAGATION_NESTED,
+        TransactionDefinition.PROPAGATION_REQUIRES_NEW
+      })
+  void innerAndOuterTransactionEndInAnyWay(int propagation) {
+    for (int rollbacks = 0; rollbacks < 4; rollbacks++) {
+      boolean innerRollsBack = rollbacks % 2 == 1;
+      boolean outerRollsBack = rollbacks >= 2;
+      inTransaction(outer -> {
+        inTransaction(
+            propagation,
+            inner -> {
+              north.prices.put(() -> raise());
+              if (innerRollsBack) {
+                inner.setRollbackOnly();
+              }
+            });
+        loads().forEach(load -> assertThat(load.get()).isEqualTo(stored()));
+        readElsewhere();
+        if (outerRollsBack) {
+          outer.setRollbackOnly();
+        }
+      });
+      assertRight(rollbacks);
+    }
+  }
+
+  @Test
+  void endOfAnInnerTransactionDoesNotEndTheChangeOfTheOuterOne() {
+    inTransaction(outer -> {
+      north.prices.evict(() -> raise());
+      inTransaction(TransactionDefinition.PROPAGATION_REQUIRES_NEW, inner -> north.cache.clear());
+      inTransaction(
+          TransactionDefinition.PROPAGATION_NOT_SUPPORTED,
+          none -> loads().forEach(load -> assertThat(load.get()).isEqualTo(100)));
+    });
+    assertRight("the outer commit");
+  }
+
+  @Test
+  void putIfAbsentWaitsForTheCommit() {
+    inTransaction(status -> {
+      north.cache.putIfAbsent("rolled back", 1);
+      status.setRollbackOnly();
+    });
+    inTransaction(status -> {
+      inTransaction(
+          TransactionDefinition.PROPAGATION_NESTED,
+          inner -> {
+            north.cache.putIfAbsent("nested", 1);
+            inner.setRollbackOnly();
+          });
+      north.cache.putIfAbsent("evicted", 1);
+      assertThat(north.cache.putIfAbsent("kept", 1)).isNull();
+      assertThat(requireNonNull(north.cache.putIfAbsent("kept", 2)).get()).isEqualTo(1);
+      CompletableFuture.runAsync(
+              () -> {
+                assertThat(south.cache.get("kept")).isNull();
+                south.cache.evict("evicted");
+              })
+          .join();
+    });
+
+    assertThat(List.of("rolled back", "nested", "evicted", "kept"))
+        .filteredOn(key -> south.cache.get(key) != null)
+        .containsExactly("kept");
+  }
+
+  @Test
+  void putIfAbsentDuringAnotherChangeStoresNothing() {
+    inTransaction(status -> {
+      north.prices.evict(() -> raise());
+      CompletableFuture.runAsync(() -> south.cache.putIfAbsent("tea", stored())).join();
+    });
+    assertRight("the commit");
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void reactiveTransactionIsFollowed(boolean commits) {
+    var prices = north.prices;
+    List<Supplier<Mono<Integer>>> changes =
+        List.of(prices::evictLater, prices::putLater, () -> prices.clearFirstLater().last());
+    for (var change : changes) {
+      int before = stored();
+      var seen =
+          north.reactive.execute(status -> {
+            if (!commits) {
+              status.setRollbackOnly();
+            }
+            return change
+                .get()
+                .then(Mono.defer(prices::loadLater))
+                .doOnNext(price -> readElsewhere());
+          });
+      assertThat(seen.blockLast()).isEqualTo(before + 1);
+      assertRight(change);
+    }
+  }
+
+  @Test
+  void valueThatAReactiveTransactionHasLoadedIsNotShared() {
+    for (var load :
+        List.<Supplier<Mono<Integer>>>of(north.prices::loadLater, north.prices::loadOnceLater)) {
+      north.cache.clear();
+      north
+          .reactive
+          .execute(status -> {
+            status.setRollbackOnly();
+            return raiseLater().then(Mono.defer(load));
+          })
+          .blockLast();
+      assertRight(load);
+    }
+  }
+}
