@@ -2,6 +2,7 @@ package io.quorate.server;
 
 import io.quorate.replica.ports.Worker;
 import io.quorate.server.disk.DiskThread;
+import io.quorate.store.storage.StoreLimits;
 import io.quorate.store.storage.engine.Readers;
 import java.util.ArrayList;
 import java.util.List;
@@ -32,7 +33,7 @@ final class ReaderThreads {
             workers("short-reads", Math.clamp(cores / 2, 1, MAX_LOOKUPS)),
             worker("page-reads"),
             workers("long-reads", Math.clamp(cores / 4, 1, MAX_SCANS)),
-            worker("preparer"),
+            preparer(),
             worker("reader"));
   }
 
@@ -44,6 +45,13 @@ final class ReaderThreads {
     var thread = new DiskThread(name, failed);
     threads.add(thread);
     return new ThreadWorker(thread, loop);
+  }
+
+  private Worker preparer() {
+    var perTask = DiskThread.perTask("preparer", failed);
+    threads.add(perTask);
+    long responseBytes = StoreLimits.forHeap(Runtime.getRuntime().maxMemory()).responseBytes();
+    return new TurnWorker(perTask, loop, responseBytes);
   }
 
   Readers readers() {

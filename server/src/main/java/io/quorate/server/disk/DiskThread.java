@@ -14,13 +14,24 @@ public final class DiskThread {
   private volatile boolean abandoned;
 
   public DiskThread(String name, Consumer<Throwable> failed) {
-    this.failed = failed;
-    executor =
+    this(
         Executors.newSingleThreadExecutor(task -> {
           var thread = new Thread(task, "quorate-" + name);
           thread.setDaemon(true);
           return thread;
-        });
+        }),
+        failed);
+  }
+
+  private DiskThread(ExecutorService executor, Consumer<Throwable> failed) {
+    this.executor = executor;
+    this.failed = failed;
+  }
+
+  /// The same with a virtual thread for each task, so the tasks do not run in order.
+  public static DiskThread perTask(String name, Consumer<Throwable> failed) {
+    var threads = Thread.ofVirtual().name("quorate-" + name).factory();
+    return new DiskThread(Executors.newThreadPerTaskExecutor(threads), failed);
   }
 
   public void run(Runnable task) {

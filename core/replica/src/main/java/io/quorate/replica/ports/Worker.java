@@ -14,4 +14,10 @@ public interface Worker {
   default void runGently(Runnable task, Runnable then) {
     run(task, then);
   }
+
+  /// A long task calls this between its steps, while it holds no lock. A worker that is made for
+  /// such tasks then runs a step of each other task. Any other worker does nothing.
+  ///
+  /// @param heldBytes the most memory that the task has held so far
+  default void endStep(long heldBytes) {}
 }

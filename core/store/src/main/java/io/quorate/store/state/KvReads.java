@@ -317,18 +317,14 @@ public final class KvReads {
     begin(then, HashOutcome.Failed::new, last -> hashJobs.hash(revision, isAbandoned, last));
   }
 
-  /// Computes the body of a `HashResponse`: a hash of the store's whole content.
+  /// Computes the body of a `HashResponse`: a hash of the store's whole content. It is a read like
+  /// any other, because commands may wait for the background reader.
   public void hashAll(BooleanSupplier isAbandoned, Consumer<Outcome> then) {
-    begin(
-        then,
-        last ->
-            reads.submitInBackground(
-                state ->
-                    new Outcome.Done(
-                        state.revisions().newest(), Responses.hash(StateHashes.ofAll(state))),
-                isAbandoned,
-                REFUSED,
-                last));
+    submit(
+        state ->
+            new Outcome.Done(state.revisions().newest(), Responses.hash(StateHashes.ofAll(state))),
+        isAbandoned,
+        then);
   }
 
   /// Reads the changes since a revision, from a state that includes everything applied before this

@@ -25,6 +25,9 @@ import org.jspecify.annotations.Nullable;
 
 /// An atomic write: all its changes have the same revision.
 public final class Write {
+  /// Estimated heap use of a change in addition to its key.
+  private static final long CHANGE_OVERHEAD = 150;
+
   private final Keys keys;
   private final LongPredicate leases;
   private final Memtable memtable;
@@ -205,6 +208,7 @@ public final class Write {
   private boolean collect(Keys.Walk walk, List<Found> found) {
     found.add(new Found(walk.key(), walk.version()));
     foundBytes += walk.key().length();
+    budget.noteHeld(foundBytes + CHANGE_OVERHEAD * (changes + found.size()));
     return rules.slice().holds(size + found.size(), foundBytes);
   }
 

@@ -163,12 +163,17 @@ public final class RangeQuery {
       held = 0;
       toSort.forEach(each -> held += held(each));
     }
-    return held <= budget.bytesLeft();
+    return canHold();
   }
 
   private boolean hold(Found found, RangeSearch search) {
     var dropped = search.offer(found);
     held += held(found) - (dropped == null ? 0 : held(dropped));
+    return canHold();
+  }
+
+  private boolean canHold() {
+    budget.noteHeld(held);
     return held <= budget.bytesLeft();
   }
 

@@ -5,6 +5,8 @@ package io.quorate.store.etcd.query;
 public final class ResponseBudget {
   private long bytesLeft;
   private final boolean isCut;
+  private long takenBytes;
+  private long peakBytes;
 
   public ResponseBudget(long bytes) {
     this(bytes, false);
@@ -24,6 +26,7 @@ public final class ResponseBudget {
   /// @return false if the budget is exceeded
   public boolean take(long bytes) {
     bytesLeft -= bytes;
+    takenBytes += bytes;
     return bytesLeft >= 0;
   }
 
@@ -34,6 +37,16 @@ public final class ResponseBudget {
 
   long bytesLeft() {
     return bytesLeft;
+  }
+
+  /// Notes memory that the request holds beside its response, such as keys that it sorts.
+  public void noteHeld(long bytes) {
+    peakBytes = Math.max(peakBytes, bytes);
+  }
+
+  /// An estimate of the most memory that the request has held so far.
+  public long heldBytes() {
+    return takenBytes + peakBytes;
   }
 
   public boolean isExceeded() {

@@ -13,9 +13,11 @@ import io.quorate.store.etcd.watch.WriteObserver;
 import io.quorate.store.storage.DeleteWriter;
 import io.quorate.store.storage.Layers;
 import io.quorate.store.storage.StoreLimits;
+import io.quorate.store.storage.engine.LimitedView;
 import io.quorate.store.storage.mvcc.StoreView;
 import java.util.List;
 import java.util.function.Function;
+import java.util.function.LongSupplier;
 
 /// Decides when the next commands can be applied. It delays them while there is too little memory,
 /// while data they need is being fetched from the engine, while the reader prepares a command that
@@ -125,27 +127,33 @@ public final class ApplyGate {
               PreparedCommand.of(
                       next, state, deletes.sliceSize(), budget, responseNeeded || isInSession)
                   .in(context),
+          budget::heldBytes,
           ready);
     } else {
-      prepare(state -> ReadCheck.of(scans.seen(), state.keys(), state.revisions()), ready);
+      prepare(state -> ReadCheck.of(scans.seen(), state.keys(), state.revisions()), () -> 0, ready);
     }
     return false;
   }
 
-  /// No command is applied until the preparation is done.
-  private void prepare(Function<StoreView, Object> work, Runnable ready) {
+  /// This group applies no command until the preparation is done. The preparations of all groups
+  /// take turns, so other groups are not held up.
+  private void prepare(Function<StoreView, Object> work, LongSupplier heldBytes, Runnable ready) {
     require(!isPreparing, "another command is being prepared");
     isPreparing = true;
+    var preparer = layers.readers().preparer();
+    Runnable endStep = () -> preparer.endStep(heldBytes.getAsLong());
     layers
         .flusher()
         .whenFlushed(() ->
             layers
                 .engine()
                 .run(
-                    layers.readers().preparer(),
+                    preparer,
                     from -> {
                       try (var snapshot = from.snapshot()) {
-                        return work.apply(layers.spans().view(snapshot));
+                        var inSteps =
+                            LimitedView.inSteps(snapshot, limits.shortReadSteps(), endStep);
+                        return work.apply(layers.spans().view(inSteps));
                       }
                     },
                     done -> {

@@ -32,10 +32,26 @@ public final class LimitedView implements EngineView {
   private final EngineView view;
   private long stepsLeft = Long.MAX_VALUE;
   private BooleanSupplier isAbandoned = () -> false;
+  private long pausesAt = Long.MIN_VALUE;
+  private Runnable pause = () -> {};
 
   /// A view without a limit, until [#allow] sets one.
   public LimitedView(EngineView view) {
     this.view = view;
+  }
+
+  /// A view without a limit, for a long task that shares its worker.
+  ///
+  /// @param endStep is called whenever the task has done about this many more steps of a cursor
+  public static EngineView inSteps(EngineView view, long steps, Runnable endStep) {
+    var limited = new LimitedView(view);
+    limited.pausesAt = limited.stepsLeft - steps;
+    limited.pause =
+        () -> {
+          limited.pausesAt = limited.stepsLeft - steps;
+          endStep.run();
+        };
+    return limited;
   }
 
   /// Allows this much work from now on, until the read is abandoned.
@@ -66,6 +82,8 @@ public final class LimitedView implements EngineView {
     stepsLeft -= steps;
     if (stepsLeft < 0 || isAbandoned.getAsBoolean()) {
       throw new ExceededException();
+    } else if (stepsLeft < pausesAt) {
+      pause.run();
     }
   }
 

@@ -12,7 +12,8 @@ import java.util.List;
 ///   least one
 /// @param pages does the reads that take a few milliseconds, such as a page of a list
 /// @param scans do the long reads of clients; at least one
-/// @param preparer prepares commands that scan many keys
+/// @param preparer prepares commands that scan many keys. Its tasks take turns, see
+///   [Worker#endStep]
 /// @param background reads history, images and hashes, and fills caches
 public record Readers(
     List<Worker> lookups, Worker pages, List<Worker> scans, Worker preparer, Worker background) {

@@ -1,0 +1,91 @@
+package io.quorate.store.state.apply;
+
+import static io.quorate.store.StoreHarness.putOf;
+import static io.quorate.store.StoreHarness.rangeOf;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.api.RangeRequest;
+import io.quorate.api.RequestOp;
+import io.quorate.api.TxnRequest;
+import io.quorate.replica.ports.Worker;
+import io.quorate.store.KvStore;
+import io.quorate.store.QueuedWorker;
+import io.quorate.store.StoreHarness;
+import io.quorate.store.etcd.keys.KeyCommands;
+import io.quorate.store.storage.StoreLimits;
+import io.quorate.store.storage.StorePorts;
+import io.quorate.store.storage.engine.Readers;
+import io.quorate.store.storage.values.PointerCache;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+/// The work of a command is divided into short steps, because all groups share the workers.
+class StepsTest {
+  private final StoreHarness store = new StoreHarness();
+  private final QueuedWorker background = new QueuedWorker();
+
+  /// The memory that the preparation has reported after each of its steps.
+  private final List<Long> preparationSteps = new ArrayList<>();
+
+  private void reopen() {
+    store.flush();
+    var preparer =
+        new Worker() {
+          @Override
+          public void run(Runnable task, Runnable then) {
+            store.reader.run(task, then);
+          }
+
+          @Override
+          public void endStep(long heldBytes) {
+            preparationSteps.add(heldBytes);
+          }
+        };
+    var reader = store.reader;
+    var readers = new Readers(List.of(reader), reader, List.of(reader), preparer, background);
+    var ports = new StorePorts(store.engines, store.storage, readers, null, PointerCache.small());
+    store.store = KvStore.open(ports, StoreLimits.DEFAULT, "1");
+    store.settle();
+  }
+
+  private static TxnRequest writeWith(int reads, RangeRequest.Builder read) {
+    var txn =
+        TxnRequest.newBuilder().addSuccess(RequestOp.newBuilder().setRequestPut(putOf("a", "1")));
+    for (int i = 0; i < reads; i++) {
+      txn.addSuccess(RequestOp.newBuilder().setRequestRange(read));
+    }
+    return txn.build();
+  }
+
+  @Test
+  void preparationEndsAStepAfterAboutAThousandKeysAndReportsItsMemory() throws Exception {
+    store.fill("k", 5_000);
+    reopen();
+    var sorted =
+        rangeOf("k", "l")
+            .setSortTarget(RangeRequest.SortTarget.VERSION)
+            .setSortOrder(RangeRequest.SortOrder.DESCEND)
+            .setLimit(4_000)
+            .setKeysOnly(true);
+
+    assertThat(store.apply(KeyCommands.TXN, writeWith(4, sorted)).txn().getResponsesCount())
+        .isEqualTo(5);
+
+    assertThat(preparationSteps).hasSizeBetween(15, 40).isSorted();
+    assertThat(preparationSteps.getLast()).isGreaterThan(5_000L * 150);
+  }
+
+  @Test
+  void hashOfTheWholeStoreDoesNotOccupyTheReaderOfTheJournal() {
+    store.fill("k", 5_000);
+    reopen();
+    var answers = new ArrayList<Object>();
+    store
+        .store
+        .reads()
+        .hashAll(() -> false, outcome -> answers.add(StoreHarness.Answer.of(outcome).revision()));
+    store.settle();
+    assertThat(answers).containsExactly(5_001L);
+  }
+}

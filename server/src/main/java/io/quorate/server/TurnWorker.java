@@ -1,0 +1,72 @@
+package io.quorate.server;
+
+import io.quorate.replica.ports.Worker;
+import io.quorate.server.disk.DiskThread;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.concurrent.Executor;
+import java.util.concurrent.locks.Condition;
+import java.util.concurrent.locks.ReentrantLock;
+
+/// A worker whose tasks take turns, one [step][Worker#endStep] each. Only one of them runs at a
+/// time. Each has a thread, which keeps its place while it waits.
+///
+/// Tasks that wait keep their memory. The task that holds most always continues, and the others
+/// only while they together hold less than a limit.
+final class TurnWorker implements Worker {
+  /// A task that holds less than this fraction of the limit may exceed the limit by half. So large
+  /// tasks cannot stop small ones.
+  private static final int SMALL_PART = 16;
+
+  private final DiskThread threads;
+  private final Executor loop;
+  private final long limitBytes;
+  private final ReentrantLock turn = new ReentrantLock(/* fair= */ true);
+  private final Condition taskEnded = turn.newCondition();
+  private final Map<Thread, Long> held = new HashMap<>();
+
+  /// @param threads has a thread for each task
+  /// @param loop runs the callbacks of tasks
+  TurnWorker(DiskThread threads, Executor loop, long limitBytes) {
+    this.threads = threads;
+    this.loop = loop;
+    this.limitBytes = limitBytes;
+  }
+
+  @Override
+  public void run(Runnable task, Runnable then) {
+    threads.run(() -> {
+      turn.lock();
+      try {
+        awaitMemory(0);
+        task.run();
+      } finally {
+        held.remove(Thread.currentThread());
+        taskEnded.signalAll();
+        turn.unlock();
+      }
+      loop.execute(then);
+    });
+  }
+
+  @Override
+  @SuppressWarnings("LockNotBeforeTry") // `run` releases the turn
+  public void endStep(long heldBytes) {
+    held.put(Thread.currentThread(), heldBytes);
+    turn.unlock();
+    turn.lock();
+    awaitMemory(heldBytes);
+  }
+
+  private void awaitMemory(long heldBytes) {
+    while (!mayContinue(heldBytes)) {
+      taskEnded.awaitUninterruptibly();
+    }
+  }
+
+  private boolean mayContinue(long heldBytes) {
+    var all = held.values().stream().mapToLong(Long::longValue).summaryStatistics();
+    long limit = heldBytes < limitBytes / SMALL_PART ? limitBytes + limitBytes / 2 : limitBytes;
+    return heldBytes >= all.getMax() || all.getSum() - all.getMax() < limit;
+  }
+}
