@@ -11,15 +11,16 @@ import io.quorate.store.storage.mvcc.Keys.Found;
 import io.quorate.store.storage.mvcc.Version;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
 /// Reads keys from the engine that are neither in the memtables nor in the cache, and adds them to
 /// the cache. Requests that arrive during a read are combined into the next one.
 ///
 /// It reads the engine's latest state, which is current for every key that is not in the memtables.
+/// All groups share its worker, so it reads in short steps.
 public final class Fetcher {
   /// How many requests are combined.
   private static final int MAX_BATCH = 64;
@@ -28,12 +29,13 @@ public final class Fetcher {
   /// needed.
   private static final long VALUE_BYTES = 8 << 20;
 
+  /// How many single keys one step reads.
+  private static final int STEP_KEYS = 1024;
+
   private record Fetch(ReadSet readSet, Runnable then) {}
 
   /// @param cached the live version, or a delete; null if the cache does not know the key
   private record KeyToFetch(Bytes key, boolean withValue, @Nullable Version cached) {}
-
-  private record Fetched(List<@Nullable Version> versions, List<@Nullable Bytes> keyValues) {}
 
   private final SharedEngine engine;
   private final Worker reader;
@@ -44,8 +46,8 @@ public final class Fetcher {
   /// Called when the current read is done; null if there is none.
   private @Nullable List<Runnable> callbacks;
 
-  /// @param readAheadKeys how many keys of a range or lease are read ahead. The cache does not hold
-  ///   ranges; this only warms the engine's own cache
+  /// @param readAheadKeys how many keys of a range or lease are read ahead, counted as in
+  ///   [ScanBudget]. The cache does not hold ranges; this only warms the engine's own cache
   public Fetcher(SharedEngine engine, Worker reader, LiveKeyCache cache, int readAheadKeys) {
     this.engine = engine;
     this.reader = reader;
@@ -91,62 +93,62 @@ public final class Fetcher {
     var onFetched = new ArrayList<Runnable>();
     callbacks = onFetched;
     var values = new LinkedHashMap<Bytes, Boolean>();
-    var ranges = new ArrayList<ReadSet.Range>();
-    var leases = new ArrayList<Long>();
+    var read = new Read();
     while (!waiting.isEmpty() && onFetched.size() < MAX_BATCH) {
       var fetch = waiting.removeFirst();
       onFetched.add(fetch.then);
-      ranges.addAll(fetch.readSet.ranges());
-      leases.addAll(fetch.readSet.leases());
+      fetch.readSet.leases().forEach(lease -> read.scans.add(from -> readAhead(from, lease)));
+      fetch.readSet.ranges().forEach(range -> read.scans.add(from -> readAhead(from, range)));
       fetch
           .readSet
           .keys()
           .forEach((key, withValue) -> values.merge(key, withValue, Boolean::logicalOr));
     }
-    var keys = new ArrayList<KeyToFetch>(values.size());
+
     values.forEach((key, withValue) -> {
       cache.onFetchStart(key);
-      keys.add(new KeyToFetch(key, withValue, cache.version(key)));
+      read.keys.add(new KeyToFetch(key, withValue, cache.version(key)));
     });
+    proceed(read, onFetched);
+  }
+
+  private void proceed(Read read, List<Runnable> onFetched) {
     engine.run(
         reader,
-        from -> fetch(from, keys, ranges, leases),
-        fetched -> onFetched(onFetched, keys, fetched));
+        read::step,
+        isComplete -> {
+          if (isComplete) {
+            onFetched(onFetched, read);
+          } else {
+            proceed(read, onFetched);
+          }
+        });
   }
 
-  private Fetched fetch(
-      Engine from, List<KeyToFetch> keys, List<ReadSet.Range> ranges, List<Long> leases) {
-    if (!ranges.isEmpty() || !leases.isEmpty()) {
-      try (var snapshot = from.snapshot()) {
-        var engineKeys = new EngineKeys(snapshot);
-        leases.forEach(lease -> readAhead(engineKeys, lease));
-        ranges.forEach(range -> readAhead(engineKeys, range));
-      }
-    }
-    return fetch(new EngineKeys(from), keys);
-  }
-
-  private void readAhead(EngineKeys from, ReadSet.Range range) {
+  /// @return the number of keys that the work counts as
+  private long readAhead(EngineKeys from, ReadSet.Range range) {
     var found = new ArrayList<Found>();
-    var budget = new ResponseBudget(VALUE_BYTES);
+    long work = 1;
     try (var walk = from.walkWithDeleted(range.keys())) {
-      for (int i = 0; i < readAheadKeys && walk.next() && budget.take(walk.version().size()); i++) {
-        if (!walk.version().isDelete()) {
+      while (work <= readAheadKeys && walk.next()) {
+        work += ScanBudget.cost(walk, range.withValues());
+        if (range.withValues() && !walk.version().isDelete()) {
           found.add(new Found(walk.key(), walk.version()));
         }
       }
     }
-    if (range.withValues()) {
-      from.keyValues(found);
-    }
+    from.keyValues(found);
+    return work;
   }
 
-  private void readAhead(EngineKeys from, long lease) {
+  private long readAhead(EngineKeys from, long lease) {
+    long work = 1;
     try (var attached = from.attached(lease)) {
-      for (int i = 0; i < readAheadKeys && attached.next(); i++) {
-        // Reading ahead takes no more than moving the cursor.
+      while (work <= readAheadKeys && attached.next()) {
+        work += ScanBudget.cost(attached, false);
       }
     }
+    return work;
   }
 
   private static List<@Nullable Version> versions(EngineKeys from, List<KeyToFetch> keys) {
@@ -165,32 +167,56 @@ public final class Fetcher {
     return versions;
   }
 
-  /// Needs no snapshot. A value is missing only if its key has changed, and then the cache ignores
-  /// the result.
-  private static Fetched fetch(EngineKeys from, List<KeyToFetch> keys) {
-    var versions = versions(from, keys);
-    var places = new ArrayList<Integer>();
-    var found = new ArrayList<Found>();
-    var budget = new ResponseBudget(VALUE_BYTES);
-    for (int i = 0; i < keys.size(); i++) {
-      var version = versions.get(i);
-      if (version != null && keys.get(i).withValue && budget.take(version.size())) {
-        places.add(i);
-        found.add(new Found(keys.get(i).key, version));
+  /// The worker uses it during a step, the loop in between.
+  private final class Read {
+    final ArrayDeque<ToLongFunction<EngineKeys>> scans = new ArrayDeque<>();
+    final List<KeyToFetch> keys = new ArrayList<>();
+    final List<@Nullable Version> versions = new ArrayList<>();
+    final List<@Nullable Bytes> keyValues = new ArrayList<>();
+    private final ResponseBudget budget = new ResponseBudget(VALUE_BYTES);
+
+    /// @return whether the read is complete
+    boolean step(Engine from) {
+      if (!scans.isEmpty()) {
+        try (var snapshot = from.snapshot()) {
+          var engineKeys = new EngineKeys(snapshot);
+          for (long work = 0; work <= readAheadKeys && !scans.isEmpty(); ) {
+            work += scans.removeFirst().applyAsLong(engineKeys);
+          }
+        }
+      }
+      if (scans.isEmpty()) {
+        fetch(new EngineKeys(from), Math.min(keys.size(), versions.size() + STEP_KEYS));
+      }
+      return scans.isEmpty() && versions.size() == keys.size();
+    }
+
+    /// Needs no snapshot. A value is missing only if its key has changed, and then the cache
+    /// ignores the result.
+    private void fetch(EngineKeys from, int end) {
+      int start = versions.size();
+      versions.addAll(versions(from, keys.subList(start, end)));
+      var places = new ArrayList<Integer>();
+      var found = new ArrayList<Found>();
+      for (int i = start; i < end; i++) {
+        var version = versions.get(i);
+        keyValues.add(null);
+        if (version != null && keys.get(i).withValue && budget.take(version.size())) {
+          places.add(i);
+          found.add(new Found(keys.get(i).key, version));
+        }
+      }
+      var values = from.retainedKeyValues(found);
+      for (int i = 0; i < places.size(); i++) {
+        keyValues.set(places.get(i), values.get(i));
       }
     }
-    var keyValues = new ArrayList<@Nullable Bytes>(Collections.nCopies(keys.size(), null));
-    var values = from.retainedKeyValues(found);
-    for (int i = 0; i < places.size(); i++) {
-      keyValues.set(places.get(i), values.get(i));
-    }
-    return new Fetched(versions, keyValues);
   }
 
-  private void onFetched(List<Runnable> onFetched, List<KeyToFetch> keys, Fetched fetched) {
+  private void onFetched(List<Runnable> onFetched, Read read) {
     callbacks = null;
-    for (int i = 0; i < keys.size(); i++) {
-      cache.onFetched(keys.get(i).key, fetched.versions.get(i), fetched.keyValues.get(i));
+    for (int i = 0; i < read.keys.size(); i++) {
+      cache.onFetched(read.keys.get(i).key, read.versions.get(i), read.keyValues.get(i));
     }
     fetchNext();
     onFetched.forEach(Runnable::run);

@@ -2,6 +2,7 @@ package io.quorate.store.state.apply;
 
 import io.quorate.store.storage.Layers;
 import io.quorate.store.storage.mvcc.EngineKeys;
+import io.quorate.store.storage.mvcc.Keys;
 
 /// How many keys a command may scan on the loop. This is checked before the command is applied,
 /// because it cannot be interrupted.
@@ -11,6 +12,9 @@ import io.quorate.store.storage.mvcc.EngineKeys;
 final class ScanBudget {
   /// Reading a value of this size takes as long as scanning a key.
   private static final int VALUE_BYTES = 8 << 10;
+
+  /// The same for a key, whose bytes a scan passes several times.
+  private static final int KEY_BYTES = 512;
 
   private final Layers layers;
   private long keysLeft;
@@ -35,13 +39,14 @@ final class ScanBudget {
     keysLeft -= layers.memtables().count(range.keys(), (int) Math.max(0, keysLeft));
     try (var walk = new EngineKeys(layers.engine().engine()).walkWithDeleted(range.keys())) {
       while (keysLeft > 0 && walk.next()) {
-        keysLeft -= cost(range.withValues() ? walk.version().size() : walk.key().length());
+        keysLeft -= cost(walk, range.withValues());
       }
     }
   }
 
-  private static int cost(int bytes) {
-    return 1 + bytes / VALUE_BYTES;
+  /// How many keys the position of a walk counts as.
+  static int cost(Keys.Walk at, boolean withValue) {
+    return 1 + at.key().length() / KEY_BYTES + (withValue ? at.version().size() / VALUE_BYTES : 0);
   }
 
   private void scan(long lease) {
@@ -51,7 +56,7 @@ final class ScanBudget {
     keysLeft--;
     try (var walk = new EngineKeys(layers.engine().engine()).attached(lease)) {
       while (keysLeft > 0 && walk.next()) {
-        keysLeft -= cost(walk.key().length());
+        keysLeft -= cost(walk, false);
       }
     }
     var inMemtables = layers.memtables().attached(lease).iterator();

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.quorate.api.RangeRequest;
 import io.quorate.api.RequestOp;
 import io.quorate.api.TxnRequest;
+import io.quorate.base.Bytes;
 import io.quorate.replica.ports.Worker;
 import io.quorate.store.KvStore;
 import io.quorate.store.QueuedWorker;
@@ -18,6 +19,7 @@ import io.quorate.store.storage.engine.Readers;
 import io.quorate.store.storage.values.PointerCache;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 /// The work of a command is divided into short steps, because all groups share the workers.
@@ -74,6 +76,55 @@ class StepsTest {
 
     assertThat(preparationSteps).hasSizeBetween(15, 40).isSorted();
     assertThat(preparationSteps.getLast()).isGreaterThan(5_000L * 150);
+  }
+
+  /// How many tasks the reader runs for a batch that is announced.
+  private int stepsToFetch(List<Bytes> commands) {
+    store.store.expect(commands);
+    int steps = 0;
+    for (; store.reader.work(); store.reader.handOver()) {
+      steps++;
+    }
+    return steps;
+  }
+
+  private int stepsToFetch(TxnRequest txn) {
+    return stepsToFetch(List.of(StoreHarness.command(KeyCommands.TXN, txn)));
+  }
+
+  @Test
+  void eachRangeWithLargeKeysIsReadAheadInAStepOfItsOwn() {
+    for (int i = 0; i < 3; i++) {
+      store.put("k" + i + "x".repeat(300_000), "1");
+    }
+    store.fill("small", 3);
+    reopen();
+    assertThat(stepsToFetch(writeWith(20, rangeOf("small", "t").setKeysOnly(true)))).isEqualTo(1);
+    assertThat(stepsToFetch(writeWith(20, rangeOf("k", "l").setKeysOnly(true)))).isEqualTo(20);
+  }
+
+  @Test
+  void fewLargeKeysAreNotScannedOnTheLoop() {
+    for (int i = 0; i < 3; i++) {
+      store.put("k" + i + "x".repeat(300_000), "1");
+    }
+    reopen();
+    store.apply(KeyCommands.TXN, writeWith(1, rangeOf("k", "l").setKeysOnly(true)));
+    assertThat(preparationSteps).isNotEmpty();
+  }
+
+  @Test
+  void manySingleKeysAreFetchedInSteps() {
+    store.fill("k", 3_000);
+    reopen();
+    var puts =
+        IntStream.range(0, 3_000)
+            .mapToObj(i ->
+                StoreHarness.command(
+                    KeyCommands.PUT, putOf("k%06d".formatted(i), "y").setPrevKv(true).build()))
+            .toList();
+    assertThat(stepsToFetch(puts)).isEqualTo(3);
+    assertThat(store.store.isReady(puts, true, () -> {})).isTrue();
   }
 
   @Test
