@@ -293,6 +293,10 @@ public enum Failure {
   SNAPSHOT_STALLED(
       Code.DEADLINE_EXCEEDED,
       "quorate: the snapshot has ended, because none of it was read for a minute: save it again"),
+  SNAPSHOT_GIVEN_UP(
+      Code.RESOURCE_EXHAUSTED,
+      "quorate: the snapshot has ended, because the old data that it kept took too much disk space:"
+          + " save it again"),
 
   // etcd's locks and elections. They send all errors with the code `UNKNOWN` (etcd-L3).
 

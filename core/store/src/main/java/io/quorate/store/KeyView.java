@@ -3,6 +3,7 @@ package io.quorate.store;
 import io.quorate.store.etcd.command.GroupKind;
 import io.quorate.store.etcd.watch.WriteObserver;
 import io.quorate.store.state.KvReads;
+import io.quorate.store.storage.StoreDisk;
 import io.quorate.store.storage.mvcc.Meta;
 
 /// The keys of a store, as it has applied them. An image may replace what the methods return, so do
@@ -22,6 +23,8 @@ public interface KeyView {
   long featureLevel();
 
   KvReads reads();
+
+  StoreDisk disk();
 
   /// Adds an observer of writes. It is notified after those added before.
   void observe(WriteObserver by);

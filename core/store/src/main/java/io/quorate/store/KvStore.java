@@ -336,6 +336,7 @@ public final class KvStore implements StateMachine<Outcome>, KeyView, LeaseView,
     return subject(Alarms.class);
   }
 
+  @Override
   public StoreDisk disk() {
     return state.storage().disk();
   }

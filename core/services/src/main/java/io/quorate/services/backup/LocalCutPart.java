@@ -13,6 +13,7 @@ import io.quorate.services.peers.Cut.Step;
 import io.quorate.services.rpc.StreamRpc;
 import io.quorate.store.cluster.directory.GroupDirectory;
 import io.quorate.store.state.snapshot.StoreSnapshot;
+import io.quorate.store.storage.space.HeldStates;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -88,6 +89,7 @@ final class LocalCutPart implements CutPart {
         new SnapshotSender(
             group,
             sent,
+            HeldStates.Use.BACKUP,
             to,
             (piece, isLast) -> {
               var response =

@@ -9,9 +9,11 @@ import io.quorate.services.groups.ServedGroup;
 import io.quorate.services.rpc.RpcError;
 import io.quorate.services.rpc.StreamRpc;
 import io.quorate.store.state.snapshot.StoreSnapshot;
+import io.quorate.store.storage.space.HeldStates;
 
 /// Reads a snapshot in pieces, as fast as the client of a stream takes them. A snapshot keeps old
-/// data on the disk, so the stream fails if its client stops reading.
+/// data on the disk, so the stream fails if its client stops reading, or if [HeldStates] gives it
+/// up.
 public final class SnapshotSender {
   private static final long MAX_STALL_NANOS = 60_000_000_000L;
 
@@ -24,6 +26,7 @@ public final class SnapshotSender {
   private final Sink sink;
   private final Scheduler node;
   private final Runnable onFailed;
+  private final HeldStates.Hold hold;
 
   private boolean waitsForClient;
   private long waitsSince;
@@ -36,6 +39,7 @@ public final class SnapshotSender {
   public SnapshotSender(
       ServedGroup served,
       StoreSnapshot snapshot,
+      HeldStates.Use use,
       StreamRpc.Responses responses,
       Sink sink,
       Runnable onFailed) {
@@ -44,6 +48,8 @@ public final class SnapshotSender {
     this.snapshot = snapshot;
     this.responses = responses;
     this.sink = sink;
+    this.hold =
+        served.store().disk().held().add(use, () -> fail(RpcError.of(Failure.SNAPSHOT_GIVEN_UP)));
     snapshot.onDamage(damage -> {
       served.group().replica().setbacks().onDamage(damage);
       fail(
@@ -114,6 +120,7 @@ public final class SnapshotSender {
 
   public void close() {
     isClosed = true;
+    hold.end();
     snapshot.close();
   }
 }

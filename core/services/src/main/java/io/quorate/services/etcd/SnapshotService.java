@@ -15,6 +15,7 @@ import io.quorate.services.rpc.Rpc;
 import io.quorate.services.rpc.Scope;
 import io.quorate.services.rpc.StreamRpc;
 import io.quorate.store.state.snapshot.StoreSnapshot;
+import io.quorate.store.storage.space.HeldStates;
 import java.util.LinkedHashSet;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -102,7 +103,8 @@ final class SnapshotService {
         of.close();
       } else {
         taken = served.node().now();
-        sender = new SnapshotSender(served, of, responses, this::send, this::close);
+        sender =
+            new SnapshotSender(served, of, HeldStates.Use.READ, responses, this::send, this::close);
       }
     }
 

@@ -9,7 +9,8 @@ import java.util.List;
 import java.util.function.Supplier;
 
 /// Returns the dead space of all groups of a node to the disk, one group at a time. It also keeps
-/// their measured sizes recent, and continues their work that has waited for space.
+/// their measured sizes recent, limits the old states that they hold, and continues their work that
+/// has waited for space.
 public final class Reclaimer {
   private static final long INTERVAL_NANOS = 1_000_000_000;
 
@@ -43,7 +44,9 @@ public final class Reclaimer {
   private void run() {
     var open = groups.get().stream().filter(each -> !each.group().isStopped()).toList();
     for (var each : open) {
-      each.store().disk().retryWaitingWork();
+      var disk = each.store().disk();
+      disk.retryWaitingWork();
+      disk.held().limit(each.quota().limitBytes(), disk.slackBytes());
       each.quota().chargeDeletes();
       deletes.check(each);
     }

@@ -2,6 +2,7 @@ package io.quorate.services.watch;
 
 import io.quorate.store.KeyView;
 import io.quorate.store.etcd.watch.HeldHistory;
+import io.quorate.store.storage.space.HeldStates;
 import java.util.ArrayDeque;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -10,8 +11,8 @@ import org.jspecify.annotations.Nullable;
 /// Keeps the history that a compaction would take from watchers that were synced and have fallen
 /// behind. Only they read it. For all others, the compaction takes effect at once.
 ///
-/// Held history takes disk space, so three limits end it. A watcher that still needs it then ends
-/// as compacted.
+/// Held history takes disk space, so three limits end it, and so do those of [HeldStates]. A
+/// watcher that still needs it then ends as compacted.
 final class HistoryKeeper {
   /// How long a watcher's client may be not ready, in sum, before the watcher is synced again. The
   /// time that the node itself takes does not count.
@@ -24,7 +25,12 @@ final class HistoryKeeper {
   static final int MAX_HOLDS = 100;
 
   /// @param since the value of `seconds` at the compaction
-  private record Hold(HeldHistory history, long since) {}
+  private record Hold(HeldHistory history, long since, HeldStates.Hold space) {
+    void release() {
+      history.release();
+      space.end();
+    }
+  }
 
   private final KeyView store;
   private final Timers timers;
@@ -70,10 +76,21 @@ final class HistoryKeeper {
     var history = isHeld || revision < lowestNeeded() ? null : store.reads().holdHistory();
     if (history != null) {
       if (holds.size() == MAX_HOLDS) {
-        holds.removeFirst().history.release();
+        holds.removeFirst().release();
       }
-      holds.add(new Hold(history, seconds));
+      var space = store.disk().held().add(HeldStates.Use.WATCH, () -> giveUp(history));
+      holds.add(new Hold(history, seconds, space));
     }
+  }
+
+  /// Later history is of no use to the watchers that needed this one.
+  private void giveUp(HeldHistory history) {
+    history.release();
+    holds.removeIf(hold -> hold.history.equals(history));
+    behind
+        .keySet()
+        .removeIf(watcher -> watcher.next <= store.compacted() && historyOf(watcher) == null);
+    releaseUnneeded();
   }
 
   /// The history from which a watcher continues; null if that is the store's present one.
@@ -114,7 +131,7 @@ final class HistoryKeeper {
     while (!holds.isEmpty()
         && (needed > Math.min(store.compacted(), holds.getFirst().history.newest())
             || seconds - holds.getFirst().since >= MAX_HELD_SECONDS)) {
-      holds.removeFirst().history.release();
+      holds.removeFirst().release();
     }
   }
 }

@@ -81,6 +81,29 @@ class WatchCompactionTest {
     assertThat(group.store.reads().heldHistories()).isZero();
   }
 
+  /// Replaces and compacts a thousand keys in each round, and checks the limit as a node does.
+  private void rewrite(int rounds, long quotaBytes) {
+    for (int round = 0; round < rounds; round++) {
+      group.fill("k", 1_000);
+      group.compact();
+      host.settle();
+      group.store.disk().held().limit(quotaBytes, 0);
+    }
+  }
+
+  @Test
+  void historyBeyondTheQuotaIsGivenUp() {
+    var client = pausedBehindACompaction();
+    rewrite(4, 1_000_000);
+    assertThat(group.store.reads().heldHistories()).isEqualTo(5);
+
+    rewrite(6, 1_000_000);
+    assertThat(group.store.reads().heldHistories()).isZero();
+    client.resume();
+    host.settle();
+    assertThat(client.compacted).isEqualTo(group.store.compacted());
+  }
+
   @Test
   void newWatchIsRefusedWhileTheHistoryIsHeldForAnother() {
     var old = pausedBehindACompaction();

@@ -4,6 +4,7 @@ import io.quorate.base.Bytes;
 import io.quorate.replica.ports.Worker;
 import io.quorate.store.storage.engine.Engine;
 import io.quorate.store.storage.mvcc.Version;
+import io.quorate.store.storage.space.HeldStates;
 import io.quorate.store.storage.space.StoreSpace;
 import java.util.ArrayList;
 import java.util.List;
@@ -20,6 +21,7 @@ public final class StoreDisk {
   private final DeleteWriter deletes;
   private final CompactionPurger purger;
   private final StoreSpace space;
+  private final HeldStates held;
   private final Runnable onTick;
 
   /// The callers who wait for a defragmentation.
@@ -51,6 +53,7 @@ public final class StoreDisk {
             ofDeletes.account(),
             layers.flusher()::unflushedBytes,
             () -> recordBytes.getAsLong());
+    this.held = new HeldStates(ofDeletes.account(), space, ofDeletes.disk());
   }
 
   /// Sets the size of the records that count for [#bytesInUse], in addition to the keys.
@@ -90,6 +93,11 @@ public final class StoreDisk {
   /// The sizes in detail. The store must not be deleted.
   public StoreSpace space() {
     return space;
+  }
+
+  /// The old states that are kept for clients.
+  public HeldStates held() {
+    return held;
   }
 
   /// What [StoreSpace#countedBytes] should be. Reads everything: for simulations and tests.

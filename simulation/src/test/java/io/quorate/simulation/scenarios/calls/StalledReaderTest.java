@@ -57,6 +57,20 @@ class StalledReaderTest {
     }
   }
 
+  @Test
+  void snapshotEndsWhenTheDiskIsAboutToBeFull() {
+    scenario.fill(forwarding, "a", 30);
+    var site = scenario.followerOf(GROUP_A);
+    var reader = StalledReader.ofSnapshot(scenario.cluster, site, "a");
+    scenario.world.run(3 * SECOND);
+    assertThat(reader.end()).isNull();
+
+    site.host.disk().crowd(1 << 20);
+    scenario.world.run(3 * SECOND);
+
+    assertThat(requireNonNull(reader.end()).text()).contains("took too much disk space");
+  }
+
   private long largestReplica() {
     return scenario.cluster.stores("a").stream()
         .mapToLong(store -> store.disk().bytesOnDisk())

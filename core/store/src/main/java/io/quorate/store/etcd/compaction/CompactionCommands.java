@@ -47,7 +47,11 @@ public final class CompactionCommands {
     var layers = storage.layers();
     this.hashJobs =
         new HashJobs(
-            layers.engine(), layers.readers().background(), layers.flusher(), storage::revisions);
+            layers.engine(),
+            layers.readers().background(),
+            layers.flusher(),
+            storage.disk().held(),
+            storage::revisions);
     context.provide(HashJobs.class, hashJobs);
   }
 

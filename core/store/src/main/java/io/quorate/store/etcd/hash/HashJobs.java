@@ -11,6 +11,7 @@ import io.quorate.store.storage.memtable.MemtableFlusher;
 import io.quorate.store.storage.mvcc.Meta;
 import io.quorate.store.storage.mvcc.Meta.Revisions;
 import io.quorate.store.storage.mvcc.StoreView;
+import io.quorate.store.storage.space.HeldStates;
 import java.util.ArrayDeque;
 import java.util.NavigableMap;
 import java.util.TreeMap;
@@ -37,8 +38,9 @@ public final class HashJobs {
     private final BooleanSupplier isAbandoned;
     private final Consumer<@Nullable HashWalk> then;
     private @Nullable HashWalk walk;
+    private HeldStates.@Nullable Hold hold;
 
-    /// @param then takes the complete walk; null if the caller has gone
+    /// @param then takes the complete walk; null if the caller has gone, or the job was given up
     Job(Piece piece, BooleanSupplier isAbandoned, Consumer<@Nullable HashWalk> then) {
       this.piece = piece;
       this.isAbandoned = isAbandoned;
@@ -46,7 +48,15 @@ public final class HashJobs {
       engine.retain();
     }
 
+    /// The job keeps its state while it waits for others. If that is given up, the job fails.
+    void await() {
+      hold = held.add(HeldStates.Use.READ, () -> end(null));
+    }
+
     void proceed() {
+      if (hold != null) {
+        hold.end();
+      }
       engine.run(
           reader,
           _ -> !isAbandoned.getAsBoolean() && step(),
@@ -71,6 +81,11 @@ public final class HashJobs {
         walk.close();
       }
       state.close();
+      boolean wasFirst = equals(jobs.peekFirst());
+      jobs.remove(this);
+      if (wasFirst && !jobs.isEmpty()) {
+        jobs.getFirst().proceed();
+      }
       then.accept(complete);
       engine.release();
     }
@@ -79,6 +94,7 @@ public final class HashJobs {
   private final SharedEngine engine;
   private final Worker reader;
   private final MemtableFlusher flusher;
+  private final HeldStates held;
   private final Supplier<Revisions> revisions;
 
   /// The answers for the highest revisions, by revision.
@@ -91,10 +107,15 @@ public final class HashJobs {
   private final ArrayDeque<Job> jobs = new ArrayDeque<>();
 
   public HashJobs(
-      SharedEngine engine, Worker reader, MemtableFlusher flusher, Supplier<Revisions> revisions) {
+      SharedEngine engine,
+      Worker reader,
+      MemtableFlusher flusher,
+      HeldStates held,
+      Supplier<Revisions> revisions) {
     this.engine = engine;
     this.reader = reader;
     this.flusher = flusher;
+    this.held = held;
     this.revisions = revisions;
   }
 
@@ -121,14 +142,12 @@ public final class HashJobs {
     jobs.addLast(new Job(Piece.whole(last), isAbandoned, walk -> onComputed(walk, then)));
     if (jobs.size() == 1) {
       jobs.getFirst().proceed();
+    } else {
+      jobs.getLast().await();
     }
   }
 
   private void onComputed(@Nullable HashWalk walk, Consumer<HashOutcome> then) {
-    jobs.removeFirst();
-    if (!jobs.isEmpty()) {
-      jobs.getFirst().proceed();
-    }
     var hash = walk == null ? null : walk.hash();
     if (hash == null || hash.compacted() > hash.revision()) {
       then.accept(new HashOutcome.Failed(Failure.COMPACTED));

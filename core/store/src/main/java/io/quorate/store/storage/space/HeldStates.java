@@ -1,0 +1,119 @@
+package io.quorate.store.storage.space;
+
+import io.quorate.replica.ports.DiskRoom;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+
+/// Limits the disk space of the old states that a store keeps for clients. Such a state keeps the
+/// versions that are purged after it was taken.
+///
+/// Together they may keep as much as the quota, and at most as much as the disk still has room for.
+/// The quota never ends the only state, because that keeps no more than the store had then.
+///
+/// Belongs to the loop.
+public final class HeldStates {
+  /// What a state is held for. The first kind is given up first.
+  public enum Use {
+    WATCH,
+    READ,
+    BACKUP
+  }
+
+  /// A disk without room may lose this fraction of its reserve while a state is held.
+  private static final int RESERVE_PART = 4;
+
+  /// One state, with the sizes at the time when it was taken.
+  public final class Hold {
+    private final long purgedBytes = account.sizes().purged();
+    private final long storeBytes = space.bytesInUse();
+    private final long freeBytes = disk.freeBytes();
+    private final Use use;
+    private final Runnable giveUp;
+
+    private Hold(Use use, Runnable giveUp) {
+      this.use = use;
+      this.giveUp = giveUp;
+    }
+
+    /// The state is no longer held. May be called repeatedly.
+    public void end() {
+      holds.remove(this);
+    }
+  }
+
+  private final SpaceAccount account;
+  private final StoreSpace space;
+  private final DiskRoom disk;
+
+  /// The oldest first.
+  private final List<Hold> holds = new ArrayList<>();
+
+  public HeldStates(SpaceAccount account, StoreSpace space, DiskRoom disk) {
+    this.account = account;
+    this.space = space;
+    this.disk = disk;
+  }
+
+  /// Counts a state that was just taken.
+  ///
+  /// @param giveUp has to release the state. Only [#limit] calls it
+  public Hold add(Use use, Runnable giveUp) {
+    var hold = new Hold(use, giveUp);
+    holds.add(hold);
+    return hold;
+  }
+
+  /// Gives up states until the others are within the limits. Call it about once a second.
+  ///
+  /// @param quotaBytes negative: no quota
+  /// @param slackBytes the dead space in files of values that does not count
+  public void limit(long quotaBytes, long slackBytes) {
+    // A state also keeps the files that were replaced by a rewrite. Only a later measurement shows
+    // what the end of a state has freed of them.
+    if (isTooMuch(account.sizes().held() - slackBytes, quotaBytes)) {
+      giveUpOne();
+    }
+    while (isDiskFilling()) {
+      giveUp(holds.getFirst());
+    }
+    while (isTooMuch(keptBytes(), quotaBytes)) {
+      giveUpOne();
+    }
+  }
+
+  private boolean isTooMuch(long bytes, long quotaBytes) {
+    return !holds.isEmpty()
+        && (bytes - disk.shareOf(DiskRoom.Purpose.DELETES) > disk.roomBytes()
+            || (holds.size() > 1 && quotaBytes >= 0 && bytes > quotaBytes));
+  }
+
+  /// At least the size of the purged versions that the states keep. Each version counts for the
+  /// last state before its purge.
+  private long keptBytes() {
+    long bytes = 0;
+    long purged = account.sizes().purged();
+    for (var hold : holds.reversed()) {
+      bytes += Math.min(hold.storeBytes, purged - hold.purgedBytes);
+      purged = hold.purgedBytes;
+    }
+    return bytes;
+  }
+
+  /// Small groups share an engine, so a state may also keep the versions of other groups. No size
+  /// of this store shows that.
+  private boolean isDiskFilling() {
+    return !holds.isEmpty()
+        && !disk.hasRoom()
+        && holds.getFirst().freeBytes - disk.freeBytes() > disk.reserveBytes() / RESERVE_PART;
+  }
+
+  private void giveUpOne() {
+    giveUp(holds.stream().min(Comparator.comparing(each -> each.use)).orElseThrow());
+  }
+
+  private static void giveUp(Hold hold) {
+    hold.end();
+    hold.giveUp.run();
+  }
+}
