@@ -5,6 +5,7 @@ import io.quorate.client.core.TrustedLease;
 import io.quorate.client.core.View;
 import io.quorate.client.shell.TlsSettings;
 import java.io.EOFException;
+import java.io.File;
 import java.io.IOException;
 import java.io.ObjectInputStream;
 import java.io.Serializable;
@@ -55,7 +56,9 @@ final class Releaser {
 
   private Releaser() {}
 
+  /// @param arguments temporary files, which this process deletes at its end
   public static void main(String[] arguments) throws IOException, ClassNotFoundException {
+    List.of(arguments).forEach(name -> new File(name).deleteOnExit());
     // A service manager such as systemd sends SIGTERM to the processes that a program leaves.
     var finished = new CompletableFuture<Boolean>();
     Runtime.getRuntime().addShutdownHook(new Thread(finished::join));

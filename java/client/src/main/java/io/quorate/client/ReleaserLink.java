@@ -38,6 +38,7 @@ final class ReleaserLink {
   // Only the steps use these.
   private @Nullable Process process;
   private @Nullable ObjectOutputStream pipe;
+  private @Nullable File copy;
 
   /// @param tls null if no endpoint can use TLS
   ReleaserLink(ClientCore core, @Nullable TlsSettings tls, Executor threads) {
@@ -85,12 +86,9 @@ final class ReleaserLink {
       pipe.flush();
     } catch (IOException | RuntimeException e) {
       steps.close();
-      System.getLogger("io.quorate.client")
-          .log(
-              System.Logger.Level.WARNING,
-              "the locks of this program stay until their leases expire, because no process can"
-                  + " release them: "
-                  + e);
+      // The JDK's loggers are closed during a shutdown.
+      System.err.println("quorate: the locks of this program stay until their leases expire: " + e);
+      stop();
     }
   }
 
@@ -104,10 +102,13 @@ final class ReleaserLink {
             "-XX:TieredStopAtLevel=1",
             "-XX:-UsePerfData",
             Releaser.class.getName());
+    var code = ownCode();
+    if (copy != null) {
+      builder.command().add(copy.getPath());
+    }
     var environment = builder.environment();
     environment.keySet().removeAll(OPTION_VARIABLES);
-    environment.put(
-        "CLASSPATH", ownCode() + File.pathSeparator + System.getProperty("java.class.path"));
+    environment.put("CLASSPATH", code + File.pathSeparator + System.getProperty("java.class.path"));
     process = builder.redirectError(ProcessBuilder.Redirect.DISCARD).start();
     if (process.getInputStream().read() < 0) {
       throw new IOException("%s has ended at its start".formatted(builder.command()));
@@ -116,20 +117,20 @@ final class ReleaserLink {
   }
 
   /// The client's jar or folder. A jar inside another one, as in Spring Boot, is copied out.
-  private static Path ownCode() throws IOException {
+  private Path ownCode() throws IOException {
     var location = Releaser.class.getProtectionDomain().getCodeSource().getLocation().toString();
     var source = URI.create(location.replaceFirst("^jar:(.*)!/$", "$1"));
     if (source.getScheme().equals("file") && !source.toString().contains("!/")) {
       return Path.of(source);
     }
-    var copy = Files.createTempFile("quorate-client", ".jar");
-    copy.toFile().deleteOnExit(); // the process has opened it by then
+    var jar = Files.createTempFile("quorate-client", ".jar");
+    copy = jar.toFile();
     var url = source.getScheme().equals("file") ? URI.create("jar:" + source) : source;
     try (var in = url.toURL().openStream();
-        var out = Files.newOutputStream(copy)) {
+        var out = Files.newOutputStream(jar)) {
       in.transferTo(out);
     }
-    return copy;
+    return jar;
   }
 
   /// Waits for a limited time until the process knows the leases that were added.
@@ -142,10 +143,15 @@ final class ReleaserLink {
   /// Ends the process, because the client has revoked its leases by itself.
   void dismiss() {
     steps.close();
-    steps.afterCalls(() -> {
-      if (process != null) {
-        process.destroyForcibly();
-      }
-    });
+    steps.afterCalls(this::stop);
+  }
+
+  private void stop() {
+    if (process != null) {
+      process.destroyForcibly();
+    }
+    if (copy != null) {
+      copy.delete();
+    }
   }
 }

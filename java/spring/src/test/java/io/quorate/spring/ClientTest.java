@@ -74,7 +74,7 @@ class ClientTest extends Applications {
     assertThat(connected.value()).isOne();
     client.put("a", "1");
     client.put("a", "2");
-    assertThat(writes.count()).isEqualTo(2);
+    assertThat(writes.count()).as("the puts, and the opening of their session").isEqualTo(3);
     assertThat(writes.totalTime(TimeUnit.SECONDS)).isStrictlyBetween(0.0, 10.0);
     assertThat(failures.count()).isZero();
 

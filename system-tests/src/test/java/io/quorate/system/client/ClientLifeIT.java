@@ -12,6 +12,7 @@ import io.quorate.client.QuorateException;
 import io.quorate.client.Watch;
 import io.quorate.client.WatchListener;
 import io.quorate.embedded.EmbeddedCluster;
+import io.quorate.system.Built;
 import io.quorate.system.Cluster;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -155,6 +156,48 @@ class ClientLifeIT {
 
       assertThat(ran.exit()).as(ran.err()).isZero();
       assertThat(client.inGroup("jobs").lock("job").tryAcquire(PATIENCE)).isPresent();
+    }
+  }
+
+  /// As in an executable jar of Spring Boot, only the program's own kind of URL leads to the
+  /// client.
+  @Test
+  void locksEndWithAProgramThatNestsTheClient(@TempDir Path directory) throws Exception {
+    var source =
+        """
+        import java.lang.reflect.Proxy;
+
+        void main(String[] arguments) throws Exception {
+          var nested = new URLStreamHandler() {
+            protected URLConnection openConnection(URL url) throws IOException {
+              return Path.of(arguments[0]).toUri().toURL().openConnection();
+            }
+          };
+          URL.setURLStreamHandlerFactory(scheme -> scheme.equals("nested") ? nested : null);
+          var loader = new URLClassLoader(new URL[] {URI.create("jar:nested:/client!/").toURL()});
+          Thread.currentThread().setContextClassLoader(loader);
+          var type = loader.loadClass("io.quorate.client.QuorateClient");
+          var events = loader.loadClass("io.quorate.client.LockListener");
+          var client =
+              type.getMethod("connect", String[].class).invoke(null, (Object) arguments[1].split(","));
+          var listener = Proxy.newProxyInstance(loader, new Class<?>[] {events}, (_, _, _) -> null);
+          var lock =
+              type.getMethod("lock", String.class, Duration.class, events)
+                  .invoke(client, "job", Duration.ofHours(1), listener);
+          lock.getClass().getMethod("acquire").invoke(lock);
+        }
+        """;
+    try (var cluster = EmbeddedCluster.start();
+        var client = cluster.connect()) {
+      Cluster.run(
+              List.of(
+                  Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                  "-XX:TieredStopAtLevel=1",
+                  Files.writeString(directory.resolve("Job.java"), source).toString(),
+                  Built.CLIENT_JAR.toString(),
+                  cluster.addresses().getFirst()))
+          .success();
+      assertThat(client.lock("job").tryAcquire(PATIENCE)).isPresent();
     }
   }
 
