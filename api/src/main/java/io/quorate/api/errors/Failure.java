@@ -290,6 +290,10 @@ public enum Failure {
       Code.RESOURCE_EXHAUSTED,
       "quorate: too many large responses are waiting for their clients: request key order or a"
           + " limit"),
+  TOO_MANY_LONG_KEYS(
+      Code.RESOURCE_EXHAUSTED,
+      "quorate: this node has no memory for more keys above 32 KiB: use shorter keys, delete and"
+          + " compact the long ones, or raise --cache-size"),
   SNAPSHOT_STALLED(
       Code.DEADLINE_EXCEEDED,
       "quorate: the snapshot has ended, because none of it was read for a minute: save it again"),

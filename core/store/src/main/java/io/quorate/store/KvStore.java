@@ -34,6 +34,7 @@ import io.quorate.store.storage.StoreDisk;
 import io.quorate.store.storage.StoreLimits;
 import io.quorate.store.storage.StorePorts;
 import io.quorate.store.storage.engine.Engine;
+import io.quorate.store.storage.engine.Engines;
 import io.quorate.store.storage.engine.SharedEngine;
 import io.quorate.store.storage.mvcc.Meta;
 import io.quorate.store.storage.spans.Spans;
@@ -433,6 +434,11 @@ public final class KvStore implements StateMachine<Outcome>, KeyView, LeaseView,
   /// applied index. No delete may be pending. Reads everything: for simulations and tests.
   public long digest() {
     return state.digest();
+  }
+
+  /// See [Engines#admitsKey].
+  public boolean admitsKey(int length) {
+    return ports.engines().admitsKey(length);
   }
 
   /// Whether only a part of an entry is applied. Such a state must not be compared with another

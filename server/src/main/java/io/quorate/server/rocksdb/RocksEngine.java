@@ -85,6 +85,7 @@ final class RocksEngine implements Engine {
   private final ColumnFamilyHandle index;
   private final RocksView newest;
   private final RocksBatch batches;
+  private final LongKeys longKeys = new LongKeys();
   private final WriteOptions unlogged = new WriteOptions().setDisableWAL(true);
   private final FlushOptions complete =
       new FlushOptions().setWaitForFlush(true).setAllowWriteStall(true);
@@ -237,6 +238,7 @@ final class RocksEngine implements Engine {
       SpaceRecovery.run(database, () -> database.write(unlogged, out));
       times.onWrite(System.nanoTime() - start);
       setUnflushed(unflushed + out.getDataSize());
+      longKeys.onWrite(batch);
     } catch (RocksDBException e) {
       throw RocksErrors.of("the store cannot be written", e);
     }
@@ -527,7 +529,8 @@ final class RocksEngine implements Engine {
     }
   }
 
-  /// Finds a file of this engine that somebody else has deleted or moved.
+  /// Finds a file of this engine that somebody else has deleted or moved. It also measures the
+  /// [LongKeys].
   Optional<Path> findLostFile() {
     synchronized (checks) {
       if (isClosed) {
@@ -549,10 +552,14 @@ final class RocksEngine implements Engine {
     } catch (IOException e) {
       // CURRENT itself is lost, or RocksDB will report the failing disk.
     }
-    database
-        .getLiveFilesMetaData()
-        .forEach(file -> files.add(Path.of(file.path(), file.fileName())));
+    var tables = database.getLiveFilesMetaData();
+    longKeys.measure(tables);
+    tables.forEach(file -> files.add(Path.of(file.path(), file.fileName())));
     return files;
+  }
+
+  long longKeyBytes() {
+    return isClosed ? 0 : longKeys.bytes();
   }
 
   boolean isOpenIn(Path parent) {

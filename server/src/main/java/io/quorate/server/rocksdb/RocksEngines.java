@@ -192,6 +192,12 @@ public final class RocksEngines implements Engines, AutoCloseable {
     return opened.stream().flatMap(engine -> engine.findLostFile().stream()).findFirst();
   }
 
+  @Override
+  public boolean admitsKey(int length) {
+    return length <= LongKeys.MIN_BYTES
+        || opened.stream().mapToLong(RocksEngine::longKeyBytes).sum() < settings.longKeyBytes();
+  }
+
   /// The durations of all engines.
   public StorageTimes times() {
     return times;

@@ -75,6 +75,14 @@ final class RocksSettings implements AutoCloseable {
   /// RocksDB raises a lower limit to this one.
   private static final int MIN_OPEN_TABLES = 20;
 
+  /// [LongKeys] may have this fraction of the cache's size. Their copies then take about half as
+  /// much as the cache, and their delete stores them again.
+  private static final int LONG_KEYS_PART = 16;
+
+  /// The manifest gets the first and the last key of each new file. By default, it grows to 1 GiB.
+  private static final long MAX_MANIFEST = 4L << 20;
+
+  private final long longKeyBytes;
   private final int openValueFiles;
   private final int openTables;
   private final long memtableBytes;
@@ -96,6 +104,7 @@ final class RocksSettings implements AutoCloseable {
     memtableBytes = Math.clamp(rewriteBytes / MEMTABLES_PER_REWRITE, MIN_MEMTABLE, MAX_MEMTABLE);
     openValueFiles = Math.max(1, openFiles / VALUE_FILES_PART);
     openTables = openFiles - openValueFiles;
+    longKeyBytes = cacheBytes / LONG_KEYS_PART;
     int shards = Math.clamp(cacheBytes / CACHE_SHARD, 1, MAX_CACHE_SHARDS);
     int shardBits = Integer.numberOfTrailingZeros(Integer.highestOneBit(shards));
     cache = new LRUCache(cacheBytes, shardBits, /* strictCapacityLimit= */ false, PROTECTED);
@@ -117,6 +126,7 @@ final class RocksSettings implements AutoCloseable {
             .setMaxBackgroundJobs(compactions + 1)
             .setMaxSubcompactions(compactions)
             .setMaxOpenFiles(openTables)
+            .setMaxManifestFileSize(MAX_MANIFEST)
             .setBytesPerSync(SYNC_STEP)
             .setSkipStatsUpdateOnDbOpen(true)
             .setStatsDumpPeriodSec(0)
@@ -142,7 +152,8 @@ final class RocksSettings implements AutoCloseable {
   }
 
   /// Indexes and filters are partitioned. If they do not fit into the cache, a lookup reads 4 KiB
-  /// of each instead of up to a megabyte.
+  /// of each instead of up to a megabyte. None is pinned, because the index of long keys can be as
+  /// large as the keys themselves.
   private BlockBasedTableConfig table() {
     return new BlockBasedTableConfig()
         .setBlockCache(cache)
@@ -150,7 +161,7 @@ final class RocksSettings implements AutoCloseable {
         .setIndexType(IndexType.kTwoLevelIndexSearch)
         .setCacheIndexAndFilterBlocks(true)
         .setCacheIndexAndFilterBlocksWithHighPriority(true)
-        .setPinL0FilterAndIndexBlocksInCache(true);
+        .setPinTopLevelIndexAndFilter(false);
   }
 
   private ColumnFamilyOptions family(BlockBasedTableConfig table) {
@@ -178,6 +189,10 @@ final class RocksSettings implements AutoCloseable {
   /// a delete need.
   boolean defersCompactions() {
     return defersCompactions;
+  }
+
+  long longKeyBytes() {
+    return longKeyBytes;
   }
 
   int openValueFiles() {

@@ -8,6 +8,7 @@ import io.quorate.store.storage.engine.Engine;
 import io.quorate.store.storage.engine.Engine.Family;
 import java.nio.file.Path;
 import java.util.Optional;
+import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.IntFunction;
 import org.junit.jupiter.api.Test;
@@ -53,13 +54,62 @@ class RocksCacheTest {
     assertThat(engines.cachedBytes()).isZero();
   }
 
+  private static Bytes longKey(int length, int number) {
+    var start = new byte[length];
+    new Random(1).nextBytes(start);
+    return Bytes.of(start).concat(key(number));
+  }
+
+  /// Keys that differ only at their ends make the index as large as the data.
+  @Test
+  void indexOfLongKeysStaysWithinTheCache(@TempDir Path root) {
+    try (var engines = new RocksEngines(root, RocksEngines.OPEN_FILES, 8 * MIB)) {
+      var engine = engines.open("1");
+      for (int i = 0; i < 3_000; i++) {
+        var batch = new Batch();
+        batch.put(Family.IDX, longKey(8_000, i), Bytes.EMPTY);
+        engine.write(batch);
+      }
+      engine.sync();
+      assertThat(engine.get(Family.IDX, longKey(8_000, 7))).isEqualTo(Bytes.EMPTY);
+      assertThat(engines.cachedBytes()).isLessThan(9 * MIB);
+    }
+  }
+
+  @Test
+  void veryLongKeysOfAllEnginesAreAdmittedOnlyWhileTheyTakeLittleMemory(@TempDir Path root) {
+    int length = 1_000_000;
+    try (var engines = new RocksEngines(root, RocksEngines.OPEN_FILES, 16 * MIB)) {
+      var engine = engines.in(root.resolve("groups")).open("1");
+      var removal = new Batch();
+      for (int i = 0; engines.admitsKey(length); i++) {
+        assertThat(i).as("keys before a measurement").isLessThan(8);
+        var batch = new Batch();
+        batch.put(Family.IDX, longKey(length, i), Bytes.EMPTY);
+        engine.write(batch);
+        removal.remove(Family.IDX, longKey(length, i));
+      }
+      engine.sync();
+      assertThat(engines.findLostFile()).isEmpty();
+      assertThat(engines.admitsKey(length)).isFalse();
+      assertThat(engines.admitsKey(32 << 10)).isTrue();
+
+      engine.write(removal);
+      var rewritten = new CompletableFuture<Optional<String>>();
+      engine.defragment(rewritten::complete);
+      assertThat(rewritten.join()).isEmpty();
+      assertThat(engines.findLostFile()).isEmpty();
+      assertThat(engines.admitsKey(length)).isTrue();
+    }
+  }
+
   @Test
   void lookupReadsLittleIfTheFiltersDoNotFit(@TempDir Path root) {
     int keys = 200_000; // a filter of 250 kB
     try (var engines = new RocksEngines(root)) {
       var engine = engines.open("1");
       fill(engine, Family.IDX, keys, RocksCacheTest::key);
-      // The filters of new files are pinned in the cache.
+      // A lookup then reads one file.
       var rewritten = new CompletableFuture<Optional<String>>();
       engine.defragment(rewritten::complete);
       assertThat(rewritten.join()).isEmpty();

@@ -78,7 +78,12 @@ final class FollowingService {
   private void feed(Rpc.Metadata metadata, MoveStepRequest request, Rpc.Reply reply) {
     var step = Bytes.of(request.getStep().toByteArray());
     try {
-      long cost = FeedPart.CODEC.decode(step).changes().isEmpty() ? 0 : step.length();
+      var changes = FeedPart.CODEC.decode(step).changes();
+      if (!changes.stream().allMatch(change -> served.store().admitsKey(change.key().length()))) {
+        reply.fail(Failure.TOO_MANY_LONG_KEYS);
+        return;
+      }
+      long cost = changes.isEmpty() ? 0 : step.length();
       served
           .quota()
           .admitAndPropose(

@@ -106,7 +106,9 @@ public final class Quota {
   public void admit(Request request, Rpc.Reply reply, Runnable then) {
     long cost = QuotaCost.cost(request);
     long mostBytes = cost == 0 ? 0 : QuotaCost.mostStored(request, maxValueBytes);
-    if (cost == 0 && isDelete(request) && !takesDelete()) {
+    if (!served.store().admitsKey(QuotaCost.longestKey(request))) {
+      reply.fail(Failure.TOO_MANY_LONG_KEYS);
+    } else if (cost == 0 && isDelete(request) && !takesDelete()) {
       reply.fail(Failure.NO_SPACE);
     } else if (cost == 0 || takeRoom(cost, mostBytes)) {
       then.run();

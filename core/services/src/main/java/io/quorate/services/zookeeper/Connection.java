@@ -329,9 +329,11 @@ final class Connection implements StreamRpc.Requests, Watches.Client {
   private void write(List<Packet> packets) {
     timer.start(packets, Phase.OTHER);
     long cost = 0;
+    int longestPath = 0;
     for (var packet : packets) {
       if (packet.operation() instanceof Operation.Write write && write.needsSpace()) {
         cost += WRITE_COST + packet.frame().length();
+        longestPath = Math.max(longestPath, write.longestPath());
       }
     }
     var written = whenDone(this::onWritten);
@@ -343,7 +345,11 @@ final class Connection implements StreamRpc.Requests, Watches.Client {
             written.onResult(outcome);
           }
         });
-    tree.services().quota().admitAndPropose(cost, admitted, call -> propose(packets, true, call));
+    if (tree.services().store().admitsKey(longestPath)) {
+      tree.services().quota().admitAndPropose(cost, admitted, call -> propose(packets, true, call));
+    } else {
+      propose(packets, false, written);
+    }
   }
 
   private void propose(List<Packet> packets, boolean hasSpace, Callback<Outcome> call) {

@@ -29,6 +29,19 @@ public final class QuotaCost {
     return cost(request) + keptValues(request) * maxValueBytes;
   }
 
+  /// The length of the longest key that a request may put; 0 if there is none.
+  public static int longestKey(Request request) {
+    return switch (request) {
+      case Request.Put put -> put.key().length();
+      case Request.Txn txn -> Math.max(longestKey(txn.success()), longestKey(txn.failure()));
+      default -> 0;
+    };
+  }
+
+  private static int longestKey(List<Request.Op> ops) {
+    return ops.stream().mapToInt(QuotaCost::longestKey).max().orElse(0);
+  }
+
   private static long keptValues(Request request) {
     return switch (request) {
       case Request.Put put -> put.ignoreValue() ? 1 : 0;

@@ -27,4 +27,10 @@ public interface Engines {
 
   /// All directories, in order. A new one may be missing until its first write.
   List<String> list();
+
+  /// Whether a client may put a key of this length now. Very long keys take memory for as long as
+  /// they are stored. Commands in the log are applied regardless. Any thread may ask.
+  default boolean admitsKey(int length) {
+    return true;
+  }
 }

@@ -202,6 +202,11 @@ public final class GroupEngines {
     }
 
     @Override
+    public boolean admitsKey(int length) {
+      return engines.admitsKey(length);
+    }
+
+    @Override
     public List<String> list() {
       var from = Location.prefixOf(group);
       return between(from, PartView.after(from)).stream().map(Location::directory).toList();

@@ -15,11 +15,18 @@ public sealed interface Operation {
     default boolean needsSpace() {
       return true;
     }
+
+    int longestPath();
   }
 
   /// A write of one znode.
   sealed interface SingleWrite extends Write {
     Bytes path();
+
+    @Override
+    default int longestPath() {
+      return path().length();
+    }
   }
 
   /// Is answered from the state of the replica.
@@ -75,6 +82,11 @@ public sealed interface Operation {
   }
 
   record Multi(List<SingleWrite> parts) implements Write {
+    @Override
+    public int longestPath() {
+      return parts.stream().mapToInt(Write::longestPath).max().orElse(0);
+    }
+
     @Override
     public boolean needsSpace() {
       return parts.stream().anyMatch(Write::needsSpace);

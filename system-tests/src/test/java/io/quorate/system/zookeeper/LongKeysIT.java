@@ -1,0 +1,49 @@
+package io.quorate.system.zookeeper;
+
+import static io.quorate.test.Patience.PATIENCE;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.quorate.system.Node;
+import org.apache.zookeeper.CreateMode;
+import org.apache.zookeeper.KeeperException;
+import org.apache.zookeeper.ZooDefs.Ids;
+import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Test;
+
+/// A node limits the very long keys that it stores, whatever their protocol.
+@SuppressWarnings("try") // closing ZooKeeper's client may be interrupted
+class LongKeysIT {
+  private static final String LONG = "x".repeat(900_000);
+
+  @Test
+  void longKeysAreRefusedUntilOthersAreDeleted() throws Exception {
+    try (var cluster = TreeCluster.withGroup(1, "long-keys", "--cache-size=32MiB");
+        var node = Node.at(cluster.nodes.endpoint(1));
+        var tree = TreeCluster.connect(cluster.address(1))) {
+      tree.create("/a" + LONG, null, Ids.OPEN_ACL_UNSAFE, CreateMode.PERSISTENT);
+      tree.delete("/a" + LONG, -1);
+      for (int i = 0; i < 4; i++) {
+        var key = "long/" + i + LONG;
+        Awaitility.await().atMost(PATIENCE).ignoreExceptions().until(() -> node.put(key, "") > 0);
+      }
+      cluster.nodes.awaitSuccess("defrag"); // writes them to a file
+
+      Awaitility.await()
+          .atMost(PATIENCE)
+          .untilAsserted(() ->
+              assertThatThrownBy(() -> node.put("long/" + LONG, ""))
+                  .hasMessageContaining("no memory for more keys"));
+      assertThatThrownBy(
+              () -> tree.create("/b" + LONG, null, Ids.OPEN_ACL_UNSAFE, CreateMode.PERSISTENT))
+          .isInstanceOf(KeeperException.class);
+      assertThat(tree.create("/c", null, Ids.OPEN_ACL_UNSAFE, CreateMode.PERSISTENT))
+          .isEqualTo("/c");
+
+      cluster.nodes.awaitSuccess("del", "--prefix", "long/");
+      cluster.nodes.awaitSuccess("compact", String.valueOf(node.put("short", "")));
+      cluster.nodes.awaitSuccess("defrag");
+      Awaitility.await().atMost(PATIENCE).ignoreExceptions().until(() -> node.put(LONG, "") > 0);
+    }
+  }
+}
