@@ -12,6 +12,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
+import java.util.regex.Pattern;
 
 /// Runs h2load, which repeats one request. All systems get the same load.
 public final class H2load {
@@ -32,6 +33,8 @@ public final class H2load {
 
   private static final String KEY = "hot";
   private static final int VALUE = 256;
+
+  private static final Pattern BODY_BYTES = Pattern.compile("\\((\\d+)\\) data");
 
   private final Path directory;
 
@@ -66,17 +69,47 @@ public final class H2load {
     return run(kind, port, 1, inFlight, seconds);
   }
 
+  /// A failed call also has the HTTP status 200, but no body. So all answers must be as large as
+  /// that of a first call. Answers only grow, with their revision.
+  ///
   /// @param inFlight on each of the connections
   public Result run(Kind kind, int port, int connections, int inFlight, int seconds)
       throws IOException, InterruptedException {
-    return run(
-        connections,
-        seconds,
-        "--max-concurrent-streams=" + inFlight,
-        "--data=" + body(kind),
-        "--header=te: trailers",
-        "--header=content-type: application/grpc",
-        "http://127.0.0.1:%s/etcdserverpb.KV/%s".formatted(port, kind.method));
+    var call =
+        List.of(
+            "--data=" + body(kind),
+            "--header=te: trailers",
+            "--header=content-type: application/grpc",
+            "http://127.0.0.1:%s/etcdserverpb.KV/%s".formatted(port, kind.method));
+    var first = execute(call, "--requests=1");
+    var all =
+        execute(
+            call,
+            "--duration=" + seconds,
+            "--clients=" + connections,
+            "--max-concurrent-streams=" + inFlight);
+    var result = read(Files.readAllLines(log()), seconds);
+    checkBodies(first, all, result.count(), kind == Kind.PUT ? 1 : VALUE);
+    return result;
+  }
+
+  /// @param first the output of h2load for one call
+  /// @param all the same for the measured calls
+  static void checkBodies(String first, String all, long calls, int leastBytes) throws IOException {
+    long each = bodyBytes(first);
+    if (each < leastBytes || bodyBytes(all) < calls * each) {
+      throw new IOException(
+          "calls have failed: the first answer has %s bytes, and %s answers have %s"
+              .formatted(each, calls, bodyBytes(all)));
+    }
+  }
+
+  private static long bodyBytes(String output) throws IOException {
+    var found = BODY_BYTES.matcher(output);
+    if (!found.find()) {
+      throw new IOException("h2load has not reported its traffic: " + output);
+    }
+    return Long.parseLong(found.group(1));
   }
 
   /// Sends [Kind#GET] as JSON over HTTP/1, one at a time on each connection.
@@ -84,27 +117,25 @@ public final class H2load {
       throws IOException, InterruptedException {
     var key = Base64.getEncoder().encodeToString(KEY.getBytes(StandardCharsets.UTF_8));
     var body = Files.writeString(directory.resolve("get.json"), "{\"key\": \"%s\"}".formatted(key));
-    return run(
-        connections,
-        seconds,
-        "--h1",
-        "--data=" + body,
-        "http://127.0.0.1:%s/v3/kv/range".formatted(port));
+    execute(
+        List.of("--h1", "--data=" + body, "http://127.0.0.1:%s/v3/kv/range".formatted(port)),
+        "--duration=" + seconds,
+        "--clients=" + connections);
+    return read(Files.readAllLines(log()), seconds);
   }
 
-  private Result run(int connections, int seconds, String... arguments)
+  private Path log() {
+    return directory.resolve("h2load.log");
+  }
+
+  /// @return the output
+  private String execute(List<String> call, String... load)
       throws IOException, InterruptedException {
-    var log = directory.resolve("h2load.log");
-    Files.deleteIfExists(log);
+    Files.deleteIfExists(log());
     var output = directory.resolve("h2load.out");
-    var command =
-        new ArrayList<>(
-            List.of(
-                "h2load",
-                "--duration=" + seconds,
-                "--clients=" + connections,
-                "--log-file=" + log));
-    command.addAll(List.of(arguments));
+    var command = new ArrayList<>(List.of("h2load", "--log-file=" + log()));
+    command.addAll(List.of(load));
+    command.addAll(call);
     var process =
         new ProcessBuilder(command)
             .redirectErrorStream(true)
@@ -113,7 +144,7 @@ public final class H2load {
     if (process.waitFor() != 0) {
       throw new IOException("h2load failed: " + Files.readString(output));
     }
-    return read(Files.readAllLines(log), seconds);
+    return Files.readString(output);
   }
 
   /// Reads a log of h2load. Each line has the start of a request, the HTTP status, and the latency

@@ -24,9 +24,11 @@ import io.quorate.bench.systems.Usage;
 import io.quorate.client.QuorateClient;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.regex.Pattern;
 
@@ -124,12 +126,13 @@ public final class LargeStore implements AutoCloseable {
     long cpu = Usage.of(pid()).cpuMicros();
     var period = Collections.min(List.of(COMPACTION_PERIOD, time.dividedBy(2)));
     PacedCalls.Lap lap;
+    var compactions = new ArrayList<CompletableFuture<?>>();
     try (var calls = new PacedCalls(WRITES_PER_SECOND, this::write)) {
       var left = time;
       for (long last = revision(); left.compareTo(period) > 0; left = left.minus(period)) {
         Thread.sleep(period);
         long next = revision();
-        var _ = compaction(last).send(channel);
+        compactions.add(compaction(last).send(channel));
         last = next;
       }
       Thread.sleep(left);
@@ -140,6 +143,7 @@ public final class LargeStore implements AutoCloseable {
     report("writes: failed", lap.failures());
     report("writes: GB read meanwhile", (Usage.readBytes(pid()) - read) / 1e9);
     report("writes: CPU seconds", (Usage.of(pid()).cpuMicros() - cpu) / 1e6);
+    compactions.forEach(CompletableFuture::join);
     var goesOn = Generator.during(COMPACTION_PERIOD);
     while (events.get() < lap.calls() - lap.failures() && goesOn.test(0)) {
       Thread.sleep(100);

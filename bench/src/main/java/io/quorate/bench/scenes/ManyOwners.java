@@ -7,6 +7,7 @@ import io.quorate.bench.systems.Contender;
 import io.quorate.bench.systems.Contender.Product;
 import io.quorate.bench.systems.Tenant;
 import io.quorate.bench.systems.Usage;
+import io.quorate.bench.systems.Watchers;
 import io.quorate.server.disk.Directories;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -47,8 +48,9 @@ public final class ManyOwners {
       } else {
         startOwners(directory);
       }
+      var watches = new ArrayList<Watchers>();
       for (var tenant : tenants) {
-        tenant.watch("key", 1);
+        watches.add(tenant.watch("key", 1, 1));
         renewals.add(tenant.lease(LEASE_SECONDS, lostLeases::incrementAndGet));
       }
       var pids = clusters.stream().flatMapToLong(each -> Arrays.stream(each.pids())).toArray();
@@ -56,6 +58,9 @@ public final class ManyOwners {
       long before = Usage.of(pids).cpuMicros();
       work(length);
       double millis = (Usage.of(pids).cpuMicros() - before) / 1e3 / (double) length.toSeconds();
+      for (var watch : watches) {
+        watch.awaitEvents(warmUp.toSeconds() + length.toSeconds());
+      }
       if (lostLeases.get() > 0) {
         throw new IllegalStateException("leases were lost, so the machine is overloaded");
       }

@@ -2,10 +2,12 @@ package io.quorate.bench.scenes;
 
 import com.google.protobuf.ByteString;
 import io.quorate.api.quorate.OpenSessionResponse;
+import io.quorate.bench.load.Dataset;
 import io.quorate.bench.load.Generator;
 import io.quorate.bench.report.Table;
 import io.quorate.bench.systems.Contender;
 import io.quorate.bench.systems.Tenant;
+import io.quorate.bench.systems.Watchers;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -16,11 +18,14 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Function;
 import java.util.function.IntFunction;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 
-/// Measures one [Tenant] while another floods its node.
+/// Measures one [Tenant] while another floods its node. It also reports how much of the flood was
+/// served, because a system that refuses more has less to do.
 public final class Neighbours {
   private static final String VICTIM = "victim";
   private static final String FLOODER = "flooder";
@@ -28,6 +33,8 @@ public final class Neighbours {
   private static final int OBJECTS = 1_000;
   private static final int PER_SECOND = 100;
   private static final int WRITES_PER_SESSION = 128;
+  private static final int WATCH_STREAMS = 100;
+  private static final int WATCHES_PER_STREAM = 500;
 
   /// @param begin prepares the flood, and returns its requests by their numbers
   private record Flood(
@@ -36,10 +43,13 @@ public final class Neighbours {
   private static final Flood STORED_ANSWERS =
       new Flood("stored answers", 256, Neighbours::storedAnswers);
 
+  private static final Flood WATCHES =
+      new Flood("watches", 4, tenant -> _ -> tenant.put("watched", ByteString.EMPTY));
+
   private static final List<Flood> FLOODS =
       List.of(
-          new Flood("lists", 64, tenant -> _ -> tenant.list(OBJECTS)),
-          new Flood("watches", 4, Neighbours::watches),
+          new Flood("lists", 64, tenant -> _ -> list(tenant, OBJECTS)),
+          WATCHES,
           new Flood("logins", 512, tenant -> _ -> tenant.authenticate()),
           STORED_ANSWERS,
           new Flood("leases", 256, tenant -> _ -> tenant.grant(5)),
@@ -61,11 +71,10 @@ public final class Neighbours {
     return ByteString.copyFrom(bytes);
   }
 
-  private static IntFunction<CompletableFuture<?>> watches(Tenant tenant) {
-    for (int stream = 0; stream < 100; stream++) {
-      tenant.watch("watched", 500);
-    }
-    return _ -> tenant.put("watched", ByteString.EMPTY);
+  private static CompletableFuture<?> list(Tenant tenant, int keys) {
+    return tenant
+        .list(keys)
+        .thenAccept(list -> Dataset.expect("listed keys", keys, list.getKvsCount()));
   }
 
   private static IntFunction<CompletableFuture<?>> largeWrites(Tenant tenant) {
@@ -117,19 +126,44 @@ public final class Neighbours {
     Thread thread;
     try (var victim = connect(VICTIM);
         var flooder = connect(FLOODER)) {
+      var watchers =
+          flood.equals(WATCHES)
+              ? flooder.watch("watched", WATCH_STREAMS, WATCHES_PER_STREAM)
+              : null;
       var requests = flood.begin.apply(flooder);
-      thread = Thread.ofPlatform().start(() -> run(flood, requests, isOver));
-      observe(victim, "beside a flood of " + flood.name, length);
-      isOver.set(true);
+      var served = new LongAdder();
+      long start = System.nanoTime();
+      thread = Thread.ofPlatform().start(() -> run(flood, requests, served, isOver));
+      try {
+        observe(victim, "beside a flood of " + flood.name, length);
+      } finally {
+        isOver.set(true);
+      }
+      report(flood, served.sum(), watchers, (System.nanoTime() - start) / 1e9);
     }
     thread.join();
     Thread.sleep(length.dividedBy(2)); // the servers finish what they have taken on
   }
 
+  private void report(Flood flood, long served, @Nullable Watchers watchers, double seconds) {
+    if (served == 0) {
+      throw new IllegalStateException(
+          "no call of the flood of %s has succeeded".formatted(flood.name));
+    }
+    var row = "the flood of %s: ".formatted(flood.name);
+    table.report(row + "served calls per second", contender.system, served / seconds);
+    if (watchers != null) {
+      table.report(row + "events per second", contender.system, watchers.events() / seconds);
+    }
+  }
+
   /// A refused request is repeated after 100 ms, as etcd's clients do. Without that pause, the
   /// generator would take the cores.
   private static void run(
-      Flood flood, IntFunction<CompletableFuture<?>> requests, AtomicBoolean isOver) {
+      Flood flood,
+      IntFunction<CompletableFuture<?>> requests,
+      LongAdder served,
+      AtomicBoolean isOver) {
     var pause = CompletableFuture.delayedExecutor(100, TimeUnit.MILLISECONDS);
     try {
       new Generator(flood.inFlight)
@@ -139,8 +173,8 @@ public final class Neighbours {
                   () ->
                       requests
                           .apply(number)
-                          .thenApply(_ -> true)
-                          .exceptionallyAsync(_ -> false, pause));
+                          .thenRun(served::increment)
+                          .exceptionallyAsync(_ -> null, pause));
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }
@@ -166,7 +200,7 @@ public final class Neighbours {
                   }
                   return () ->
                       counted(
-                          number % 2 == 0 ? victim.put("own", OBJECT) : victim.list(30), errors);
+                          number % 2 == 0 ? victim.put("own", OBJECT) : list(victim, 30), errors);
                 });
     logins.forEach(CompletableFuture::join);
     table.report("a tenant %s: p99 ms".formatted(how), contender.system, result.p99() / 1e3);

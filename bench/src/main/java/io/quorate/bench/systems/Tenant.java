@@ -224,14 +224,19 @@ public final class Tenant implements AutoCloseable {
     return () -> stream.onNext(renewal);
   }
 
-  /// Creates watchers of one key, on one stream. They end with the connection.
-  public void watch(Object suffix, int watchers) {
-    var stream = WatchGrpc.newStub(channel).watch(observer(_ -> {}, _ -> {}));
+  /// Creates watchers of one key, and waits until all exist. They end with the connection.
+  public Watchers watch(Object suffix, int streams, int perStream) throws InterruptedException {
+    var watchers = new Watchers();
     var request = WatchRequest.newBuilder();
     request.getCreateRequestBuilder().setKey(key(suffix));
-    for (int i = 0; i < watchers; i++) {
-      stream.onNext(request.build());
+    for (int i = 0; i < streams; i++) {
+      var stream = WatchGrpc.newStub(channel).watch(watchers);
+      for (int j = 0; j < perStream; j++) {
+        stream.onNext(request.build());
+      }
     }
+    watchers.awaitCreated(streams * perStream);
+    return watchers;
   }
 
   @Override
