@@ -1,5 +1,8 @@
 package io.quorate.store.etcd.commit;
 
+import static java.util.Objects.requireNonNull;
+import static java.util.Objects.requireNonNullElse;
+
 import io.quorate.api.errors.WriteLimits;
 import io.quorate.base.Bytes;
 import io.quorate.store.etcd.request.SeenRange;
@@ -9,9 +12,11 @@ import io.quorate.store.storage.mvcc.Keys;
 import io.quorate.store.storage.mvcc.Meta;
 import io.quorate.store.storage.mvcc.StoreView;
 import io.quorate.store.storage.mvcc.Version;
-import java.util.Collection;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeMap;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
 
 /// The result of comparing the reads of a transaction with the current state.
 ///
@@ -20,32 +25,61 @@ import java.util.TreeMap;
 public record ReadCheck(boolean isUnchanged, List<Long> leases) {
   private static final ReadCheck CHANGED = new ReadCheck(false, List.of());
 
-  /// Scans each key at most once, even if the ranges overlap.
+  /// Scans each key at most once, even if the ranges overlap. It keeps no key, because they may be
+  /// long.
   ///
   /// @param revisions the current ones. A range that was seen at a later or a lost revision is from
   ///   the history before a restore
   public static ReadCheck of(List<SeenRange> reads, Keys now, Meta.Revisions revisions) {
     long expected =
         Math.min(reads.stream().mapToLong(SeenRange::count).sum(), WriteLimits.MAX_READ_KEYS);
-    var live = new TreeMap<Bytes, Version>();
+    var live = new Found(reads);
     for (var range : scannedBy(reads)) {
       try (var walk = now.walk(range, Keys.NEWEST)) {
         while (walk.next()) {
           live.put(walk.key(), walk.version());
-          if (live.size() > expected) {
+          if (live.versions.size() > expected) {
             return CHANGED;
           }
         }
       }
     }
+    var mods = live.versions.stream().mapToLong(Version::mod).toArray();
     for (var seen : reads) {
       if (seen.revision() > revisions.newest()
           || revisions.gap().contains(seen.revision())
-          || !matches(seen, seen.keys().select(live).values())) {
+          || !matches(seen, live, mods)) {
         return CHANGED;
       }
     }
-    return new ReadCheck(true, live.values().stream().map(Version::lease).toList());
+    return new ReadCheck(true, live.versions.stream().map(Version::lease).toList());
+  }
+
+  /// The versions of the scanned keys in key order, and where the ranges begin and end among them.
+  private static final class Found {
+    final List<Version> versions = new ArrayList<>();
+    private final TreeSet<Bytes> bounds = new TreeSet<>();
+
+    /// For each bound that a key follows directly, the position of that key.
+    private final TreeMap<Bytes, Integer> positions = new TreeMap<>();
+
+    Found(List<SeenRange> reads) {
+      for (var range : SeenRange.keysOf(reads)) {
+        bounds.add(range.from());
+        bounds.add(requireNonNullElse(range.to(), range.from()));
+      }
+    }
+
+    void put(Bytes key, Version version) {
+      positions.putIfAbsent(requireNonNull(bounds.floor(key)), versions.size());
+      versions.add(version);
+    }
+
+    /// The number of keys before a bound; null stands for the end of all keys.
+    int before(@Nullable Bytes bound) {
+      var next = bound == null ? null : positions.ceilingEntry(bound);
+      return next == null ? versions.size() : next.getValue();
+    }
   }
 
   /// The disjoint ranges that a check scans.
@@ -53,9 +87,15 @@ public record ReadCheck(boolean isUnchanged, List<Long> leases) {
     return new KeySet(SeenRange.keysOf(reads)).ranges();
   }
 
-  private static boolean matches(SeenRange seen, Collection<Version> found) {
-    return found.size() == seen.count()
-        && found.stream().allMatch(version -> version.mod() <= seen.revision());
+  private static boolean matches(SeenRange seen, Found live, long[] mods) {
+    int from = live.before(seen.keys().from());
+    int to = Math.max(from, live.before(seen.keys().to()));
+    for (int i = from; i < to; i++) {
+      if (mods[i] > seen.revision()) {
+        return false;
+      }
+    }
+    return to - from == seen.count();
   }
 
   /// Whether the ranges were unchanged at every revision since they were read. Unlike [#of], this
