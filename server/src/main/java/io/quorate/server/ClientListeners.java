@@ -4,6 +4,7 @@ import io.netty.channel.ChannelFactory;
 import io.netty.channel.ServerChannel;
 import io.netty.channel.group.ChannelGroup;
 import io.netty.channel.group.DefaultChannelGroup;
+import io.quorate.base.accounts.AccountTree;
 import io.quorate.server.config.Endpoint;
 import io.quorate.server.config.ServerConfig;
 import io.quorate.server.config.Version;
@@ -15,6 +16,7 @@ import io.quorate.server.http.HttpHandler;
 import io.quorate.server.http.HttpPages;
 import io.quorate.server.http.HttpPort;
 import io.quorate.server.metrics.ProcessFacts;
+import io.quorate.server.rpc.ClientConnection;
 import io.quorate.server.rpc.ClientLoops;
 import io.quorate.server.rpc.ClientPort;
 import io.quorate.server.rpc.DirectPort;
@@ -26,8 +28,6 @@ import io.quorate.server.zookeeper.FourLetterWords;
 import io.quorate.server.zookeeper.ZooKeeperPort;
 import io.quorate.server.zookeeper.sasl.SaslAcceptor;
 import io.quorate.services.directory.TakeoverService;
-import io.quorate.services.rpc.RpcMethods;
-import io.quorate.services.rpc.Unread;
 import io.quorate.services.zookeeper.TreeService;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -59,8 +59,8 @@ final class ClientListeners {
   /// All HTTP/1 connections. Once closed, it also closes new ones.
   private final ChannelGroup http1;
 
-  private final ConnectionLimit listeners =
-      new ConnectionLimit(ConnectionLimit.below(ProcessFacts.maxOpenFiles()));
+  private final ConnectionLimit listeners;
+  private final AccountTree accounts;
 
   private final Takeovers takeovers;
   private volatile @Nullable ClientPort grpc;
@@ -73,7 +73,13 @@ final class ClientListeners {
       TlsSide tls,
       Optional<SaslAcceptor> sasl,
       ClientLoops loops,
-      NodeLoop loop) {
+      NodeLoop loop,
+      AccountTree accounts) {
+    this.accounts = accounts;
+    this.listeners =
+        new ConnectionLimit(
+            ConnectionLimit.below(ProcessFacts.maxOpenFiles()),
+            channel -> ClientConnection.add(channel, accounts, loops));
     this.sasl = sasl;
     this.tls = tls;
     this.config = config;
@@ -87,12 +93,11 @@ final class ClientListeners {
   /// @param turnsAway whether etcd's clients should use other nodes at present; asked on any loop
   /// @throws IOException if an address is not available; the message names it
   void open(
-      RpcMethods rpcs,
+      Started started,
       Health health,
       Supplier<String> metrics,
       Supplier<String> groupMetrics,
       FourLetterWords words,
-      Unread unread,
       BooleanSupplier turnsAway)
       throws IOException {
     var toWatch =
@@ -104,7 +109,9 @@ final class ClientListeners {
             .with(browserRules(config.gateway().hostWhitelist()));
 
     var services =
-        new RpcServices(rpcs, calls, loop::take, loops, unread, config.tls().client().certAuth());
+        new RpcServices(
+            started.rpcs(), calls, loop::take, loops, accounts, config.tls().client().certAuth());
+    started.groups().ifPresent(groups -> services.identifyBy(groups.authorizer()::identify));
     if (config.gateway().enabled()) {
       gateway = new Gateway(services, config.calls().maxRequestBytes());
       gateway.turnAwayWhile(turnsAway);
@@ -125,7 +132,6 @@ final class ClientListeners {
             loops.group(),
             new ZooKeeperPort.Parts(
                 services.unlisted(TreeService.CONNECT),
-                services.unfinished(),
                 words,
                 this::onNode,
                 config.zooKeeper(),

@@ -8,12 +8,14 @@ import io.netty.channel.ServerChannel;
 import io.quorate.server.rocksdb.RocksEngines;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// Limits client connections, so that enough file descriptors remain for the node's own files.
 ///
-/// At the limit, the listeners accept no connection until a client disconnects. All loops of
+/// Each connection counts in the node's accounts, which close one if there are too many. But the
+/// node loop may be busy meanwhile, so at the limit the listeners also stop accepting. All loops of
 /// connections share it.
 final class ConnectionLimit {
   /// Descriptors for storage, journal, other nodes and the JVM itself.
@@ -36,12 +38,15 @@ final class ConnectionLimit {
   private static final Logger LOG = LoggerFactory.getLogger(ConnectionLimit.class);
 
   private final long limit;
+  private final Consumer<Channel> onAccepted;
   private final List<Channel> listeners = new ArrayList<>();
   private long open;
   private boolean hasLogged;
 
   /// @param limit maximum number of open connections
-  ConnectionLimit(long limit) {
+  /// @param onAccepted gets each new connection
+  ConnectionLimit(long limit, Consumer<Channel> onAccepted) {
+    this.onAccepted = onAccepted;
     this.limit = limit;
   }
 
@@ -51,6 +56,12 @@ final class ConnectionLimit {
   static long below(long maxOpenFiles) {
     long reserved = Math.clamp(maxOpenFiles / RESERVED_PART, MIN_RESERVED, MAX_RESERVED);
     return maxOpenFiles <= 0 ? Long.MAX_VALUE : Math.max(maxOpenFiles / 2, maxOpenFiles - reserved);
+  }
+
+  /// The number of connections that the accounts allow. The rest is for those that are just
+  /// arriving.
+  static long forAccounts(long maxOpenFiles) {
+    return below(maxOpenFiles) / 16 * 15;
   }
 
   /// The number of files that each storage engine may keep open.
@@ -78,6 +89,7 @@ final class ConnectionLimit {
       connection.config().setOption(ChannelOption.SO_KEEPALIVE, true);
       connection.config().setOption(ChannelOption.TCP_NODELAY, true);
       onOpened(connection);
+      onAccepted.accept(connection);
       context.fireChannelRead(accepted);
     }
   }

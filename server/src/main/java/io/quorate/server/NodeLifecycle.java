@@ -137,7 +137,7 @@ final class NodeLifecycle {
         new ServiceWiring(
             node,
             parts.stores,
-            parts.unread,
+            parts.accounts,
             GroupSettings.of(config),
             parts.measurements.reports(LOG::info, LOG::warn),
             parts.auth.start(new ThreadWorker(parts.passwords, parts.loop::submit)));
@@ -195,12 +195,11 @@ final class NodeLifecycle {
                 .toList();
     started.groups().ifPresent(groups -> groups.warnOf(warnings));
     parts.listeners.open(
-        started.rpcs(),
+        started,
         new NodeHealth(parts.node, started),
         metrics()::text,
         new GroupMetrics(started.groups())::text,
         words,
-        parts.unread,
         () -> !isServing);
     if (started.isInService()) {
       parts.disk.expect(Identity.FILE);

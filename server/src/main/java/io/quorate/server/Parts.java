@@ -2,6 +2,7 @@ package io.quorate.server;
 
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.SingleThreadEventLoop;
+import io.quorate.base.accounts.AccountTree;
 import io.quorate.consensus.Self;
 import io.quorate.journal.Journal;
 import io.quorate.node.Node;
@@ -22,11 +23,11 @@ import io.quorate.server.net.NettyNetwork;
 import io.quorate.server.restore.GroupStores;
 import io.quorate.server.rocksdb.RocksEngines;
 import io.quorate.server.rpc.ClientLoops;
+import io.quorate.server.rpc.LoopPorts;
 import io.quorate.server.tls.PeerGuard;
 import io.quorate.server.tls.Tls;
 import io.quorate.server.zookeeper.sasl.SaslAcceptor;
 import io.quorate.services.groups.KvStores;
-import io.quorate.services.rpc.Unread;
 import io.quorate.store.etcd.request.Outcome;
 import io.quorate.store.storage.StoreLimits;
 import io.quorate.store.storage.StorePorts;
@@ -66,7 +67,7 @@ final class Parts {
   final Measurements measurements;
   final KvStores stores;
   final Node<Outcome> node;
-  final Unread unread;
+  final AccountTree accounts;
   final ClientListeners listeners;
 
   /// Locks the data directory and connects the parts. Nothing runs or listens yet.
@@ -140,9 +141,13 @@ final class Parts {
                 LOG::warn),
             stores);
     var connections = new ClientLoops(loops, clientLoops);
-    // Netty may use as much direct memory as the maximum heap size.
-    unread = new Unread(Runtime.getRuntime().maxMemory() / 4, connections.node()::execute);
-    listeners = new ClientListeners(config, tls.clients(), sasl, connections, loop);
+    // The limit covers heap and direct memory. Netty may use as much of the latter as the heap has.
+    accounts =
+        new AccountTree(
+            Runtime.getRuntime().maxMemory() / 2,
+            ConnectionLimit.forAccounts(ProcessFacts.maxOpenFiles()),
+            new LoopPorts(thread, loop::take));
+    listeners = new ClientListeners(config, tls.clients(), sasl, connections, loop, accounts);
   }
 
   /// The peer URLs of a node by the directory, and by the members at the start.

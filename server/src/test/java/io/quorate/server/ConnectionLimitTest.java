@@ -64,7 +64,7 @@ class ConnectionLimitTest {
   void clientsBeyondTheLimitWait() throws Exception {
     var sockets = Sockets.ofThisMachine();
     var loop = sockets.newLoop("limit");
-    var limit = new ConnectionLimit(2);
+    var limit = new ConnectionLimit(2, _ -> {});
     ChannelFactory<ServerChannel> listeners =
         () -> limit.add(sockets.newListener(new InetSocketAddress(0)));
     var bootstrap =

@@ -16,6 +16,7 @@ import io.quorate.api.KVGrpc;
 import io.quorate.api.PutRequest;
 import io.quorate.base.Bytes;
 import io.quorate.base.InvariantException;
+import io.quorate.base.accounts.AccountTree;
 import io.quorate.node.peers.Network;
 import io.quorate.server.config.ServerConfig;
 import io.quorate.server.http.Health;
@@ -31,7 +32,6 @@ import io.quorate.server.rpc.RpcCounters;
 import io.quorate.server.rpc.RpcServices;
 import io.quorate.services.rpc.Rpc;
 import io.quorate.services.rpc.RpcMethods;
-import io.quorate.services.rpc.Unread;
 import java.io.DataOutputStream;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -209,7 +209,7 @@ class FaultsTest {
                     new RpcCounters(),
                     nodeLoop::take,
                     new ClientLoops(loops, loops),
-                    new Unread(1 << 20, Runnable::run),
+                    AccountTree.unlimited(),
                     false),
                 () -> HttpHandler.handlers(pages, nodeLoop::take, open)));
     port.start();

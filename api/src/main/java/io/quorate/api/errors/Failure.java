@@ -330,7 +330,8 @@ public enum Failure {
   REVISION_NOT_REACHED(Code.UNAVAILABLE, "quorate: this node has not reached the revision in time"),
   TOO_MANY_LEASES(Code.RESOURCE_EXHAUSTED, "quorate: the group has too many leases"),
   TOO_MANY_BACKUPS(Code.RESOURCE_EXHAUSTED, "quorate: this node is sending too many backups"),
-  TOO_MANY_INCOMPLETE(Code.RESOURCE_EXHAUSTED, "quorate: too many requests are incomplete"),
+  /// It has this code because etcd's Go client gives a watch up after `RESOURCE_EXHAUSTED`.
+  EVICTED(Code.UNAVAILABLE, "quorate: the node has ended this call, because it is short of memory"),
   REPLICA_DAMAGED(Code.DATA_LOSS, "quorate: the replica is damaged"),
   DEFRAGMENTATION_FAILED(Code.UNKNOWN, "quorate: the defragmentation has failed"),
 

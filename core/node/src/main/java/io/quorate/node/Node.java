@@ -483,6 +483,11 @@ public final class Node<R> implements Scheduler {
     return turns.turn();
   }
 
+  /// The number of turns so far. The loop reads its sockets between two of them.
+  public long turnCount() {
+    return turns.count();
+  }
+
   /// When to call [#turn] even if nothing comes in.
   public long nextDeadline() {
     return turns.nextDeadline();

@@ -24,6 +24,7 @@ final class NodeTurns {
 
   private long lastRound;
   private long flushBeganAt;
+  private long count;
 
   NodeTurns(Node<?> node, Connections connections, Startup startup, Timers timers) {
     this.node = node;
@@ -46,7 +47,12 @@ final class NodeTurns {
     node.lags().onFlush(now, now - flushBeganAt);
   }
 
+  long count() {
+    return count;
+  }
+
   boolean turn() {
+    count++;
     for (int round = 0; round < MAX_ROUNDS; round++) {
       long now = node.now();
       if (hasStalled(now)) {

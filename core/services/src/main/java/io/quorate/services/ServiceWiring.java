@@ -2,6 +2,7 @@ package io.quorate.services;
 
 import io.quorate.base.Bytes;
 import io.quorate.base.FeatureLevel;
+import io.quorate.base.accounts.AccountTree;
 import io.quorate.consensus.ReplicaId;
 import io.quorate.journal.DamageException;
 import io.quorate.node.Group;
@@ -54,9 +55,7 @@ import io.quorate.services.routing.ReplicaRouting;
 import io.quorate.services.routing.UrlGroups;
 import io.quorate.services.rpc.RpcError;
 import io.quorate.services.rpc.RpcMethods;
-import io.quorate.services.rpc.Shares;
 import io.quorate.services.rpc.SlowCalls;
-import io.quorate.services.rpc.Unread;
 import io.quorate.services.upkeep.AutoCompactor;
 import io.quorate.services.upkeep.CorruptionCheck;
 import io.quorate.services.upkeep.DirectoryPublisher;
@@ -121,8 +120,7 @@ public final class ServiceWiring {
 
   private final Node<Outcome> node;
   private final KvStores stores;
-  private final Unread unread;
-  private final Shares watchMemory;
+  private final AccountTree accounts;
   private final ReplayTurns replayTurns;
   private final Settings settings;
   private final Reports reports;
@@ -140,6 +138,7 @@ public final class ServiceWiring {
   private final SpaceReport space;
   private final SetbackReport setbacks;
   private final TakeoverService takeovers;
+  private final Authorizer authorizer;
   private final RpcMethods rpcs;
 
   private Supplier<List<String>> warnings = List::of;
@@ -147,21 +146,20 @@ public final class ServiceWiring {
   /// Serves the groups that a started node knows, and all that are created later.
   ///
   /// @param stores the node's state machines
-  /// @param unread the node's account of unread responses
+  /// @param accounts count the memory that clients make the node hold
   /// @param auth the cryptography for users, and the audit log
   /// @throws DamageException if the data of a group are damaged
   public ServiceWiring(
       Node<Outcome> node,
       KvStores stores,
-      Unread unread,
+      AccountTree accounts,
       Settings settings,
       Reports reports,
       AuthPorts auth)
       throws DamageException {
     this.node = node;
     this.stores = stores;
-    this.unread = unread;
-    this.watchMemory = new Shares(stores.unserved(Node.DEFAULT_GROUP).limits().heldBytes());
+    this.accounts = accounts;
     this.replayTurns = new ReplayTurns(node::after);
     this.settings = settings;
     this.reports = reports;
@@ -178,7 +176,7 @@ public final class ServiceWiring {
             this::startLoading,
             settings.placement().servesWithoutDefault());
     this.replicas = new KnownReplicas(node, registry);
-    this.forwarder = new Forwarder(node, unread, replicas, new ReplicaHints(ofDefault.store()));
+    this.forwarder = new Forwarder(node, replicas, new ReplicaHints(ofDefault.store()));
     this.hashes = new ReplicaHashes(node);
     this.participants = new Participants(registry, forwarder);
     this.minVersions = new MinPolicyVersions(ofDefault.services(), registry, participants);
@@ -203,15 +201,21 @@ public final class ServiceWiring {
             forwarder,
             settings.services().maxTxnOps(),
             settings.services().maxRequestBytes());
-    this.rpcs = ofAll(auth);
+    this.authorizer =
+        new Authorizer(
+            ofDefault.services(),
+            minVersions,
+            auth,
+            slowCalls,
+            accounts,
+            settings.services().maxTxnOps());
+    this.rpcs = ofAll();
   }
 
   /// The methods of `default` and of the whole cluster, checked, and routed by the group that a
   /// call names.
-  private RpcMethods ofAll(AuthPorts auth) {
+  private RpcMethods ofAll() {
     var served = ofDefault.services();
-    var authorizer =
-        new Authorizer(served, minVersions, auth, slowCalls, settings.services().maxTxnOps());
 
     served.offer(GroupService.METHODS, new GroupService(served, registry, minVersions));
     var lists = new GroupListService(served, registry, forwarder, settings.limits());
@@ -247,7 +251,7 @@ public final class ServiceWiring {
     if (settings.corruptionCheckNanos() > 0) {
       hashes.addTo(forNodes, registry);
     }
-    ForwardedServer.listen(node, unread, replicas, forNodes);
+    ForwardedServer.listen(node, accounts, replicas, forNodes);
     var routed = ReplicaRouting.of(node, own, registry, forwarder, ClientApi::named);
     return authorizer.protect(
         UrlGroups.of(routed, served.store(), ClientApi::named), ClientApi::named);
@@ -309,14 +313,13 @@ public final class ServiceWiring {
             group,
             store,
             hub,
-            watchMemory,
             locks,
             lessor,
             reports.reads(),
             this::allWarnings,
             settings.services());
     QueueServices.addTo(services, hub, this::proposeElsewhere);
-    TreeService.addTo(services, unread, watchMemory, slowCalls, settings.trees());
+    TreeService.addTo(services, slowCalls, settings.trees());
     return new Parts(store, hub, lessor, services);
   }
 
@@ -417,8 +420,12 @@ public final class ServiceWiring {
     return registry;
   }
 
-  public Unread unread() {
-    return unread;
+  public AccountTree accounts() {
+    return accounts;
+  }
+
+  public Authorizer authorizer() {
+    return authorizer;
   }
 
   public SlowCalls slowCalls() {

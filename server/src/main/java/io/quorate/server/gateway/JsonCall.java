@@ -13,7 +13,6 @@ import io.quorate.server.rpc.GrpcTimeout;
 import io.quorate.server.rpc.ImitatedCall;
 import io.quorate.server.rpc.Response;
 import io.quorate.server.rpc.Statuses;
-import io.quorate.server.rpc.UnfinishedRequests;
 import java.util.Objects;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
@@ -52,11 +51,11 @@ final class JsonCall extends ImitatedCall
   private int readyThreshold = Integer.MAX_VALUE;
   private boolean wasBehind;
 
-  JsonCall(Exchange exchange, Route route, ParserThread parser, UnfinishedRequests unfinished) {
+  JsonCall(Exchange exchange, Route route, ParserThread parser) {
     super(route.served().getMethodDescriptor());
     this.exchange = exchange;
     this.route = route;
-    this.requests = new JsonRequests(exchange, route, parser, unfinished, this);
+    this.requests = new JsonRequests(exchange, route, parser, this);
     this.responses = new JsonResponses(exchange, route, this);
   }
 
@@ -86,7 +85,8 @@ final class JsonCall extends ImitatedCall
       var prefixed = METADATA.matcher(header.getKey());
       if (prefixed.matches()) {
         metadata.put(key(prefixed.group(1)), header.getValue());
-      } else if (HttpHeaderNames.AUTHORIZATION.contentEqualsIgnoreCase(header.getKey())) {
+      } else if (HttpHeaderNames.AUTHORIZATION.contentEqualsIgnoreCase(header.getKey())
+          || header.getKey().equalsIgnoreCase(GrpcTimeout.HEADER)) {
         metadata.put(key(header.getKey()), header.getValue());
       }
     }

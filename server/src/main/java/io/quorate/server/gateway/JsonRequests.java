@@ -8,8 +8,9 @@ import io.netty.buffer.ByteBuf;
 import io.quorate.base.Bytes;
 import io.quorate.base.MalformedException;
 import io.quorate.server.http.Exchange;
+import io.quorate.server.rpc.ArrivingRequest;
+import io.quorate.server.rpc.ClientConnection;
 import io.quorate.server.rpc.Statuses;
-import io.quorate.server.rpc.UnfinishedRequests;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
@@ -32,7 +33,7 @@ final class JsonRequests {
   private final Exchange exchange;
   private final Route route;
   private final ParserThread parser;
-  private final UnfinishedRequests.Share memory;
+  private final ArrivingRequest memory;
   private final Receiver receiver;
   private final JsonSplitter splitter = new JsonSplitter();
 
@@ -49,20 +50,15 @@ final class JsonRequests {
 
   private boolean isClosed;
 
-  JsonRequests(
-      Exchange exchange,
-      Route route,
-      ParserThread parser,
-      UnfinishedRequests unfinished,
-      Receiver receiver) {
+  JsonRequests(Exchange exchange, Route route, ParserThread parser, Receiver receiver) {
+
     this.exchange = exchange;
     this.route = route;
     this.parser = parser;
     this.receiver = receiver;
     this.memory =
-        unfinished
-            .newShare()
-            .onRefusal(exchange.channel().eventLoop(), why -> receiver.onFailure(Statuses.of(why)));
+        new ArrivingRequest(
+            ClientConnection.of(exchange.channel()), why -> receiver.onFailure(Statuses.of(why)));
   }
 
   void onContent(ByteBuf content) {
@@ -101,7 +97,7 @@ final class JsonRequests {
     return request;
   }
 
-  /// Whether the call is about to fail, because all incomplete requests take too much memory.
+  /// Whether the call is about to fail, because its account has no room for the request.
   boolean isRefused() {
     return memory.isRefused();
   }

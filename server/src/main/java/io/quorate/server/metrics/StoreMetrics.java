@@ -272,7 +272,7 @@ final class StoreMetrics {
         .gauge(
             "quorate_unread_response_bytes",
             "Size of the responses that clients have not read, in bytes.",
-            () -> ofServed(served -> (double) served.unread().bytes()))
+            () -> ofServed(served -> (double) served.accounts().unreadBytes()))
         .counter(
             "quorate_forwarded_calls_total",
             "Number of calls and streams that this node has passed to a node with a replica.",

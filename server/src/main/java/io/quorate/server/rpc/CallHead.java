@@ -7,6 +7,8 @@ import io.grpc.StatusOr;
 import io.quorate.api.connection.Headers;
 import io.quorate.api.errors.Code;
 import io.quorate.api.errors.Failure;
+import io.quorate.base.accounts.AccountTree;
+import io.quorate.base.accounts.Charge;
 import io.quorate.services.rpc.Responder;
 import io.quorate.services.rpc.Rpc;
 import io.quorate.services.rpc.RpcError;
@@ -19,16 +21,16 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param metadata a status if a header is not valid
 /// @param clientVersion null if the client has sent none
-/// @param request counts the bytes of the request while it arrives
+/// @param timeoutNanos the time that the client waits for the answer
 record CallHead(
     Caller caller,
     StatusOr<Rpc.Metadata> metadata,
     @Nullable String clientVersion,
-    UnfinishedRequests.Share request) {
+    long timeoutNanos) {
   private static final Metadata.Key<String> CLIENT_VERSION =
       MetadataKeys.named(Headers.CLIENT_VERSION);
 
-  static CallHead of(ServerCall<?, ?> call, Metadata headers, UnfinishedRequests unfinished) {
+  static CallHead of(ServerCall<?, ?> call, Metadata headers) {
     var caller = Caller.of(call.getAttributes());
     var timeout = GrpcTimeout.malformed(headers);
     StatusOr<Rpc.Metadata> metadata =
@@ -36,16 +38,27 @@ record CallHead(
             ? parse(caller, headers.keys(), key -> valueOf(key, headers))
             : StatusOr.fromStatus(
                 Status.INTERNAL.withDescription("quorate: malformed grpc-timeout: " + timeout));
-    return new CallHead(caller, metadata, headers.get(CLIENT_VERSION), unfinished.ofThisCall());
+    return new CallHead(
+        caller, metadata, headers.get(CLIENT_VERSION), GrpcTimeout.nanosOf(headers));
   }
 
   /// The head of a call within this stream. It has only its own metadata.
-  CallHead ofInner(Map<String, String> headers, UnfinishedRequests unfinished) {
+  CallHead ofInner(Map<String, String> headers) {
     return new CallHead(
-        caller,
-        parse(caller, headers.keySet(), headers::get),
-        clientVersion,
-        unfinished.newShare());
+        caller, parse(caller, headers.keySet(), headers::get), clientVersion, Charge.NEVER);
+  }
+
+  /// Opens the charge of the call. Called on the node loop.
+  ///
+  /// @param end ends a call without a connection if it is evicted
+  Charge open(AccountTree accounts, long bytes, Runnable end) {
+    var connection = caller.connection();
+    var charge =
+        connection == null
+            ? accounts.openAlone(caller.address(), end, bytes)
+            : connection.client().open(bytes);
+    charge.setTimeout(timeoutNanos);
+    return charge;
   }
 
   /// @return null if a header is not valid; then the call has been refused

@@ -20,14 +20,16 @@ import org.jspecify.annotations.Nullable;
 /// @param isDirect whether Quorate's client has made the HTTP/2 connection itself, and no proxy
 /// @param group the group that the listen URL names; null if it names none
 /// @param isVouchedFor whether the client has a verified certificate, or the node's own address
+/// @param connection null for a caller in the node's process
 public record Caller(
     String address,
     @Nullable String commonName,
     boolean isDirect,
     @Nullable String group,
-    boolean isVouchedFor) {
+    boolean isVouchedFor,
+    @Nullable ClientConnection connection) {
   private static final Attributes.Key<Caller> KEY = Attributes.Key.create("quorate-caller");
-  private static final Caller UNKNOWN = new Caller("", null, false, null, false);
+  private static final Caller UNKNOWN = new Caller("", null, false, null, false, null);
 
   /// The attributes of a call whose certificate must not name a user (etcd-A18).
   public static Attributes on(Channel connection) {
@@ -40,7 +42,14 @@ public record Caller(
     boolean isVouchedFor =
         vouchesFor(
             remote, connection.localAddress(), tls == null ? null : tls.engine().getSession());
-    var caller = new Caller(addressOf(remote), null, false, UrlGroup.of(connection), isVouchedFor);
+    var caller =
+        new Caller(
+            addressOf(remote),
+            null,
+            false,
+            UrlGroup.of(connection),
+            isVouchedFor,
+            ClientConnection.of(connection));
     return Attributes.newBuilder().set(KEY, caller).build();
   }
 
@@ -49,10 +58,18 @@ public record Caller(
   /// @param verified the TLS session if its certificate names the user; otherwise null
   /// @param otherwise the user of a client without such a session; null for none
   public static Attributes at(
-      @Nullable SocketAddress remote, @Nullable SSLSession verified, @Nullable String otherwise) {
+      Channel connection, @Nullable SSLSession verified, @Nullable String otherwise) {
     var user = verified == null ? otherwise : commonNameOf(verified);
     return Attributes.newBuilder()
-        .set(KEY, new Caller(addressOf(remote), user, false, null, false))
+        .set(
+            KEY,
+            new Caller(
+                addressOf(connection.remoteAddress()),
+                user,
+                false,
+                null,
+                false,
+                ClientConnection.of(connection)))
         .build();
   }
 
@@ -78,7 +95,8 @@ public record Caller(
                 vouchesFor(
                     attributes.get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR),
                     attributes.get(Grpc.TRANSPORT_ATTR_LOCAL_ADDR),
-                    session));
+                    session),
+                attributes.get(FirstBytes.CONNECTION));
         return attributes.toBuilder().set(KEY, caller).build();
       }
     };
@@ -90,7 +108,7 @@ public record Caller(
         || (session != null && !Certificates.chainOf(session).isEmpty());
   }
 
-  private static String addressOf(@Nullable SocketAddress remote) {
+  static String addressOf(@Nullable SocketAddress remote) {
     return remote instanceof InetSocketAddress socket && !socket.isUnresolved()
         ? socket.getAddress().getHostAddress()
         : "";

@@ -28,7 +28,7 @@ public final class ClientLoops {
     this.group = clients;
     for (var each : clients) {
       if (each instanceof SingleThreadEventLoop loop && !loop.equals(this.node)) {
-        // The node loop never waits. Unread limits what it sends.
+        // The node loop never waits. The accounts limit what it sends.
         links.add(
             new Link(
                 loop,

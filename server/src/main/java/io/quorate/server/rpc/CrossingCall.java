@@ -3,11 +3,11 @@ package io.quorate.server.rpc;
 import io.grpc.Metadata;
 import io.grpc.ServerCall;
 import io.grpc.Status;
-import io.quorate.services.rpc.RpcError;
+import io.quorate.base.accounts.Charge;
 import java.io.InputStream;
 import java.util.ArrayDeque;
 import java.util.function.Function;
-import org.jspecify.annotations.Nullable;
+import java.util.function.Supplier;
 
 /// A call whose connection is on a client loop. Its two halves share no mutable state, and talk
 /// through the mailboxes of that loop.
@@ -23,19 +23,18 @@ final class CrossingCall {
 
   private final ClientLoops.Link link;
   private final ServerCall<InputStream, Response> call;
-  private final UnfinishedRequests unfinished;
+  private final Supplier<Charge> openCharge;
   private final OnClientLoop client = new OnClientLoop();
   private final OnNodeLoop node;
 
   private record Request(InputStream message, int bytes) {}
 
+  /// @param openCharge is for the requests that wait on the node loop
   CrossingCall(
-      ClientLoops.Link link,
-      ServerCall<InputStream, Response> call,
-      UnfinishedRequests unfinished) {
+      ClientLoops.Link link, ServerCall<InputStream, Response> call, Supplier<Charge> openCharge) {
     this.link = link;
     this.call = call;
-    this.unfinished = unfinished;
+    this.openCharge = openCharge;
     this.node = new OnNodeLoop();
   }
 
@@ -135,7 +134,8 @@ final class CrossingCall {
     private final ArrayDeque<Request> waiting = new ArrayDeque<>(2);
 
     private long waitingBytes;
-    private UnfinishedRequests.@Nullable Share memory;
+    private Charge charge = Charge.NONE;
+    private long countedBytes;
     private long takenBytes;
     private boolean hasLastRequest;
     private boolean isDelivering;
@@ -184,19 +184,14 @@ final class CrossingCall {
     }
 
     private void countWaiting() {
-      if (memory == null && waitingBytes > 0) {
-        memory = unfinished.newShare().onRefusal(link.node(), this::refuse);
+      if (countedBytes == 0 && waitingBytes > 0) {
+        charge = openCharge.get();
       }
-      if (memory != null) {
-        memory.hold(waitingBytes);
+      charge.add(waitingBytes - countedBytes);
+      if (countedBytes > 0 && waitingBytes == 0) {
+        charge.release();
       }
-    }
-
-    private void refuse(RpcError why) {
-      if (!isClosed()) {
-        close(Statuses.of(why), new Metadata());
-        onCancel();
-      }
+      countedBytes = waitingBytes;
     }
 
     void onResponsesTaken(long bytes) {

@@ -42,6 +42,11 @@ final class FirstBytes implements InternalProtocolNegotiator.ProtocolNegotiator 
   private static final Attributes.Key<Runnable> ON_READY = Attributes.Key.create("on-ready");
   private static final Attributes.Key<Boolean> IS_MARKED = Attributes.Key.create("is-marked");
 
+  /// They are missing if no listener has counted the connection.
+  static final Attributes.Key<ClientConnection> CONNECTION = Attributes.Key.create("connection");
+
+  static final Attributes.Key<ArrivingMessages> MESSAGES = Attributes.Key.create("messages");
+
   private final InternalProtocolNegotiator.ProtocolNegotiator grpc =
       InternalProtocolNegotiators.serverPlaintext();
   private final Supplier<List<ChannelHandler>> http;
@@ -151,6 +156,13 @@ final class FirstBytes implements InternalProtocolNegotiator.ProtocolNegotiator 
       var facts =
           InternalProtocolNegotiationEvent.getAttributes(event).toBuilder().set(ON_READY, onSpoken);
       facts.set(IS_MARKED, isMarked);
+      var connection = ClientConnection.of(context.channel());
+      if (connection != null) {
+        connection.allowPauses();
+        facts
+            .set(CONNECTION, connection)
+            .set(MESSAGES, ArrivingMessages.watch(grpcHandler, connection));
+      }
       var group = UrlGroup.of(context.channel());
       if (group != null) {
         facts.set(UrlGroup.OF_TRANSPORT, group);

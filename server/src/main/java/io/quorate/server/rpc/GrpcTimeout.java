@@ -2,6 +2,7 @@ package io.quorate.server.rpc;
 
 import io.grpc.Metadata;
 import io.grpc.ServerStreamTracer;
+import io.quorate.base.accounts.Charge;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
@@ -42,6 +43,13 @@ public final class GrpcTimeout extends ServerStreamTracer.Factory {
       case 'H' -> TimeUnit.HOURS.toNanos(amount);
       default -> -1;
     };
+  }
+
+  /// The timeout of a call; [Charge#NEVER] if it has none.
+  static long nanosOf(Metadata headers) {
+    var text = headers.get(TIMEOUT);
+    long nanos = text == null ? -1 : parse(text);
+    return nanos < 0 ? Charge.NEVER : nanos;
   }
 
   /// The malformed timeout that a call has sent, if any.

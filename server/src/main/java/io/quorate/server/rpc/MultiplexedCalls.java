@@ -12,12 +12,15 @@ import io.quorate.api.errors.WriteLimits;
 import io.quorate.api.quorate.CallResponse;
 import io.quorate.base.Bytes;
 import io.quorate.base.MalformedException;
+import io.quorate.base.accounts.Charge;
 import io.quorate.base.proto.ProtoWriter;
+import io.quorate.services.rpc.RpcError;
 import java.io.InputStream;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /// Serves one stream of `quorate.v1.Calls/Multiplex`, on the node loop. Each of its calls reaches
@@ -36,6 +39,7 @@ final class MultiplexedCalls extends ServerCall.Listener<InputStream> {
 
   private final ServerCall<InputStream, Response> stream;
   private final Starter starter;
+  private final Charge charge;
 
   /// The calls without an answer, by id.
   private final Map<Long, UnaryCall> open = new HashMap<>();
@@ -49,7 +53,13 @@ final class MultiplexedCalls extends ServerCall.Listener<InputStream> {
   private boolean isOver;
 
   /// @param isDirect see [Caller#isDirect]
-  MultiplexedCalls(ServerCall<InputStream, Response> stream, boolean isDirect, Starter starter) {
+  MultiplexedCalls(
+      ServerCall<InputStream, Response> stream,
+      boolean isDirect,
+      Function<Runnable, Charge> openCharge,
+      Starter starter) {
+    this.charge = openCharge.apply(() -> end(Statuses.of(RpcError.of(Failure.EVICTED))));
+    charge.add(WINDOW_BYTES);
     this.stream = stream;
     this.starter = starter;
     stream.setOnReadyThreshold(WINDOW_BYTES);
@@ -153,12 +163,13 @@ final class MultiplexedCalls extends ServerCall.Listener<InputStream> {
   @Override
   public void onCancel() {
     cancelOpen();
-    releaseUnread();
+    onComplete();
   }
 
   @Override
   public void onComplete() {
     releaseUnread();
+    charge.release();
   }
 
   /// Takes the place of a gRPC call, and sends its end as one response.

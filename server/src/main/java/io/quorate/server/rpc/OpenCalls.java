@@ -25,11 +25,6 @@ final class OpenCalls {
     streams.remove(stream);
   }
 
-  /// The number of open streams.
-  int streams() {
-    return streams.size();
-  }
-
   /// Registers a unary call that may wait for long, until [#onAnswered]. A call may wait several
   /// times.
   ///

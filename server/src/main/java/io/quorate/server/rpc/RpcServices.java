@@ -14,12 +14,14 @@ import io.quorate.api.KVGrpc;
 import io.quorate.api.errors.WriteLimits;
 import io.quorate.api.quorate.CallRequest;
 import io.quorate.api.quorate.CallsGrpc;
+import io.quorate.base.accounts.AccountTree;
+import io.quorate.base.accounts.Charge;
+import io.quorate.base.accounts.Prices;
 import io.quorate.services.etcd.EtcdServices;
 import io.quorate.services.rpc.Rpc;
 import io.quorate.services.rpc.RpcError;
 import io.quorate.services.rpc.RpcMethods;
 import io.quorate.services.rpc.StreamRpc;
-import io.quorate.services.rpc.Unread;
 import io.quorate.services.zookeeper.TreeService;
 import java.io.InputStream;
 import java.util.ArrayList;
@@ -28,6 +30,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Executor;
+import java.util.function.BiConsumer;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -60,8 +64,8 @@ public final class RpcServices {
   private final Executor node;
   private final ClientLoops loops;
   private final RpcCounters counters;
-  private final Unread unread;
-  private final UnfinishedRequests unfinished;
+  private final AccountTree accounts;
+  private BiConsumer<Charge, Rpc.Metadata> identify = (_, _) -> {};
   private final boolean certificatesNameUsers;
   private final OpenCalls open = new OpenCalls();
   private final Map<String, RpcCounters.Method> counterOf = new HashMap<>();
@@ -71,22 +75,21 @@ public final class RpcServices {
       new HashMap<>();
 
   /// @param node runs the handlers; a stopped node runs none and never answers
-  /// @param unread its limit also applies to incomplete requests, apart from the responses
+
   /// @param certificatesNameUsers whether the node gets the CN of a verified certificate
   public RpcServices(
       RpcMethods rpcs,
       RpcCounters counters,
       Executor node,
       ClientLoops loops,
-      Unread unread,
+      AccountTree accounts,
       boolean certificatesNameUsers) {
     this.certificatesNameUsers = certificatesNameUsers;
     this.rpcs = rpcs;
     this.node = node;
     this.loops = loops;
     this.counters = counters;
-    this.unread = unread;
-    this.unfinished = new UnfinishedRequests(unread.limit());
+    this.accounts = accounts;
     EtcdServices.SERVICES.forEach(service -> define(service));
   }
 
@@ -103,8 +106,9 @@ public final class RpcServices {
         : Optional.empty();
   }
 
-  public UnfinishedRequests unfinished() {
-    return unfinished;
+  /// Sets who finds the account of a request that is still arriving. Called before the first call.
+  public void identifyBy(BiConsumer<Charge, Rpc.Metadata> authorizer) {
+    identify = authorizer;
   }
 
   OpenCalls open() {
@@ -117,7 +121,7 @@ public final class RpcServices {
     if (maxStreams > WriteLimits.MAX_MULTIPLEXED_CALLS) { // one stream must not evade the limit
       server.addService(multiplexing());
     }
-    server.addStreamTracerFactory(unfinished);
+    server.addStreamTracerFactory(ArrivingMessages.TRACERS);
     server.addStreamTracerFactory(new GrpcTimeout());
     server.addTransportFilter(Caller.filter(certificatesNameUsers));
     server.decompressorRegistry(
@@ -161,11 +165,14 @@ public final class RpcServices {
   }
 
   private MultiplexedCalls startMultiplexed(
-      ServerCall<InputStream, Response> stream, CallHead head) {
+      ServerCall<InputStream, Response> stream, CallHead head, Arrival arrival) {
     var calls =
         new MultiplexedCalls(
-            stream, head.caller().isDirect(), (request, call) -> startInner(head, request, call));
-    head.request().onRefusal(loops.node(), why -> calls.end(Statuses.of(why)));
+            stream,
+            head.caller().isDirect(),
+            end -> head.open(accounts, Prices.STREAM_BYTES, end),
+            (request, call) -> startInner(head, request, call));
+    arrival.refusal = why -> calls.end(Statuses.of(why));
     return calls;
   }
 
@@ -179,7 +186,8 @@ public final class RpcServices {
             rpc,
             requireNonNull(counterOf.get(method.getFullMethodName())),
             call,
-            ofStream.ofInner(request.metadata(), unfinished));
+            ofStream.ofInner(request.metadata()),
+            () -> false);
   }
 
   /// Declares each method as one that streams its requests. Otherwise gRPC keeps a complete request
@@ -198,46 +206,80 @@ public final class RpcServices {
     counterOf.put(method.getFullMethodName(), counter);
     var unary = rpcs.unary().get(method.getFullMethodName());
     if (unary != null) {
-      return onNodeLoop((call, head) -> startUnary(unary, counter, call, head));
+      return onNodeLoop((call, head, arrival) -> {
+        var started = startUnary(unary, counter, call, head, arrival.request::isRefused);
+        arrival.refusal = started::fail;
+        return started;
+      });
     }
     var stream = rpcs.streams().get(method.getFullMethodName());
     if (stream == null) {
       throw new IllegalArgumentException("no handler for " + method.getFullMethodName());
     }
-    return onNodeLoop((call, head) -> startStream(stream, counter, call, head));
+    return onNodeLoop((call, head, arrival) -> {
+      var started = startStream(stream, counter, call, head);
+      arrival.refusal = started::end;
+      return started;
+    });
   }
 
   private interface Starter {
-    ServerCall.Listener<InputStream> start(ServerCall<InputStream, Response> call, CallHead head);
+    ServerCall.Listener<InputStream> start(
+        ServerCall<InputStream, Response> call, CallHead head, Arrival arrival);
+  }
+
+  /// The requests of a call while they arrive.
+  private final class Arrival {
+    final ArrivingRequest request;
+
+    /// Ends the call. The node loop sets it at the start, and so before any refusal reaches it.
+    Consumer<RpcError> refusal = _ -> {};
+
+    Arrival(ServerCall<?, ?> call, CallHead head) {
+      request =
+          new ArrivingRequest(
+              head.caller().connection(), why -> loops.onNode(() -> refusal.accept(why)));
+      if (head.metadata().hasValue()) {
+        request.identifyBy(
+            charge -> node.execute(() -> identify.accept(charge, head.metadata().getValue())));
+      }
+      ArrivingMessages.countIn(request, call.getAttributes().get(FirstBytes.MESSAGES));
+    }
   }
 
   private ServerCallHandler<InputStream, Response> onNodeLoop(Starter starter) {
     return (call, headers) -> {
-      var head = CallHead.of(call, headers, unfinished);
+      var head = CallHead.of(call, headers);
+      var arrival = new Arrival(call, head);
       var link = loops.current();
       return link == null
-          ? starter.start(call, head)
-          : new CrossingCall(link, call, unfinished).start(crossed -> starter.start(crossed, head));
+          ? starter.start(call, head, arrival)
+          : new CrossingCall(link, call, () -> head.open(accounts, 0, () -> {}))
+              .start(crossed -> starter.start(crossed, head, arrival));
     };
   }
 
   private UnaryCall startUnary(
-      Rpc rpc, RpcCounters.Method counter, ServerCall<InputStream, Response> call, CallHead head) {
+      Rpc rpc,
+      RpcCounters.Method counter,
+      ServerCall<InputStream, Response> call,
+      CallHead head,
+      BooleanSupplier isRefused) {
     var unaryCall =
         new UnaryCall(
             call,
             counter,
             node,
             open,
-            unread,
-            head.request(),
+            end -> head.open(accounts, Prices.CALL_BYTES, end),
+            isRefused,
             (request, reply) -> {
               var metadata = open.refuses(reply) ? null : head.metadataOr(reply);
               if (metadata != null) {
                 node.execute(() -> rpc.call(metadata, request, reply));
               }
             });
-    onStarted(counter, head, unaryCall::fail);
+    onStarted(counter, head);
     call.request(2); // a second message is refused
     return unaryCall;
   }
@@ -247,8 +289,15 @@ public final class RpcServices {
       RpcCounters.Method counter,
       ServerCall<InputStream, Response> call,
       CallHead head) {
-    var streamCall = new StreamCall(call, counter, node, loops.node(), open, unread);
-    onStarted(counter, head, streamCall::end);
+    var streamCall =
+        new StreamCall(
+            call,
+            counter,
+            node,
+            loops.node(),
+            open,
+            end -> head.open(accounts, Prices.STREAM_BYTES, end));
+    onStarted(counter, head);
     var metadata = head.metadataOr(streamCall);
     if (metadata == null) {
       return streamCall;
@@ -258,9 +307,8 @@ public final class RpcServices {
         rpc, metadata, isTree ? counters.tree(metadata.groupName()).open() : StreamCall.Tap.NONE);
   }
 
-  private void onStarted(RpcCounters.Method counter, CallHead head, Consumer<RpcError> refusal) {
+  private void onStarted(RpcCounters.Method counter, CallHead head) {
     counter.countStarted();
     counters.countClient(counter.isUnary(), head.clientVersion());
-    head.request().onRefusal(loops.node(), refusal);
   }
 }

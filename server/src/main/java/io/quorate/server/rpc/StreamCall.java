@@ -4,21 +4,21 @@ import io.grpc.Metadata;
 import io.grpc.ServerCall;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
+import io.quorate.api.errors.Failure;
 import io.quorate.base.Bytes;
-import io.quorate.services.rpc.Responder;
+import io.quorate.base.accounts.Charge;
+import io.quorate.base.accounts.Prices;
 import io.quorate.services.rpc.Rpc;
 import io.quorate.services.rpc.RpcError;
 import io.quorate.services.rpc.StreamRpc;
-import io.quorate.services.rpc.Unread;
-import io.quorate.store.cluster.users.User;
 import java.io.InputStream;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /// A call whose requests or responses are streams.
-final class StreamCall extends ServerCall.Listener<InputStream>
-    implements StreamRpc.Responses, Unread.Waiter, Responder.Buffering {
+final class StreamCall extends ServerCall.Listener<InputStream> implements StreamRpc.Responses {
   /// Sees the messages of a call, and its end.
   interface Tap {
     Tap NONE = new Tap() {};
@@ -34,12 +34,15 @@ final class StreamCall extends ServerCall.Listener<InputStream>
   /// thousands of requests, and the loop serves other sockets only between tasks.
   private static final int MAX_IMMEDIATE = 8;
 
+  /// A client keeps up while less than this waits for it.
+  private static final int WINDOW_BYTES = 256 << 10;
+
   private final ServerCall<InputStream, Response> call;
   private final RpcCounters.Method counter;
   private final Executor node;
   private final Executor loop;
   private final OpenCalls open;
-  private final Unread unread;
+  private final Charge charge;
   private final long start = System.nanoTime();
 
   private StreamRpc.@Nullable Requests requests;
@@ -49,9 +52,9 @@ final class StreamCall extends ServerCall.Listener<InputStream>
   private boolean hasAskedForRequest;
   private boolean hasSentHeaders;
   private boolean over;
-  private int home = User.NO_HOME;
+  private boolean hasLeft;
 
-  /// Bytes sent since the client fell behind.
+  /// The bytes that were sent since the buffer was last nearly empty.
   private long unreadBytes;
 
   /// Whether gRPC is being asked for a request. It may deliver a buffered one within that call.
@@ -71,18 +74,18 @@ final class StreamCall extends ServerCall.Listener<InputStream>
       Executor node,
       Executor loop,
       OpenCalls open,
-      Unread unread) {
+      Function<Runnable, Charge> openCharge) {
     this.call = call;
     this.counter = counter;
     this.node = node;
     this.loop = loop;
     this.open = open;
-    this.unread = unread;
+    this.charge = openCharge.apply(() -> end(RpcError.of(Failure.EVICTED)));
   }
 
   StreamCall open(StreamRpc rpc, Rpc.Metadata metadata, Tap itsTap) {
     tap = itsTap;
-    call.setOnReadyThreshold(unread.perStream(open.streams()));
+    call.setOnReadyThreshold(Prices.SMALL_RESPONSE_BYTES);
     if (!open.refuses(this)) {
       open.onOpened(this);
       node.execute(() -> requests = rpc.open(metadata, this));
@@ -166,12 +169,26 @@ final class StreamCall extends ServerCall.Listener<InputStream>
       tellCancel();
       over(Status.Code.CANCELLED);
     }
+    onComplete();
+  }
+
+  /// The last responses have left, or are discarded.
+  @Override
+  public void onComplete() {
+    if (!hasLeft) {
+      hasLeft = true;
+      taken();
+      charge.release();
+    }
   }
 
   @Override
   public void onReady() {
+    boolean wasBehind = !isReady();
     taken();
-    tell(StreamRpc.Requests::onReady);
+    if (wasBehind) {
+      tell(StreamRpc.Requests::onReady);
+    }
   }
 
   @Override
@@ -188,24 +205,14 @@ final class StreamCall extends ServerCall.Listener<InputStream>
     }
   }
 
-  @Override
-  public void roomAgain() {
-    tell(StreamRpc.Requests::onReady);
-  }
-
   private void taken() {
-    unread.remove(home, unreadBytes);
+    charge.addUnread(-unreadBytes);
     unreadBytes = 0;
   }
 
   @Override
   public boolean isReady() {
-    boolean ready = call.isReady();
-    if (ready && unread.isFull(home)) {
-      unread.await(home, this);
-      return false;
-    }
-    return ready;
+    return !over && unreadBytes < WINDOW_BYTES;
   }
 
   @Override
@@ -216,15 +223,15 @@ final class StreamCall extends ServerCall.Listener<InputStream>
       call.sendMessage(Response.of(response));
       if (!call.isReady()) {
         unreadBytes += response.length();
-        unread.addPart(home, response.length());
+        charge.addUnread(response.length());
       }
       counter.countSent(response.length());
     }
   }
 
   @Override
-  public void chargeTo(int group) {
-    home = group;
+  public Charge charge() {
+    return charge;
   }
 
   @Override
@@ -266,8 +273,7 @@ final class StreamCall extends ServerCall.Listener<InputStream>
     over = true;
     tap.onEnd();
     tap = Tap.NONE;
-    unread.forget(this);
-    taken();
+
     counter.countHandled(code, System.nanoTime() - start);
     open.onClosed(this);
   }

@@ -6,52 +6,56 @@ import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.quorate.api.errors.Failure;
 import io.quorate.base.Bytes;
-import io.quorate.services.rpc.Responder;
+import io.quorate.base.accounts.Charge;
+import io.quorate.base.accounts.Prices;
 import io.quorate.services.rpc.Rpc;
 import io.quorate.services.rpc.RpcError;
-import io.quorate.services.rpc.Unread;
-import io.quorate.store.cluster.users.User;
 import java.io.InputStream;
 import java.util.concurrent.Executor;
 import java.util.function.BiConsumer;
+import java.util.function.BooleanSupplier;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /// A unary call.
-final class UnaryCall extends ServerCall.Listener<InputStream>
-    implements Rpc.Reply, Responder.Buffering {
+final class UnaryCall extends ServerCall.Listener<InputStream> implements Rpc.Reply {
   private final ServerCall<InputStream, Response> call;
   private final RpcCounters.Method counter;
   private final Executor node;
   private final OpenCalls open;
-  private final Unread unread;
-  private final UnfinishedRequests.Share unfinished;
+  private final Charge charge;
+
+  /// Whether the request was refused while it arrived.
+  private final BooleanSupplier isRefused;
+
   private final BiConsumer<Bytes, Rpc.Reply> rpc;
   private final long start = System.nanoTime();
 
   private @Nullable Bytes request;
   private boolean over;
-  private int home = User.NO_HOME;
+  private boolean hasLeft;
   private volatile boolean isCancelled;
   private int unreadBytes;
   private @Nullable Metadata trailers;
   private @Nullable Runnable whenCancelled;
 
   /// @param node runs what the call does when it is cancelled
+  /// @param openCharge takes the action that ends the call if it is evicted
   /// @param rpc handles the request and answers through this call
   UnaryCall(
       ServerCall<InputStream, Response> call,
       RpcCounters.Method counter,
       Executor node,
       OpenCalls open,
-      Unread unread,
-      UnfinishedRequests.Share unfinished,
+      Function<Runnable, Charge> openCharge,
+      BooleanSupplier isRefused,
       BiConsumer<Bytes, Rpc.Reply> rpc) {
     this.call = call;
     this.counter = counter;
     this.node = node;
     this.open = open;
-    this.unread = unread;
-    this.unfinished = unfinished;
+    this.charge = openCharge.apply(() -> fail(Failure.EVICTED));
+    this.isRefused = isRefused;
     this.rpc = rpc;
   }
 
@@ -67,7 +71,7 @@ final class UnaryCall extends ServerCall.Listener<InputStream>
       var message = BytesMarshaller.INSTANCE.parse(stream);
       request = message;
       counter.countReceived(message.length());
-      unfinished.hold(message.length()); // the client may never end its side of the call
+      charge.add(message.length()); // the client may never end its side of the call
     } catch (StatusRuntimeException e) {
       close(e.getStatus());
     }
@@ -77,7 +81,7 @@ final class UnaryCall extends ServerCall.Listener<InputStream>
   public void onHalfClose() {
     var message = request;
     dropRequest();
-    if (over || unfinished.isRefused()) {
+    if (over || isRefused.getAsBoolean()) {
       return;
     }
     if (message == null) {
@@ -88,8 +92,8 @@ final class UnaryCall extends ServerCall.Listener<InputStream>
   }
 
   private void dropRequest() {
+    charge.add(request == null ? 0 : -request.length());
     request = null;
-    unfinished.hold(0);
   }
 
   @Override
@@ -98,8 +102,11 @@ final class UnaryCall extends ServerCall.Listener<InputStream>
   }
 
   private void taken() {
-    unread.remove(home, unreadBytes);
-    unreadBytes = 0;
+    if (!hasLeft) {
+      hasLeft = true;
+      charge.addUnread(-unreadBytes);
+      charge.release();
+    }
   }
 
   @Override
@@ -138,8 +145,8 @@ final class UnaryCall extends ServerCall.Listener<InputStream>
   }
 
   @Override
-  public void chargeTo(int group) {
-    home = group;
+  public Charge charge() {
+    return charge;
   }
 
   @Override
@@ -160,12 +167,13 @@ final class UnaryCall extends ServerCall.Listener<InputStream>
       return;
     }
     var response = new Response(head, body);
-    if (!unread.add(home, response.length())) {
+    if (response.length() > Prices.SMALL_RESPONSE_BYTES && !charge.hasRoom(response.length())) {
       trailers = null; // they belong to the response
       fail(Failure.TOO_MUCH_UNREAD);
       return;
     }
-    unreadBytes = response.length();
+    unreadBytes = response.length() > Prices.SMALL_RESPONSE_BYTES ? response.length() : 0;
+    charge.addUnread(unreadBytes);
     call.sendHeaders(new Metadata());
     call.sendMessage(response);
     counter.countSent(response.length());

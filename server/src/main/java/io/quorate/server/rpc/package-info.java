@@ -4,9 +4,8 @@
 /// that loop too, or on one of the [ClientLoops]. In that case, a [CrossingCall] links it to the
 /// handler.
 ///
-/// [UnfinishedRequests] limits the memory of requests that arrive, and `Unread` the memory of
-/// responses that clients have not read. Each may take a quarter of the maximum heap size, outside
-/// the heap.
+/// A [ClientConnection] and each of its calls count in the node's accounts, until their last bytes
+/// have left. An [ArrivingRequest] counts before its call gets it.
 @NullMarked
 package io.quorate.server.rpc;
 

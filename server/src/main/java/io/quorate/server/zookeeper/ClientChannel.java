@@ -20,12 +20,13 @@ import io.quorate.api.errors.Failure;
 import io.quorate.api.tls.Certificates;
 import io.quorate.base.MalformedException;
 import io.quorate.server.config.ZooKeeperConfig;
+import io.quorate.server.rpc.ArrivingRequest;
 import io.quorate.server.rpc.BytesMarshaller;
 import io.quorate.server.rpc.Caller;
+import io.quorate.server.rpc.ClientConnection;
 import io.quorate.server.rpc.ImitatedCall;
 import io.quorate.server.rpc.MetadataKeys;
 import io.quorate.server.rpc.Response;
-import io.quorate.server.rpc.UnfinishedRequests;
 import io.quorate.server.tls.QuietLog;
 import java.io.IOException;
 import java.io.InputStream;
@@ -55,7 +56,7 @@ final class ClientChannel extends ChannelInboundHandlerAdapter implements Authen
   private final QuietLog log;
   private final FrameBuffer input;
   private final Authentication authentication;
-  private final UnfinishedRequests.Share memory;
+  private final ArrivingRequest memory;
 
   /// Null before the first frame.
   private @Nullable Call call;
@@ -82,8 +83,7 @@ final class ClientChannel extends ChannelInboundHandlerAdapter implements Authen
             ? new FrameBuffer(parts.maxRequestBytes(), "max-request-bytes")
             : new FrameBuffer(ownLimit, "zookeeper-max-request-bytes");
     this.authentication = new Authentication(this, parts, sasl);
-    this.memory =
-        parts.unfinished().newShare().onRefusal(channel.eventLoop(), why -> abort(why.text()));
+    this.memory = new ArrivingRequest(ClientConnection.of(channel), why -> abort(why.text()));
   }
 
   @Override
@@ -300,9 +300,7 @@ final class ClientChannel extends ChannelInboundHandlerAdapter implements Authen
     public Attributes getAttributes() {
       var tls = parts.certificatesNameUsers() ? channel.pipeline().get(SslHandler.class) : null;
       return Caller.at(
-          channel.remoteAddress(),
-          tls == null ? null : tls.engine().getSession(),
-          url.user().orElse(null));
+          channel, tls == null ? null : tls.engine().getSession(), url.user().orElse(null));
     }
 
     @Override
@@ -349,10 +347,8 @@ final class ClientChannel extends ChannelInboundHandlerAdapter implements Authen
       end();
       if (hasLeft) {
         channel.eventLoop().execute(ClientChannel.this::cancel);
-      } else if (channel.isWritable()) {
-        channel.writeAndFlush(Unpooled.EMPTY_BUFFER).addListener(ChannelFutureListener.CLOSE);
       } else {
-        closeIn(0); // the unread replies count in no account any more
+        channel.writeAndFlush(Unpooled.EMPTY_BUFFER).addListener(ChannelFutureListener.CLOSE);
       }
     }
   }

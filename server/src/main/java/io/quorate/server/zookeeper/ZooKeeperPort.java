@@ -13,7 +13,6 @@ import io.netty.channel.group.DefaultChannelGroup;
 import io.quorate.server.config.ZooKeeperConfig;
 import io.quorate.server.rpc.ClientPort;
 import io.quorate.server.rpc.Response;
-import io.quorate.server.rpc.UnfinishedRequests;
 import io.quorate.server.tls.QuietLog;
 import io.quorate.server.zookeeper.sasl.SaslAcceptor;
 import java.io.IOException;
@@ -36,7 +35,6 @@ public final class ZooKeeperPort {
   /// @param certificatesNameUsers whether `--client-cert-auth` is set
   public record Parts(
       Optional<ServerMethodDefinition<InputStream, Response>> method,
-      UnfinishedRequests unfinished,
       FourLetterWords words,
       Executor node,
       ZooKeeperConfig config,

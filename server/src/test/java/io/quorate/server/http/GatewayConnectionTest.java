@@ -11,7 +11,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.protobuf.ByteString;
 import io.netty.channel.group.ChannelGroup;
 import io.netty.channel.group.DefaultChannelGroup;
-import io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.netty.handler.timeout.IdleStateEvent;
 import io.quorate.api.RangeResponse;
 import io.quorate.api.WatchResponse;
@@ -27,7 +26,6 @@ import io.quorate.services.rpc.Rpc;
 import io.quorate.services.rpc.RpcError;
 import io.quorate.services.rpc.RpcMethods;
 import io.quorate.services.rpc.StreamRpc;
-import io.quorate.services.rpc.Unread;
 import io.quorate.store.etcd.request.DrawnRequests;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -138,23 +136,13 @@ class GatewayConnectionTest {
                 "v3lockpb.Lock/Lock",
                 range),
             Map.of("etcdserverpb.Watch/Watch", watch));
-    var services =
-        new RpcServices(
-            rpcs,
-            counters,
-            Runnable::run,
-            loops.clients(),
-            new Unread(8 * MEBIBYTE, loops.clients().node()::execute),
-            true);
+    var accounts = loops.accounts(12 * MEBIBYTE);
+    var services = new RpcServices(rpcs, counters, Runnable::run, loops.clients(), accounts, true);
     gateway = new Gateway(services, MAX_REQUEST);
     var pages = new HttpPages(Map.of()).with(gateway);
     var port =
         new HttpPort(
-            loops.clients().group(),
-            NioServerSocketChannel::new,
-            pages,
-            Runnable::run,
-            connections);
+            loops.clients().group(), loops.listeners(accounts), pages, Runnable::run, connections);
     port.listen(List.of(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0)));
     address = (InetSocketAddress) port.addresses().getFirst();
   }
@@ -347,7 +335,7 @@ class GatewayConnectionTest {
     while (System.nanoTime() < end) {
       for (var socket : sockets) {
         if (socket.getInputStream().available() > 0) {
-          assertThat(readUntil(socket, "\"}")).contains("429", "too many incomplete requests");
+          assertThat(readUntil(socket, "\"}")).contains("429", "too many requests");
           return;
         }
       }

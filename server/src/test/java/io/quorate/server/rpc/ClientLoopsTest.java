@@ -13,7 +13,6 @@ import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
 import io.grpc.netty.NettyChannelBuilder;
-import io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.quorate.base.Bytes;
 import io.quorate.server.config.ServerConfig;
 import io.quorate.server.net.FreePorts;
@@ -21,7 +20,6 @@ import io.quorate.services.rpc.IgnoredRequests;
 import io.quorate.services.rpc.Rpc;
 import io.quorate.services.rpc.RpcMethods;
 import io.quorate.services.rpc.StreamRpc;
-import io.quorate.services.rpc.Unread;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.time.Duration;
@@ -63,13 +61,14 @@ class ClientLoopsTest {
         };
     StreamRpc echo = (metadata, responses) -> new Echo(responses);
     StreamRpc deaf = (metadata, responses) -> IgnoredRequests.INSTANCE;
+    var accounts = loops.accounts(4 * MEBIBYTE);
     var services =
         new RpcServices(
             new RpcMethods(Map.of(PUT, put), Map.of(ECHO, echo, DEAF, deaf)),
             new RpcCounters(),
             this::onNode,
             loops.clients(),
-            new Unread(2 * MEBIBYTE, loops.clients().node()::execute),
+            accounts,
             false);
     var at = new InetSocketAddress(InetAddress.getLoopbackAddress(), FreePorts.next());
     var keepalive =
@@ -79,7 +78,7 @@ class ClientLoopsTest {
             List.of(at),
             new ClientPort.Limits(MEBIBYTE, 10_000, keepalive),
             new ClientPort.Parts(
-                loops.clients().group(), NioServerSocketChannel::new, services, List::of));
+                loops.clients().group(), loops.listeners(accounts), services, List::of));
     port.start();
     channel = NettyChannelBuilder.forAddress(at).usePlaintext().build();
   }

@@ -13,10 +13,11 @@ import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
 import io.grpc.netty.NettyChannelBuilder;
-import io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.quorate.api.connection.Headers;
 import io.quorate.api.errors.Failure;
 import io.quorate.base.Bytes;
+import io.quorate.base.accounts.AccountTree;
+import io.quorate.base.accounts.Prices;
 import io.quorate.server.config.ServerConfig;
 import io.quorate.server.net.FreePorts;
 import io.quorate.services.rpc.Credentials;
@@ -25,7 +26,6 @@ import io.quorate.services.rpc.Rpc;
 import io.quorate.services.rpc.RpcError;
 import io.quorate.services.rpc.RpcMethods;
 import io.quorate.services.rpc.StreamRpc;
-import io.quorate.services.rpc.Unread;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -63,7 +63,7 @@ class GrpcProtocolTest {
   private final CompletableFuture<LateReader> lateReader = new CompletableFuture<>();
   private final List<String> lateEvents = new CopyOnWriteArrayList<>();
   private CallOptions options = CallOptions.DEFAULT;
-  private RpcServices services;
+  private AccountTree accounts;
   private ClientPort port;
   private ManagedChannel channel;
 
@@ -163,14 +163,10 @@ class GrpcProtocolTest {
   @BeforeEach
   void open() throws Exception {
     var at = new InetSocketAddress(InetAddress.getLoopbackAddress(), FreePorts.next());
-    services =
+    accounts = loops.accounts(5 * MEBIBYTE);
+    var services =
         new RpcServices(
-            methods(),
-            new RpcCounters(),
-            Runnable::run,
-            loops.clients(),
-            new Unread(3 * MEBIBYTE, loops.clients().node()::execute),
-            true);
+            methods(), new RpcCounters(), Runnable::run, loops.clients(), accounts, true);
     port =
         new ClientPort(
             List.of(at),
@@ -179,7 +175,7 @@ class GrpcProtocolTest {
                 100,
                 new ServerConfig.Keepalive(Duration.ZERO, Duration.ZERO, Duration.ofSeconds(20))),
             new ClientPort.Parts(
-                loops.clients().group(), NioServerSocketChannel::new, services, List::of));
+                loops.clients().group(), loops.listeners(accounts), services, List::of));
     port.start();
     channel =
         NettyChannelBuilder.forAddress(at).usePlaintext().compressorRegistry(compressors).build();
@@ -299,7 +295,9 @@ class GrpcProtocolTest {
     for (var call : calls) {
       call.finish();
     }
-    assertThat(loops.node().submit(() -> services.unfinished().bytes()).get()).isZero();
+    while (loops.node().submit(accounts::bytes).get() > Prices.CONNECTION_BYTES) {
+      Thread.sleep(10);
+    }
   }
 
   @Test

@@ -10,7 +10,6 @@ import io.grpc.ManagedChannel;
 import io.grpc.Metadata;
 import io.grpc.Status;
 import io.grpc.netty.NettyChannelBuilder;
-import io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.quorate.api.PutRequest;
 import io.quorate.api.RangeRequest;
 import io.quorate.api.RangeResponse;
@@ -23,11 +22,11 @@ import io.quorate.api.quorate.CallRequest;
 import io.quorate.api.quorate.CallResponse;
 import io.quorate.api.quorate.CallsGrpc;
 import io.quorate.base.Bytes;
+import io.quorate.base.accounts.AccountTree;
 import io.quorate.server.config.ServerConfig;
 import io.quorate.server.net.FreePorts;
 import io.quorate.services.rpc.Rpc;
 import io.quorate.services.rpc.RpcMethods;
-import io.quorate.services.rpc.Unread;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.time.Duration;
@@ -55,7 +54,7 @@ class MultiplexedCallsTest {
 
   private final TestLoops loops;
   private final RpcCounters counters = new RpcCounters();
-  private final Unread unread = new Unread(UNREAD_LIMIT, Runnable::run);
+  private final AccountTree accounts;
   private final LinkedBlockingQueue<Asked> asked = new LinkedBlockingQueue<>();
   private final LinkedBlockingQueue<CallResponse> responses = new LinkedBlockingQueue<>();
   private final CompletableFuture<Status> end = new CompletableFuture<>();
@@ -65,6 +64,7 @@ class MultiplexedCallsTest {
 
   MultiplexedCallsTest(int clientLoops) {
     loops = TestLoops.withClientLoops(clientLoops);
+    accounts = loops.accounts(UNREAD_LIMIT);
   }
 
   private void open(long maxStreams) throws Exception {
@@ -82,8 +82,8 @@ class MultiplexedCallsTest {
             new ClientPort.Limits(1 << 20, maxStreams, never),
             new ClientPort.Parts(
                 loops.clients().group(),
-                NioServerSocketChannel::new,
-                new RpcServices(methods, counters, Runnable::run, loops.clients(), unread, false),
+                loops.listeners(accounts),
+                new RpcServices(methods, counters, Runnable::run, loops.clients(), accounts, false),
                 List::of));
     port.start();
     channel =
@@ -244,14 +244,14 @@ class MultiplexedCallsTest {
 
     run(() -> calls.forEach(call -> call.reply.complete(large)));
 
-    assertThat(onLoop(unread::bytes)).isBetween(UNREAD_LIMIT / 2L, (long) UNREAD_LIMIT);
+    assertThat(onLoop(accounts::unreadBytes)).isBetween(UNREAD_LIMIT / 2L, (long) UNREAD_LIMIT);
     var codes = new TreeSet<Integer>();
     for (int i = 0; i < calls.size(); i++) {
       codes.add(next().getCode());
     }
     assertThat(codes).containsExactly(0, Status.Code.RESOURCE_EXHAUSTED.value());
     assertThat(ask(get(41))).isNotNull();
-    while (onLoop(unread::bytes) > 0) {
+    while (onLoop(accounts::unreadBytes) > 0) {
       Thread.sleep(10);
     }
   }

@@ -16,12 +16,12 @@ import io.quorate.api.RangeRequest;
 import io.quorate.api.RangeResponse;
 import io.quorate.api.errors.Failure;
 import io.quorate.base.Bytes;
+import io.quorate.base.accounts.AccountTree;
 import io.quorate.server.config.ServerConfig;
 import io.quorate.server.net.FreePorts;
 import io.quorate.services.rpc.Rpc;
 import io.quorate.services.rpc.RpcMethods;
 import io.quorate.services.rpc.StreamRpc;
-import io.quorate.services.rpc.Unread;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.time.Duration;
@@ -81,7 +81,7 @@ class OpenCallsTest {
                     counters,
                     Runnable::run,
                     loops.clients(),
-                    new Unread(1 << 20, Runnable::run),
+                    AccountTree.unlimited(),
                     false),
                 List::of));
     port.start();

@@ -15,11 +15,11 @@ import io.quorate.api.RangeRequest;
 import io.quorate.api.RangeResponse;
 import io.quorate.api.mvcc.KeyValue;
 import io.quorate.base.Bytes;
+import io.quorate.base.accounts.AccountTree;
 import io.quorate.server.config.ServerConfig;
 import io.quorate.server.net.FreePorts;
 import io.quorate.services.rpc.Rpc;
 import io.quorate.services.rpc.RpcMethods;
-import io.quorate.services.rpc.Unread;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.time.Duration;
@@ -57,7 +57,7 @@ class OutputTurnsTest {
             new RpcCounters(),
             Runnable::run,
             loops.clients(),
-            new Unread(8 << 20, Runnable::run),
+            AccountTree.unlimited(),
             false);
     var port =
         new ClientPort(

@@ -10,27 +10,25 @@ import io.grpc.ManagedChannel;
 import io.grpc.Metadata;
 import io.grpc.Status;
 import io.grpc.netty.NettyChannelBuilder;
-import io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.quorate.api.KVGrpc;
 import io.quorate.api.RangeRequest;
 import io.quorate.api.RangeResponse;
-import io.quorate.api.RangeStreamResponse;
 import io.quorate.base.Bytes;
+import io.quorate.base.accounts.AccountTree;
+import io.quorate.base.accounts.Prices;
 import io.quorate.server.config.ServerConfig;
 import io.quorate.server.net.FreePorts;
 import io.quorate.services.rpc.Rpc;
 import io.quorate.services.rpc.RpcMethods;
 import io.quorate.services.rpc.StreamRpc;
-import io.quorate.services.rpc.Unread;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -42,17 +40,17 @@ import org.junit.jupiter.params.provider.ValueSource;
 @ValueSource(ints = {0, 2})
 class UnreadTest {
   private static final int MEBIBYTE = 1 << 20;
-  private static final int LIMIT = 3 * MEBIBYTE;
+  private static final int LIMIT = 4 * MEBIBYTE;
   private static final int PART = MEBIBYTE / 2;
-  private static final int STREAMS = 20;
 
   private final TestLoops loops;
-  private final AtomicLong sent = new AtomicLong();
+  private final AccountTree accounts;
   private ClientPort port;
   private ManagedChannel channel;
 
   UnreadTest(int clientLoops) {
     loops = TestLoops.withClientLoops(clientLoops);
+    accounts = loops.accounts(LIMIT);
   }
 
   @BeforeEach
@@ -72,14 +70,9 @@ class UnreadTest {
                 new ServerConfig.Keepalive(Duration.ZERO, Duration.ZERO, Duration.ofSeconds(20))),
             new ClientPort.Parts(
                 loops.clients().group(),
-                NioServerSocketChannel::new,
+                loops.listeners(accounts),
                 new RpcServices(
-                    rpcs,
-                    new RpcCounters(),
-                    Runnable::run,
-                    loops.clients(),
-                    new Unread(LIMIT, loops.clients().node()::execute),
-                    false),
+                    rpcs, new RpcCounters(), Runnable::run, loops.clients(), accounts, false),
                 List::of));
     port.start();
     // A small window, so that unread responses wait at the server.
@@ -160,8 +153,8 @@ class UnreadTest {
     assertThat(large.code()).isEqualTo(Status.Code.OK);
   }
 
-  /// Sends parts as long as the client reads.
-  private final class Sender implements StreamRpc.Requests {
+  /// Answers with one part, and ends.
+  private static final class Sender implements StreamRpc.Requests {
     private final StreamRpc.Responses responses;
 
     Sender(StreamRpc.Responses responses) {
@@ -171,16 +164,12 @@ class UnreadTest {
 
     @Override
     public void onRequest(Bytes request) {
-      onReady();
+      responses.send(Bytes.of(new byte[PART]));
+      responses.complete();
     }
 
     @Override
-    public void onReady() {
-      if (responses.isReady()) {
-        responses.send(Bytes.of(new byte[PART]));
-        sent.addAndGet(PART);
-      }
-    }
+    public void onReady() {}
 
     @Override
     public void onEnd() {}
@@ -189,36 +178,44 @@ class UnreadTest {
     public void onCancel() {}
   }
 
-  private ClientCall<RangeRequest, RangeStreamResponse> stream() {
+  private void awaitUntil(BooleanSupplier condition) throws Exception {
+    long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(PATIENCE_SECONDS);
+
+    while (!loops.node().submit(condition::getAsBoolean).get()) {
+      assertThat(System.nanoTime() - end).as("the wait ends").isNegative();
+      Thread.sleep(10);
+    }
+  }
+
+  @Test
+  void lastResponseOfAStreamCountsUntilItHasLeft() throws Exception {
     var call = channel.newCall(KVGrpc.getRangeStreamMethod(), CallOptions.DEFAULT);
     call.start(new ClientCall.Listener<>() {}, new Metadata());
     call.sendMessage(RangeRequest.getDefaultInstance());
     call.halfClose();
-    return call;
+    var later = new Asked();
+    ask(100, later, true);
+    assertThat(later.code()).isEqualTo(Status.Code.OK);
+    assertThat(loops.node().submit(accounts::unreadBytes).get()).isEqualTo(PART);
+
+    call.cancel("given up", null);
+    awaitUntil(() -> accounts.bytes() == Prices.CONNECTION_BYTES);
+    channel.shutdownNow();
+    awaitUntil(() -> accounts.root().children().isEmpty());
   }
 
-  private void awaitSent(long bytes) throws InterruptedException {
-    for (int i = 0; i < 1_000 && sent.get() < bytes; i++) {
-      Thread.sleep(10);
-    }
-    assertThat(sent.get()).isGreaterThanOrEqualTo(bytes);
-  }
-
-  /// Each stream may always send one part. Together they exceed the limit only slightly, and
-  /// blocked streams continue when space is free.
   @Test
-  void streamsPauseWhileTooMuchIsUnread() throws Exception {
-    var calls = new ArrayList<ClientCall<?, ?>>();
-    for (int i = 0; i < STREAMS; i++) {
-      calls.add(stream());
-    }
-    awaitSent(LIMIT + PART);
-    var ordered = new Asked();
-    ask(100, ordered, true); // earlier requests have been received
-    assertThat(ordered.code()).isEqualTo(Status.Code.OK);
-    assertThat(sent.get()).isEqualTo(LIMIT + PART);
+  void connectionThatReadsNothingIsClosedWhileMemoryIsShort() throws Exception {
+    var unread = new Asked();
+    ask(2 * MEBIBYTE, unread, false);
+    unread.answered.get(PATIENCE_SECONDS, TimeUnit.SECONDS);
 
-    calls.subList(0, STREAMS / 2).forEach(call -> call.cancel("given up", null));
-    awaitSent(LIMIT + 2 * PART);
+    while (loops.node().submit(accounts::evicted).get() == 0) {
+      var refused = new Asked();
+      ask(2 * MEBIBYTE, refused, true);
+      assertThat(refused.code()).isIn(Status.Code.RESOURCE_EXHAUSTED, Status.Code.UNAVAILABLE);
+      Thread.sleep(300);
+    }
+    awaitUntil(() -> accounts.unreadBytes() == 0);
   }
 }

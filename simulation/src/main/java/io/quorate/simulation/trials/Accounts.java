@@ -22,7 +22,7 @@ public final class Accounts {
 
   private Accounts() {}
 
-  /// F4: each counted size equals a recount, and the unread responses are within their limit.
+  /// F4: each counted size equals a recount, and the memory of clients is within its limit.
   public static void checkSums(SimulatedCluster cluster) {
     cluster.world.runUntil(() -> areFlushed(cluster), SECOND / 100, SECOND);
     for (var host : cluster.members()) {
@@ -37,19 +37,19 @@ public final class Accounts {
             host,
             counted);
       }
-      checkUnread(cluster, host);
+      checkClientMemory(cluster, host);
     }
   }
 
-  static void checkUnread(SimulatedCluster cluster, SimulatedHost host) {
-    long unread = cluster.machines.unread(host).bytes();
+  static void checkClientMemory(SimulatedCluster cluster, SimulatedHost host) {
+    long held = cluster.machines.accounts(host).bytes();
     // A stream may send one response beyond the limit.
     check(
-        unread <= SimulatedStores.UNREAD_BYTES + (1 << 20),
+        held <= SimulatedStores.CLIENT_BYTES + (1 << 20),
         "F4",
-        "%s holds %s unread bytes",
+        "%s holds %s bytes for its clients",
         host,
-        unread);
+        held);
   }
 
   private static boolean areFlushed(SimulatedCluster cluster) {

@@ -81,13 +81,13 @@ public final class OutageTrial {
         "a watch stays open at %s: %s",
         victim,
         outage);
-    cluster.members().forEach(host -> Accounts.checkUnread(cluster, host));
+    cluster.members().forEach(host -> Accounts.checkClientMemory(cluster, host));
 
     stalled.forEach(StalledReader::cancel);
     world.network().heal();
     world.run(Math.max(0, end - world.timeline().now()) + 4 * SECOND);
     for (var host : cluster.members()) {
-      long unread = cluster.machines.unread(host).bytes();
+      long unread = cluster.machines.accounts(host).unreadBytes();
       check(unread == 0, "F4", "%s holds %s bytes for readers that have gone", host, unread);
     }
   }

@@ -2,9 +2,11 @@ package io.quorate.simulation.world;
 
 import static java.util.Objects.requireNonNull;
 
+import io.quorate.base.accounts.AccountTree;
 import io.quorate.journal.DamageException;
 import io.quorate.journal.DiskException;
 import io.quorate.node.Node;
+import io.quorate.node.Scheduler;
 import io.quorate.services.ServiceWiring;
 import io.quorate.services.auth.TreeGuard;
 import io.quorate.services.commit.TransactionLatencies;
@@ -14,7 +16,6 @@ import io.quorate.services.groups.KvStores;
 import io.quorate.services.placement.PlacerTask;
 import io.quorate.services.rpc.RpcMethods;
 import io.quorate.services.rpc.SlowCalls;
-import io.quorate.services.rpc.Unread;
 import io.quorate.services.zookeeper.TreeService;
 import io.quorate.store.KvStore;
 import io.quorate.store.cluster.directory.Retention;
@@ -47,8 +48,8 @@ public final class SimulatedStores {
   /// Most groups migrate to a separate engine, and the others stay in the shared one.
   private static final GroupEngines.Limits SMALL_GROUPS = new GroupEngines.Limits(2 << 10, 256, 2);
 
-  /// The limit of a node for unread responses.
-  public static final long UNREAD_BYTES = 4 << 20;
+  /// The limit for the memory that clients make a node hold.
+  public static final long CLIENT_BYTES = 8 << 20;
 
   private static final int MAX_LEARNERS = 2;
 
@@ -76,7 +77,7 @@ public final class SimulatedStores {
   /// The services of each running node.
   private final Map<Long, ServiceWiring> services = new TreeMap<>();
 
-  private final Map<Long, Unread> unread = new TreeMap<>();
+  private final Map<Long, AccountTree> accounts = new TreeMap<>();
 
   private final Map<Integer, Consumer<KvStore>> storeListeners = new TreeMap<>();
   private Retention retention = Retention.EVERYTHING;
@@ -153,8 +154,7 @@ public final class SimulatedStores {
   /// Opens the stores with their durable state, at each start of a node.
   Node.StateMachines<Outcome> onHost(SimulatedHost host) {
     services.remove(host.id());
-    unread.put(
-        host.id(), new Unread(UNREAD_BYTES, action -> host.afterEvent(() -> host.onLoop(action))));
+
     var opened = new TreeMap<Integer, KvStore>();
     stores.put(host.id(), opened);
     var ports =
@@ -262,9 +262,31 @@ public final class SimulatedStores {
         .sum();
   }
 
-  /// The account of a running node for its unread responses.
-  public Unread unread(SimulatedHost host) {
-    return requireNonNull(unread.get(host.id()));
+  /// The accounts of a node that serves.
+  public AccountTree accounts(SimulatedHost host) {
+    return requireNonNull(accounts.get(host.id()));
+  }
+
+  private AccountTree newAccounts(SimulatedHost host, Scheduler node) {
+    var ports =
+        new AccountTree.Ports() {
+          @Override
+          public long now() {
+            return node.now();
+          }
+
+          @Override
+          public void after(long delayNanos, Runnable action) {
+            node.after(delayNanos, action);
+          }
+
+          @Override
+          public void log(String line) {
+            node.log(line);
+          }
+        };
+    accounts.put(host.id(), new AccountTree(CLIENT_BYTES, Long.MAX_VALUE, ports));
+    return accounts(host);
   }
 
   /// Deletes the durable state.
@@ -327,7 +349,7 @@ public final class SimulatedStores {
       return new ServiceWiring(
           node,
           requireNonNull(openers.get(host.id())),
-          unread(host),
+          newAccounts(host, node),
           settings,
           reports,
           SimulatedAuth.on(host));

@@ -30,8 +30,8 @@ class OutageIT {
           .hasMessage("etcdserver: request timed out; no quorum: 2 of 3 nodes cannot be reached");
       assertThatThrownBy(write::join)
           .cause()
-          .isInstanceOf(QuorateException.Unknown.class)
-          .hasMessageStartingWith("context deadline exceeded; no quorum: ");
+          .isInstanceOf(QuorateException.Refused.class)
+          .hasMessageEndingWith("no quorum: 2 of 3 nodes cannot be reached");
 
       cluster.kill(3);
       var get = Cluster.run(Cluster.quorate("get", "k", "--endpoints=" + cluster.endpoints()));

@@ -3,13 +3,15 @@ package io.quorate.services.auth;
 import io.quorate.api.errors.Code;
 import io.quorate.api.errors.Failure;
 import io.quorate.base.Bytes;
+import io.quorate.base.accounts.Charge;
+import io.quorate.base.accounts.Prices;
 import io.quorate.services.rpc.ApiMethod;
 import io.quorate.services.rpc.CallSummary;
 import io.quorate.services.rpc.CallTimer.Phase;
 import io.quorate.services.rpc.Demand;
-import io.quorate.services.rpc.Responder;
 import io.quorate.services.rpc.Rpc;
 import io.quorate.services.rpc.RpcError;
+import io.quorate.services.rpc.Scope;
 import java.util.List;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -35,6 +37,9 @@ final class AuthorizedCall implements Rpc.Reply, Authorizer.Lasting {
   private int retries;
   private boolean isAnswered;
 
+  /// Whether an operator asks for the status, which must work under any load.
+  private boolean isPrivileged;
+
   AuthorizedCall(
       Authorizer authorizer,
       ApiMethod<?> method,
@@ -48,8 +53,8 @@ final class AuthorizedCall implements Rpc.Reply, Authorizer.Lasting {
     this.metadata = metadata;
     this.request = request;
     this.reply = reply;
-    this.caller = authorizer.caller(method, metadata, this::demand);
-    this.intake = authorizer.intake(method, caller);
+    this.caller = authorizer.caller(method, metadata, reply, this::demand);
+    this.intake = authorizer.intake(method, caller, metadata);
   }
 
   private Demand demand() {
@@ -66,7 +71,11 @@ final class AuthorizedCall implements Rpc.Reply, Authorizer.Lasting {
 
   private void check() {
     var denial = caller.denial(this::demand);
-    if (denial == null && !caller.mayHaveUnknownHome(metadata)) {
+    isPrivileged = authorizer.identify(caller, metadata) && method.scope() == Scope.DIAGNOSTIC;
+
+    if (!isPrivileged && !caller.charge().isAdmitted(0)) {
+      refuse(RpcError.of(Failure.TOO_MANY_REQUESTS));
+    } else if (denial == null && !caller.mayHaveUnknownHome(metadata)) {
       run();
     } else if (denial != null && demand().invalid() != null) {
       refuse(RpcError.of(denial));
@@ -76,11 +85,30 @@ final class AuthorizedCall implements Rpc.Reply, Authorizer.Lasting {
   }
 
   private void run() {
-    caller.timer().enter(Phase.OTHER);
-    caller.onRouted();
-    if (reply instanceof Responder.Buffering buffer) {
-      buffer.chargeTo(caller.home());
+    if (retries > 0) {
+      authorizer.identify(caller, metadata); // the newest policy may know its user
     }
+    caller.onRouted();
+    long price = Prices.of(request.length());
+
+    if (isPrivileged || authorizer.gate().passes(price)) {
+      callService();
+    } else {
+      caller.timer().enter(Phase.QUEUE);
+      authorizer.gate().await(caller.charge(), price, false, this::onTurn);
+    }
+  }
+
+  private void onTurn(boolean isLate) {
+    if (isLate || reply.isCancelled()) {
+      refuse(RpcError.of(Failure.TOO_MANY_REQUESTS));
+    } else {
+      callService();
+    }
+  }
+
+  private void callService() {
+    caller.timer().enter(Phase.OTHER);
     rpc.call(metadata.by(caller), request, this);
   }
 
@@ -120,6 +148,11 @@ final class AuthorizedCall implements Rpc.Reply, Authorizer.Lasting {
     cancel = action;
     authorizer.add(this);
     reply.whenCancelled(action);
+  }
+
+  @Override
+  public Charge charge() {
+    return caller.charge();
   }
 
   @Override
@@ -190,6 +223,7 @@ final class AuthorizedCall implements Rpc.Reply, Authorizer.Lasting {
     isAnswered = true;
     authorizer.remove(this);
     intake.release();
+    caller.charge().release();
     var outcome = error != null && isCancelled() ? RpcError.CANCELLED : error;
     var parsed = intake.mayParse() ? request : Bytes.EMPTY;
     authorizer.audit(

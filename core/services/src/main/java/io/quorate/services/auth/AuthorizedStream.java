@@ -4,10 +4,10 @@ import static java.util.Objects.requireNonNull;
 
 import io.quorate.api.errors.Failure;
 import io.quorate.base.Bytes;
+import io.quorate.base.accounts.Prices;
 import io.quorate.services.rpc.ApiMethod;
 import io.quorate.services.rpc.Demand;
 import io.quorate.services.rpc.KeyUses;
-import io.quorate.services.rpc.Responder;
 import io.quorate.services.rpc.Rpc;
 import io.quorate.services.rpc.RpcError;
 import io.quorate.services.rpc.StreamRpc;
@@ -61,8 +61,8 @@ final class AuthorizedStream implements StreamRpc.Requests, Authorizer.Lasting {
     this.rpc = rpc;
     this.metadata = metadata;
     this.client = client;
-    this.caller = authorizer.caller(method, metadata, this::standing);
-    this.intake = authorizer.intake(method, caller);
+    this.caller = authorizer.caller(method, metadata, client, this::standing);
+    this.intake = authorizer.intake(method, caller, metadata);
   }
 
   private Demand standing() {
@@ -72,7 +72,13 @@ final class AuthorizedStream implements StreamRpc.Requests, Authorizer.Lasting {
   }
 
   StreamRpc.Requests begin() {
-    check(this::standing, this::openAtHome, this::deny);
+    authorizer.identify(caller, metadata);
+
+    if (caller.charge().isAdmitted(0)) {
+      check(this::standing, this::openAtHome, this::deny);
+    } else {
+      abort(RpcError.of(Failure.TOO_MANY_REQUESTS));
+    }
     return this;
   }
 
@@ -114,9 +120,7 @@ final class AuthorizedStream implements StreamRpc.Requests, Authorizer.Lasting {
 
   private void open() {
     caller.onRouted();
-    if (client instanceof Responder.Buffering buffer) {
-      buffer.chargeTo(caller.home());
-    }
+    authorizer.identify(caller, metadata); // the newest policy may know its user
     allowedIn = caller.permit().version();
     authorizer.add(this);
     service = rpc.open(metadata.by(caller), new Responses());
@@ -132,9 +136,14 @@ final class AuthorizedStream implements StreamRpc.Requests, Authorizer.Lasting {
 
   private void take(Bytes request) {
     isChecking = true;
+    Runnable inTurn = () -> onChecked(() -> checkRight(request));
     intake.take(
         request,
-        () -> onChecked(() -> checkRight(request)),
+        () -> {
+          if (caller.takeTurn(Prices.of(request.length()), inTurn)) {
+            inTurn.run();
+          }
+        },
         why -> onChecked(() -> refuse(why)),
         this::abort);
   }
@@ -214,10 +223,14 @@ final class AuthorizedStream implements StreamRpc.Requests, Authorizer.Lasting {
   }
 
   private void close() {
+    if (isOver) {
+      return;
+    }
     isOver = true;
     held.clear();
     arrived.clear();
     intake.release();
+    caller.charge().release();
     authorizer.remove(this);
   }
 
@@ -290,7 +303,16 @@ final class AuthorizedStream implements StreamRpc.Requests, Authorizer.Lasting {
 
     @Override
     public boolean isReady() {
-      return isOpen() && client.isReady();
+      return isOpen() && client.isReady() && hasRoom();
+    }
+
+    /// If not, the stream resumes when its account has room.
+    private boolean hasRoom() {
+      boolean hasRoom = method.limitsItself() || caller.charge().hasRoom(0);
+      if (!hasRoom) {
+        caller.charge().awaitRoom(0, AuthorizedStream.this::onReady);
+      }
+      return hasRoom;
     }
 
     /// If not, the stream resumes when the policy has changed, or when this node has caught up.

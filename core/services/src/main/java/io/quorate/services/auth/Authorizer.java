@@ -1,15 +1,24 @@
 package io.quorate.services.auth;
 
+import static java.util.Objects.requireNonNullElse;
+
 import io.quorate.base.Bytes;
+import io.quorate.base.accounts.AccountTree;
+import io.quorate.base.accounts.Charge;
+import io.quorate.base.accounts.Prices;
 import io.quorate.node.Node;
 import io.quorate.services.groups.ServedGroup;
 import io.quorate.services.rpc.ApiMethod;
 import io.quorate.services.rpc.CallTimer;
 import io.quorate.services.rpc.Demand;
+import io.quorate.services.rpc.Gate;
 import io.quorate.services.rpc.MethodTable;
+import io.quorate.services.rpc.Responder;
 import io.quorate.services.rpc.Rpc;
 import io.quorate.services.rpc.RpcMethods;
 import io.quorate.services.rpc.SlowCalls;
+import io.quorate.store.cluster.directory.GroupEntry;
+import io.quorate.store.cluster.users.User;
 import io.quorate.store.etcd.request.Outcome;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -19,7 +28,8 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// The one check that all calls of clients pass, before they are routed to a group.
+/// The one check that all calls of clients pass, before they are routed to a group: of their
+/// rights, and of their account. They then take turns at the [Gate].
 public final class Authorizer {
   public static final List<MethodTable<?>> TABLES =
       List.of(AuthService.METHODS, LoginService.METHODS);
@@ -30,6 +40,8 @@ public final class Authorizer {
   private final int maxTxnOps;
   private final LargeRequests large;
   private final Logins logins;
+  private final AccountTree accounts;
+  private final Gate gate;
   private final SlowCalls slowCalls;
 
   private final @Nullable Consumer<AuthPorts.AuditRecord> audit;
@@ -50,12 +62,15 @@ public final class Authorizer {
       MinPolicyVersions minVersions,
       AuthPorts ports,
       SlowCalls slowCalls,
+      AccountTree accounts,
       int maxTxnOps) {
+    this.accounts = accounts;
+    this.gate = new Gate(served.node());
     this.node = served.node();
     this.served = served;
     this.slowCalls = slowCalls;
     this.maxTxnOps = maxTxnOps;
-    this.large = new LargeRequests(maxTxnOps, served.store().limits().heldBytes());
+    this.large = new LargeRequests(maxTxnOps);
     this.minVersions = minVersions;
     this.logins = new Logins(served, ports);
     var passwords = new PasswordQueue(ports.worker());
@@ -89,13 +104,59 @@ public final class Authorizer {
     node.after(0, action);
   }
 
-  CheckedCaller caller(ApiMethod<?> method, Rpc.Metadata metadata, Supplier<Demand> standing) {
+  /// The caller must release its charge.
+  CheckedCaller caller(
+      ApiMethod<?> method, Rpc.Metadata metadata, Responder client, Supplier<Demand> standing) {
     var timer = method.isTimed() ? slowCalls.newTimer() : CallTimer.NONE;
-    return new CheckedCaller(minVersions, logins, method, metadata.credentials(), timer, standing);
+    var ofTransport = client.charge();
+    var charge =
+        ofTransport != null
+            ? ofTransport.retain()
+            : accounts.openAlone(metadata.credentials().address(), () -> {}, Prices.CALL_BYTES);
+    return new CheckedCaller(
+        minVersions, logins, method, metadata.credentials(), timer, charge, gate, standing);
   }
 
-  LargeRequests.Intake intake(ApiMethod<?> method, CheckedCaller caller) {
-    return large.new Intake(method, caller);
+  /// Moves a call whose request is still arriving to the account of its caller.
+  public void identify(Charge charge, Rpc.Metadata metadata) {
+    identify(
+        charge,
+        metadata,
+        minVersions.policy().isEnabled() ? logins.userOf(metadata.credentials()) : null);
+  }
+
+  /// Moves a call to the account of its caller.
+  ///
+  /// @return whether the caller has all rights
+  boolean identify(CheckedCaller caller, Rpc.Metadata metadata) {
+    boolean hasUsers = minVersions.policy().isEnabled();
+    var user = hasUsers ? caller.claimedUser() : null;
+    identify(caller.charge(), metadata, user);
+    return !hasUsers || (user != null && user.isRoot());
+  }
+
+  /// An owner pays in its home, whatever group it names.
+  private void identify(Charge charge, Rpc.Metadata metadata, @Nullable User user) {
+    var directory = served.store().groups();
+    var group = metadata.groupName();
+
+    if (user != null && user.isOwner()) {
+      group = requireNonNullElse(directory.nameOf(user.home()), AccountTree.STRANGERS);
+    } else if ((user == null && minVersions.policy().isEnabled())
+        || (!group.equals(GroupEntry.DEFAULT) && directory.named(group) == null)) {
+      group = AccountTree.STRANGERS;
+    }
+    var name = user == null ? "" : user.name();
+    charge.chargeTo(group, name);
+    gate.onCall(group, name);
+  }
+
+  Gate gate() {
+    return gate;
+  }
+
+  LargeRequests.Intake intake(ApiMethod<?> method, CheckedCaller caller, Rpc.Metadata metadata) {
+    return large.new Intake(method, caller, () -> identify(caller, metadata));
   }
 
   Demand demand(ApiMethod<?> method, Rpc.Metadata metadata, Bytes request) {

@@ -4,11 +4,13 @@ import static java.util.Objects.requireNonNull;
 import static java.util.Objects.requireNonNullElse;
 
 import io.quorate.api.errors.Failure;
+import io.quorate.base.accounts.Charge;
 import io.quorate.services.rpc.ApiMethod;
 import io.quorate.services.rpc.CallTimer;
 import io.quorate.services.rpc.Caller;
 import io.quorate.services.rpc.Credentials;
 import io.quorate.services.rpc.Demand;
+import io.quorate.services.rpc.Gate;
 import io.quorate.services.rpc.Rpc;
 import io.quorate.services.rpc.RpcError;
 import io.quorate.services.rpc.Scope;
@@ -32,6 +34,8 @@ final class CheckedCaller implements Caller {
   private final ApiMethod<?> method;
   private final Credentials credentials;
   private final CallTimer timer;
+  private final Charge charge;
+  private final Gate gate;
 
   /// Gives what the call needs as long as it lasts. It is only asked while authentication is on.
   private final Supplier<Demand> standing;
@@ -56,7 +60,11 @@ final class CheckedCaller implements Caller {
       ApiMethod<?> method,
       Credentials credentials,
       CallTimer timer,
+      Charge charge,
+      Gate gate,
       Supplier<Demand> standing) {
+    this.charge = charge;
+    this.gate = gate;
     this.minVersions = minVersions;
     this.logins = logins;
     this.method = method;
@@ -142,27 +150,22 @@ final class CheckedCaller implements Caller {
   }
 
   /// The user whom the credentials name; null if this node knows none.
-  private @Nullable User claimedUser() {
-    var token = credentials.token();
-    if (loggedIn != null) {
-      return loggedIn;
-    } else if (token != null) {
-      var login = logins.find(token);
-      return login == null ? null : login.user();
-    }
-    return credentials.commonName() == null
-        ? null
-        : minVersions.policy().user(credentials.commonName());
+  @Nullable User claimedUser() {
+    return loggedIn != null ? loggedIn : logins.userOf(credentials);
   }
 
-  /// It is known before any check.
   @Override
-  public @Nullable String restrictedName() {
-    if (!minVersions.policy().isEnabled()) {
-      return null;
+  public Charge charge() {
+    return charge;
+  }
+
+  @Override
+  public boolean takeTurn(long price, Runnable later) {
+    boolean passes = gate.passes(price);
+    if (!passes) {
+      gate.await(charge, price, method.isRenewal(), _ -> later.run());
     }
-    var user = claimedUser();
-    return user == null ? "" : user.isRoot() ? null : user.name();
+    return passes;
   }
 
   /// Continues if authentication is off, or if the caller is some user. Allows no request yet.

@@ -5,12 +5,10 @@ import io.quorate.api.errors.Failure;
 import io.quorate.base.Bytes;
 import io.quorate.services.rpc.ApiMethod;
 import io.quorate.services.rpc.RpcError;
-import io.quorate.services.rpc.Shares;
 import java.util.function.Consumer;
-import org.jspecify.annotations.Nullable;
 
-/// The checks that come before a large request is parsed: the number of its parts, the memory of
-/// the large requests that are under way, and whether its caller is a user.
+/// The checks that come before a large request is parsed: the number of its parts, the room in its
+/// account, and whether its caller is a user.
 ///
 /// Small requests skip these checks. They cost little, and so their errors keep etcd's order.
 final class LargeRequests {
@@ -26,23 +24,22 @@ final class LargeRequests {
   private static final long PART_BYTES = 128;
 
   private final long maxParts;
-  private final Shares memory;
 
-  /// @param maxBytes the memory for all large requests
-  LargeRequests(int maxTxnOps, long maxBytes) {
+  LargeRequests(int maxTxnOps) {
     this.maxParts = BASE_PARTS + PARTS_PER_OP * maxTxnOps;
-    this.memory = new Shares(maxBytes);
   }
 
   /// The large requests of one call or stream.
   final class Intake {
     private final ApiMethod<?> method;
     private final CheckedCaller caller;
-    private @Nullable String holder;
+    private final Runnable identify;
     private long bytes;
     private boolean mayParse = true;
 
-    Intake(ApiMethod<?> method, CheckedCaller caller) {
+    /// @param identify moves the call to the account of its caller
+    Intake(ApiMethod<?> method, CheckedCaller caller, Runnable identify) {
+      this.identify = identify;
       this.method = method;
       this.caller = caller;
     }
@@ -53,6 +50,7 @@ final class LargeRequests {
     void take(Bytes request, Runnable then, Consumer<Failure> refused, Consumer<RpcError> failed) {
       mayParse = request.length() <= MAX_SMALL_BYTES;
       if (mayParse) {
+        count(request.length());
         then.run();
         return;
       }
@@ -82,26 +80,19 @@ final class LargeRequests {
     }
 
     private boolean hold(long more) {
-      var name = caller.restrictedName();
-      if (!memory.hasRoom(name)) {
-        return false;
-      }
-      long all = bytes + more;
-      release();
-      holder = name;
-      change(all);
-      return true;
+      identify.run();
+      boolean isAdmitted = caller.charge().isAdmitted(more);
+      count(isAdmitted ? more : 0);
+      return isAdmitted;
+    }
+
+    private void count(long more) {
+      bytes += more;
+      caller.charge().add(more);
     }
 
     void release() {
-      if (bytes > 0) {
-        change(-bytes);
-      }
-    }
-
-    private void change(long by) {
-      bytes += by;
-      memory.add(holder, by);
+      count(-bytes);
     }
   }
 }

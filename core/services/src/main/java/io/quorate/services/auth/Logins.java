@@ -7,6 +7,7 @@ import io.quorate.node.Node;
 import io.quorate.node.requests.Callback;
 import io.quorate.services.groups.ServedGroup;
 import io.quorate.services.rpc.Caller;
+import io.quorate.services.rpc.Credentials;
 import io.quorate.store.cluster.users.Policy;
 import io.quorate.store.cluster.users.Token;
 import io.quorate.store.cluster.users.User;
@@ -76,6 +77,15 @@ final class Logins {
               }
             },
             call::onFailure));
+  }
+
+  /// The user whom credentials name; null if this node knows none.
+  @Nullable User userOf(Credentials credentials) {
+    if (credentials.token() != null) {
+      var login = find(credentials.token());
+      return login == null ? null : login.user();
+    }
+    return credentials.commonName() == null ? null : policy().user(credentials.commonName());
   }
 
   /// The login of a token; null if this node knows none. Random tokens also work at a node that

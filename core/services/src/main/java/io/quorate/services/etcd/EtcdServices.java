@@ -29,7 +29,6 @@ import io.quorate.services.rpc.IgnoredRequests;
 import io.quorate.services.rpc.MethodTable;
 import io.quorate.services.rpc.RpcError;
 import io.quorate.services.rpc.RpcMethods;
-import io.quorate.services.rpc.Shares;
 import io.quorate.services.rpc.StreamRpc;
 import io.quorate.services.watch.WatchHub;
 import io.quorate.store.KvStore;
@@ -116,7 +115,7 @@ public final class EtcdServices {
   ///
   /// @param name the name of the group
   /// @param hub sends the store's changes to watchers
-  /// @param watchMemory the memory of all watchers of the node
+
   /// @param times records the latencies of reads
   /// @param warnings gives the warnings of the process, for the status
   public static ServedGroup of(
@@ -125,7 +124,6 @@ public final class EtcdServices {
       Group<Outcome> group,
       KvStore store,
       WatchHub hub,
-      Shares watchMemory,
       LockWaits locks,
       Lessor lessor,
       ReadLatencies times,
@@ -157,7 +155,6 @@ public final class EtcdServices {
         new WatchService(
             served,
             hub,
-            watchMemory,
             leaderless,
             settings.watchProgress(),
             settings.maxRequestBytes() + MESSAGE_OVERHEAD));

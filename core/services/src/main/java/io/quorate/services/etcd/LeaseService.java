@@ -61,6 +61,7 @@ final class LeaseService {
               .unary(LeaseService::leases),
           ApiMethod.of(LeaseGrpc.getLeaseKeepAliveMethod(), Scope.GROUP, Right.USER)
               .at("lease/keepalive")
+              .renewing()
               .stream(Right.ToOpen.USER, LeaseService::keepAlive));
 
   private static final long NANOS = 1_000_000_000;

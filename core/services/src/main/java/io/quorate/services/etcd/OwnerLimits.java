@@ -8,18 +8,11 @@ final class OwnerLimits {
   /// Each lease stays on the heap of every node. Grants that are under way can exceed this.
   static final int MAX_LEASES = 100_000;
 
-  /// For each node. One write can cost the loop a response for each of them.
-  static final int MAX_WATCHERS = 10_000;
-
   static final RpcError TOO_MANY_LEASES =
       RpcError.of(
           Failure.TOO_MANY_LEASES,
           "quorate: the group has %s leases: revoke some, or let keys share a lease"
               .formatted(MAX_LEASES));
-
-  static final String TOO_MANY_WATCHERS =
-      "quorate: the group has %s watches on this node: cancel some, or use another node"
-          .formatted(MAX_WATCHERS);
 
   private OwnerLimits() {}
 }

@@ -12,7 +12,6 @@ import io.quorate.services.rpc.MethodTable;
 import io.quorate.services.rpc.Right;
 import io.quorate.services.rpc.Rpc;
 import io.quorate.services.rpc.Scope;
-import io.quorate.services.rpc.Shares;
 import io.quorate.services.rpc.StreamRpc;
 import io.quorate.services.watch.WatchHub;
 import io.quorate.store.cluster.directory.GroupEntry;
@@ -34,7 +33,7 @@ final class WatchService {
 
   private final ServedGroup served;
   private final WatchHub hub;
-  private final Shares memory;
+
   private final LeaderlessStreams leaderless;
   private final int fragmentBytes;
   private final long tick;
@@ -47,17 +46,16 @@ final class WatchService {
   WatchService(
       ServedGroup served,
       WatchHub hub,
-      Shares memory,
       LeaderlessStreams leaderless,
       long progressInterval,
       int fragmentBytes) {
     this.served = served;
     this.hub = hub;
-    this.memory = memory;
+
     this.leaderless = leaderless;
     this.fragmentBytes = fragmentBytes;
     this.tick = progressInterval / TICKS;
-    served.group().onProgress(hub::flush);
+    served.group().onProgress(hub::flushInTurns);
   }
 
   /// A stream in `default` needs nothing, because etcd's clients expect a refusal for each watcher
@@ -79,8 +77,7 @@ final class WatchService {
 
   private WatchStream open(Caller caller, StreamRpc.Responses responses) {
     var stream =
-        new WatchStream(
-            served, caller, memory, hub, responses, fragmentBytes, TICKS, this::onClosed);
+        new WatchStream(served, caller, hub, responses, fragmentBytes, TICKS, this::onClosed);
     streams.add(stream);
     responses.requestNext();
     tick();

@@ -9,13 +9,11 @@ import io.quorate.base.Bytes;
 import io.quorate.services.groups.ServedGroup;
 import io.quorate.services.rpc.Caller;
 import io.quorate.services.rpc.RpcError;
-import io.quorate.services.rpc.Shares;
 import io.quorate.services.rpc.StreamRpc;
 import io.quorate.services.watch.EventList;
 import io.quorate.services.watch.EventSink;
 import io.quorate.services.watch.WatchHub;
 import io.quorate.services.watch.Watcher;
-import io.quorate.store.cluster.users.User;
 import io.quorate.store.etcd.watch.Event;
 import io.quorate.store.storage.mvcc.KeyRange;
 import java.util.ArrayList;
@@ -34,8 +32,8 @@ final class WatchStream implements StreamRpc.Watchers, EventSink {
   /// The watch id of responses that concern no watcher or all of them.
   private static final long NONE = -1;
 
-  /// Maximum number of watchers per stream. Each uses memory until its client cancels it.
-  private static final int MAX_WATCHERS = 100_000;
+  /// A new watcher needs this much room, so that the watchers of a full account still get events.
+  private static final int HEADROOM_BYTES = 256 << 10;
 
   private static final class OwnWatcher {
     final Watcher watcher;
@@ -53,9 +51,7 @@ final class WatchStream implements StreamRpc.Watchers, EventSink {
   }
 
   private final ServedGroup served;
-  private final boolean isOfOwner;
-  private final @Nullable String user;
-  private final Shares memory;
+  private final Caller caller;
   private final WatchHub hub;
   private final StreamRpc.Responses responses;
   private final int fragmentBytes;
@@ -76,21 +72,17 @@ final class WatchStream implements StreamRpc.Watchers, EventSink {
   /// Whether the next request is withheld because the client does not read.
   private boolean isPaused;
 
-  /// @param memory the memory of all watchers of the node
   /// @param ticks ticks per interval of progress notifications
   /// @param closed called when the stream has ended
   WatchStream(
       ServedGroup served,
       Caller caller,
-      Shares memory,
       WatchHub hub,
       StreamRpc.Responses responses,
       int fragmentBytes,
       int ticks,
       BiConsumer<WatchStream, StreamRpc.Responses> closed) {
-    this.isOfOwner = caller.home() != User.NO_HOME;
-    this.user = caller.restrictedName();
-    this.memory = memory;
+    this.caller = caller;
     this.served = served;
     this.hub = hub;
     this.responses = responses;
@@ -183,7 +175,7 @@ final class WatchStream implements StreamRpc.Watchers, EventSink {
 
   private void release(Watcher watcher) {
     hub.close(watcher);
-    memory.add(user, -watcher.bytes());
+    caller.charge().add(-watcher.bytes());
   }
 
   void fail(RpcError why) {
@@ -204,13 +196,7 @@ final class WatchStream implements StreamRpc.Watchers, EventSink {
       refuse("quorate: negative watch ID: use a positive one, or 0 to let the server choose");
     } else if (watchers.containsKey(asked) && asked != 0) {
       refuse("mvcc: duplicate watch ID provided on the WatchStream");
-    } else if (watchers.size() >= MAX_WATCHERS) {
-      refuse(
-          "quorate: more than %s watchers on one stream: open another stream"
-              .formatted(MAX_WATCHERS));
-    } else if (isOfOwner && hub.watchers() >= OwnerLimits.MAX_WATCHERS) {
-      refuse(OwnerLimits.TOO_MANY_WATCHERS);
-    } else if (!memory.hasRoom(user)) {
+    } else if (!caller.charge().isAdmitted(HEADROOM_BYTES)) {
       refuse(
           "quorate: watches take up too much memory on this node: cancel some, or"
               + " use another node");
@@ -247,7 +233,7 @@ final class WatchStream implements StreamRpc.Watchers, EventSink {
       return;
     }
     var watcher = hub.watch(subject, request.getStartRevision(), this);
-    memory.add(user, watcher.bytes());
+    caller.charge().add(watcher.bytes());
     ids.put(watcher, id);
     mayLag.add(watcher);
     watchers.put(id, new OwnWatcher(watcher, request));
@@ -286,6 +272,11 @@ final class WatchStream implements StreamRpc.Watchers, EventSink {
   @Override
   public boolean isReady() {
     return responses.isReady();
+  }
+
+  @Override
+  public boolean takeTurn(long price, Runnable later) {
+    return caller.takeTurn(price, later);
   }
 
   @Override
@@ -336,6 +327,7 @@ final class WatchStream implements StreamRpc.Watchers, EventSink {
     mayLag.remove(watcher);
     if (id != null) {
       watchers.remove(id);
+      caller.charge().add(-watcher.bytes());
       send(new WatchResponses(head(0), id).cancelled(revision, reason).done());
     }
   }

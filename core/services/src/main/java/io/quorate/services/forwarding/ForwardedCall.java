@@ -2,24 +2,22 @@ package io.quorate.services.forwarding;
 
 import io.quorate.api.errors.Code;
 import io.quorate.api.errors.Failure;
+import io.quorate.base.accounts.Charge;
 import io.quorate.services.rpc.Rpc;
 import io.quorate.services.rpc.RpcError;
-import io.quorate.services.rpc.Unread;
 
 /// A unary call that another node serves. If the client cancels it or its deadline passes, the
 /// other node cancels it too.
 final class ForwardedCall implements Attempts.Listener {
   private final Attempts attempts;
-  private final Unread unread;
-  private final int home;
+  private final Charge charge;
   private final Rpc.Reply reply;
 
   /// The room in the account for the response that is on its way.
   private int reservedBytes;
 
-  ForwardedCall(Attempts attempts, Unread unread, int home, Rpc.Reply reply) {
-    this.unread = unread;
-    this.home = home;
+  ForwardedCall(Attempts attempts, Charge charge, Rpc.Reply reply) {
+    this.charge = charge;
     this.attempts = attempts;
     this.reply = reply;
   }
@@ -53,7 +51,8 @@ final class ForwardedCall implements Attempts.Listener {
   }
 
   private void reserve(int bytes) {
-    if (unread.add(home, bytes)) {
+    if (charge.hasRoom(bytes)) {
+      charge.addUnread(bytes);
       reservedBytes += bytes;
       attempts.send(new Message.Taken(bytes));
     } else {
@@ -63,7 +62,7 @@ final class ForwardedCall implements Attempts.Listener {
   }
 
   private void release() {
-    unread.remove(home, reservedBytes);
+    charge.addUnread(-reservedBytes);
     reservedBytes = 0;
   }
 

@@ -4,25 +4,26 @@ import io.quorate.api.errors.Code;
 import io.quorate.api.errors.Failure;
 import io.quorate.base.Bytes;
 import io.quorate.base.MalformedException;
+import io.quorate.base.accounts.AccountTree;
+import io.quorate.base.accounts.Charge;
+import io.quorate.base.accounts.Prices;
 import io.quorate.node.Node;
 import io.quorate.node.calls.Call;
-import io.quorate.services.rpc.Responder;
 import io.quorate.services.rpc.Rpc;
 import io.quorate.services.rpc.RpcError;
 import io.quorate.services.rpc.RpcMethods;
 import io.quorate.services.rpc.StreamRpc;
-import io.quorate.services.rpc.Unread;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /// Serves one call that another node has forwarded, like the call of a client.
-public final class ForwardedServer implements Call.Receiver, Unread.Waiter {
+public final class ForwardedServer implements Call.Receiver {
   private static final RpcError OK = new RpcError(Code.OK, "");
 
   private final Node<?> node;
-  private final Unread unread;
+  private final AccountTree accounts;
   private final Replicas replicas;
   private final RpcMethods rpcs;
   private final Call call;
@@ -34,6 +35,7 @@ public final class ForwardedServer implements Call.Receiver, Unread.Waiter {
   /// Null unless a stream is open.
   private StreamRpc.@Nullable Requests requests;
 
+  private Charge charge = Charge.NONE;
   private @Nullable Runnable cancel;
 
   private boolean isOver;
@@ -42,9 +44,9 @@ public final class ForwardedServer implements Call.Receiver, Unread.Waiter {
   private volatile boolean isCancelled;
 
   private ForwardedServer(
-      Node<?> node, Unread unread, Replicas replicas, RpcMethods rpcs, Call call) {
+      Node<?> node, AccountTree accounts, Replicas replicas, RpcMethods rpcs, Call call) {
     this.node = node;
-    this.unread = unread;
+    this.accounts = accounts;
     this.replicas = replicas;
     this.rpcs = rpcs;
     this.call = call;
@@ -53,8 +55,9 @@ public final class ForwardedServer implements Call.Receiver, Unread.Waiter {
   /// Takes the calls of other nodes from now on.
   ///
   /// @param rpcs check the caller's rights, and forward nothing
-  public static void listen(Node<?> node, Unread unread, Replicas replicas, RpcMethods rpcs) {
-    node.calls().acceptWith(call -> new ForwardedServer(node, unread, replicas, rpcs, call));
+  public static void listen(
+      Node<?> node, AccountTree accounts, Replicas replicas, RpcMethods rpcs) {
+    node.calls().acceptWith(call -> new ForwardedServer(node, accounts, replicas, rpcs, call));
   }
 
   @Override
@@ -91,7 +94,9 @@ public final class ForwardedServer implements Call.Receiver, Unread.Waiter {
     }
 
     nameLeader(open.group());
-    var queue = new ResponseQueue(call, unread, unary == null);
+    long bytes = unary == null ? Prices.STREAM_BYTES : Prices.CALL_BYTES;
+    charge = accounts.openAlone(open.metadata().credentials().address(), this::evict, bytes);
+    var queue = new ResponseQueue(call, charge, unary == null);
     responses = queue;
     if (unary != null) {
       unary.call(open.metadata(), open.request(), new Reply(queue));
@@ -110,17 +115,25 @@ public final class ForwardedServer implements Call.Receiver, Unread.Waiter {
   }
 
   private void onGrant(long bytes, ResponseQueue queue) {
-    boolean wasReady = requests == null || queue.isReady(this);
+    boolean wasReady = requests == null || queue.isReady();
     queue.onGrant(bytes);
-    if (!wasReady && queue.isReady(this)) {
-      roomAgain();
+    if (!wasReady && requests != null && queue.isReady()) {
+      requests.onReady();
     }
   }
 
-  @Override
-  public void roomAgain() {
-    if (requests != null) {
-      requests.onReady();
+  /// The link carries the calls of many accounts, so it stays. The forwarding node fails the call.
+  private void evict() {
+    if (!isCancelled) {
+      call.close();
+      onClosed();
+    }
+  }
+
+  private void setOver() {
+    if (!isOver) {
+      isOver = true;
+      charge.release();
     }
   }
 
@@ -136,9 +149,8 @@ public final class ForwardedServer implements Call.Receiver, Unread.Waiter {
   public void onClosed() {
     var service = requests;
     isCancelled = true;
-    isOver = true;
+    setOver();
     requests = null;
-    unread.forget(this);
     if (responses != null) {
       responses.drop();
     }
@@ -155,10 +167,9 @@ public final class ForwardedServer implements Call.Receiver, Unread.Waiter {
     }
     int bytes = head.length() + body.length();
     if (queue.addLast(List.of(Message.End.prefix(status, metadata, bytes), head, body), bytes)) {
-      isOver = true;
+      setOver();
       requests = null;
       cancel = null;
-      unread.forget(this);
     } else {
       metadata.clear(); // they belong to the response
       end(queue, RpcError.of(Failure.TOO_MUCH_UNREAD));
@@ -169,7 +180,7 @@ public final class ForwardedServer implements Call.Receiver, Unread.Waiter {
     end(queue, status, Bytes.EMPTY, Bytes.EMPTY);
   }
 
-  private final class Reply implements Rpc.Reply, Responder.Buffering {
+  private final class Reply implements Rpc.Reply {
     private final ResponseQueue queue;
 
     Reply(ResponseQueue queue) {
@@ -177,8 +188,8 @@ public final class ForwardedServer implements Call.Receiver, Unread.Waiter {
     }
 
     @Override
-    public void chargeTo(int group) {
-      queue.chargeTo(group);
+    public Charge charge() {
+      return charge;
     }
 
     @Override
@@ -216,7 +227,7 @@ public final class ForwardedServer implements Call.Receiver, Unread.Waiter {
     }
   }
 
-  private final class Responses implements StreamRpc.Responses, Responder.Buffering {
+  private final class Responses implements StreamRpc.Responses {
     private final ResponseQueue queue;
 
     Responses(ResponseQueue queue) {
@@ -224,8 +235,8 @@ public final class ForwardedServer implements Call.Receiver, Unread.Waiter {
     }
 
     @Override
-    public void chargeTo(int group) {
-      queue.chargeTo(group);
+    public Charge charge() {
+      return charge;
     }
 
     @Override
@@ -235,7 +246,7 @@ public final class ForwardedServer implements Call.Receiver, Unread.Waiter {
 
     @Override
     public boolean isReady() {
-      return !isOver && queue.isReady(ForwardedServer.this);
+      return !isOver && queue.isReady();
     }
 
     @Override

@@ -2,18 +2,17 @@ package io.quorate.services.forwarding;
 
 import io.quorate.api.errors.Code;
 import io.quorate.base.Bytes;
+import io.quorate.base.accounts.Charge;
 import io.quorate.services.rpc.RpcError;
 import io.quorate.services.rpc.StreamRpc;
-import io.quorate.services.rpc.Unread;
 import java.util.ArrayDeque;
 import java.util.function.Consumer;
 
 /// A stream that another node serves. That node asks for each request, and for room for its
 /// responses. So no queue grows here.
-final class ForwardedStream implements StreamRpc.Forwarded, Attempts.Listener, Unread.Waiter {
+final class ForwardedStream implements StreamRpc.Forwarded, Attempts.Listener {
   private final Attempts attempts;
-  private final Unread unread;
-  private final int home;
+  private final Charge charge;
   private final StreamRpc.Responses client;
   private final Consumer<ForwardedStream> onEnded;
 
@@ -36,13 +35,11 @@ final class ForwardedStream implements StreamRpc.Forwarded, Attempts.Listener, U
 
   ForwardedStream(
       Attempts attempts,
-      Unread unread,
-      int home,
+      Charge charge,
       StreamRpc.Responses client,
       Consumer<ForwardedStream> onEnded) {
     this.onEnded = onEnded;
-    this.unread = unread;
-    this.home = home;
+    this.charge = charge;
     this.attempts = attempts;
     this.client = client;
   }
@@ -88,36 +85,30 @@ final class ForwardedStream implements StreamRpc.Forwarded, Attempts.Listener, U
     if ((wantedBytes == 0 && usedBytes < ResponseQueue.STREAM_CREDIT_BYTES / 2)
         || !client.isReady()) {
       return;
-    } else if (unread.isFull(home)) {
-      unread.await(home, this);
+    } else if (wantedBytes > 0 && !charge.hasRoom(0)) {
+      charge.awaitRoom(0, this::onReady);
       return;
     }
     // An earlier grant may have crossed the question.
     long more = Math.max(0, wantedBytes - reservedBytes);
-    unread.addPart(home, more);
+    charge.addUnread(more);
     reservedBytes += more;
     attempts.send(new Message.Taken(usedBytes + more));
     usedBytes = 0;
     wantedBytes = 0;
   }
 
-  @Override
-  public void roomAgain() {
-    onReady();
-  }
-
   private void onArrival(int bytes) {
     long covered = Math.min(bytes, reservedBytes);
     reservedBytes -= covered;
-    unread.remove(home, covered);
+    charge.addUnread(-covered);
     usedBytes += bytes - covered;
     wantedBytes = Math.max(0, wantedBytes - bytes);
   }
 
   private void release() {
     onEnded.accept(this);
-    unread.forget(this);
-    unread.remove(home, reservedBytes);
+    charge.addUnread(-reservedBytes);
     reservedBytes = 0;
     wantedBytes = 0;
     usedBytes = 0;

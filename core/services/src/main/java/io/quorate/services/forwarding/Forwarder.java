@@ -5,7 +5,6 @@ import io.quorate.node.Node;
 import io.quorate.services.rpc.Rpc;
 import io.quorate.services.rpc.RpcError;
 import io.quorate.services.rpc.StreamRpc;
-import io.quorate.services.rpc.Unread;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -19,7 +18,6 @@ public final class Forwarder {
   private final IntFunction<List<Long>> votersOf;
   private final IntFunction<List<Long>> learnersOf;
   private final ReplicaHints hints;
-  private final Unread unread;
 
   /// The leader of each group, as a serving node has last named it.
   private final Map<Integer, Long> leaders = new TreeMap<>();
@@ -27,18 +25,17 @@ public final class Forwarder {
   private final Set<ForwardedStream> streams = new LinkedHashSet<>();
   private long forwarded;
 
-  public Forwarder(Node<?> node, Unread unread, Replicas replicas, ReplicaHints hints) {
-    this(node, unread, hints, replicas::votersOf, replicas::learnersOf);
+  public Forwarder(Node<?> node, Replicas replicas, ReplicaHints hints) {
+    this(node, hints, replicas::votersOf, replicas::learnersOf);
   }
 
   private Forwarder(
       Node<?> node,
-      Unread unread,
       ReplicaHints hints,
       IntFunction<List<Long>> votersOf,
       IntFunction<List<Long>> learnersOf) {
     this.node = node;
-    this.unread = unread;
+
     this.hints = hints;
     this.votersOf = votersOf;
     this.learnersOf = learnersOf;
@@ -51,7 +48,7 @@ public final class Forwarder {
 
   /// A forwarder that sends each call to one node, whether it votes or not.
   public Forwarder only(long other) {
-    return new Forwarder(node, unread, hints, _ -> List.of(other), _ -> List.of());
+    return new Forwarder(node, hints, _ -> List.of(other), _ -> List.of());
   }
 
   /// The number of calls and streams that this node has begun to forward.
@@ -64,7 +61,7 @@ public final class Forwarder {
   public Rpc unary(String method, int group) {
     return (metadata, request, reply) -> {
       var open = new Message.Open(method, group, metadata, request);
-      new ForwardedCall(attempts(open), unread, metadata.caller().home(), reply).begin();
+      new ForwardedCall(attempts(open), metadata.caller().charge(), reply).begin();
     };
   }
 
@@ -74,7 +71,7 @@ public final class Forwarder {
       var open = new Message.Open(method, group, metadata, Bytes.EMPTY);
       var stream =
           new ForwardedStream(
-              attempts(open), unread, metadata.caller().home(), responses, streams::remove);
+              attempts(open), metadata.caller().charge(), responses, streams::remove);
       streams.add(stream);
       return stream.begin();
     };

@@ -3,9 +3,9 @@ package io.quorate.services.forwarding;
 import static io.quorate.base.InvariantException.require;
 
 import io.quorate.base.Bytes;
+import io.quorate.base.accounts.Charge;
+import io.quorate.base.accounts.Prices;
 import io.quorate.node.calls.Call;
-import io.quorate.services.rpc.Unread;
-import io.quorate.store.cluster.users.User;
 import java.util.ArrayDeque;
 import java.util.List;
 
@@ -25,43 +25,31 @@ final class ResponseQueue {
   private static final int WINDOW_BYTES = 256 << 10;
 
   /// @param bytes the size of its response
-  private record Queued(List<Bytes> message, int bytes, int home) {}
+  private record Queued(List<Bytes> message, int bytes) {}
 
   private final Call call;
-  private final Unread unread;
+  private final Charge charge;
   private final ArrayDeque<Queued> queued = new ArrayDeque<>(2);
 
-  private int home = User.NO_HOME;
   private long credit;
   private long queuedBytes;
   private boolean hasAsked;
   private boolean isEnding;
 
-  ResponseQueue(Call call, Unread unread, boolean isStream) {
+  ResponseQueue(Call call, Charge charge, boolean isStream) {
     this.call = call;
-    this.unread = unread;
+    this.charge = charge;
     this.credit = isStream ? STREAM_CREDIT_BYTES : UNARY_CREDIT_BYTES;
   }
 
-  void chargeTo(int group) {
-    home = group;
-  }
-
-  /// Whether the stream may produce a further response. If the account is full, it calls the waiter
-  /// when it has room again.
-  boolean isReady(Unread.Waiter waiter) {
-    if (queuedBytes >= WINDOW_BYTES) {
-      return false;
-    } else if (unread.isFull(home)) {
-      unread.await(home, waiter);
-      return false;
-    }
-    return true;
+  /// Whether the stream may produce a further response.
+  boolean isReady() {
+    return queuedBytes < WINDOW_BYTES;
   }
 
   /// Adds a response of a stream.
   void add(Bytes response) {
-    unread.addPart(home, response.length());
+
     enqueue(List.of(Message.Response.prefix(response.length()), response), response.length());
   }
 
@@ -70,7 +58,7 @@ final class ResponseQueue {
   /// @param responseBytes the size of the response in it
   /// @return false if the account has no room for that response
   boolean addLast(List<Bytes> message, int responseBytes) {
-    if (responseBytes > 0 && !unread.add(home, responseBytes)) {
+    if (responseBytes > Prices.SMALL_RESPONSE_BYTES && !charge.hasRoom(responseBytes)) {
       return false;
     }
     isEnding = true;
@@ -79,7 +67,8 @@ final class ResponseQueue {
   }
 
   private void enqueue(List<Bytes> message, int bytes) {
-    queued.add(new Queued(message, bytes, home));
+    queued.add(new Queued(message, bytes));
+    charge.retain().addUnread(bytes);
     queuedBytes += bytes;
     sendGranted();
   }
@@ -96,7 +85,7 @@ final class ResponseQueue {
       credit -= next.bytes;
       queuedBytes -= next.bytes;
       require(queuedBytes >= 0, "a forwarded call holds %d bytes", queuedBytes);
-      call.send(next.message, () -> unread.remove(next.home, next.bytes));
+      call.send(next.message, () -> release(next));
     }
     if (!queued.isEmpty() && !hasAsked) {
       hasAsked = true;
@@ -106,9 +95,14 @@ final class ResponseQueue {
     }
   }
 
+  private void release(Queued sent) {
+    charge.addUnread(-sent.bytes);
+    charge.release();
+  }
+
   /// The call has ended early.
   void drop() {
-    queued.forEach(each -> unread.remove(each.home, each.bytes));
+    queued.forEach(this::release);
     queued.clear();
     queuedBytes = 0;
   }

@@ -62,6 +62,8 @@ public final class ApiMethod<Q> {
   private boolean servesWhileFollowing;
   private Predicate<Rpc.Metadata> isAboutReplica = _ -> false;
   private boolean isTimed;
+  private boolean isRenewal;
+  private boolean limitsItself;
   private @Nullable Predicate<Q> waits;
   private @Nullable Needs<Q> needs;
   private @Nullable BiFunction<Q, Policy, String> target;
@@ -127,6 +129,19 @@ public final class ApiMethod<Q> {
   /// Sets the group whose replica a request needs, for a method that the metadata do not route.
   public ApiMethod<Q> needsReplica(Needs<Q> ofRequest) {
     needs = ofRequest;
+    return this;
+  }
+
+  /// The requests of the stream keep leases alive, so they go first at the [Gate].
+  public ApiMethod<Q> renewing() {
+    isRenewal = true;
+    return limitingItself();
+  }
+
+  /// The stream continues while its caller has no room, because its responses are small, or because
+  /// its service asks for room itself.
+  public ApiMethod<Q> limitingItself() {
+    limitsItself = true;
     return this;
   }
 
@@ -255,6 +270,16 @@ public final class ApiMethod<Q> {
   /// methods of the cluster wait for other nodes, or hash passwords.
   public boolean isTimed() {
     return isTimed;
+  }
+
+  /// See [#renewing].
+  public boolean isRenewal() {
+    return isRenewal;
+  }
+
+  /// See [#limitingItself].
+  public boolean limitsItself() {
+    return limitsItself;
   }
 
   /// See [#untimedIf].

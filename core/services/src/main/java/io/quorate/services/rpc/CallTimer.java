@@ -17,6 +17,7 @@ public final class CallTimer {
   /// The log shows these names in lower case.
   public enum Phase {
     RIGHTS,
+    QUEUE,
     FORWARDED,
     READ_INDEX,
     BACKUP,

@@ -1,11 +1,11 @@
 package io.quorate.services.rpc;
 
+import io.quorate.base.accounts.Charge;
 import io.quorate.store.cluster.users.Permit;
 import io.quorate.store.cluster.users.User;
 import io.quorate.store.etcd.command.Authority;
 import io.quorate.store.etcd.command.Command;
 import java.util.function.Consumer;
-import org.jspecify.annotations.Nullable;
 
 /// The client of one call, as the node has checked it.
 public interface Caller {
@@ -21,9 +21,14 @@ public interface Caller {
   /// The group that `default` stands for in this call, as in [User#home].
   int home();
 
-  /// The name by which the caller has a share of memory; empty without a user. Null if the caller
-  /// has all rights.
-  @Nullable String restrictedName();
+  /// Counts the memory that the call makes the node hold.
+  Charge charge();
+
+  /// Bills work beyond the request itself, such as an event, at the [Gate].
+  ///
+  /// @param later runs when the caller's turn has come, unless this method returns true
+  /// @return whether the work may run now
+  boolean takeTurn(long price, Runnable later);
 
   /// Whether this node's policy has changed since the last check.
   boolean isOutdated();

@@ -1,12 +1,12 @@
 package io.quorate.services.rpc;
 
 import io.quorate.api.errors.Failure;
+import io.quorate.base.accounts.Charge;
 import io.quorate.store.cluster.users.Permit;
 import io.quorate.store.cluster.users.User;
 import io.quorate.store.etcd.command.Authority;
 import io.quorate.store.etcd.command.Command;
 import java.util.function.Consumer;
-import org.jspecify.annotations.Nullable;
 
 /// A caller whose rights do not depend on the policy.
 record FixedCaller(Authority authority) implements Caller {
@@ -36,8 +36,13 @@ record FixedCaller(Authority authority) implements Caller {
   }
 
   @Override
-  public @Nullable String restrictedName() {
-    return null;
+  public Charge charge() {
+    return Charge.NONE;
+  }
+
+  @Override
+  public boolean takeTurn(long price, Runnable later) {
+    return true;
   }
 
   @Override

@@ -1,7 +1,9 @@
 package io.quorate.services.rpc;
 
 import io.quorate.base.Bytes;
+import io.quorate.base.accounts.Charge;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /// A reply whose response takes another way. All else goes straight to the client.
 ///
@@ -25,6 +27,11 @@ public record InterceptedReply(Rpc.Reply reply, Consumer<Bytes> onResponse) impl
   @Override
   public void whenCancelled(Runnable action) {
     reply.whenCancelled(action);
+  }
+
+  @Override
+  public @Nullable Charge charge() {
+    return reply.charge();
   }
 
   @Override

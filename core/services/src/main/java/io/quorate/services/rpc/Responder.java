@@ -1,7 +1,9 @@
 package io.quorate.services.rpc;
 
 import io.quorate.api.errors.Failure;
+import io.quorate.base.accounts.Charge;
 import io.quorate.node.requests.CallFailure;
+import org.jspecify.annotations.Nullable;
 
 /// What the node's side of a unary call and of a stream have in common.
 public interface Responder {
@@ -25,10 +27,8 @@ public interface Responder {
     fail(RpcError.of(why, text));
   }
 
-  /// A responder that keeps responses until its client reads them.
-  interface Buffering {
-    /// Names the caller's home, against whose share of memory the unread responses count. It comes
-    /// before the first response.
-    void chargeTo(int group);
+  /// What the call holds of the node's memory. Null if its transport counts nothing.
+  default @Nullable Charge charge() {
+    return null;
   }
 }

@@ -8,6 +8,11 @@ public interface EventSink {
   /// Whether the client keeps up. If not, call [WatchHub#onReady] when it does again.
   boolean isReady();
 
+  /// Bills the work of a response to the client, see `Caller.takeTurn`.
+  default boolean takeTurn(long price, Runnable later) {
+    return true;
+  }
+
   /// A watcher that was synced has fallen behind.
   default void onUnsynced(Watcher watcher) {}
 

@@ -4,11 +4,13 @@ import static io.quorate.base.InvariantException.require;
 import static java.util.Objects.requireNonNull;
 
 import io.quorate.base.Bytes;
+import io.quorate.base.accounts.Prices;
 import io.quorate.store.KeyView;
 import io.quorate.store.etcd.watch.Event;
 import io.quorate.store.etcd.watch.WriteEvent;
 import io.quorate.store.etcd.watch.WriteObserver;
 import io.quorate.store.storage.mvcc.KeyRange;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.LinkedHashSet;
@@ -20,10 +22,11 @@ import java.util.function.Predicate;
 
 /// Sends each change to the watchers of its key, exactly once and in order.
 ///
-/// A *synced* watcher gets the changes of a turn at the end of that turn. A watcher that starts at
-/// an old revision, or whose client does not keep up, is *unsynced*: only its next revision is
-/// stored, and the missed events are replayed from the history as fast as the client reads. During
-/// a short replay, new changes are recorded, so that the watcher can become synced without a gap.
+/// A *synced* watcher gets the changes of a turn at the end of that turn, or together with later
+/// ones if its client has to wait at the gate. A watcher that starts at an old revision, or whose
+/// client does not keep up, is *unsynced*: only its next revision is stored, and the missed events
+/// are replayed from the history as fast as the client reads. During a short replay, new changes
+/// are recorded, so that the watcher can become synced without a gap.
 ///
 /// Belongs to the node's loop.
 public final class WatchHub {
@@ -38,6 +41,9 @@ public final class WatchHub {
   /// Estimated heap overhead of an event, rather too high.
   private static final int EVENT_OVERHEAD_BYTES = 100;
 
+  /// The watchers of a change share its event.
+  private static final int REFERENCE_BYTES = 8;
+
   /// Leaves room for keys beside all previous values of a revision. A heap of 128 MiB holds these
   /// events three times: packed, as a response, and in an earlier response that is not read yet.
   private static final long MIN_REVISION_BYTES = 24 << 20;
@@ -50,7 +56,13 @@ public final class WatchHub {
 
   private final KeyIndex<Watcher> synced = new KeyIndex<>();
   private final Set<Watcher> all = new LinkedHashSet<>();
+
+  /// The watchers with pending events: those that are being served, and those that come next.
+  private final ArrayDeque<Watcher> due = new ArrayDeque<>();
+
   private final List<Watcher> touched = new ArrayList<>();
+  private boolean isWaitingForTurn;
+
   private final List<Watcher> found = new ArrayList<>();
 
   private final Map<Lane, ReplayQueue> queues = new EnumMap<>(Lane.class);
@@ -65,6 +77,7 @@ public final class WatchHub {
 
   private long pendingBytes;
 
+  private final Runnable onTurn = this::onTurn;
   private Runnable whileWatched = () -> {};
   private int unsynced;
   private long sentEvents;
@@ -134,12 +147,51 @@ public final class WatchHub {
     if (!all.isEmpty()) {
       whileWatched.run();
     }
-    pendingBytes = 0;
     // A sink may close watchers and streams in return.
-    var due = List.copyOf(touched);
-    touched.clear();
-    due.forEach(watcher -> flush(watcher, watcher.takePending()));
+    while (hasDue()) {
+      flushNext();
+    }
     replay();
+  }
+
+  /// Sends pending events as far as it is the turn of their clients, and the others later. So a
+  /// write with many watchers does not hold up other callers.
+  public void flushInTurns() {
+    if (!all.isEmpty()) {
+      whileWatched.run();
+    }
+    while (!isWaitingForTurn && hasDue()) {
+      var next = due.getFirst();
+      isWaitingForTurn = !next.sink().takeTurn(Prices.of(next.pendingBytes()), onTurn);
+
+      if (!isWaitingForTurn) {
+        flushNext();
+      }
+    }
+    replay();
+  }
+
+  private void onTurn() {
+    isWaitingForTurn = false;
+
+    if (hasDue()) {
+      flushNext();
+    }
+    flushInTurns();
+  }
+
+  private boolean hasDue() {
+    if (due.isEmpty()) {
+      due.addAll(touched);
+      touched.clear();
+      pendingBytes = 0;
+    }
+    return !due.isEmpty();
+  }
+
+  private void flushNext() {
+    var watcher = due.removeFirst();
+    flush(watcher, watcher.takePending());
   }
 
   private void flush(Watcher watcher, List<Event> events) {
@@ -154,7 +206,7 @@ public final class WatchHub {
   }
 
   private void flushPending() {
-    if (!touched.isEmpty()) {
+    if (!touched.isEmpty() || !due.isEmpty()) {
       flush();
     }
   }
@@ -288,9 +340,10 @@ public final class WatchHub {
     var event = write.event(index, previousToo || (recording.isOn() && withPrevious > 0));
     long size = (long) EVENT_OVERHEAD_BYTES + event.size();
     recording.add(key, event, size);
+    pendingBytes += found.isEmpty() ? 0 : size;
     for (var watcher : found) {
       if (watcher.next <= event.revision() && watcher.matches(event)) {
-        pendingBytes += size;
+        pendingBytes += REFERENCE_BYTES;
         if (watcher.add(event)) {
           touched.add(watcher);
         }

@@ -48,6 +48,8 @@ public final class Watcher {
   /// The events that it gets at the end of the turn.
   private List<Event> pending = new ArrayList<>();
 
+  private long pendingBytes;
+
   /// @param from the requested first revision; 0: `next`
   Watcher(Filter filter, long from, long next, EventSink sink) {
     this.filter = filter;
@@ -82,11 +84,17 @@ public final class Watcher {
 
   /// @return whether the event is the first pending one
   boolean add(Event event) {
+    pendingBytes += event.size();
     pending.add(event);
     return pending.size() == 1;
   }
 
+  long pendingBytes() {
+    return pendingBytes;
+  }
+
   List<Event> takePending() {
+    pendingBytes = 0;
     var taken = pending;
     pending = new ArrayList<>();
     return taken;

@@ -14,7 +14,6 @@ import io.quorate.services.rpc.StreamRpc;
 import io.quorate.store.etcd.request.Outcome;
 import io.quorate.store.zookeeper.TreeChange;
 import io.quorate.store.zookeeper.TreeCommand;
-import io.quorate.store.zookeeper.TreeKeys;
 import io.quorate.store.zookeeper.TreeRead;
 import io.quorate.store.zookeeper.TreeSession;
 import io.quorate.store.zookeeper.wire.Acl;
@@ -54,7 +53,7 @@ final class Connection implements StreamRpc.Requests, Watches.Client {
   private final StreamRpc.Responses responses;
   private final Commands commands;
   private final Identities identities;
-  private final Inbox inbox = new Inbox();
+  private final Inbox inbox;
   private final Outbox outbox;
   private final Watches watches;
   private final StepTimer timer;
@@ -87,6 +86,9 @@ final class Connection implements StreamRpc.Requests, Watches.Client {
   private long writesWaitUntil = Long.MIN_VALUE;
   private boolean hasOpenedSession;
 
+  /// The size of the writes of the present step.
+  private long writtenBytes;
+
   /// The client has asked to end its session, and has left. Its requests still take effect.
   private boolean hasLeft;
 
@@ -106,8 +108,9 @@ final class Connection implements StreamRpc.Requests, Watches.Client {
     this.commands = new Commands(served, caller, this::close);
     this.identities =
         new Identities(metadata.credentials().address(), tree.settings().superDigest());
-    this.outbox = new Outbox(responses, tree.unread(), caller.home(), served.node()::now);
-    this.watches = new Watches(tree.watches(), this);
+    this.inbox = new Inbox(caller.charge());
+    this.outbox = new Outbox(responses, caller.charge(), served.node()::now);
+    this.watches = new Watches(tree.watches(), this, caller.charge());
     this.timer = new StepTimer(tree, metadata, identities);
     askForMore();
   }
@@ -331,11 +334,13 @@ final class Connection implements StreamRpc.Requests, Watches.Client {
     long cost = 0;
     int longestPath = 0;
     for (var packet : packets) {
+      writtenBytes += packet.frame().length();
       if (packet.operation() instanceof Operation.Write write && write.needsSpace()) {
         cost += WRITE_COST + packet.frame().length();
         longestPath = Math.max(longestPath, write.longestPath());
       }
     }
+    caller.charge().add(writtenBytes);
     var written = whenDone(this::onWritten);
     var admitted =
         commands.orClose(outcome -> {
@@ -359,6 +364,8 @@ final class Connection implements StreamRpc.Requests, Watches.Client {
   }
 
   private void onWritten(Outcome.Done done) {
+    caller.charge().add(-writtenBytes);
+    writtenBytes = 0;
     timer.stop(done.body().length(), null);
     lastZxid = done.revision();
     outbox.add(done.body());
@@ -389,9 +396,9 @@ final class Connection implements StreamRpc.Requests, Watches.Client {
                 return;
               }
               timer.stop(result.frames().length(), null);
-              if (!outbox.admits(result.frames(), budget)) {
+              if (!outbox.admits(result.frames())) {
                 inbox.putBack(packets);
-                tree.waitingReads().add(this, result.frames().length());
+                caller.charge().awaitRoom(result.frames().length(), this::endStep);
                 watches.resume();
               } else {
                 result.large().forEach(each -> tree.largeZnodes().add(each, maxReplyBytes));
@@ -482,13 +489,6 @@ final class Connection implements StreamRpc.Requests, Watches.Client {
     if (!outbox.addAtOnce(frame) || outbox.isStalledFor(timeoutNanos)) {
       close(Closing.UNREAD_EVENTS);
     }
-  }
-
-  /// Without a restricted user, each session has a share of its own.
-  @Override
-  public String holder() {
-    var user = caller.restrictedName();
-    return user == null ? TreeKeys.session(session).toUtf8() : user;
   }
 
   // The end

@@ -2,6 +2,7 @@ package io.quorate.services.zookeeper;
 
 import io.quorate.base.Bytes;
 import io.quorate.base.MalformedException;
+import io.quorate.base.accounts.Charge;
 import io.quorate.store.zookeeper.wire.OpCode;
 import io.quorate.store.zookeeper.wire.Operation;
 import io.quorate.store.zookeeper.wire.Packet;
@@ -21,11 +22,21 @@ final class Inbox {
   private static final int REQUEST_OVERHEAD = 32;
 
   private final ArrayDeque<Bytes> frames = new ArrayDeque<>(2);
+  private final Charge charge;
   private long bytes;
+
+  Inbox(Charge charge) {
+    this.charge = charge;
+  }
+
+  private void count(long more) {
+    bytes += more;
+    charge.add(more);
+  }
 
   void add(Bytes frame) {
     frames.addLast(frame);
-    bytes += REQUEST_OVERHEAD + frame.length();
+    count(REQUEST_OVERHEAD + frame.length());
   }
 
   boolean isEmpty() {
@@ -55,7 +66,7 @@ final class Inbox {
         break;
       }
       step.add(next);
-      bytes -= REQUEST_OVERHEAD + frames.removeFirst().length();
+      count(-(REQUEST_OVERHEAD + frames.removeFirst().length()));
     }
     return step;
   }
@@ -69,12 +80,12 @@ final class Inbox {
   void putBack(List<Packet> packets) {
     for (var packet : packets.reversed()) {
       frames.addFirst(packet.frame());
-      bytes += REQUEST_OVERHEAD + packet.frame().length();
+      count(REQUEST_OVERHEAD + packet.frame().length());
     }
   }
 
   void clear() {
     frames.clear();
-    bytes = 0;
+    count(-bytes);
   }
 }

@@ -2,8 +2,9 @@ package io.quorate.services.zookeeper;
 
 import io.quorate.base.Bytes;
 import io.quorate.base.WireWriter;
+import io.quorate.base.accounts.Charge;
+import io.quorate.base.accounts.Prices;
 import io.quorate.services.rpc.StreamRpc;
-import io.quorate.services.rpc.Unread;
 import java.util.OptionalLong;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
@@ -11,8 +12,8 @@ import org.jspecify.annotations.Nullable;
 
 /// The frames that a connection has not sent yet. They count as unread responses.
 ///
-/// A full account would stop all connections, and their sessions would expire. So from half of its
-/// limit on, steps are small, and large replies wait: see [WaitingReads].
+/// While the account of the connection has no room, its steps are small, and large replies wait.
+/// Its pings are still answered, so its session does not expire.
 final class Outbox {
   /// Above this size, the connection begins no further step.
   private static final int BUDGET_BYTES = 256 << 10;
@@ -26,8 +27,7 @@ final class Outbox {
   private static final long FEW_BYTES = 64 << 10;
 
   private final StreamRpc.Responses responses;
-  private final Unread unread;
-  private final int home;
+  private final Charge charge;
   private final LongSupplier clock;
 
   private Bytes first = Bytes.EMPTY;
@@ -40,11 +40,10 @@ final class Outbox {
   private long eventBytes;
   private OptionalLong stalledSince = OptionalLong.empty();
 
-  Outbox(StreamRpc.Responses responses, Unread unread, int home, LongSupplier clock) {
+  Outbox(StreamRpc.Responses responses, Charge charge, LongSupplier clock) {
     this.clock = clock;
     this.responses = responses;
-    this.unread = unread;
-    this.home = home;
+    this.charge = charge;
   }
 
   private int length() {
@@ -60,23 +59,12 @@ final class Outbox {
   }
 
   int budgetBytes() {
-    return fits(unread, 0, 0) ? BUDGET_BYTES : TIGHT_BUDGET_BYTES;
-  }
-
-  /// Whether a reply fits into the account. Even the largest one does if the account is nearly
-  /// empty.
-  ///
-  /// @param promisedBytes the size of other replies that are about to be counted
-  static boolean fits(Unread unread, long promisedBytes, int replyBytes) {
-    return unread.bytes() + promisedBytes + Math.min(replyBytes, unread.limit() / 4)
-        <= unread.limit() / 2;
+    return charge.hasRoom(BUDGET_BYTES) ? BUDGET_BYTES : TIGHT_BUDGET_BYTES;
   }
 
   /// Whether the replies of a step may wait for the client.
-  ///
-  /// @param budgetBytes as at the start of the step
-  boolean admits(Bytes replies, int budgetBytes) {
-    return replies.length() <= budgetBytes + FEW_BYTES || fits(unread, 0, replies.length());
+  boolean admits(Bytes replies) {
+    return replies.length() <= Prices.SMALL_RESPONSE_BYTES || charge.hasRoom(replies.length());
   }
 
   /// Whether the client has read nothing for this time, although frames wait.
@@ -108,14 +96,13 @@ final class Outbox {
     frame.accept(writer());
     eventBytes += length() - before;
     count();
-    return eventBytes <= FEW_BYTES || (eventBytes <= MAX_EVENT_BYTES && !unread.isFull(home));
+    return eventBytes <= FEW_BYTES || (eventBytes <= MAX_EVENT_BYTES && charge.hasRoom(0));
   }
 
   /// Sends all frames if the client keeps up, and if the node may send.
   void flush(boolean maySend) {
     if (maySend && length() > 0) {
-      // Otherwise frames that fill the account would wait for themselves.
-      uncount();
+
       if (responses.isReady()) {
         send();
       } else if (stalledSince.isEmpty()) {
@@ -143,14 +130,14 @@ final class Outbox {
 
   private void count() {
     if (length() > countedBytes) {
-      unread.addPart(home, length() - countedBytes);
+      charge.addUnread(length() - countedBytes);
       countedBytes = length();
     }
   }
 
   private void uncount() {
     if (countedBytes > 0) {
-      unread.remove(home, countedBytes);
+      charge.addUnread(-countedBytes);
       countedBytes = 0;
     }
   }

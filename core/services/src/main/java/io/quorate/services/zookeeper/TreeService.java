@@ -14,10 +14,8 @@ import io.quorate.services.rpc.MethodTable;
 import io.quorate.services.rpc.Reader;
 import io.quorate.services.rpc.Rpc;
 import io.quorate.services.rpc.Scope;
-import io.quorate.services.rpc.Shares;
 import io.quorate.services.rpc.SlowCalls;
 import io.quorate.services.rpc.StreamRpc;
-import io.quorate.services.rpc.Unread;
 import io.quorate.store.cluster.users.Policy;
 import io.quorate.store.cluster.users.User;
 import io.quorate.store.storage.mvcc.KeyRange;
@@ -49,6 +47,7 @@ public final class TreeService {
   public static final MethodTable<TreeService> METHODS =
       MethodTable.of(
           ApiMethod.of(CONNECT, Reader.UNREAD, Scope.GROUP, call -> demand(call.metadata()))
+              .limitingItself()
               .timed()
               .stream(TreeService::demand, TreeService::open));
 
@@ -64,13 +63,11 @@ public final class TreeService {
   }
 
   private final ServedGroup services;
-  private final Unread unread;
   private final SlowCalls slowCalls;
   private final Settings settings;
   private final WatchTable watches;
   private final ZnodeCounter znodes;
   private final LargeZnodes largeZnodes;
-  private final WaitingReads waitingReads;
   private final ChildLists childLists = new ChildLists();
 
   /// By session. One has several while its client reconnects.
@@ -79,32 +76,18 @@ public final class TreeService {
   /// Those that have got events in this turn.
   private final Set<Connection> notified = new LinkedHashSet<>();
 
-  private TreeService(
-      ServedGroup services,
-      Unread unread,
-      Shares watchMemory,
-      SlowCalls slowCalls,
-      Settings settings) {
+  private TreeService(ServedGroup services, SlowCalls slowCalls, Settings settings) {
     this.services = services;
-    this.unread = unread;
     this.slowCalls = slowCalls;
     this.settings = settings;
-    this.watches = new WatchTable(watchMemory, services.treeCounts());
+    this.watches = new WatchTable(services.treeCounts());
     this.znodes = new ZnodeCounter(services.store(), services.treeCounts());
     this.largeZnodes = new LargeZnodes(services, settings.clientBytes);
-    this.waitingReads = new WaitingReads(services, unread);
   }
 
   /// Offers the method, and starts the tasks that the group needs once it is a tree.
-  ///
-  /// @param watchMemory the memory of all watchers of the node
-  public static void addTo(
-      ServedGroup services,
-      Unread unread,
-      Shares watchMemory,
-      SlowCalls slowCalls,
-      Settings settings) {
-    var service = new TreeService(services, unread, watchMemory, slowCalls, settings);
+  public static void addTo(ServedGroup services, SlowCalls slowCalls, Settings settings) {
+    var service = new TreeService(services, slowCalls, settings);
     services.offer(METHODS, service);
     services.store().observe(TreeChange.Observer.class, service::onChange);
     services.group().onProgress(service::onProgress);
@@ -155,10 +138,6 @@ public final class TreeService {
     return slowCalls;
   }
 
-  Unread unread() {
-    return unread;
-  }
-
   Settings settings() {
     return settings;
   }
@@ -175,10 +154,6 @@ public final class TreeService {
     return largeZnodes;
   }
 
-  WaitingReads waitingReads() {
-    return waitingReads;
-  }
-
   void add(long session, Connection connection) {
     connections.computeIfAbsent(session, _ -> new ArrayList<>(1)).add(connection);
     services.treeCounts().addConnections(1);
@@ -192,7 +167,6 @@ public final class TreeService {
       connections.remove(session);
     }
     notified.remove(connection);
-    waitingReads.remove(connection);
     services.treeCounts().addConnections(-1);
   }
 

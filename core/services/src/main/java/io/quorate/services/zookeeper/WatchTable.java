@@ -4,7 +4,6 @@ import static java.util.Objects.requireNonNull;
 
 import io.quorate.base.Bytes;
 import io.quorate.services.groups.TreeCounts;
-import io.quorate.services.rpc.Shares;
 import io.quorate.store.zookeeper.TreeChange;
 import io.quorate.store.zookeeper.ZnodePaths;
 import io.quorate.store.zookeeper.wire.WatchKind;
@@ -52,7 +51,6 @@ final class WatchTable {
     }
   }
 
-  private final Shares memory;
   private final TreeCounts counts;
   private final Map<Bytes, Set<Watches>> byPath = new LinkedHashMap<>();
   private long recursive;
@@ -62,14 +60,9 @@ final class WatchTable {
 
   private Link last = new Link(null, 0);
 
-  /// @param memory the memory of all watchers of the node
-  WatchTable(Shares memory, TreeCounts counts) {
-    this.memory = memory;
-    this.counts = counts;
-  }
+  WatchTable(TreeCounts counts) {
 
-  Shares memory() {
-    return memory;
+    this.counts = counts;
   }
 
   void add(Bytes path, Watches watches) {

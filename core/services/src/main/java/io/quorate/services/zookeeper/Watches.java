@@ -1,6 +1,7 @@
 package io.quorate.services.zookeeper;
 
 import io.quorate.base.Bytes;
+import io.quorate.base.accounts.Charge;
 import io.quorate.services.rpc.RpcError;
 import io.quorate.store.zookeeper.TreeChange;
 import io.quorate.store.zookeeper.ZnodePaths;
@@ -23,26 +24,22 @@ final class Watches {
   interface Client {
     void onEvent(TreeChange.Event event);
 
-    /// The name under which its watches count in [Shares].
-    String holder();
-
     void close(RpcError why);
   }
 
   private final WatchTable table;
   private final Client client;
+  private final Charge charge;
   private final Map<Bytes, EnumSet<WatchKind>> byPath = new LinkedHashMap<>();
   private int recursive;
-
-  /// Null before the first watch.
-  private @Nullable String holder;
 
   /// The last change that is handled; null unless the events are paused.
   private WatchTable.@Nullable Link handled;
 
   private boolean isEnded;
 
-  Watches(WatchTable table, Client client) {
+  Watches(WatchTable table, Client client, Charge charge) {
+    this.charge = charge;
     this.table = table;
     this.client = client;
   }
@@ -54,8 +51,7 @@ final class Watches {
     }
     var kinds = byPath.get(path);
     if (kinds == null) {
-      holder = holder == null ? client.holder() : holder;
-      if (!table.memory().hasRoom(holder)) {
+      if (!charge.isAdmitted(PATH_OVERHEAD + path.length())) {
         client.close(Closing.TOO_MANY_WATCHES);
         return;
       }
@@ -63,7 +59,7 @@ final class Watches {
       kinds = EnumSet.noneOf(WatchKind.class);
       byPath.put(kept, kinds);
       table.add(kept, this);
-      table.memory().add(holder, PATH_OVERHEAD + path.length());
+      charge.add(PATH_OVERHEAD + path.length());
     }
     if (kinds.add(kind)) {
       count(kind, 1);
@@ -95,7 +91,7 @@ final class Watches {
     if (present.isEmpty()) {
       byPath.remove(path);
       table.remove(path, this);
-      table.memory().add(holder, -(PATH_OVERHEAD + path.length()));
+      charge.add(-(PATH_OVERHEAD + path.length()));
     }
     return present.size() < before;
   }

@@ -123,10 +123,4 @@ public record StoreLimits(
         Math.clamp(heapBytes / 8, MIN_RESPONSE_BYTES, MAX_RESPONSE_BYTES),
         DEFAULT.loopKeys);
   }
-
-  /// The memory for one kind of things that clients make a node hold, such as watchers: a quarter
-  /// of the heap.
-  public long heldBytes() {
-    return 2 * Math.max(MIN_RESPONSE_BYTES, responseBytes);
-  }
 }

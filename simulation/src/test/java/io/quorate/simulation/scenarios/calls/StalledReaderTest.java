@@ -26,7 +26,7 @@ class StalledReaderTest {
   private final Site forwarding = scenario.without(GROUP_A).getFirst();
 
   private long unreadAt(Site site) {
-    return scenario.cluster.machines.unread(site.host).bytes();
+    return scenario.cluster.machines.accounts(site.host).unreadBytes();
   }
 
   @ParameterizedTest
@@ -91,7 +91,7 @@ class StalledReaderTest {
 
     assertThat(readers).allMatch(reader -> reader.bytes() < 16 << 10);
     for (var site : scenario.with(GROUP_A)) {
-      assertThat(unreadAt(site)).isLessThan(SimulatedStores.UNREAD_BYTES + 400_000);
+      assertThat(unreadAt(site)).isLessThan(SimulatedStores.CLIENT_BYTES);
     }
     readers.forEach(StalledReader::cancel);
     scenario.world.run(SECOND);
@@ -107,7 +107,7 @@ class StalledReaderTest {
             scenario.world.network().narrow(site.host.id(), forwarding.host.id(), 4_000_000));
 
     var lists =
-        IntStream.range(0, 12).mapToObj(_ -> scenario.calls.readAll(forwarding, "a")).toList();
+        IntStream.range(0, 24).mapToObj(_ -> scenario.calls.readAll(forwarding, "a")).toList();
 
     assertThat(lists).map(scenario::errorOf).containsOnly("", Failure.TOO_MUCH_UNREAD.text());
     scenario.world.run(SECOND);

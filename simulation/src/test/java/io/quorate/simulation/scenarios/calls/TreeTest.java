@@ -15,6 +15,7 @@ import io.quorate.simulation.scenarios.fixtures.ChangeScenario;
 import io.quorate.simulation.workloads.ServedCall;
 import io.quorate.simulation.world.Draw;
 import io.quorate.simulation.world.SimulatedHost;
+import io.quorate.simulation.world.SimulatedStores;
 import io.quorate.simulation.world.Site;
 import io.quorate.simulation.world.World;
 import io.quorate.simulation.zookeeper.TreeClient;
@@ -441,7 +442,7 @@ class TreeTest {
 
     assertThat(greedy.whyClosed).contains("watches take up too much memory");
     assertThat(500_000L * watches)
-        .isBetween(store().limits().heldBytes() / 3, store().limits().heldBytes() * 2 / 3);
+        .isBetween(SimulatedStores.CLIENT_BYTES / 2, SimulatedStores.CLIENT_BYTES * 3 / 4);
     assertThat(modest.call(new TreeRequest.AddWatch(name, false))).isZero();
   }
 

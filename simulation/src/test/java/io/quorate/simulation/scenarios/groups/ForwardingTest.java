@@ -219,7 +219,8 @@ class ForwardingTest {
         key -> scenario.calls.await(scenario.calls.put(scenario.site(1), "a", key, value)));
     scenario.world.run(SECOND);
     assertThat(watch.eventKeys()).isEmpty();
-    assertThat(scenario.cluster.machines.unread(server.host).bytes()).isBetween(20_000L, 300_000L);
+    assertThat(scenario.cluster.machines.accounts(server.host).unreadBytes())
+        .isBetween(20_000L, 300_000L);
 
     watch.reads = true;
     joined.host.onLoop(() -> requireNonNull(watch.requests).onReady());

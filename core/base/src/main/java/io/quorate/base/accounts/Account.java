@@ -1,0 +1,103 @@
+package io.quorate.base.accounts;
+
+import static io.quorate.base.InvariantException.require;
+
+import java.util.Collection;
+import java.util.Collections;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/// What a group, a user, an address or a connection holds, including the accounts below it.
+public final class Account {
+  /// A name, or the [Client] of an account on the last level.
+  private final Object key;
+
+  private final @Nullable Account parent;
+  private final int level;
+  private final Map<Object, Account> children = new LinkedHashMap<>();
+
+  /// The charges that are open on this account itself.
+  private int charges;
+
+  private long bytes;
+  private int connections;
+
+  Account(Object key, @Nullable Account parent) {
+    this.key = key;
+    this.parent = parent;
+    this.level = parent == null ? 0 : parent.level + 1;
+  }
+
+  /// The name of the group or user, or the address. It is empty if that is unknown.
+  public String name() {
+    return key instanceof Client client ? client.address() : key.toString();
+  }
+
+  public long bytes() {
+    return bytes;
+  }
+
+  public int connections() {
+    return connections;
+  }
+
+  public Collection<Account> children() {
+    return Collections.unmodifiableCollection(children.values());
+  }
+
+  @Nullable Account parent() {
+    return parent;
+  }
+
+  /// 0 for the root, and 4 for a connection.
+  int level() {
+    return level;
+  }
+
+  /// Null above the last level.
+  @Nullable Client client() {
+    return key instanceof Client client ? client : null;
+  }
+
+  Account child(Object childKey) {
+    var child = children.get(childKey);
+    if (child == null) {
+      child = new Account(childKey, this);
+      children.put(childKey, child);
+    }
+    return child;
+  }
+
+  /// This account's part of an amount that is divided equally on each level.
+  long partOf(long amount) {
+    return parent == null ? amount : parent.partOf(amount) / Math.max(1, parent.children.size());
+  }
+
+  void add(long moreBytes, int moreConnections) {
+    for (var each = this; each != null; each = each.parent) {
+      each.bytes += moreBytes;
+      each.connections += moreConnections;
+    }
+    require(bytes >= 0, "an account holds %s bytes", bytes);
+  }
+
+  boolean isInUse() {
+    return charges > 0;
+  }
+
+  void onChargeOpened() {
+    charges++;
+  }
+
+  /// Removes the accounts that nobody uses any more.
+  void onChargeClosed() {
+    charges--;
+
+    for (var each = this;
+        each.parent != null && each.charges == 0 && each.children.isEmpty();
+        each = each.parent) {
+      each.parent.children.remove(each.key);
+    }
+  }
+}

@@ -1,0 +1,228 @@
+package io.quorate.base.accounts;
+
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.Map;
+
+/// The accounts of a node, and the one limit for the memory that its clients make it hold.
+///
+/// Anybody may use the first three quarters of the limit. The last quarter is divided equally on
+/// each level of the tree, and an account is *small* while it holds no more than its part.
+///
+/// A part shrinks when further accounts appear, so many small accounts together could take all.
+/// Each level therefore leaves a sixteenth of the limit to the levels above it. Many connections
+/// then cannot crowd out another address, nor many addresses another user, nor many users another
+/// group.
+public final class AccountTree {
+  /// Stands for the group of a call whose caller is not known. No group can have this name.
+  public static final String STRANGERS = "(strangers)";
+
+  /// The streams that wait for room are checked at most this often, because there may be many.
+  private static final long WAKE_NANOS = 5_000_000;
+
+  /// The clock, the timers and the log of the node.
+  public interface Ports {
+    /// In monotonic nanoseconds.
+    long now();
+
+    void after(long delayNanos, Runnable action);
+
+    void log(String line);
+  }
+
+  private record Waiter(long bytes, Runnable then) {}
+
+  private final long limit;
+  private final long maxConnections;
+  private final Ports ports;
+  private final Account root = new Account("", null);
+  private final Evictions evictions = new Evictions(this);
+  private final Map<Charge, Waiter> waiters = new LinkedHashMap<>();
+  private long unreadBytes;
+  private long replicatedBytes;
+  private long uses;
+  private boolean isWakePlanned;
+
+  /// @param descriptors the file descriptors that the connections of clients may take
+  public AccountTree(long limit, long descriptors, Ports ports) {
+    this.limit = limit;
+    this.maxConnections = Math.min(descriptors, limit / 2 / Prices.CONNECTION_BYTES);
+    this.ports = ports;
+  }
+
+  /// A tree that never refuses or evicts, and so needs no clock.
+  public static AccountTree unlimited() {
+    return new AccountTree(
+        Long.MAX_VALUE / 2,
+        Long.MAX_VALUE,
+        new Ports() {
+          @Override
+          public long now() {
+            return 0;
+          }
+
+          @Override
+          public void after(long delayNanos, Runnable action) {}
+
+          @Override
+          public void log(String line) {}
+        });
+  }
+
+  /// Counts a new connection. If there are too many, one of the account with the most is closed.
+  public Client connect(String address, Runnable close) {
+    var client = new Client(this, address, close, true);
+
+    if (root.connections() > maxConnections) {
+      evictions.reduceConnections(maxConnections);
+    }
+    return client;
+  }
+
+  /// Opens the charge of a call that has no connection of its own.
+  ///
+  /// @param end ends the call if it is evicted
+  public Charge openAlone(String address, Runnable end, long bytes) {
+    return new Client(this, address, end, false).open(bytes);
+  }
+
+  /// Its children are the accounts of the groups.
+  public Account root() {
+    return root;
+  }
+
+  public long limit() {
+    return limit;
+  }
+
+  /// All memory that counts for the limit.
+  public long bytes() {
+    return root.bytes() + replicatedBytes;
+  }
+
+  /// The size of the responses that clients have not read.
+  public long unreadBytes() {
+    return unreadBytes;
+  }
+
+  /// Sets the memory of the leases and other replicated state of all groups. No eviction frees it,
+  /// so it counts only up to half of the limit.
+  public void setReplicatedBytes(long bytes) {
+    long before = replicatedBytes;
+    replicatedBytes = Math.min(bytes, limit / 2);
+    onChange(replicatedBytes - before);
+  }
+
+  /// The connections and forwarded calls that the node has ended to make room.
+  public long evicted() {
+    return evictions.count();
+  }
+
+  Ports ports() {
+    return ports;
+  }
+
+  long nextUse() {
+    return ++uses;
+  }
+
+  // Room
+
+  boolean hasRoom(Charge charge, long more) {
+    boolean fits = fits(charge, more, bytes());
+
+    if (!fits) {
+      evictions.onShortage();
+    }
+    return fits;
+  }
+
+  /// @param held the bytes of all accounts
+  private boolean fits(Charge charge, long more, long held) {
+    if (held + more <= limit / 4 * 3) {
+      return true;
+    }
+    int level = highestSmallLevel(charge, more);
+    return level > 0 && held + more <= limit - (level - 1) * (limit / 16);
+  }
+
+  /// The highest level on which the account of a charge would stay small; 0 if there is none.
+  int highestSmallLevel(Charge charge, long more) {
+    int level = 0;
+    // Each forwarded call is a client by itself, and would always be small.
+    var first = charge.client().isConnection() ? charge.account() : charge.account().parent();
+
+    for (var each = first; each != null && each.level() > 0; each = each.parent()) {
+      if (each.bytes() + more <= each.partOf(limit / 4)) {
+        level = each.level();
+      }
+    }
+    return level;
+  }
+
+  boolean admits(Charge charge, long more) {
+    if (hasRoom(charge, more)) {
+      return true;
+    }
+    // Unread responses leave by themselves, or are evicted after their time.
+    if (highestSmallLevel(charge, more) > 0 && bytes() - unreadBytes > limit / 4 * 3) {
+      evictions.evictLargest();
+      return bytes() + more <= limit;
+    }
+    evictions.onRefusal();
+    return false;
+  }
+
+  void onChange(long more) {
+    if (more > 0 && bytes() - unreadBytes > limit) {
+      evictions.evictLargest();
+    } else if (more < 0 && !waiters.isEmpty()) {
+      planWake();
+    }
+  }
+
+  /// @param left the unread bytes of the charge after the change
+  void onUnread(Charge charge, long more, long left) {
+    unreadBytes += more;
+    evictions.onUnread(charge, more, left);
+  }
+
+  // Streams that wait
+
+  void await(Charge charge, long more, Runnable then) {
+    waiters.put(charge, new Waiter(more, then));
+    evictions.onShortage();
+  }
+
+  void forget(Charge charge) {
+    if (!waiters.isEmpty()) {
+      waiters.remove(charge);
+    }
+  }
+
+  boolean hasWaiters() {
+    return !waiters.isEmpty();
+  }
+
+  void planWake() {
+    if (!isWakePlanned) {
+      isWakePlanned = true;
+      ports.after(WAKE_NANOS, this::wake);
+    }
+  }
+
+  private void wake() {
+    isWakePlanned = false;
+    long promised = 0;
+
+    for (var charge : new ArrayList<>(waiters.keySet())) {
+      var waiter = waiters.get(charge);
+
+      if (waiter != null && fits(charge, waiter.bytes, bytes() + promised)) {
+        promised += waiter.bytes;
+        waiters.remove(charge);
+        waiter.then.run();
+      }
+    }
+  }
+}

@@ -1,0 +1,155 @@
+package io.quorate.base.accounts;
+
+import static io.quorate.base.InvariantException.require;
+
+/// The memory that one call holds in its account.
+///
+/// The call's transport and its handler end at different times, so each of them holds the charge.
+/// When the last one releases it, all its bytes are free, and further changes have no effect. So a
+/// service cannot leak bytes beyond the end of its call.
+public final class Charge {
+  /// For the work of the node itself. It counts nothing, and always has room.
+  public static final Charge NONE = released();
+
+  /// A call without a deadline.
+  public static final long NEVER = Long.MAX_VALUE;
+
+  private final AccountTree tree;
+  private final Client client;
+  private Account account;
+  private int holders = 1;
+  private long bytes;
+
+  /// The part of the bytes that waits for the client to read it.
+  private long unreadBytes;
+
+  private long deadline = NEVER;
+
+  Charge(AccountTree tree, Client client, Account account) {
+    this.tree = tree;
+    this.client = client;
+    this.account = account;
+    account.onChargeOpened();
+  }
+
+  private static Charge released() {
+    var charge = AccountTree.unlimited().openAlone("", () -> {}, 0);
+    charge.release();
+    return charge;
+  }
+
+  /// Adds a holder, who must call [#release].
+  public Charge retain() {
+    if (isOpen()) {
+      holders++;
+    }
+    return this;
+  }
+
+  public void release() {
+    if (holders == 1) {
+      dropUnread();
+      add(-bytes);
+      tree.forget(this);
+      account.onChargeClosed();
+    }
+    if (isOpen()) {
+      holders--;
+    }
+  }
+
+  private boolean isOpen() {
+    return holders > 0;
+  }
+
+  /// Moves the call to the account of its caller.
+  public void chargeTo(String group, String user) {
+    if (isOpen()) {
+      moveTo(client.accountOf(group, user));
+    }
+  }
+
+  void moveTo(Account other) {
+    if (!other.equals(account)) {
+      other.onChargeOpened();
+      other.add(bytes, 0);
+      account.add(-bytes, 0);
+      account.onChargeClosed();
+      account = other;
+    }
+  }
+
+  /// Whether the call may take this much more. Nothing is counted yet.
+  public boolean hasRoom(long more) {
+    return !isOpen() || tree.hasRoom(this, more);
+  }
+
+  /// Like [#hasRoom], for a call that begins. If its account is small, a large one makes way.
+  public boolean isAdmitted(long more) {
+    return !isOpen() || tree.admits(this, more);
+  }
+
+  /// Runs an action in a later task, when the call has room. It replaces an earlier action.
+  public void awaitRoom(long more, Runnable then) {
+    if (isOpen()) {
+      tree.await(this, more, then);
+    }
+  }
+
+  /// Counts memory whether there is room or not, or releases it if the number is negative.
+  public void add(long more) {
+    if (isOpen() && more != 0) {
+      bytes += more;
+      require(
+          bytes >= unreadBytes, "a call holds %s bytes, and %s unread ones", bytes, unreadBytes);
+      account.add(more, 0);
+      tree.onChange(more);
+    }
+  }
+
+  /// Like [#add], for responses. A negative number says that they have left.
+  public void addUnread(long more) {
+    if (isOpen() && more != 0) {
+      unreadBytes += more;
+      require(unreadBytes >= 0, "a call holds %s unread bytes", unreadBytes);
+      tree.onUnread(this, more, unreadBytes);
+      add(more);
+    }
+  }
+
+  /// The client has gone, and its responses are discarded.
+  public void dropUnread() {
+    addUnread(-unreadBytes);
+  }
+
+  /// Counts the call among those of its connection that wait for a turn, or no longer.
+  public void setWaiting(boolean isWaiting) {
+    if (isOpen()) {
+      client.addWaiting(isWaiting ? 1 : -1);
+    }
+  }
+
+  /// @param nanos the time after which the client gives the call up
+  public void setTimeout(long nanos) {
+    if (isOpen() && nanos < NEVER / 2) {
+      deadline = tree.ports().now() + nanos;
+    }
+  }
+
+  /// The time by which the call has waited for half of the time that it has left now.
+  long halfway() {
+    return deadline == NEVER ? NEVER : deadline - (deadline - tree.ports().now()) / 2;
+  }
+
+  boolean isPast(long time) {
+    return time != NEVER && tree.ports().now() > time;
+  }
+
+  Account account() {
+    return account;
+  }
+
+  Client client() {
+    return client;
+  }
+}

@@ -1,0 +1,135 @@
+package io.quorate.base.accounts;
+
+import org.jspecify.annotations.Nullable;
+
+/// A connection of a client. A call without a connection of its own, such as a forwarded one, is a
+/// client by itself. A connection has an account for each group and user of its calls.
+public final class Client {
+  /// Pauses and resumes the reading of a connection.
+  public interface Reading {
+    void setPaused(boolean isPaused);
+  }
+
+  /// With this many waiting calls, a connection is not read until they all have run. Its further
+  /// calls then wait in its socket, where they cost the node nothing.
+  private static final int MOST_WAITING = 32;
+
+  private final AccountTree tree;
+  private final String address;
+  private final Runnable close;
+
+  /// The memory of the connection itself. Null for a single call, and after the close.
+  private @Nullable Charge own;
+
+  private final boolean isConnection;
+
+  // Whose call was the last one. Until it is known whose a new call is, it counts for them too.
+  private String group = AccountTree.STRANGERS;
+  private String user = "";
+  private @Nullable Account last;
+
+  private long usedAt;
+  private boolean isEvicted;
+
+  /// The calls that wait for their turn.
+  private int waitingCalls;
+
+  private Reading reading = _ -> {};
+
+  private boolean isPaused;
+
+  Client(AccountTree tree, String address, Runnable close, boolean isConnection) {
+    this.tree = tree;
+    this.address = address;
+    this.close = close;
+    this.isConnection = isConnection;
+
+    if (isConnection) {
+      own = open(Prices.CONNECTION_BYTES);
+      own.account().add(0, 1);
+    }
+  }
+
+  public String address() {
+    return address;
+  }
+
+  /// Opens the charge of a call, in the account of the last call.
+  public Charge open(long bytes) {
+    usedAt = tree.nextUse();
+    var charge = new Charge(tree, this, accountOf(group, user));
+    charge.add(bytes);
+    return charge;
+  }
+
+  /// Counts further memory of the connection itself, or releases it if the number is negative.
+  public void add(long bytes) {
+    if (own != null) {
+      own.add(bytes);
+    }
+  }
+
+  /// The connection has closed. Its calls end by themselves.
+  public void onClosed() {
+    if (own != null) {
+      own.account().add(0, -1);
+      own.release();
+      own = null;
+    }
+  }
+
+  public void pauseBy(Reading how) {
+    reading = how;
+  }
+
+  /// Counts a call that begins or ends its wait for a turn.
+  void addWaiting(int calls) {
+    waitingCalls += calls;
+
+    if (isPaused ? waitingCalls == 0 : waitingCalls >= MOST_WAITING) {
+      isPaused = !isPaused;
+      reading.setPaused(isPaused);
+    }
+  }
+
+  /// A paused connection cannot report that its client reads.
+  boolean isPaused() {
+    return isPaused;
+  }
+
+  Account accountOf(String itsGroup, String itsUser) {
+    if (last != null && last.isInUse() && group.equals(itsGroup) && user.equals(itsUser)) {
+      return last;
+    }
+    group = itsGroup;
+    user = itsUser;
+    var account = tree.root().child(group).child(user).child(address).child(this);
+    last = account;
+
+    if (own != null) {
+      own.account().add(0, -1);
+      own.moveTo(account);
+      account.add(0, 1);
+    }
+    return account;
+  }
+
+  boolean isConnection() {
+    return isConnection;
+  }
+
+  /// Rises with each call that any client begins.
+  long usedAt() {
+    return usedAt;
+  }
+
+  boolean isEvicted() {
+    return isEvicted;
+  }
+
+  /// Closes the connection in a later task, because the caller may be using it.
+  void evict() {
+    isEvicted = true;
+    tree.ports().after(0, close);
+  }
+}

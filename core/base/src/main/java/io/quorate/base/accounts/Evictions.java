@@ -1,0 +1,164 @@
+package io.quorate.base.accounts;
+
+import static java.util.Objects.requireNonNull;
+
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.Function;
+
+/// Closes the connections that keep other clients from getting room, and names them in the log.
+final class Evictions {
+  private static final long SECOND = 1_000_000_000;
+
+  /// While memory is short, a large account may leave a response unread for this time.
+  private static final long UNREAD_NANOS = 5 * SECOND;
+
+  /// The log repeats no line within this time, and has at most [#MAX_LINES] different ones.
+  private static final long LOG_NANOS = 60 * SECOND;
+
+  private static final int MAX_LINES = 20;
+
+  private final AccountTree tree;
+
+  /// For each call with unread responses, when its client has last read some. The oldest is first.
+  private final Map<Charge, Long> unreadSince = new LinkedHashMap<>();
+
+  private final Set<String> logged = new TreeSet<>();
+  private long nextRefusalLineAt = Long.MIN_VALUE;
+  private boolean isSweepPlanned;
+  private boolean isChoosing;
+  private long count;
+
+  Evictions(AccountTree tree) {
+    this.tree = tree;
+  }
+
+  long count() {
+    return count;
+  }
+
+  void onUnread(Charge charge, long more, long left) {
+    if (more < 0) {
+      unreadSince.remove(charge);
+    }
+    if (left > 0 && (more < 0 || left == more)) {
+      unreadSince.put(charge, tree.ports().now());
+    }
+  }
+
+  /// A call has lacked room.
+  void onShortage() {
+    if (!isSweepPlanned) {
+      isSweepPlanned = true;
+      tree.ports().after(SECOND, this::sweep);
+    }
+  }
+
+  /// A call was refused because its account is too large.
+  void onRefusal() {
+    if (tree.ports().now() >= nextRefusalLineAt) {
+      nextRefusalLineAt = tree.ports().now() + LOG_NANOS;
+      log(
+          "calls are refused, because clients hold %s MiB of memory: most is held by %s"
+              .formatted(tree.bytes() >> 20, describe(largest(Account::bytes))));
+    }
+  }
+
+  private void sweep() {
+    isSweepPlanned = false;
+    long now = tree.ports().now();
+
+    for (var charge : List.copyOf(unreadSince.keySet())) {
+      if (now - requireNonNull(unreadSince.get(charge)) < UNREAD_NANOS) {
+        break;
+      } else if (charge.client().isPaused()) {
+        unreadSince.remove(charge);
+        unreadSince.put(charge, now);
+      } else if (tree.highestSmallLevel(charge, 0) == 0) {
+        evict(charge.account(), "it has not read its responses for 5 s, and memory is short");
+      }
+    }
+    if (tree.hasWaiters()) {
+      tree.planWake(); // a part also grows when other accounts disappear
+      onShortage();
+    }
+  }
+
+  /// Evicts the client that holds most, in a later task. If that one is evicted already, its memory
+  /// is about to become free.
+  void evictLargest() {
+    if (!isChoosing) {
+      isChoosing = true;
+      tree.ports()
+          .after(
+              0,
+              () -> {
+                isChoosing = false;
+                if (tree.bytes() - tree.unreadBytes() > tree.limit() / 4 * 3) {
+                  evict(
+                      largest(Account::bytes),
+                      "it holds more memory than any other, and memory is short");
+                }
+              });
+    }
+  }
+
+  /// Evicts a connection of the address that has most.
+  void reduceConnections(long most) {
+    var victim = largest(account -> (long) account.connections());
+    evict(
+        victim,
+        "its account has more than any other of the %s that the node can take".formatted(most));
+    requireNonNull(victim.client()).onClosed(); // so that the next choice is another one
+  }
+
+  /// Follows the largest accounts down the tree. Of equal connections, it takes the one that has
+  /// been idle longest.
+  private Account largest(Function<Account, Long> size) {
+    var order =
+        Comparator.comparing(size)
+            .thenComparingLong(each -> each.client() == null ? 0 : -each.client().usedAt());
+    var account = tree.root();
+
+    while (!account.children().isEmpty()) {
+      account = Collections.max(account.children(), order);
+    }
+    return account;
+  }
+
+  private void evict(Account account, String why) {
+    var client = account.client();
+
+    if (client != null && !client.isEvicted()) {
+      count++;
+      client.evict();
+      var what = client.isConnection() ? "closed a connection" : "ended a call";
+      log("%s of %s, because %s".formatted(what, describe(account), why));
+    }
+  }
+
+  private static String describe(Account connection) {
+    var address = connection.parent();
+    var user = address == null ? null : address.parent();
+    var group = user == null ? null : user.parent();
+
+    if (address == null || user == null || group == null) {
+      return "the leases and sessions of the groups";
+    }
+    return (user.name().isEmpty() ? "a client" : "the user " + user.name())
+        + (address.name().isEmpty() ? "" : " at " + address.name())
+        + (group.name().equals(AccountTree.STRANGERS) ? "" : " in the group " + group.name());
+  }
+
+  private void log(String line) {
+    if (logged.size() < MAX_LINES && logged.add(line)) {
+      tree.ports().log(line);
+      tree.ports().after(LOG_NANOS, () -> logged.remove(line));
+    }
+  }
+}

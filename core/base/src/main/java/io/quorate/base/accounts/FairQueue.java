@@ -1,0 +1,126 @@
+package io.quorate.base.accounts;
+
+import java.util.ArrayDeque;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.PriorityQueue;
+import org.jspecify.annotations.Nullable;
+
+/// Work that waits for its turn. On each level of the tree, the account that has used least comes
+/// next. The work of one connection keeps its order. An idle account saves no credit.
+///
+/// @param <T> a piece of work
+public final class FairQueue<T> {
+  /// A piece of work whose turn has come.
+  ///
+  /// @param isLate whether it has waited for half of the time that its call had left. It should
+  ///   then be refused, because its caller would probably give up before the answer
+  public record Turn<T>(T work, long price, boolean isLate) {}
+
+  private record Entry<T>(T work, long price, Charge charge, long lateAt) {}
+
+  /// An account that has waiting work.
+  private static final class Lane<T> {
+    final @Nullable Account account;
+    final PriorityQueue<Lane<T>> turns =
+        new PriorityQueue<>(
+            2,
+            Comparator.<Lane<T>>comparingLong(lane -> lane.used)
+                .thenComparingLong(lane -> lane.order));
+    final ArrayDeque<Entry<T>> entries = new ArrayDeque<>(0);
+
+    /// What it has used, counted from the `floor` of its parent when it began to wait.
+    long used;
+
+    /// Decides between lanes that have used the same.
+    long order;
+
+    /// What the child had used that was served last.
+    long floor;
+
+    Lane(@Nullable Account account) {
+      this.account = account;
+    }
+  }
+
+  private final Lane<T> root = new Lane<>(null);
+  private final Map<Account, Lane<T>> lanes = new LinkedHashMap<>();
+
+  /// The only entry, which needs no lanes. That is the usual case.
+  private @Nullable Entry<T> only;
+
+  private long orders;
+  private int size;
+
+  public int size() {
+    return size;
+  }
+
+  public boolean isEmpty() {
+    return size == 0;
+  }
+
+  /// @param price see [Prices]; at least 1
+  public void add(Charge charge, long price, T work) {
+    var entry = new Entry<>(work, price, charge, charge.halfway());
+
+    if (size++ == 0) {
+      only = entry;
+      return;
+    } else if (only != null) {
+      enqueue(only);
+      only = null;
+    }
+    enqueue(entry);
+  }
+
+  private void enqueue(Entry<T> entry) {
+    laneOf(entry.charge.account(), entry.price).entries.addLast(entry);
+  }
+
+  private Lane<T> laneOf(@Nullable Account account, long price) {
+    if (account == null) {
+      return root;
+    }
+    var lane = lanes.get(account);
+
+    if (lane == null) {
+      var parent = laneOf(account.parent(), price);
+      lane = new Lane<>(account);
+      lanes.put(account, lane);
+      lineUp(lane, parent, parent.floor + price);
+    }
+    return lane;
+  }
+
+  private void lineUp(Lane<T> lane, Lane<T> parent, long used) {
+    lane.used = used;
+    lane.order = ++orders;
+    parent.turns.add(lane);
+  }
+
+  /// Removes the work whose turn it is. The queue must not be empty.
+  public Turn<T> take() {
+    var entry = only != null ? only : takeFrom(root);
+    only = null;
+    size--;
+    return new Turn<>(entry.work, entry.price, entry.charge.isPast(entry.lateAt));
+  }
+
+  private Entry<T> takeFrom(Lane<T> lane) {
+    if (lane.turns.isEmpty()) {
+      return lane.entries.removeFirst();
+    }
+    var next = lane.turns.remove();
+    lane.floor = next.used;
+    var entry = takeFrom(next);
+
+    if (next.turns.isEmpty() && next.entries.isEmpty()) {
+      lanes.remove(next.account);
+    } else {
+      lineUp(next, lane, next.used + entry.price);
+    }
+    return entry;
+  }
+}

@@ -1,0 +1,28 @@
+package io.quorate.base.accounts;
+
+/// What clients cost a node. Work is counted and not timed, because a pause of the loop would be
+/// blamed on the wrong caller. One unit of work is about a microsecond of the loop.
+public final class Prices {
+  /// The memory of a connection, without its calls.
+  public static final long CONNECTION_BYTES = 8 << 10;
+
+  /// The memory of a call, without its request and its responses.
+  public static final long CALL_BYTES = 3 << 10;
+
+  /// Responses up to this size always have room, because their call was admitted. A stream may also
+  /// buffer this much without counting it.
+  public static final int SMALL_RESPONSE_BYTES = 2 << 10;
+
+  /// The memory of a stream, without its requests and its counted responses.
+  public static final long STREAM_BYTES = CALL_BYTES + SMALL_RESPONSE_BYTES;
+
+  private static final long CALL = 10;
+  private static final long BYTES_PER_UNIT = 512;
+
+  private Prices() {}
+
+  /// The work of a call, a request of a stream or a response to a watcher with this size.
+  public static long of(long bytes) {
+    return CALL + bytes / BYTES_PER_UNIT;
+  }
+}

@@ -1,0 +1,101 @@
+package io.quorate.services.rpc;
+
+import io.quorate.base.accounts.Charge;
+import io.quorate.base.accounts.FairQueue;
+import io.quorate.node.Node;
+
+/// Lets callers take turns on the node's loop. Each turn of the loop has a slice of work for them,
+/// so consensus and timers never wait long. While nothing waits and the slice lasts, work runs at
+/// once.
+public final class Gate {
+  /// The work of one turn, see [io.quorate.base.accounts.Prices].
+  private static final long SHARED_SLICE = 1_000;
+
+  /// The same while all calls come from one user in one group, who then has no neighbour to
+  /// protect.
+  private static final long LONE_SLICE = 10_000;
+
+  private static final long SHARED_FOR_NANOS = 1_000_000_000;
+
+  /// Work that has waited.
+  public interface Work {
+    /// @param isLate whether it has waited for half of the time that its call had left
+    void run(boolean isLate);
+  }
+
+  private record Waiting(Charge charge, Work work) {}
+
+  private final Node<?> node;
+  private final FairQueue<Waiting> queue = new FairQueue<>();
+
+  /// They go first, for up to half of each slice, because a late renewal costs a lease.
+  private final FairQueue<Waiting> renewals = new FairQueue<>();
+
+  private String lastGroup = "";
+  private String lastUser = "";
+  private long sharedUntil = Long.MIN_VALUE;
+  private long turn = -1;
+  private long spent;
+  private boolean isPlanned;
+
+  public Gate(Node<?> node) {
+    this.node = node;
+  }
+
+  /// Learns who is calling.
+  public void onCall(String group, String user) {
+    if (!group.equals(lastGroup) || !user.equals(lastUser)) {
+      lastGroup = group;
+      lastUser = user;
+      sharedUntil = node.now() + SHARED_FOR_NANOS;
+    }
+  }
+
+  /// Bills work that may run now.
+  ///
+  /// @return false if it has to [#await] its turn
+  public boolean passes(long price) {
+    boolean passes = queue.isEmpty() && renewals.isEmpty() && left() > 0;
+    spent += passes ? price : 0;
+    return passes;
+  }
+
+  /// Runs work in a later turn of the loop. Its memory counts until then.
+  public void await(Charge charge, long price, boolean isRenewal, Work work) {
+    charge.retain().setWaiting(true);
+    (isRenewal ? renewals : queue).add(charge, price, new Waiting(charge, work));
+    plan();
+  }
+
+  private long left() {
+    if (turn != node.turnCount()) {
+      turn = node.turnCount();
+      spent = 0;
+    }
+    return (spent < SHARED_SLICE || node.now() < sharedUntil ? SHARED_SLICE : LONE_SLICE) - spent;
+  }
+
+  private void plan() {
+    if (!isPlanned) {
+      isPlanned = true;
+      node.after(1, this::serve);
+    }
+  }
+
+  private void serve() {
+    isPlanned = false;
+
+    while (left() > 0 && !(queue.isEmpty() && renewals.isEmpty())) {
+      boolean prefersRenewal = !renewals.isEmpty() && spent < left();
+      var next = (prefersRenewal || queue.isEmpty() ? renewals : queue).take();
+      var waiting = next.work();
+      spent += next.price();
+      waiting.charge.setWaiting(false);
+      waiting.work.run(next.isLate());
+      waiting.charge.release();
+    }
+    if (!queue.isEmpty() || !renewals.isEmpty()) {
+      plan();
+    }
+  }
+}

@@ -1,0 +1,156 @@
+package io.quorate.server.rpc;
+
+import io.grpc.Context;
+import io.grpc.Metadata;
+import io.grpc.ServerStreamTracer;
+import io.grpc.Status;
+import io.grpc.netty.GrpcHttp2ConnectionHandler;
+import io.netty.buffer.ByteBuf;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.handler.codec.http2.Http2Exception;
+import io.netty.handler.codec.http2.Http2FrameListenerDecorator;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/// Finds out how much memory the requests of one gRPC connection take before their calls get them.
+/// Used on the connection's loop.
+final class ArrivingMessages extends Http2FrameListenerDecorator {
+  /// A message begins with one byte for its compression, and four for its length.
+  private static final int PREFIX_BYTES = 5;
+
+  /// The streams are looked at after this much input, and after 64 bytes for each of them.
+  private static final int SURVEY_BYTES = 1 << 20;
+
+  private static final Context.Key<Tracer> TRACER = Context.key("quorate-arriving");
+
+  /// Gives each call a [Tracer].
+  static final ServerStreamTracer.Factory TRACERS =
+      new ServerStreamTracer.Factory() {
+        @Override
+        public ServerStreamTracer newServerStreamTracer(String method, Metadata headers) {
+          return new Tracer();
+        }
+      };
+
+  private final GrpcHttp2ConnectionHandler handler;
+  private final ClientConnection connection;
+
+  /// The length that the present frame announces, if a message begins with it.
+  private int announced;
+
+  private long sinceSurvey;
+  private boolean isSurveyPlanned;
+
+  /// The input of streams that do not ask for their next request, as of the last survey.
+  private long buffered;
+
+  private ArrivingMessages(GrpcHttp2ConnectionHandler handler, ClientConnection connection) {
+    super(handler.decoder().frameListener());
+    this.handler = handler;
+    this.connection = connection;
+  }
+
+  static ArrivingMessages watch(GrpcHttp2ConnectionHandler handler, ClientConnection connection) {
+    var messages = new ArrivingMessages(handler, connection);
+    handler.decoder().frameListener(messages);
+    return messages;
+  }
+
+  /// Counts the messages of the call that is starting in a request.
+  static void countIn(ArrivingRequest request, @Nullable ArrivingMessages ofConnection) {
+    var tracer = TRACER.get();
+
+    if (tracer != null) {
+      tracer.request = request;
+      tracer.frames = ofConnection;
+    }
+  }
+
+  @Override
+  public int onDataRead(
+      ChannelHandlerContext context, int stream, ByteBuf data, int padding, boolean isLast)
+      throws Http2Exception {
+    announced = data.readableBytes() < PREFIX_BYTES ? 0 : data.getInt(data.readerIndex() + 1);
+    sinceSurvey += data.readableBytes();
+    int processed = super.onDataRead(context, stream, data, padding, isLast);
+
+    if (sinceSurvey > SURVEY_BYTES + 64L * handler.connection().numActiveStreams()) {
+      survey(context);
+    }
+    return processed;
+  }
+
+  /// Flow control lets a client fill the window of each stream, even if its call takes no request.
+  private void survey(ChannelHandlerContext context) throws Http2Exception {
+    sinceSurvey = 0;
+    var windows = handler.connection().local().flowController();
+    var sum = new long[1];
+    handler
+        .connection()
+        .forEachActiveStream(each -> {
+          sum[0] += windows.unconsumedBytes(each);
+          return true;
+        });
+
+    if (sum[0] != buffered) {
+      connection.count(sum[0] - buffered);
+      buffered = sum[0];
+    }
+    if (buffered > 0 && !isSurveyPlanned) {
+      isSurveyPlanned = true;
+      context
+          .executor()
+          .schedule(
+              () -> {
+                isSurveyPlanned = false;
+                survey(context);
+                return null;
+              },
+              1,
+              TimeUnit.SECONDS);
+    }
+  }
+
+  private static final class Tracer extends ServerStreamTracer {
+    @Nullable ArrivingRequest request;
+    @Nullable ArrivingMessages frames;
+    long announced;
+    long arrived;
+
+    @Override
+    public Context filterContext(Context context) {
+      return context.withValue(TRACER, this);
+    }
+
+    /// The first message of a call reserves its whole length. So it is refused at its start or not
+    /// at all, and never when it has nearly arrived. A usual frame fills half of a buffer.
+    @Override
+    public void inboundMessage(int number) {
+      announced = number == 0 && frames != null ? frames.announced : 0;
+    }
+
+    /// gRPC copies no piece of a message, so each piece keeps the buffer into which it was read.
+    @Override
+    public void inboundWireSize(long more) {
+      arrived += Math.max(more, ClientPort.READ_BYTES);
+      hold(Math.max(arrived, 2 * announced + 2 * ClientPort.READ_BYTES));
+    }
+
+    @Override
+    public void inboundMessageRead(int number, long wireSize, long uncompressedSize) {
+      arrived = 0;
+      hold(0);
+    }
+
+    @Override
+    public void streamClosed(Status status) {
+      hold(0);
+    }
+
+    private void hold(long bytes) {
+      if (request != null) {
+        request.hold(bytes);
+      }
+    }
+  }
+}

@@ -1,0 +1,111 @@
+package io.quorate.server.rpc;
+
+import io.netty.channel.Channel;
+import io.netty.util.AttributeKey;
+import io.quorate.base.accounts.AccountTree;
+import io.quorate.base.accounts.Client;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.Executor;
+import java.util.concurrent.RejectedExecutionException;
+import org.jspecify.annotations.Nullable;
+
+/// Links the connection of a client, in any protocol, to its account on the node loop.
+public final class ClientConnection {
+  private static final AttributeKey<ClientConnection> KEY = AttributeKey.valueOf("quorate-account");
+
+  private final Channel channel;
+  private final String address;
+  private final AccountTree accounts;
+  private final ClientLoops loops;
+
+  /// Null until the node loop first needs it.
+  private @Nullable Client client;
+
+  /// The requests whose size has changed in this turn of the connection's loop.
+  private final List<ArrivingRequest> changed = new ArrayList<>();
+
+  private ClientConnection(Channel channel, AccountTree accounts, ClientLoops loops) {
+    this.channel = channel;
+    this.address = Caller.addressOf(channel.remoteAddress());
+    this.accounts = accounts;
+    this.loops = loops;
+  }
+
+  /// Counts a connection that a listener has accepted, until it closes.
+  public static void add(Channel channel, AccountTree accounts, ClientLoops loops) {
+    var connection = new ClientConnection(channel, accounts, loops);
+    channel.attr(KEY).set(connection);
+    connection.onNode(connection::client);
+    channel.closeFuture().addListener(_ -> connection.onNode(() -> connection.client().onClosed()));
+  }
+
+  /// Null for a channel that no listener has counted. Each stream of the gateway's HTTP/2 is a
+  /// channel of its own.
+  public static @Nullable ClientConnection of(Channel channel) {
+    var own = channel.attr(KEY).get();
+    return own != null || channel.parent() == null ? own : channel.parent().attr(KEY).get();
+  }
+
+  /// Called on the node loop.
+  Client client() {
+    if (client == null) {
+      client = accounts.connect(address, this::abort);
+    }
+    return client;
+  }
+
+  /// Closes the socket at once. The handlers of TLS and HTTP/2 would wait for the client.
+  private void abort() {
+    if (channel.isOpen() && !channel.isRegistered()) {
+      onNode(this::abort); // it was just accepted, and has no loop yet
+      return;
+    }
+    onOwnLoop(() -> {
+      var first = channel.pipeline().firstContext();
+      if (first != null) {
+        first.close();
+      }
+    });
+  }
+
+  /// Lets the node stop reading the connection while its calls wait. The other protocols than gRPC
+  /// have one call at a time, and control their reading themselves.
+  void allowPauses() {
+    onNode(() ->
+        client().pauseBy(isPaused -> onOwnLoop(() -> channel.config().setAutoRead(!isPaused))));
+  }
+
+  /// Counts further memory of the connection itself, or releases it. Called on its loop.
+  void count(long moreBytes) {
+    loops.onNode(() -> client().add(moreBytes));
+  }
+
+  /// Reports a request to the node loop when all input of this turn is read. Most requests are
+  /// complete by then, and need no report.
+  void reportLater(ArrivingRequest request) {
+    if (changed.isEmpty()) {
+      onOwnLoop(() -> {
+        changed.forEach(each -> each.report(loops));
+        changed.clear();
+      });
+    }
+    changed.add(request);
+  }
+
+  void onOwnLoop(Runnable task) {
+    runOn(channel.eventLoop(), task);
+  }
+
+  private void onNode(Runnable task) {
+    runOn(loops.node(), task);
+  }
+
+  private static void runOn(Executor loop, Runnable task) {
+    try {
+      loop.execute(task);
+    } catch (RejectedExecutionException e) {
+      // The node has stopped, and has closed its connections.
+    }
+  }
+}
