@@ -3,6 +3,7 @@ package io.quorate.node;
 import io.quorate.base.Bytes;
 import io.quorate.base.MalformedException;
 import io.quorate.base.WireReader;
+import io.quorate.base.accounts.Charge;
 import io.quorate.consensus.BatchId;
 import io.quorate.consensus.ElectionEvent;
 import io.quorate.consensus.Era;
@@ -229,8 +230,13 @@ public final class Group<R> {
 
   /// Proposes a command. The result comes from this node's own state machine.
   public void propose(Bytes command, Callback<R> callback) {
+    propose(command, Charge.NONE, callback);
+  }
+
+  /// The same for a client. If many commands wait, the accounts of their charges take turns.
+  public void propose(Bytes command, Charge charge, Callback<R> callback) {
     if (isOpen(callback)) {
-      proposals.submit(clock.getAsLong(), command, callback);
+      proposals.submit(clock.getAsLong(), command, charge, callback);
     }
   }
 

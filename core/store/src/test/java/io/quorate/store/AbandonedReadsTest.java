@@ -2,6 +2,9 @@ package io.quorate.store;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.api.errors.Failure;
+import io.quorate.base.accounts.AccountTree;
+import io.quorate.base.accounts.Requester;
 import io.quorate.store.etcd.request.Outcome;
 import io.quorate.store.etcd.request.Request;
 import java.util.ArrayList;
@@ -31,6 +34,41 @@ class AbandonedReadsTest {
     store.settle();
     assertThat(steps).hasValue(100);
     assertThat(answers).hasSize(100).hasOnlyElementsOfType(Outcome.Failed.class);
+  }
+
+  /// The clock passes one nanosecond for each answer.
+  @Test
+  void callersTakeTurnsAndLateReadsAreRefused() {
+    var accounts =
+        new AccountTree(
+            1L << 30,
+            100,
+            new AccountTree.Ports() {
+              @Override
+              public long now() {
+                return answers.size();
+              }
+
+              @Override
+              public void after(long delayNanos, Runnable action) {}
+
+              @Override
+              public void log(String line) {}
+            });
+    var flood = accounts.connect("flood", () -> {}).open(0);
+    flood.setTimeout(40);
+    for (int i = 0; i < 100; i++) {
+      store.store.reads().range(all, Requester.of(flood, () -> false), answers::add);
+    }
+    var neighbour = Requester.of(accounts.connect("neighbour", () -> {}).open(0), () -> false);
+    var answeredAfter = new ArrayList<Integer>();
+    store.store.reads().range(all, neighbour, _ -> answeredAfter.add(answers.size()));
+    store.settle();
+
+    assertThat(answers).hasSize(100);
+    assertThat(answers.getFirst()).isInstanceOf(Outcome.Done.class);
+    assertThat(answers.getLast()).isEqualTo(new Outcome.Failed(Failure.TOO_MANY_REQUESTS));
+    assertThat(answeredAfter).singleElement().matches(count -> count < 10);
   }
 
   @Test

@@ -77,6 +77,7 @@ public final class SimulatedStores {
   /// The services of each running node.
   private final Map<Long, ServiceWiring> services = new TreeMap<>();
 
+  private long clientBytes = CLIENT_BYTES;
   private final Map<Long, AccountTree> accounts = new TreeMap<>();
 
   private final Map<Integer, Consumer<KvStore>> storeListeners = new TreeMap<>();
@@ -262,6 +263,12 @@ public final class SimulatedStores {
         .sum();
   }
 
+  /// Sets the limit of the accounts, for the nodes that start later.
+  public SimulatedStores limitingClientsTo(long bytes) {
+    clientBytes = bytes;
+    return this;
+  }
+
   /// The accounts of a node that serves.
   public AccountTree accounts(SimulatedHost host) {
     return requireNonNull(accounts.get(host.id()));
@@ -285,7 +292,7 @@ public final class SimulatedStores {
             node.log(line);
           }
         };
-    accounts.put(host.id(), new AccountTree(CLIENT_BYTES, Long.MAX_VALUE, ports));
+    accounts.put(host.id(), new AccountTree(clientBytes, Long.MAX_VALUE, ports));
     return accounts(host);
   }
 

@@ -58,7 +58,8 @@ public final class Charge {
     }
   }
 
-  private boolean isOpen() {
+  /// Whether it still counts memory.
+  public boolean isOpen() {
     return holders > 0;
   }
 

@@ -4,11 +4,13 @@ import static io.quorate.base.InvariantException.require;
 import static java.util.Objects.requireNonNull;
 
 import io.quorate.base.Bytes;
+import io.quorate.base.accounts.Charge;
 import io.quorate.consensus.BatchId;
 import io.quorate.consensus.Payload;
 import io.quorate.consensus.Refusal;
 import io.quorate.consensus.ReplicaId;
 import io.quorate.node.distance.Distances;
+import io.quorate.node.requests.WaitingCommands.Waiting;
 import io.quorate.replica.ports.Commands;
 import io.quorate.replica.ports.SharedBudget;
 import java.util.ArrayDeque;
@@ -64,12 +66,13 @@ public final class Proposals<R> {
     long roundTripNanos(ReplicaId leader);
   }
 
-  private record Waiting<R>(Bytes command, Callback<R> call, long start) {}
-
   private static final class SentBatch<R> {
     final Payload.Batch batch;
     final List<Waiting<R>> commands;
-    final long cost;
+
+    /// When its newest command arrived.
+    final long start;
+
     long backoff = BACKOFF_NANOS;
 
     /// When to send it, or to ask about it.
@@ -84,18 +87,13 @@ public final class Proposals<R> {
     SentBatch(Payload.Batch batch, List<Waiting<R>> commands) {
       this.batch = batch;
       this.commands = commands;
-      this.cost = commands.stream().mapToLong(each -> cost(each.command)).sum();
+      this.start = commands.stream().mapToLong(each -> each.start).max().orElseThrow();
     }
 
     void sendAgainAt(long time) {
       isUnderWay = false;
       isChecked = false;
       dueAt = time;
-    }
-
-    /// When its last command arrived.
-    long start() {
-      return commands.getLast().start;
     }
   }
 
@@ -105,10 +103,11 @@ public final class Proposals<R> {
   private final LeaderTracker leader;
   private final Route route;
 
-  /// Commands without a result. If there is no room, new ones are refused.
+  /// The commands without a result that no client's account counts. If there is no room, new ones
+  /// are refused.
   private final SharedBudget.Part room;
 
-  private final ArrayDeque<Waiting<R>> waiting = new ArrayDeque<>();
+  private final WaitingCommands<R> waiting = new WaitingCommands<>();
   private final TreeMap<Long, SentBatch<R>> inFlight = new TreeMap<>();
 
   /// The commands that wait for [#release].
@@ -116,7 +115,6 @@ public final class Proposals<R> {
 
   private boolean isHolding;
 
-  private long waitingBytes;
   private long inFlightBytes;
   private long nextNumber = 1;
 
@@ -155,19 +153,22 @@ public final class Proposals<R> {
     return failures;
   }
 
-  public void submit(long now, Bytes command, Callback<R> call) {
-    if (!isHolding) {
-      submitUrgent(now, command, call);
-    } else if (takeRoom(command, call)) {
-      held.addLast(new Waiting<>(command, call, now));
+  /// @param charge whose command it is
+  public void submit(long now, Bytes command, Charge charge, Callback<R> call) {
+    if (charge.isOpen() || takeRoom(command, call)) {
+      var next = new Waiting<>(command, charge.isOpen() ? charge.retain() : Charge.NONE, call, now);
+      if (isHolding) {
+        held.addLast(next);
+      } else {
+        waiting.addLast(next);
+      }
     }
   }
 
-  /// Like [#submit], but the command overtakes those that are held.
+  /// Like [#submit], for a command of the node that overtakes those that are held.
   public void submitUrgent(long now, Bytes command, Callback<R> call) {
     if (takeRoom(command, call)) {
-      waiting.addLast(new Waiting<>(command, call, now));
-      waitingBytes += command.length();
+      waiting.addLast(new Waiting<>(command, Charge.NONE, call, now));
     }
   }
 
@@ -182,6 +183,15 @@ public final class Proposals<R> {
     return true;
   }
 
+  /// The memory of a client's command counts until now, even if its call has ended.
+  private void freeRoom(Waiting<R> done) {
+    if (done.charge.isOpen()) {
+      done.charge.release();
+    } else {
+      room.add(-cost(done.command));
+    }
+  }
+
   /// Keeps new commands back until [#release]. They take room and time out like other commands.
   public void hold() {
     isHolding = true;
@@ -192,7 +202,6 @@ public final class Proposals<R> {
     isHolding = false;
     while (!held.isEmpty()) {
       waiting.addFirst(held.removeLast());
-      waitingBytes += waiting.getFirst().command.length();
     }
   }
 
@@ -210,7 +219,7 @@ public final class Proposals<R> {
       return false;
     }
     return inFlight.isEmpty()
-        || waitingBytes >= FULL_BATCH_BYTES
+        || waiting.bytes() >= FULL_BATCH_BYTES
         || waiting.size() >= FULL_BATCH_COMMANDS
         || now >= followsAt();
   }
@@ -229,8 +238,13 @@ public final class Proposals<R> {
   public void turn(long now) {
     expire(now);
     while (leader.isKnown() && mayOpenBatch(now)) {
-      lastOpenedAt = now;
-      send(now, open());
+      var late = new ArrayList<Waiting<R>>(0);
+      var taken = waiting.takeBatch(FULL_BATCH_COMMANDS, FULL_BATCH_BYTES, late);
+      if (!taken.isEmpty()) {
+        lastOpenedAt = now;
+        send(now, open(taken));
+      }
+      late.forEach(each -> failUnsent(each, CallFailure.TOO_MANY_REQUESTS));
     }
     for (var flight : inFlight.values()) {
       if (now >= flight.dueAt && leader.isKnown()) {
@@ -239,17 +253,8 @@ public final class Proposals<R> {
     }
   }
 
-  private SentBatch<R> open() {
-    var taken = new ArrayList<Waiting<R>>();
-    var commands = new ArrayList<Bytes>();
-    long bytes = 0;
-    while (!waiting.isEmpty() && taken.size() < FULL_BATCH_COMMANDS && bytes < FULL_BATCH_BYTES) {
-      var next = waiting.removeFirst();
-      taken.add(next);
-      commands.add(next.command);
-      bytes += next.command.length();
-    }
-    waitingBytes -= bytes;
+  private SentBatch<R> open(List<Waiting<R>> taken) {
+    var commands = taken.stream().map(each -> each.command).toList();
     var id = new BatchId(self, incarnation, nextNumber++);
     var flight = new SentBatch<>(new Payload.Batch(id, Commands.join(commands)), taken);
     inFlight.put(id.number(), flight);
@@ -310,7 +315,7 @@ public final class Proposals<R> {
     var flight = inFlight.remove(number);
     if (flight != null) {
       inFlightBytes -= flight.batch.commands().length();
-      room.add(-flight.cost);
+      flight.commands.forEach(this::freeRoom);
     }
     return flight;
   }
@@ -336,46 +341,46 @@ public final class Proposals<R> {
   }
 
   private void expire(long now) {
-    while (isOverdue(held, now)) {
-      failUnsent(held.removeFirst());
+    while (!held.isEmpty() && now - held.getFirst().start >= timeoutNanos) {
+      failUnsent(held.removeFirst(), CallFailure.NO_LEADER_IN_TIME);
     }
-    while (isOverdue(waiting, now)) {
-      waitingBytes -= waiting.getFirst().command.length();
-      failUnsent(waiting.removeFirst());
+    while (!waiting.isEmpty() && now - waiting.oldest().start >= timeoutNanos) {
+      failUnsent(waiting.removeOldest(), CallFailure.NO_LEADER_IN_TIME);
     }
-    while (!inFlight.isEmpty()) {
-      var oldest = inFlight.firstEntry().getValue();
-      if (now - oldest.start() < timeoutNanos) {
-        return;
-      }
-      remove(inFlight.firstKey());
-      for (var command : oldest.commands) {
+    // A later batch may hold older commands, because callers take turns.
+    for (var number = firstOverdue(now); number != null; number = firstOverdue(now)) {
+      for (var command : requireNonNull(remove(number)).commands) {
         failures++;
         command.call.onFailure(leader.failureSince(command.start));
       }
     }
   }
 
-  private boolean isOverdue(ArrayDeque<Waiting<R>> queue, long now) {
-    return !queue.isEmpty() && now - queue.getFirst().start >= timeoutNanos;
+  private @Nullable Long firstOverdue(long now) {
+    for (var flight : inFlight.values()) {
+      if (now - flight.start >= timeoutNanos) {
+        return flight.batch.id().number();
+      }
+    }
+    return null;
   }
 
-  private void failUnsent(Waiting<R> late) {
-    room.add(-cost(late.command));
+  private void failUnsent(Waiting<R> late, CallFailure why) {
+    freeRoom(late);
     failures++;
-    late.call.onFailure(CallFailure.NO_LEADER_IN_TIME);
+    late.call.onFailure(why);
   }
 
   public long nextDeadline() {
     long deadline = held.isEmpty() ? Long.MAX_VALUE : held.getFirst().start + timeoutNanos;
     if (!waiting.isEmpty()) {
-      deadline = Math.min(deadline, waiting.getFirst().start + timeoutNanos);
+      deadline = Math.min(deadline, waiting.oldest().start + timeoutNanos);
       if (windowIsOpen()) {
         deadline = Math.min(deadline, followsAt());
       }
     }
     for (var flight : inFlight.values()) {
-      deadline = Math.min(deadline, flight.start() + timeoutNanos);
+      deadline = Math.min(deadline, flight.start + timeoutNanos);
       if (leader.isKnown()) {
         deadline = Math.min(deadline, flight.dueAt);
       }
@@ -386,14 +391,13 @@ public final class Proposals<R> {
   /// The node stops: all waiting calls fail.
   public void stop() {
     release();
-    for (var each : waiting) {
-      each.call.onFailure(CallFailure.STOPPED);
+    var all = new ArrayList<Waiting<R>>();
+    while (!waiting.isEmpty()) {
+      all.add(waiting.removeOldest());
     }
-    for (var flight : inFlight.values()) {
-      flight.commands.forEach(each -> each.call.onFailure(CallFailure.STOPPED));
-    }
-    waiting.clear();
+    inFlight.values().forEach(flight -> all.addAll(flight.commands));
     inFlight.clear();
-    room.releaseAll();
+    all.forEach(this::freeRoom);
+    all.forEach(each -> each.call.onFailure(CallFailure.STOPPED));
   }
 }

@@ -3,6 +3,8 @@ package io.quorate.node.requests;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.base.Bytes;
+import io.quorate.base.accounts.AccountTree;
+import io.quorate.base.accounts.Charge;
 import io.quorate.consensus.BatchId;
 import io.quorate.consensus.Leadership;
 import io.quorate.consensus.Payload;
@@ -50,13 +52,32 @@ class ProposalsTest {
   }
 
   private void submit(String command) {
-    proposals.submit(0, Bytes.utf8(command), answerTo(command));
+    proposals.submit(0, Bytes.utf8(command), Charge.NONE, answerTo(command));
     proposals.turn(0);
   }
 
   private Callback<String> answerTo(String command) {
     return Callback.of(
         result -> answers.add(command + ": " + result), why -> answers.add(command + ": " + why));
+  }
+
+  @Test
+  void smallCommandOvertakesTheBacklogOfAnotherCaller() {
+    var accounts = AccountTree.unlimited();
+    var flood = accounts.connect("flood", () -> {}).open(0);
+    for (int i = 0; i < 100; i++) {
+      proposals.submit(0, Bytes.of(new byte[1 << 20]), flood, answerTo("large"));
+    }
+    proposals.turn(0);
+    int inFlight = sent.size();
+
+    var neighbour = accounts.connect("neighbour", () -> {}).open(0);
+    proposals.submit(0, Bytes.utf8("small"), neighbour, answerTo("small"));
+    proposals.onApplied(sent.getFirst(), List.of("1"));
+    proposals.turn(0);
+    proposals.onApplied(sent.get(inFlight), List.of("2", "3"));
+
+    assertThat(answers).containsExactly("large: 1", "small: 2", "large: 3");
   }
 
   @Test

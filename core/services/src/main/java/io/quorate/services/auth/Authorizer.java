@@ -110,7 +110,7 @@ public final class Authorizer {
     var timer = method.isTimed() ? slowCalls.newTimer() : CallTimer.NONE;
     var ofTransport = client.charge();
     var charge =
-        ofTransport != null
+        !ofTransport.equals(Charge.NONE)
             ? ofTransport.retain()
             : accounts.openAlone(metadata.credentials().address(), () -> {}, Prices.CALL_BYTES);
     return new CheckedCaller(

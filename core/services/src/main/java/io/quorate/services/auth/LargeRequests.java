@@ -20,6 +20,9 @@ final class LargeRequests {
   /// A compare, and an operation of two messages in each branch.
   private static final long PARTS_PER_OP = 5;
 
+  /// A request is copied once, into its command or into its parsed form.
+  private static final long COPIES = 2;
+
   /// Estimated heap use of a parsed part.
   private static final long PART_BYTES = 128;
 
@@ -65,7 +68,7 @@ final class LargeRequests {
       } else if (parts > maxParts) {
         boolean isTxn = method.descriptor().equals(KVGrpc.getTxnMethod());
         refused.accept(isTxn ? Failure.TOO_MANY_OPS : Failure.REQUEST_TOO_LARGE);
-      } else if (!hold(request.length() + PART_BYTES * parts)) {
+      } else if (!hold(COPIES * request.length() + PART_BYTES * parts)) {
         refused.accept(Failure.TOO_MANY_REQUESTS);
       } else if (method.needsUser()) {
         caller.requireUser(taken, refused, failed);

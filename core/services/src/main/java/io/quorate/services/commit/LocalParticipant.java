@@ -112,7 +112,7 @@ record LocalParticipant(ServedGroup group, BooleanSupplier isAbandoned) implemen
         .reads()
         .confirm(
             reads,
-            isAbandoned,
+            isAbandoned::getAsBoolean,
             outcome -> {
               guard.close();
               var by = guard.lockedBy();

@@ -2,12 +2,14 @@ package io.quorate.services.contention;
 
 import io.quorate.api.errors.Failure;
 import io.quorate.base.Bytes;
+import io.quorate.base.accounts.Charge;
 import io.quorate.node.Group;
 import io.quorate.node.Scheduler;
 import io.quorate.node.requests.CallFailure;
 import io.quorate.node.requests.Callback;
 import io.quorate.services.rpc.CallTimer;
 import io.quorate.services.rpc.CallTimer.Phase;
+import io.quorate.services.rpc.Caller;
 import io.quorate.store.KvStore;
 import io.quorate.store.etcd.command.Action;
 import io.quorate.store.etcd.notice.Notice;
@@ -96,23 +98,23 @@ public final class LockWaits {
 
   /// Proposes a command until it meets no lock. Its outcome is never [Outcome.Locked].
   public void propose(Bytes command, Callback<Outcome> call) {
-    propose(command, CallTimer.NONE, call);
+    propose(command, Caller.NODE, call);
   }
 
-  /// The same for a call that is timed.
-  public void propose(Bytes command, CallTimer timer, Callback<Outcome> call) {
-    propose(command, () -> true, timer, call);
+  /// The same for a client's call.
+  public void propose(Bytes command, Caller caller, Callback<Outcome> call) {
+    propose(command, () -> true, caller, call);
   }
 
   /// @param isWanted is asked before each attempt. If not, the command fails like one whose keys
   ///   stay locked
   public void propose(Bytes command, BooleanSupplier isWanted, Callback<Outcome> call) {
-    propose(command, isWanted, CallTimer.NONE, call);
+    propose(command, isWanted, Caller.NODE, call);
   }
 
   private void propose(
-      Bytes command, BooleanSupplier isWanted, CallTimer timer, Callback<Outcome> call) {
-    var proposal = new Proposal(command, isWanted, timer, call);
+      Bytes command, BooleanSupplier isWanted, Caller caller, Callback<Outcome> call) {
+    var proposal = new Proposal(command, isWanted, caller, call);
     var pauses = notices.pauses();
     if (pauses.isEmpty()
         || CommandTable.typeOf(command).filter(type -> type.is(Action.Writing.class)).isEmpty()) {
@@ -121,7 +123,7 @@ public final class LockWaits {
       call.onFailure(CallFailure.TOO_MANY_REQUESTS);
     } else {
       pausedBytes += command.length();
-      timer.enter(Phase.BACKUP);
+      caller.timer().enter(Phase.BACKUP);
       Hold.afterAll(
           pauses,
           () -> {
@@ -253,11 +255,13 @@ public final class LockWaits {
 
   private final class Proposal extends Waiter<Outcome> implements Callback<Outcome> {
     private final Bytes command;
+    private final Charge charge;
     private final BooleanSupplier isWanted;
     private final Callback<Outcome> call;
 
-    Proposal(Bytes command, BooleanSupplier isWanted, CallTimer timer, Callback<Outcome> call) {
-      super(LOCKED, timer, call::onResult);
+    Proposal(Bytes command, BooleanSupplier isWanted, Caller caller, Callback<Outcome> call) {
+      super(LOCKED, caller.timer(), call::onResult);
+      this.charge = caller.charge();
       this.command = command;
       this.isWanted = isWanted;
       this.call = call;
@@ -272,7 +276,7 @@ public final class LockWaits {
     void attempt() {
       if (isWanted.getAsBoolean()) {
         timer.enter(Phase.CONSENSUS);
-        group.propose(command, this);
+        group.propose(command, charge, this);
       } else {
         giveUp();
       }

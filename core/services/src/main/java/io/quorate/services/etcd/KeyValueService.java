@@ -116,7 +116,7 @@ final class KeyValueService {
                   metadata,
                   txn.isSerializable(),
                   keysOf(txn),
-                  then -> served.store().reads().read(txn, reply::isCancelled, then),
+                  then -> served.store().reads().read(txn, reply, then),
                   reply));
     }
   }
@@ -133,7 +133,7 @@ final class KeyValueService {
                   metadata,
                   range.serializable(),
                   range.revision() > 0 ? List.of() : List.of(range.keys()),
-                  then -> served.store().reads().range(range, reply::isCancelled, then),
+                  then -> served.store().reads().range(range, reply, then),
                   reply));
     }
   }

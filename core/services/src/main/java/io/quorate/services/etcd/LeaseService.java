@@ -178,7 +178,7 @@ final class LeaseService {
                       .leaseKeys(
                           lease,
                           readable,
-                          reply::isCancelled,
+                          reply,
                           outcome -> {
                             switch (outcome) {
                               case Outcome.Done(long _, Bytes keys) ->
@@ -246,7 +246,7 @@ final class LeaseService {
         .reads()
         .checkLeasedKeys(
             readable(metadata),
-            reply::isCancelled,
+            reply,
             outcome -> {
               if (outcome instanceof Outcome.Done) {
                 list(reply);

@@ -5,6 +5,7 @@ import io.quorate.api.errors.Failure;
 import io.quorate.base.Bytes;
 import io.quorate.base.MalformedException;
 import io.quorate.base.WireWriter;
+import io.quorate.base.accounts.Charge;
 import io.quorate.services.groups.LeaderlessStreams;
 import io.quorate.services.groups.ServedGroup;
 import io.quorate.services.rpc.ApiMethod;
@@ -119,8 +120,7 @@ final class RangeStreamService {
     }
 
     private void readWhole(Request.Range asked) {
-      Consumer<Consumer<Outcome>> read =
-          then -> served.store().reads().range(asked, this::isCancelled, then);
+      Consumer<Consumer<Outcome>> read = then -> served.store().reads().range(asked, this, then);
       if (ignoresLocks(asked)) {
         read.accept(this::sendWhole);
       } else {
@@ -150,15 +150,11 @@ final class RangeStreamService {
             .locks()
             .readPart(
                 asked.keys(),
-                then ->
-                    served.store().reads().rangePart(asked, null, size, this::isCancelled, then),
+                then -> served.store().reads().rangePart(asked, null, size, this, then),
                 part -> read(asked, part));
       } else {
         // Further parts have the revision of the first one.
-        served
-            .store()
-            .reads()
-            .rangePart(asked, place, size, this::isCancelled, part -> read(asked, part));
+        served.store().reads().rangePart(asked, place, size, this, part -> read(asked, part));
       }
     }
 
@@ -198,6 +194,11 @@ final class RangeStreamService {
     @Override
     public boolean isCancelled() {
       return over;
+    }
+
+    @Override
+    public Charge charge() {
+      return metadata.caller().charge();
     }
 
     @Override

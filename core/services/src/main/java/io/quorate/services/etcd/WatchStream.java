@@ -134,6 +134,7 @@ final class WatchStream implements StreamRpc.Watchers, EventSink {
         switch (why.code()) {
           case PERMISSION_DENIED -> "PermissionDenied";
           case UNAUTHENTICATED -> "Unauthenticated";
+          case RESOURCE_EXHAUSTED -> "ResourceExhausted";
           default -> "InvalidArgument";
         };
     return "rpc error: code = %s desc = %s".formatted(code, why.text());

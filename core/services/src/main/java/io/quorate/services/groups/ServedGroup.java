@@ -398,8 +398,7 @@ public final class ServedGroup {
           if (group.replica().backlog() > MAX_UNAPPLIED) {
             call.onFailure(CallFailure.TOO_MANY_REQUESTS);
           } else {
-            authorize(
-                caller, command, call, encoded -> locks.propose(encoded, caller.timer(), call));
+            authorize(caller, command, call, encoded -> locks.propose(encoded, caller, call));
           }
         });
   }

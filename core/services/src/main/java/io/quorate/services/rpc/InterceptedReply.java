@@ -3,7 +3,6 @@ package io.quorate.services.rpc;
 import io.quorate.base.Bytes;
 import io.quorate.base.accounts.Charge;
 import java.util.function.Consumer;
-import org.jspecify.annotations.Nullable;
 
 /// A reply whose response takes another way. All else goes straight to the client.
 ///
@@ -30,7 +29,7 @@ public record InterceptedReply(Rpc.Reply reply, Consumer<Bytes> onResponse) impl
   }
 
   @Override
-  public @Nullable Charge charge() {
+  public Charge charge() {
     return reply.charge();
   }
 

@@ -3,7 +3,6 @@ package io.quorate.services.rpc;
 import io.quorate.api.errors.Failure;
 import io.quorate.base.accounts.Charge;
 import io.quorate.node.requests.CallFailure;
-import org.jspecify.annotations.Nullable;
 
 /// What the node's side of a unary call and of a stream have in common.
 public interface Responder {
@@ -27,8 +26,8 @@ public interface Responder {
     fail(RpcError.of(why, text));
   }
 
-  /// What the call holds of the node's memory. Null if its transport counts nothing.
-  default @Nullable Charge charge() {
-    return null;
+  /// What the call holds of the node's memory. It is [Charge#NONE] if its transport counts nothing.
+  default Charge charge() {
+    return Charge.NONE;
   }
 }

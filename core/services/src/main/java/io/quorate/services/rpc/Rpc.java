@@ -3,6 +3,8 @@ package io.quorate.services.rpc;
 import com.google.protobuf.MessageLite;
 import io.quorate.api.connection.Headers;
 import io.quorate.base.Bytes;
+import io.quorate.base.accounts.Charge;
+import io.quorate.base.accounts.Requester;
 import io.quorate.store.cluster.directory.GroupEntry;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -118,7 +120,11 @@ public interface Rpc {
 
   /// Takes the answer, once, in the node's loop. It is dropped if the client has cancelled the
   /// call.
-  interface Reply extends Responder {
+  interface Reply extends Responder, Requester {
+    @Override
+    default Charge charge() {
+      return Charge.NONE;
+    }
 
     /// Runs an action in the node's loop if the client cancels the call or disconnects, or if the
     /// node stops. Only calls that may wait for long need it. They must still answer, so that a
@@ -126,6 +132,7 @@ public interface Rpc {
     default void whenCancelled(Runnable action) {}
 
     /// Whether the client has cancelled the call or has disconnected. Any thread may ask.
+    @Override
     default boolean isCancelled() {
       return false;
     }

@@ -4,6 +4,7 @@ import io.quorate.api.errors.Failure;
 import io.quorate.base.Bytes;
 import io.quorate.base.MalformedException;
 import io.quorate.base.WireWriter;
+import io.quorate.base.accounts.Requester;
 import io.quorate.node.requests.Callback;
 import io.quorate.services.groups.ServedGroup;
 import io.quorate.services.rpc.CallTimer.Phase;
@@ -389,7 +390,7 @@ final class Connection implements StreamRpc.Requests, Watches.Client {
                 tree.childLists().askedFor(packets),
                 budget,
                 maxReplyBytes),
-            () -> isClosed,
+            Requester.of(caller.charge(), () -> isClosed),
             result -> {
               if (result == null || isClosed) {
                 close(Closing.READ_REFUSED);

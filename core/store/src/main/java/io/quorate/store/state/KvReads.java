@@ -2,6 +2,7 @@ package io.quorate.store.state;
 
 import io.quorate.api.errors.Failure;
 import io.quorate.base.Bytes;
+import io.quorate.base.accounts.Requester;
 import io.quorate.store.etcd.command.ApplyContext;
 import io.quorate.store.etcd.commit.ReadCheck;
 import io.quorate.store.etcd.hash.HashJobs;
@@ -38,11 +39,9 @@ import org.jspecify.annotations.Nullable;
 /// Answers reads: at once if all is in memory, otherwise on a worker. A read sees what is applied
 /// on this node, so the caller ensures that this is recent enough.
 ///
-/// Each `then` is called on the loop. Any thread may ask `isAbandoned`. Once that is true, the read
-/// stops and fails.
+/// Each `then` is called on the loop. A read stops and fails once its requester has cancelled it,
+/// or has waited too long for a worker.
 public final class KvReads {
-  /// Limit of pending reads, because each holds its request in memory. Further reads are rejected.
-  private static final int MAX_PENDING_READS = 10_000;
 
   private static final Outcome REFUSED = new Outcome.Failed(Failure.TOO_MANY_REQUESTS);
   private static final Outcome DENIED = new Outcome.Failed(Failure.PERMISSION_DENIED);
@@ -56,7 +55,6 @@ public final class KvReads {
   private final HeldHistories heldHistories;
   private final PrefixScans prefixScans;
   private final Supplier<@Nullable Failure> deletion;
-  private int pendingReads;
 
   /// @param deletion gives the failure of all reads once the store is deleted, and null before
   KvReads(ApplyContext context, Fetcher fetcher, Supplier<@Nullable Failure> deletion) {
@@ -83,20 +81,16 @@ public final class KvReads {
 
   /// Starts a read that is answered after this call.
   ///
-  /// @param failed makes the answer if the store is deleted, or has too many pending reads
+  /// @param failed makes the answer if the store is deleted
   /// @param read receives the callback for the answer
   private <T> void begin(
       Consumer<T> then, Function<Failure, T> failed, Consumer<Consumer<T>> read) {
     var deleted = deletion.get();
-    if (deleted != null || pendingReads >= MAX_PENDING_READS) {
-      then.accept(failed.apply(deleted == null ? Failure.TOO_MANY_REQUESTS : deleted));
-      return;
+    if (deleted == null) {
+      read.accept(then);
+    } else {
+      then.accept(failed.apply(deleted));
     }
-    pendingReads++;
-    read.accept(answer -> {
-      pendingReads--;
-      then.accept(answer);
-    });
   }
 
   private void begin(Consumer<Outcome> then, Consumer<Consumer<Outcome>> read) {
@@ -105,22 +99,22 @@ public final class KvReads {
 
   /// Starts a read of a snapshot.
   private void submit(
-      Function<StoreView, Outcome> work, BooleanSupplier isAbandoned, Consumer<Outcome> then) {
-    begin(then, last -> reads.submit(work, isAbandoned, REFUSED, last));
+      Function<StoreView, Outcome> work, Requester requester, Consumer<Outcome> then) {
+    begin(then, last -> reads.submit(work, requester, REFUSED, last));
   }
 
   /// Answers a range request. A read of the newest version of a single key is answered within this
   /// call if the key is in memory.
-  public void range(Request.Range range, BooleanSupplier isAbandoned, Consumer<Outcome> then) {
+  public void range(Request.Range range, Requester requester, Consumer<Outcome> then) {
     var deleted = deletion.get();
     if (deleted != null) {
       then.accept(new Outcome.Failed(deleted));
     } else if (range.revision() > revisions.get().newest()) {
       then.accept(new Outcome.Failed(Failure.FUTURE_REVISION));
     } else if (range.keys().isSingle() && isOfNewest(range)) {
-      newest(range, isAbandoned, then);
+      newest(range, requester, then);
     } else {
-      submit(state -> read(range, state), isAbandoned, then);
+      submit(state -> read(range, state), requester, then);
     }
   }
 
@@ -134,19 +128,18 @@ public final class KvReads {
   }
 
   /// Reads the newest version of one key: at once if it is in memory, otherwise after fetching it.
-  private void newest(Request.Range range, BooleanSupplier isAbandoned, Consumer<Outcome> then) {
+  private void newest(Request.Range range, Requester requester, Consumer<Outcome> then) {
     if (layers.keys().isInMemory(range.key(), true)) {
       layers.cache().onRead(range.key(), layers.memtables().newest(range.key()));
       then.accept(newest(range));
     } else if (layers.cache().canHold(range.key())) {
-      begin(then, last -> fetchNewest(range, isAbandoned, last));
+      begin(then, last -> fetchNewest(range, requester, last));
     } else {
-      submit(state -> read(range, state), isAbandoned, then);
+      submit(state -> read(range, state), requester, then);
     }
   }
 
-  private void fetchNewest(
-      Request.Range range, BooleanSupplier isAbandoned, Consumer<Outcome> then) {
+  private void fetchNewest(Request.Range range, Requester requester, Consumer<Outcome> then) {
     fetcher.fetch(
         ReadSet.values(layers.keys(), List.of(range.key())),
         () -> {
@@ -154,7 +147,7 @@ public final class KvReads {
           if (isOfNewest(range) && layers.keys().isInMemory(range.key(), true)) {
             then.accept(newest(range));
           } else {
-            reads.submit(state -> read(range, state), isAbandoned, REFUSED, then);
+            reads.submit(state -> read(range, state), requester, REFUSED, then);
           }
         });
   }
@@ -184,17 +177,16 @@ public final class KvReads {
 
   /// Answers a query, within this call if its keys are in memory.
   ///
-  /// @param answer gets null if the store is deleted or has too many reads, or if the query is
-  ///   abandoned
-  public <T> void query(Query<T> query, BooleanSupplier isAbandoned, Consumer<@Nullable T> answer) {
+  /// @param answer gets null if the store is deleted, or if the query is cancelled
+  public <T> void query(Query<T> query, Requester requester, Consumer<@Nullable T> answer) {
     Consumer<Optional<T>> then = result -> answer.accept(result.orElse(null));
     var keys = query.keys();
     if (keys == null || deletion.get() != null) {
-      begin(then, _ -> Optional.empty(), last -> reads.submit(query, isAbandoned, last));
+      begin(then, _ -> Optional.empty(), last -> reads.submit(query, requester, last));
     } else if (areInMemory(keys)) {
       then.accept(fromMemory(query, keys));
     } else {
-      begin(then, _ -> Optional.empty(), last -> fetchFor(query, keys, isAbandoned, last));
+      begin(then, _ -> Optional.empty(), last -> fetchFor(query, keys, requester, last));
     }
   }
 
@@ -208,14 +200,14 @@ public final class KvReads {
   }
 
   private <T> void fetchFor(
-      Query<T> query, List<Bytes> keys, BooleanSupplier isAbandoned, Consumer<Optional<T>> then) {
+      Query<T> query, List<Bytes> keys, Requester requester, Consumer<Optional<T>> then) {
     fetcher.fetch(
         ReadSet.values(layers.keys(), keys),
         () -> {
           if (areInMemory(keys)) {
             then.accept(fromMemory(query, keys));
           } else {
-            reads.submit(query, isAbandoned, then);
+            reads.submit(query, requester, then);
           }
         });
   }
@@ -227,7 +219,7 @@ public final class KvReads {
       Request.Range range,
       RangePart.@Nullable Place place,
       RangePart.Size size,
-      BooleanSupplier isAbandoned,
+      Requester requester,
       Consumer<PartOutcome> then) {
     PartOutcome refused = new PartOutcome.Failed(Failure.TOO_MANY_REQUESTS);
     begin(
@@ -235,11 +227,11 @@ public final class KvReads {
         PartOutcome.Failed::new,
         last ->
             reads.submit(
-                state -> RangePart.read(range, place, size, state), isAbandoned, refused, last));
+                state -> RangePart.read(range, place, size, state), requester, refused, last));
   }
 
   /// Answers a read-only transaction at a single revision.
-  public void read(Request.Txn txn, BooleanSupplier isAbandoned, Consumer<Outcome> then) {
+  public void read(Request.Txn txn, Requester requester, Consumer<Outcome> then) {
     if (!txn.isReadOnly()) {
       throw new IllegalArgumentException("a transaction that writes must be applied as a command");
     }
@@ -247,43 +239,41 @@ public final class KvReads {
         state ->
             Transaction.read(
                 txn, state.keys(), state.revisions(), new ResponseBudget(responseBytes)),
-        isAbandoned,
+        requester,
         then);
   }
 
   /// Checks whether the keys that a transaction has read were unchanged ever since.
-  public void confirm(List<SeenRange> seen, BooleanSupplier isAbandoned, Consumer<Outcome> then) {
+  public void confirm(List<SeenRange> seen, Requester requester, Consumer<Outcome> then) {
     submit(
         state ->
             ReadCheck.wasNeverChanged(seen, state)
                 ? new Outcome.Done(state.revisions().newest(), Bytes.EMPTY)
                 : new Outcome.Failed(Failure.TRANSACTION_CONFLICT),
-        isAbandoned,
+        requester,
         then);
   }
 
   /// Reads the keys attached to a lease, encoded as the end of a `LeaseTimeToLiveResponse`.
   ///
   /// @param readable the call is denied if the lease has another key
-  public void leaseKeys(
-      long id, KeySet readable, BooleanSupplier isAbandoned, Consumer<Outcome> then) {
+  public void leaseKeys(long id, KeySet readable, Requester requester, Consumer<Outcome> then) {
     submit(
         state -> isWithin(state.keys().attached(id), readable) ? leaseKeys(id, state) : DENIED,
-        isAbandoned,
+        requester,
         then);
   }
 
   /// Checks that the keys of all leases are readable.
   ///
   /// @param then gets a denial if they are not
-  public void checkLeasedKeys(
-      KeySet readable, BooleanSupplier isAbandoned, Consumer<Outcome> then) {
+  public void checkLeasedKeys(KeySet readable, Requester requester, Consumer<Outcome> then) {
     submit(
         state ->
             isWithin(state.keys().attachedToAny(), readable)
                 ? new Outcome.Done(state.revisions().newest(), Bytes.EMPTY)
                 : DENIED,
-        isAbandoned,
+        requester,
         then);
   }
 
@@ -323,7 +313,7 @@ public final class KvReads {
     submit(
         state ->
             new Outcome.Done(state.revisions().newest(), Responses.hash(StateHashes.ofAll(state))),
-        isAbandoned,
+        isAbandoned::getAsBoolean,
         then);
   }
 

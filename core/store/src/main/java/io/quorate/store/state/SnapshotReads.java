@@ -3,6 +3,8 @@ package io.quorate.store.state;
 import static java.util.Objects.requireNonNull;
 
 import io.quorate.base.Bytes;
+import io.quorate.base.accounts.FairQueue;
+import io.quorate.base.accounts.Requester;
 import io.quorate.replica.ports.Worker;
 import io.quorate.store.etcd.query.Query;
 import io.quorate.store.etcd.request.Outcome;
@@ -26,7 +28,7 @@ import org.jspecify.annotations.Nullable;
 /// The cost of a read is not known in advance. So it is first tried as a short read, with a limit
 /// on its work. If it reaches the limit, it starts again in the next lane, which has other workers
 /// and a higher limit. A list whose size the spans know leaves a lane before it has read a key. A
-/// read whose caller has gone stops, whether it waits or runs.
+/// read whose caller has gone stops, whether it waits or runs. The callers of a lane take turns.
 final class SnapshotReads {
   /// How many short reads share one snapshot. Under load this saves a thread hand-off per read.
   private static final int MAX_BATCH = 64;
@@ -43,18 +45,14 @@ final class SnapshotReads {
       Function<StoreView, T> work,
       ToLongFunction<T> bytesOf,
       Consumer<T> then,
-      BooleanSupplier isAbandoned,
+      Requester requester,
       Runnable giveUp) {
-    Read(
-        Function<StoreView, T> work,
-        Consumer<T> then,
-        BooleanSupplier isAbandoned,
-        Runnable giveUp) {
+    Read(Function<StoreView, T> work, Consumer<T> then, Requester requester, Runnable giveUp) {
       this(
           work,
           result -> result instanceof Outcome.Done(_, Bytes body) ? body.length() : 0,
           then,
-          isAbandoned,
+          requester,
           giveUp);
     }
 
@@ -88,22 +86,21 @@ final class SnapshotReads {
   /// Runs a read, and passes the result back on the loop.
   ///
   /// @param work has no side effects, because it may be aborted and run again
-  /// @param isAbandoned is asked by the worker
+
   /// @param otherwise the result of an abandoned read
-  <T> void submit(
-      Function<StoreView, T> work, BooleanSupplier isAbandoned, T otherwise, Consumer<T> then) {
-    var read = new Read<>(work, then, isAbandoned, () -> then.accept(otherwise));
+  <T> void submit(Function<StoreView, T> work, Requester requester, T otherwise, Consumer<T> then) {
+    var read = new Read<>(work, then, requester, () -> then.accept(otherwise));
     layers.flusher().whenFlushed(() -> lookups.add(read));
   }
 
   /// The same for a query, which gives nothing if it is abandoned.
-  <T> void submit(Query<T> query, BooleanSupplier isAbandoned, Consumer<Optional<T>> then) {
+  <T> void submit(Query<T> query, Requester requester, Consumer<Optional<T>> then) {
     var read =
         new Read<T>(
             state -> query.answer(state.keys(), state.revisions().newest()),
             query::bytesOf,
             result -> then.accept(Optional.of(result)),
-            isAbandoned,
+            requester,
             () -> then.accept(Optional.empty()));
     layers.flusher().whenFlushed(() -> lookups.add(read));
   }
@@ -118,7 +115,7 @@ final class SnapshotReads {
   /// The same for a read that stops when its caller has gone.
   <T> void submitInBackground(
       Function<StoreView, T> work, BooleanSupplier isAbandoned, T otherwise, Consumer<T> then) {
-    var read = new Read<>(work, then, isAbandoned, () -> then.accept(otherwise));
+    var read = new Read<>(work, then, isAbandoned::getAsBoolean, () -> then.accept(otherwise));
     layers.flusher().whenFlushed(() -> background.add(read));
   }
 
@@ -133,7 +130,10 @@ final class SnapshotReads {
     private final int batchSize;
     private final long steps;
     private final @Nullable Lane next;
-    private final ArrayDeque<Read<?>> waiting = new ArrayDeque<>();
+    private final FairQueue<Read<?>> waiting = new FairQueue<>();
+
+    /// The reads whose turn has come, but whose batch has ended before them.
+    private final ArrayDeque<Read<?>> due = new ArrayDeque<>();
 
     /// @param steps the work that a read may do
     /// @param next takes the reads that need more; null if there is no limit
@@ -145,21 +145,30 @@ final class SnapshotReads {
     }
 
     void add(Read<?> read) {
-      waiting.addLast(read);
+      waiting.add(read.requester.charge(), 1, read);
       readNext();
     }
 
     private void readNext() {
-      while (!idle.isEmpty() && !waiting.isEmpty()) {
-        var worker = idle.removeFirst();
+      var late = new ArrayList<Read<?>>(0);
+      while (!idle.isEmpty() && !(waiting.isEmpty() && due.isEmpty())) {
         var reads = new ArrayList<Read<?>>();
-        while (reads.size() < batchSize && !waiting.isEmpty()) {
-          reads.add(waiting.removeFirst());
+        while (reads.size() < batchSize && !due.isEmpty()) {
+          reads.add(due.removeFirst());
         }
+        while (reads.size() < batchSize && !waiting.isEmpty()) {
+          var turn = waiting.take();
+          (turn.isLate() ? late : reads).add(turn.work());
+        }
+        if (reads.isEmpty()) {
+          break;
+        }
+        var worker = idle.removeFirst();
         layers
             .engine()
             .run(worker, from -> answers(from, reads), done -> onAnswered(worker, reads, done));
       }
+      late.forEach(read -> read.giveUp.run());
     }
 
     /// Answers at least the first of these reads. A batch ends after the work that one read may do,
@@ -173,7 +182,7 @@ final class SnapshotReads {
         long bytes = 0;
         long done = 0;
         for (int i = 0; i < reads.size() && bytes < MAX_BATCH_BYTES && done < steps; i++) {
-          limited.allow(steps, reads.get(i).isAbandoned);
+          limited.allow(steps, reads.get(i).requester::isCancelled);
           var answer = attempt(reads.get(i), state);
           answers.add(answer);
           bytes += answer.bytes;
@@ -185,17 +194,16 @@ final class SnapshotReads {
 
     private Answer attempt(Read<?> read, StoreView state) {
       try {
-        return read.isAbandoned.getAsBoolean() ? new Answer(0, read.giveUp) : read.answer(state);
+        return read.requester.isCancelled() ? new Answer(0, read.giveUp) : read.answer(state);
       } catch (LimitedView.ExceededException e) {
         return new Answer(
-            0,
-            read.isAbandoned.getAsBoolean() ? read.giveUp : () -> requireNonNull(next).add(read));
+            0, read.requester.isCancelled() ? read.giveUp : () -> requireNonNull(next).add(read));
       }
     }
 
     private void onAnswered(Worker worker, List<Read<?>> reads, List<Answer> answers) {
       idle.addFirst(worker);
-      reads.subList(answers.size(), reads.size()).reversed().forEach(waiting::addFirst);
+      reads.subList(answers.size(), reads.size()).reversed().forEach(due::addFirst);
       readNext();
       answers.forEach(answer -> answer.handOver.run());
       afterReads.run();

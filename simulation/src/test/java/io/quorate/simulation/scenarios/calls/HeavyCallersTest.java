@@ -60,7 +60,10 @@ class HeavyCallersTest extends AuthFixture {
   HeavyCallersTest() {
     super(
         new Scenario(
-            1, World.Settings.of(1, Raft.PROTOCOL), SimulatedStores.ofProduction(), Checker.NONE));
+            1,
+            World.Settings.of(1, Raft.PROTOCOL),
+            SimulatedStores.ofProduction().limitingClientsTo(40 << 20),
+            Checker.NONE));
   }
 
   @BeforeEach
@@ -171,7 +174,7 @@ class HeavyCallersTest extends AuthFixture {
             .toList();
     var large = put("user/large").setValue(copyFromUtf8("x".repeat(100_000)));
     user.does("etcdserverpb.KV/Put", large);
-    assertThat(calls.stream().map(this::outcome).filter(TOO_MANY_REQUESTS::equals)).hasSize(23);
+    assertThat(calls.stream().map(this::outcome).filter(TOO_MANY_REQUESTS::equals)).hasSize(25);
     assertThat(anonymous.tries(AUTH + "Authenticate", login)).isEqualTo(error(Failure.AUTH_FAILED));
   }
 
@@ -190,10 +193,14 @@ class HeavyCallersTest extends AuthFixture {
     var ofOther = WatchRequest.newBuilder();
     ofOther.getCreateRequestBuilder().setKey(copyFromUtf8("other/" + "x".repeat(500_000)));
     var reasons =
-        IntStream.range(0, 35)
+        IntStream.range(0, 80)
             .mapToObj(_ -> user.open(WATCH, request))
             .flatMap(stream -> stream.cancelReasons().stream());
-    assertThat(reasons).hasSize(18).allMatch(reason -> reason.contains("too much memory"));
+    // Three quarters of the limit hold 30 to 60 such keys, because a watch may keep its key twice.
+    assertThat(reasons)
+        .hasSizeBetween(18, 50)
+        .allMatch(
+            reason -> reason.contains("too many requests") || reason.contains("too much memory"));
     assertThat(other.open(WATCH, ofOther).cancelReasons()).isEmpty();
   }
 

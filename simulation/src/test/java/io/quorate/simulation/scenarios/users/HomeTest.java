@@ -302,13 +302,13 @@ class HomeTest extends AuthFixture {
   }
 
   @Test
-  void anOwnerHasALimitOfWatchesOnANode() {
+  void anOwnersWatchesLeaveRoomForOthers() {
     var ann = ann();
     var request = WatchRequest.newBuilder();
     request.getCreateRequestBuilder().setKey(copyFromUtf8("key"));
     var encoded = Bytes.of(request.build().toByteArray());
     var call = new ServedCall("etcdserverpb.Watch/Watch", ann.metadata, _ -> {}, _ -> {});
-    for (int i = 0; i < 10_000; i++) {
+    for (int i = 0; i < 25_000; i++) {
       world.host(0).onLoop(() -> call.onRequest(scenario.services(world.host(0)), encoded));
     }
     world.run(SECOND);
@@ -316,7 +316,7 @@ class HomeTest extends AuthFixture {
     assertThat(ann.watch("a", "z").cancelReasons())
         .singleElement()
         .asString()
-        .contains("10000 watches");
+        .contains("too much memory");
     assertThat(ann.at(1).watch("a", "z").cancelReasons()).isEmpty();
     assertThat(root.in(OTHER).watch("a", "z").cancelReasons()).isEmpty();
   }

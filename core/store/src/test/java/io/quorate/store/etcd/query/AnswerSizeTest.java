@@ -18,9 +18,7 @@ import io.quorate.api.errors.Code;
 import io.quorate.api.errors.Failure;
 import io.quorate.base.Bytes;
 import io.quorate.store.StoreHarness;
-import io.quorate.store.etcd.hash.HashOutcome;
 import io.quorate.store.etcd.keys.KeyCommands;
-import io.quorate.store.etcd.request.Outcome;
 import io.quorate.store.storage.StoreLimits;
 import io.quorate.store.storage.engine.HeapEngines;
 import java.util.ArrayList;
@@ -225,37 +223,6 @@ class AnswerSizeTest {
     assertThat(answers.stream().map(StoreHarness.Answer::failure))
         .containsExactly(null, null, null, Failure.WRITTEN_BUT_RESPONSE_TOO_LARGE, null);
     assertThat(store.entry(List.of(previous)).getFirst().failure()).isNull();
-  }
-
-  @Test
-  void tooManyWaitingReadsAreRefused() {
-    store.store.flush();
-    store.settle();
-    var outcomes = new ArrayList<Outcome>();
-    for (int i = 0; i < 9_998; i++) {
-      store.store.reads().range(StoreHarness.parsed(first(1)), outcomes::add);
-    }
-    store.store.reads().range(StoreHarness.parsed(rangeOf(key(1), "")), outcomes::add);
-    var hashes = new ArrayList<HashOutcome>();
-    store.store.reads().hash(0, hashes::add);
-    assertThat(outcomes).isEmpty();
-    assertThat(hashes).isEmpty();
-
-    store.store.reads().range(StoreHarness.parsed(first(1)), outcomes::add);
-    store.store.reads().range(StoreHarness.parsed(rangeOf(key(2), "")), outcomes::add);
-    store.store.reads().hash(0, hashes::add);
-    var refused = new Outcome.Failed(Failure.TOO_MANY_REQUESTS);
-    assertThat(outcomes).containsExactly(refused, refused);
-    assertThat(hashes).containsExactly(new HashOutcome.Failed(Failure.TOO_MANY_REQUESTS));
-    store.put("at hand", "");
-    store.store.reads().range(StoreHarness.parsed(rangeOf("at hand", "")), outcomes::add);
-    assertThat(outcomes.getLast()).isInstanceOf(Outcome.Done.class);
-    store.settle();
-
-    assertThat(outcomes).hasSize(10_002);
-    assertThat(hashes).hasSize(2);
-    assertThat(store.range(first(1)).failure()).isNull();
-    assertThat(Failure.TOO_MANY_REQUESTS.text()).isEqualTo("etcdserver: too many requests");
   }
 
   @Test

@@ -1,0 +1,116 @@
+package io.quorate.node.requests;
+
+import io.quorate.base.Bytes;
+import io.quorate.base.accounts.Charge;
+import io.quorate.base.accounts.FairQueue;
+import io.quorate.base.accounts.Prices;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+
+/// The commands of a group that are not in a batch yet. Usually they all fit into the next one, in
+/// the order of their arrival. Otherwise they become a *backlog*, in which their callers take
+/// turns.
+///
+/// @param <R> the result of a command
+final class WaitingCommands<R> {
+  /// It is no record, because equal commands of one caller are different entries.
+  static final class Waiting<R> {
+    final Bytes command;
+    final Charge charge;
+    final Callback<R> call;
+    final long start;
+
+    Waiting(Bytes command, Charge charge, Callback<R> call, long start) {
+      this.command = command;
+      this.charge = charge;
+      this.call = call;
+      this.start = start;
+    }
+  }
+
+  /// They have arrived after all commands of the backlog.
+  private final ArrayDeque<Waiting<R>> fresh = new ArrayDeque<>();
+
+  private final LinkedHashSet<Waiting<R>> backlog = new LinkedHashSet<>();
+
+  /// The backlog, and commands that have expired in it.
+  private FairQueue<Waiting<R>> turns = new FairQueue<>();
+
+  private long bytes;
+
+  int size() {
+    return fresh.size() + backlog.size();
+  }
+
+  boolean isEmpty() {
+    return size() == 0;
+  }
+
+  long bytes() {
+    return bytes;
+  }
+
+  void addLast(Waiting<R> command) {
+    fresh.addLast(command);
+    bytes += command.command.length();
+  }
+
+  /// Adds a command that has waited elsewhere.
+  void addFirst(Waiting<R> command) {
+    fresh.addFirst(command);
+    bytes += command.command.length();
+  }
+
+  Waiting<R> oldest() {
+    return backlog.isEmpty() ? fresh.getFirst() : backlog.getFirst();
+  }
+
+  Waiting<R> removeOldest() {
+    var oldest = backlog.isEmpty() ? fresh.removeFirst() : backlog.removeFirst();
+    bytes -= oldest.command.length();
+
+    if (backlog.isEmpty() && !turns.isEmpty()) {
+      turns = new FairQueue<>();
+    }
+    return oldest;
+  }
+
+  /// Removes the commands of the next batch. Its last command may exceed the size.
+  ///
+  /// @param late gets the commands that have waited too long in the backlog
+  List<Waiting<R>> takeBatch(int maxCommands, long maxBytes, List<Waiting<R>> late) {
+    var taken = new ArrayList<Waiting<R>>();
+
+    if (backlog.isEmpty()
+        && fresh.size() <= maxCommands
+        && bytes - fresh.getLast().command.length() < maxBytes) {
+      taken.addAll(fresh);
+      fresh.clear();
+      bytes = 0;
+      return taken;
+    }
+    while (!fresh.isEmpty()) {
+      var next = fresh.removeFirst();
+      backlog.add(next);
+      turns.add(next.charge, Prices.of(next.command.length()), next);
+    }
+    for (long size = 0; !backlog.isEmpty() && taken.size() < maxCommands && size < maxBytes; ) {
+      var turn = turns.take();
+      var next = turn.work();
+
+      if (backlog.remove(next)) {
+        bytes -= next.command.length();
+
+        if (turn.isLate()) {
+          late.add(next);
+        } else {
+          size += next.command.length();
+          taken.add(next);
+        }
+      }
+    }
+    return taken;
+  }
+}
