@@ -66,8 +66,8 @@ class AbandonedReadsTest {
     store.settle();
 
     assertThat(answers).hasSize(100);
-    assertThat(answers.getFirst()).isInstanceOf(Outcome.Done.class);
-    assertThat(answers.getLast()).isEqualTo(new Outcome.Failed(Failure.TOO_MANY_REQUESTS));
+    assertThat(answers).filteredOn(Outcome.Done.class::isInstance).hasSizeBetween(20, 30);
+    assertThat(answers).contains(new Outcome.Failed(Failure.TOO_MANY_REQUESTS));
     assertThat(answeredAfter).singleElement().matches(count -> count < 10);
   }
 

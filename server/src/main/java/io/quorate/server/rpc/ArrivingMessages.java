@@ -88,7 +88,8 @@ final class ArrivingMessages extends Http2FrameListenerDecorator {
     handler
         .connection()
         .forEachActiveStream(each -> {
-          sum[0] += windows.unconsumedBytes(each);
+          // The input of a call that has ended is discarded.
+          sum[0] += each.state().localSideOpen() ? windows.unconsumedBytes(each) : 0;
           return true;
         });
 

@@ -75,7 +75,6 @@ public final class RpcServices {
       new HashMap<>();
 
   /// @param node runs the handlers; a stopped node runs none and never answers
-
   /// @param certificatesNameUsers whether the node gets the CN of a verified certificate
   public RpcServices(
       RpcMethods rpcs,

@@ -18,6 +18,9 @@ final class Evictions {
   /// While memory is short, a large account may leave a response unread for this time.
   private static final long UNREAD_NANOS = 5 * SECOND;
 
+  /// The time in which the calls of a closed connection usually end.
+  private static final long RELEASE_NANOS = 2_000_000;
+
   /// The log repeats no line within this time, and has at most [#MAX_LINES] different ones.
   private static final long LOG_NANOS = 60 * SECOND;
 
@@ -89,22 +92,21 @@ final class Evictions {
     }
   }
 
-  /// Evicts the client that holds most, in a later task. If that one is evicted already, its memory
-  /// is about to become free.
+  /// Evicts the client that holds most, in a later task. Further ones follow until small accounts
+  /// have room again. Each waits for the memory of the one before it to become free.
   void evictLargest() {
     if (!isChoosing) {
       isChoosing = true;
-      tree.ports()
-          .after(
-              0,
-              () -> {
-                isChoosing = false;
-                if (tree.bytes() - tree.unreadBytes() > tree.limit() / 4 * 3) {
-                  evict(
-                      largest(Account::bytes),
-                      "it holds more memory than any other, and memory is short");
-                }
-              });
+      tree.ports().after(0, () -> evictAbove(tree.limit() / 4 * 3));
+    }
+  }
+
+  private void evictAbove(long bytes) {
+    isChoosing = tree.bytes() - tree.unreadBytes() > bytes;
+
+    if (isChoosing) {
+      evict(largest(Account::bytes), "it holds more memory than any other, and memory is short");
+      tree.ports().after(RELEASE_NANOS, () -> evictAbove(tree.limit() / 16 * 13));
     }
   }
 

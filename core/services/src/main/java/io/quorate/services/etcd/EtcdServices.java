@@ -115,7 +115,6 @@ public final class EtcdServices {
   ///
   /// @param name the name of the group
   /// @param hub sends the store's changes to watchers
-
   /// @param times records the latencies of reads
   /// @param warnings gives the warnings of the process, for the status
   public static ServedGroup of(

@@ -86,7 +86,6 @@ final class SnapshotReads {
   /// Runs a read, and passes the result back on the loop.
   ///
   /// @param work has no side effects, because it may be aborted and run again
-
   /// @param otherwise the result of an abandoned read
   <T> void submit(Function<StoreView, T> work, Requester requester, T otherwise, Consumer<T> then) {
     var read = new Read<>(work, then, requester, () -> then.accept(otherwise));
