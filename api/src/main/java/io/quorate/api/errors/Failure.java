@@ -328,7 +328,10 @@ public enum Failure {
   PARTICIPANT_NOT_FOUND(Code.FAILED_PRECONDITION, "quorate: a group of the transaction is missing"),
   TRANSACTION_NOT_FOUND(Code.NOT_FOUND, "quorate: the transaction is not prepared in any group"),
   REVISION_NOT_REACHED(Code.UNAVAILABLE, "quorate: this node has not reached the revision in time"),
-  TOO_MANY_LEASES(Code.RESOURCE_EXHAUSTED, "quorate: the group has too many leases"),
+  TOO_MANY_LEASES(
+      Code.RESOURCE_EXHAUSTED,
+      "quorate: the group has too many leases for the memory of this node: revoke some, let keys"
+          + " share a lease, or give the nodes a larger heap"),
   TOO_MANY_BACKUPS(Code.RESOURCE_EXHAUSTED, "quorate: this node is sending too many backups"),
   /// It has this code because etcd's Go client gives a watch up after `RESOURCE_EXHAUSTED`.
   EVICTED(Code.UNAVAILABLE, "quorate: the node has ended this call, because it is short of memory"),

@@ -43,6 +43,7 @@ import io.quorate.services.forwarding.ReplicaHints;
 import io.quorate.services.groups.GroupRegistry;
 import io.quorate.services.groups.KvStores;
 import io.quorate.services.groups.LoadingReplica;
+import io.quorate.services.groups.ReplicatedMemory;
 import io.quorate.services.groups.ServedGroup;
 import io.quorate.services.lease.Lessor;
 import io.quorate.services.members.MemberServices;
@@ -121,6 +122,7 @@ public final class ServiceWiring {
   private final Node<Outcome> node;
   private final KvStores stores;
   private final AccountTree accounts;
+  private final ReplicatedMemory replicated;
   private final ReplayTurns replayTurns;
   private final Settings settings;
   private final Reports reports;
@@ -160,6 +162,7 @@ public final class ServiceWiring {
     this.node = node;
     this.stores = stores;
     this.accounts = accounts;
+    this.replicated = new ReplicatedMemory(accounts);
     this.replayTurns = new ReplayTurns(node::after);
     this.settings = settings;
     this.reports = reports;
@@ -194,6 +197,7 @@ public final class ServiceWiring {
     complete(ofDefault.services());
     registry.open();
     new Reclaimer(node, registry::all).addTo(ofDefault.services().tasks());
+    replicated.addTo(ofDefault.services().tasks(), registry::all);
     node.onService(_ -> endStreamsIfOut());
     this.takeovers =
         new TakeoverService(
@@ -314,6 +318,7 @@ public final class ServiceWiring {
             store,
             hub,
             locks,
+            replicated,
             lessor,
             reports.reads(),
             this::allWarnings,

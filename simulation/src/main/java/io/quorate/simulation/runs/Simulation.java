@@ -289,6 +289,7 @@ public final class Simulation {
     if (hasOwnTrials) {
       runTrials();
     }
+    Accounts.checkBalance(cluster);
   }
 
   /// Each takes as long as the faults, so only some seeds draw one.

@@ -41,6 +41,25 @@ public final class Accounts {
     }
   }
 
+  /// F4: once its clients have gone, a node holds nothing for them. It ends all streams, so it must
+  /// be the last trial.
+  public static void checkBalance(SimulatedCluster cluster) {
+    for (var host : cluster.members()) {
+      var root = cluster.machines.accounts(host).root();
+
+      for (int second = 0; second < 30 && !root.children().isEmpty(); second++) {
+        cluster.members().forEach(cluster.machines::cancelStreams);
+        cluster.world.runUntil(() -> root.children().isEmpty(), SECOND / 100, SECOND);
+      }
+      check(
+          root.children().isEmpty() && root.bytes() == 0,
+          "F4",
+          "%s holds %s bytes for clients that have gone",
+          host,
+          root.bytes());
+    }
+  }
+
   static void checkClientMemory(SimulatedCluster cluster, SimulatedHost host) {
     long held = cluster.machines.accounts(host).bytes();
     // A stream may send one response beyond the limit.

@@ -7,6 +7,7 @@ import io.quorate.journal.DamageException;
 import io.quorate.journal.DiskException;
 import io.quorate.node.Node;
 import io.quorate.node.Scheduler;
+import io.quorate.services.ClientApi;
 import io.quorate.services.ServiceWiring;
 import io.quorate.services.auth.TreeGuard;
 import io.quorate.services.commit.TransactionLatencies;
@@ -16,6 +17,7 @@ import io.quorate.services.groups.KvStores;
 import io.quorate.services.placement.PlacerTask;
 import io.quorate.services.rpc.RpcMethods;
 import io.quorate.services.rpc.SlowCalls;
+import io.quorate.services.rpc.StreamRpc;
 import io.quorate.services.zookeeper.TreeService;
 import io.quorate.store.KvStore;
 import io.quorate.store.cluster.directory.Retention;
@@ -28,6 +30,7 @@ import io.quorate.store.storage.groups.GroupEngines;
 import io.quorate.store.storage.values.PointerCache;
 import io.quorate.store.storage.values.ValueLog;
 import io.quorate.store.zookeeper.TreeRead;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
@@ -77,6 +80,8 @@ public final class SimulatedStores {
   /// The services of each running node.
   private final Map<Long, ServiceWiring> services = new TreeMap<>();
 
+  private final Map<Long, RpcMethods> served = new TreeMap<>();
+  private final Map<Long, List<StreamRpc.Requests>> streams = new TreeMap<>();
   private long clientBytes = CLIENT_BYTES;
   private final Map<Long, AccountTree> accounts = new TreeMap<>();
 
@@ -155,6 +160,8 @@ public final class SimulatedStores {
   /// Opens the stores with their durable state, at each start of a node.
   Node.StateMachines<Outcome> onHost(SimulatedHost host) {
     services.remove(host.id());
+    served.remove(host.id());
+    streams.remove(host.id());
 
     var opened = new TreeMap<Integer, KvStore>();
     stores.put(host.id(), opened);
@@ -324,7 +331,29 @@ public final class SimulatedStores {
 
   /// The services of a running node.
   public RpcMethods services(SimulatedHost host) {
-    return wiring(host).rpcs();
+    var wiring = wiring(host);
+    return served.computeIfAbsent(
+        host.id(),
+        _ ->
+            wiring
+                .rpcs()
+                .map(ClientApi::named, (_, rpc) -> rpc, (_, rpc) -> remembering(host, rpc)));
+  }
+
+  private StreamRpc remembering(SimulatedHost host, StreamRpc rpc) {
+    return (metadata, responses) -> {
+      var requests = rpc.open(metadata, responses);
+      streams.computeIfAbsent(host.id(), _ -> new ArrayList<>()).add(requests);
+      return requests;
+    };
+  }
+
+  /// Cancels all streams of a running node, as if their clients had gone.
+  public void cancelStreams(SimulatedHost host) {
+    var open = streams.remove(host.id());
+    if (open != null) {
+      host.onLoop(() -> open.forEach(StreamRpc.Requests::onCancel));
+    }
   }
 
   /// All parts that serve the clients of a running node.

@@ -1,40 +1,14 @@
 package io.quorate.system.faults;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.server.net.FreePorts;
 import io.quorate.system.Cluster;
-import io.quorate.system.Homes;
-import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.Executors;
-import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 /// Exceeds the limits that keep the memory of a node with many owners bounded.
 class OwnerLimitsIT {
-  private static final Duration HOUR = Duration.ofHours(1);
-
-  @Test
-  void ownerGetsNoMoreThan100000Leases() throws Exception {
-    try (var cluster = Cluster.of(1, "many-leases").startAll()) {
-      Homes.create(cluster, "ann", "bob");
-      try (var ann = Homes.connect(cluster, "ann");
-          var bob = Homes.connect(cluster, "bob")) {
-        long first = ann.leases().grant(HOUR).id();
-        try (var threads = Executors.newFixedThreadPool(64)) {
-          IntStream.range(1, 100_000).forEach(_ -> threads.execute(() -> ann.leases().grant(HOUR)));
-        }
-
-        assertThatThrownBy(() -> ann.within(Duration.ofSeconds(2)).leases().grant(HOUR))
-            .hasMessageContaining("100000 leases");
-        assertThat(bob.leases().grant(HOUR).id()).isNotZero();
-        ann.leases().revoke(first);
-        assertThat(ann.leases().grant(HOUR).id()).isNotZero();
-      }
-    }
-  }
 
   @Test
   void only250GroupsHaveSeriesOfTheirOwn() throws Exception {

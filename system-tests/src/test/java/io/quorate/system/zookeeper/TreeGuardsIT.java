@@ -198,7 +198,7 @@ class TreeGuardsIT {
         parts.add(new MultiHeader(-1, true, -1));
         hogs.getLast().send(OpCode.multiRead, RawSession.encode(parts.toArray(Record[]::new)));
       }
-      cluster.awaitLog(1, "too many large replies are unread");
+      cluster.awaitLog(1, "has not read its responses");
 
       assertThat(bystander.call(OpCode.exists, get).header().getErr()).isZero();
       // A large read waits for room, and keeps its connection.

@@ -16,6 +16,9 @@ public final class Prices {
   /// The memory of a stream, without its requests and its counted responses.
   public static final long STREAM_BYTES = CALL_BYTES + SMALL_RESPONSE_BYTES;
 
+  /// The memory of a lease or a session, on each replica.
+  public static final long LEASE_BYTES = 400;
+
   private static final long CALL = 10;
   private static final long BYTES_PER_UNIT = 512;
 

@@ -5,6 +5,7 @@ import io.quorate.base.Bytes;
 import io.quorate.base.WireWriter;
 import io.quorate.node.requests.Callback;
 import io.quorate.services.contention.Hold;
+import io.quorate.services.groups.ReplicatedMemory;
 import io.quorate.services.groups.ServedGroup;
 import io.quorate.services.peers.Step;
 import io.quorate.services.rpc.Caller;
@@ -85,7 +86,8 @@ record LocalParticipant(ServedGroup group, BooleanSupplier isAbandoned) implemen
 
   private void inspectAdmitted(
       TransactionId id, TransactionPart part, Rpc.Reply reply, Consumer<Step.Holds> then) {
-    if (group.store().transactions().isFull()) {
+    if (group.store().transactions().isFull()
+        || !group.mayGrow(ReplicatedMemory.Kind.TRANSACTIONS)) {
       reply.fail(Failure.TOO_MANY_TRANSACTIONS);
     } else {
       then.accept(holds(id, part));

@@ -22,6 +22,7 @@ import io.quorate.api.quorate.TransactionsGrpc;
 import io.quorate.node.Group;
 import io.quorate.node.Node;
 import io.quorate.services.contention.LockWaits;
+import io.quorate.services.groups.ReplicatedMemory;
 import io.quorate.services.groups.ServedGroup;
 import io.quorate.services.groups.SessionService;
 import io.quorate.services.lease.Lessor;
@@ -124,13 +125,21 @@ public final class EtcdServices {
       KvStore store,
       WatchHub hub,
       LockWaits locks,
+      ReplicatedMemory memory,
       Lessor lessor,
       ReadLatencies times,
       Function<Rights, List<String>> warnings,
       Settings settings) {
     var served =
         new ServedGroup(
-            node, name, group, store, locks, settings.quotaBytes(), settings.maxRequestBytes());
+            node,
+            name,
+            group,
+            store,
+            locks,
+            memory,
+            settings.quotaBytes(),
+            settings.maxRequestBytes());
     var reads = new ConsistentReads(served);
     var quota = served.quota();
     var leaderless = served.leaderless();

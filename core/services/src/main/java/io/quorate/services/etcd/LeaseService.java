@@ -14,6 +14,7 @@ import io.quorate.node.requests.CallFailure;
 import io.quorate.node.requests.Callback;
 import io.quorate.services.groups.LeaderlessStreams;
 import io.quorate.services.groups.Quota;
+import io.quorate.services.groups.ReplicatedMemory;
 import io.quorate.services.groups.ServedGroup;
 import io.quorate.services.lease.Lessor;
 import io.quorate.services.rpc.ApiMethod;
@@ -24,7 +25,6 @@ import io.quorate.services.rpc.Rpc;
 import io.quorate.services.rpc.RpcError;
 import io.quorate.services.rpc.Scope;
 import io.quorate.services.rpc.StreamRpc;
-import io.quorate.store.cluster.users.User;
 import io.quorate.store.etcd.lease.LeaseCommands;
 import io.quorate.store.etcd.request.Outcome;
 import io.quorate.store.etcd.request.Request;
@@ -80,9 +80,7 @@ final class LeaseService {
 
   private void grant(Rpc.Metadata metadata, Request.LeaseGrant asked, Rpc.Reply reply) {
     quota.admit(
-        asked,
-        reply,
-        () -> admitTtl(metadata, asked, reply, ttl -> grant(ttl, asked.id(), metadata, reply)));
+        asked, reply, () -> admitTtl(asked, reply, ttl -> grant(ttl, asked.id(), metadata, reply)));
   }
 
   /// A session may come with a new lease, for which a full group has a reserve.
@@ -91,12 +89,11 @@ final class LeaseService {
     Runnable withNewLease =
         () ->
             admitTtl(
-                metadata,
-                asked,
-                reply,
-                ttl -> served.sessions().open(metadata.caller(), pick(), ttl, reply));
+                asked, reply, ttl -> served.sessions().open(metadata.caller(), pick(), ttl, reply));
 
-    if (request.getTtl() == 0) {
+    if (!served.mayGrow(ReplicatedMemory.Kind.LEASES_AND_SESSIONS)) {
+      reply.fail(Failure.TOO_MANY_LEASES);
+    } else if (request.getTtl() == 0) {
       served.sessions().open(metadata.caller(), request.getLeaseId(), 0, reply);
     } else if (request.getTtl() < 0 || request.getLeaseId() != 0) {
       reply.fail(
@@ -109,13 +106,11 @@ final class LeaseService {
   }
 
   /// @param then takes the TTL in seconds with which the caller may grant a lease
-  private void admitTtl(
-      Rpc.Metadata metadata, Request.LeaseGrant asked, Rpc.Reply reply, LongConsumer then) {
+  private void admitTtl(Request.LeaseGrant asked, Rpc.Reply reply, LongConsumer then) {
     if (asked.ttlSeconds() > Request.LeaseGrant.MAX_TTL) {
       reply.fail(Failure.LEASE_TTL_TOO_LARGE);
-    } else if (metadata.caller().home() != User.NO_HOME
-        && served.store().leases().ttls().size() >= OwnerLimits.MAX_LEASES) {
-      reply.fail(OwnerLimits.TOO_MANY_LEASES);
+    } else if (!served.mayGrow(ReplicatedMemory.Kind.LEASES_AND_SESSIONS)) {
+      reply.fail(Failure.TOO_MANY_LEASES);
     } else {
       then.accept(Math.max(asked.ttlSeconds(), lessor.minTtlSeconds()));
     }

@@ -81,7 +81,12 @@ public final class AnswerBudget {
       long nodes = served.node().members().nodes().size();
       needed = sessions.answerBytesOf(user) + nodes * underWayBy.getOrDefault(user, 0L);
     }
-    if (free > (isSettling ? needed : Math.max(2 * needed, ONLY_FOR_SETTLING))
+    boolean hasRoom =
+        isSettling
+            ? free > needed
+            : free > Math.max(2 * needed, ONLY_FOR_SETTLING)
+                && served.mayGrow(ReplicatedMemory.Kind.STORED_ANSWERS);
+    if (hasRoom
         || sessions.growthBy(
                 sequence.session().number(),
                 sequence.number(),

@@ -68,6 +68,7 @@ public final class ServedGroup {
   private final GroupTasks tasks;
   private final RpcMethods rpcs = new RpcMethods();
   private final Quota quota;
+  private final ReplicatedMemory memory;
   private final LeaderlessStreams leaderless;
   private final FollowingGate following;
   private final FloorGate floor = new FloorGate(this);
@@ -88,6 +89,7 @@ public final class ServedGroup {
       Group<Outcome> group,
       KvStore store,
       LockWaits locks,
+      ReplicatedMemory memory,
       long quotaBytes,
       int maxRequestBytes) {
     this.node = node;
@@ -96,6 +98,7 @@ public final class ServedGroup {
     this.store = store;
     this.maxRequestBytes = maxRequestBytes;
     this.locks = locks;
+    this.memory = memory;
     this.leaderMoves = new LeaderMoves(node, group);
     this.disks = new OldestDiskIds(node);
     this.tasks = new GroupTasks(node, group);
@@ -215,6 +218,11 @@ public final class ServedGroup {
 
   public TreeCounts treeCounts() {
     return treeCounts;
+  }
+
+  /// Whether this node has memory for more replicated state of a kind in this group.
+  public boolean mayGrow(ReplicatedMemory.Kind kind) {
+    return memory.allows(this, kind);
   }
 
   public Quota quota() {

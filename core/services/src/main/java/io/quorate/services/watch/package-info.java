@@ -3,8 +3,8 @@
 /// - A *synced* watcher gets new events when the loop has applied them. [KeyIndex] finds the
 ///   watchers of a key: by a hash map for single keys, and by an interval tree for ranges. An event
 ///   is encoded once for all watchers.
-/// - A watcher becomes *unsynced* if its client has too many unread bytes: 256 KiB, or less if
-///   there are many streams. No events are queued for it, only the revision at which it continues.
+/// - A watcher becomes *unsynced* if its client has too many unread bytes (256 KiB), or if its
+///   account has no room. No events are queued for it, only the revision at which it continues.
 /// - When the client reads again, or if a watcher starts at an old revision, [Replay] reads the
 ///   events from the history. One walk serves up to 512 watchers and reads a limited part. Changes
 ///   that are applied meanwhile are recorded, so that no event is missing when the watcher is

@@ -19,7 +19,8 @@ final class Closing {
   static final RpcError TOO_MANY_SESSIONS =
       of(
           Code.RESOURCE_EXHAUSTED,
-          "the tree has %s sessions: let clients close theirs".formatted(Handshake.MAX_SESSIONS));
+          "the tree has %s sessions, or as many as the heap holds: let clients close theirs"
+              .formatted(Handshake.MAX_SESSIONS));
   static final RpcError TOO_MANY_WATCHES =
       of(
           Code.RESOURCE_EXHAUSTED,

@@ -3,6 +3,7 @@ package io.quorate.services.zookeeper;
 import io.quorate.base.Bytes;
 import io.quorate.base.MalformedException;
 import io.quorate.base.WireWriter;
+import io.quorate.services.groups.ReplicatedMemory;
 import io.quorate.services.groups.ServedGroup;
 import io.quorate.store.etcd.request.Outcome;
 import io.quorate.store.state.snapshot.SnapshotFormat;
@@ -50,7 +51,9 @@ final class Handshake {
   }
 
   boolean exceedsLimit() {
-    return isNew() && served.store().leases().ttls().size() >= MAX_SESSIONS;
+    return isNew()
+        && (served.store().leases().ttls().size() >= MAX_SESSIONS
+            || !served.mayGrow(ReplicatedMemory.Kind.LEASES_AND_SESSIONS));
   }
 
   TreeCommand command(TreeService.Settings settings) {

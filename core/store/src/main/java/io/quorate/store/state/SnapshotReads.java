@@ -16,7 +16,6 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.ToLongFunction;
@@ -109,13 +108,6 @@ final class SnapshotReads {
     layers
         .flusher()
         .whenFlushed(() -> background.add(new Read<>(work, then, () -> false, () -> {})));
-  }
-
-  /// The same for a read that stops when its caller has gone.
-  <T> void submitInBackground(
-      Function<StoreView, T> work, BooleanSupplier isAbandoned, T otherwise, Consumer<T> then) {
-    var read = new Read<>(work, then, isAbandoned::getAsBoolean, () -> then.accept(otherwise));
-    layers.flusher().whenFlushed(() -> background.add(read));
   }
 
   /// Runs a further step of a long read, exactly once. It sees only what is flushed.

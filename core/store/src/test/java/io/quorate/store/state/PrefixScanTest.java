@@ -8,7 +8,6 @@ import io.quorate.base.Bytes;
 import io.quorate.base.FeatureLevel;
 import io.quorate.store.StoreHarness;
 import io.quorate.store.etcd.command.GroupKind;
-import io.quorate.store.etcd.request.Outcome;
 import io.quorate.store.storage.StoreLimits;
 import io.quorate.store.storage.engine.Engine;
 import io.quorate.store.storage.engine.EngineView;
@@ -259,11 +258,11 @@ class PrefixScanTest {
     fill(0); // the next entry loads the cache, which would take steps of the reader later
     start();
     step();
-    var hashes = new ArrayList<Outcome>();
-    harness.store.reads().hashAll(() -> false, hashes::add);
+    var others = new ArrayList<Boolean>();
+    harness.store.reads().history(1, _ -> true, others::add);
     step();
     step();
-    assertThat(hashes).hasSize(1);
+    assertThat(others).hasSize(1);
 
     harness.fill("later", 1);
     step();

@@ -62,7 +62,7 @@ class HeavyCallersTest extends AuthFixture {
         new Scenario(
             1,
             World.Settings.of(1, Raft.PROTOCOL),
-            SimulatedStores.ofProduction().limitingClientsTo(40 << 20),
+            SimulatedStores.ofProduction().limitingClientsTo(96 << 20),
             Checker.NONE));
   }
 
@@ -169,12 +169,12 @@ class HeavyCallersTest extends AuthFixture {
   void largeLoginsLeaveMemoryForUsers() {
     var login = AuthenticateRequest.newBuilder().setName("user").setPassword("x".repeat(1_000_000));
     var calls =
-        IntStream.range(0, 40)
+        IntStream.range(0, 60)
             .mapToObj(_ -> anonymous.begin(AUTH + "Authenticate", login, Empty.parser()))
             .toList();
     var large = put("user/large").setValue(copyFromUtf8("x".repeat(100_000)));
     user.does("etcdserverpb.KV/Put", large);
-    assertThat(calls.stream().map(this::outcome).filter(TOO_MANY_REQUESTS::equals)).hasSize(25);
+    assertThat(calls.stream().map(this::outcome).filter(TOO_MANY_REQUESTS::equals)).hasSize(23);
     assertThat(anonymous.tries(AUTH + "Authenticate", login)).isEqualTo(error(Failure.AUTH_FAILED));
   }
 
@@ -193,14 +193,11 @@ class HeavyCallersTest extends AuthFixture {
     var ofOther = WatchRequest.newBuilder();
     ofOther.getCreateRequestBuilder().setKey(copyFromUtf8("other/" + "x".repeat(500_000)));
     var reasons =
-        IntStream.range(0, 80)
+        IntStream.range(0, 170)
             .mapToObj(_ -> user.open(WATCH, request))
             .flatMap(stream -> stream.cancelReasons().stream());
-    // Three quarters of the limit hold 30 to 60 such keys, because a watch may keep its key twice.
-    assertThat(reasons)
-        .hasSizeBetween(18, 50)
-        .allMatch(
-            reason -> reason.contains("too many requests") || reason.contains("too much memory"));
+    assertThat(reasons).isNotEmpty().allMatch(reason -> reason.contains("too many requests"));
+    assertThat(scenario.accounts(world.host(0)).bytes()).isBetween(70L << 20, 72L << 20);
     assertThat(other.open(WATCH, ofOther).cancelReasons()).isEmpty();
   }
 

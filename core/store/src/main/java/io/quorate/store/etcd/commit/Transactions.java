@@ -128,6 +128,11 @@ public final class Transactions implements ApplyContext.Locks, Subject.Digested 
     return holding.isEmpty() && decisions.isEmpty();
   }
 
+  /// The memory of the prepared and reserved transactions.
+  public long heapBytes() {
+    return heapBytes;
+  }
+
   /// Whether the locks take up so much memory that no further transaction should begin.
   public boolean isFull() {
     return heapBytes >= WriteLimits.MAX_PREPARED_BYTES;

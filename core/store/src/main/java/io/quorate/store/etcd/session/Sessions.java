@@ -170,6 +170,10 @@ public final class Sessions implements Subject.Digested {
         + (settled.answer() instanceof Outcome.Done(_, Bytes body) ? body.length() : 0);
   }
 
+  public int count() {
+    return sessions.size();
+  }
+
   /// Whether a further session may open although the group is full.
   public boolean hasReserve() {
     return sessions.size() < WriteLimits.RESERVED_SESSIONS;

@@ -1,0 +1,81 @@
+package io.quorate.services.groups;
+
+import io.quorate.base.accounts.AccountTree;
+import io.quorate.base.accounts.Prices;
+import io.quorate.node.GroupTasks;
+import io.quorate.replica.ports.SharedBudget;
+import io.quorate.store.KvStore;
+import io.quorate.store.etcd.session.Sessions;
+import java.util.Collection;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.Supplier;
+
+/// The memory of the replicated state that clients create on this node. No eviction can free it, so
+/// it may take half of the accounts' limit, which the groups share by the rule of [SharedBudget].
+///
+/// A node refuses growth before it proposes it. Applying never asks, so replicas cannot diverge.
+public final class ReplicatedMemory {
+  private static final long INTERVAL_NANOS = 1_000_000_000;
+
+  /// What a request may add.
+  public enum Kind {
+    LEASES_AND_SESSIONS,
+    STORED_ANSWERS,
+    TRANSACTIONS;
+
+    long bytesIn(KvStore store) {
+      var sessions = store.subject(Sessions.class);
+      return switch (this) {
+        case LEASES_AND_SESSIONS ->
+            Prices.LEASE_BYTES * (store.leases().ttls().size() + sessions.count());
+        case STORED_ANSWERS -> sessions.answerBytes();
+        case TRANSACTIONS -> store.transactions().heapBytes();
+      };
+    }
+  }
+
+  private final AccountTree accounts;
+  private final Map<Integer, SharedBudget.Part> parts = new TreeMap<>();
+  private SharedBudget budget;
+
+  public ReplicatedMemory(AccountTree accounts) {
+    this.accounts = accounts;
+    this.budget = new SharedBudget(accounts.limit() / 2);
+  }
+
+  /// Follows what other nodes add and remove.
+  ///
+  /// @param tasks the tasks of the group `default`
+  public void addTo(GroupTasks tasks, Supplier<Collection<ServedGroup>> groups) {
+    tasks.every(
+        INTERVAL_NANOS,
+        () -> true,
+        () -> {
+          budget = new SharedBudget(accounts.limit() / 2);
+          parts.clear();
+          accounts.setReplicatedBytes(groups.get().stream().mapToLong(this::measure).sum());
+        });
+  }
+
+  /// Whether a group may add state of a kind. A kind that takes little may always grow, so that too
+  /// many leases do not stop the writes that would revoke them.
+  boolean allows(ServedGroup group, Kind kind) {
+    long bytes = measure(group);
+    return partOf(group).fits(0) || kind.bytesIn(group.store()) < bytes / 8;
+  }
+
+  private long measure(ServedGroup group) {
+    var store = group.store();
+    long bytes =
+        Kind.LEASES_AND_SESSIONS.bytesIn(store)
+            + Kind.STORED_ANSWERS.bytesIn(store)
+            + Kind.TRANSACTIONS.bytesIn(store);
+    partOf(group).set(bytes);
+    return bytes;
+  }
+
+  private SharedBudget.Part partOf(ServedGroup group) {
+    return parts.computeIfAbsent(group.number(), _ -> budget.part());
+  }
+}
