@@ -139,7 +139,8 @@ public final class AccountTree {
 
   /// @param held the bytes of all accounts
   private boolean fits(Charge charge, long more, long held) {
-    if (held + more <= limit / 4 * 3) {
+    // Even the largest response fits into a node that holds little.
+    if (held + more <= limit / 4 * 3 || held <= limit / 16) {
       return true;
     }
     int level = highestSmallLevel(charge, more);

@@ -276,6 +276,18 @@ final class WatchStream implements StreamRpc.Watchers, EventSink {
   }
 
   @Override
+  public boolean isReady(long bytes) {
+    if (!responses.isReady()) {
+      return false;
+    }
+    boolean hasRoom = caller.charge().hasRoom(bytes);
+    if (!hasRoom) {
+      caller.charge().awaitRoom(bytes, this::onReady);
+    }
+    return hasRoom;
+  }
+
+  @Override
   public boolean takeTurn(long price, Runnable later) {
     return caller.takeTurn(price, later);
   }

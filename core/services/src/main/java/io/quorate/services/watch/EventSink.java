@@ -8,6 +8,11 @@ public interface EventSink {
   /// Whether the client keeps up. If not, call [WatchHub#onReady] when it does again.
   boolean isReady();
 
+  /// The same for a response of this size, which also needs room in the client's account.
+  default boolean isReady(long bytes) {
+    return isReady();
+  }
+
   /// Bills the work of a response to the client, see `Caller.takeTurn`.
   default boolean takeTurn(long price, Runnable later) {
     return true;

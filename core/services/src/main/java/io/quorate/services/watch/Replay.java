@@ -109,6 +109,10 @@ final class Replay implements HeldHistory.Walk {
     }
 
     /// All events, in order.
+    long bytes() {
+      return bytes;
+    }
+
     List<Event> events() {
       return packed == null ? events : packed;
     }

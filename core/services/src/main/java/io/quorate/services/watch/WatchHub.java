@@ -191,12 +191,11 @@ public final class WatchHub {
 
   private void flushNext() {
     var watcher = due.removeFirst();
-    flush(watcher, watcher.takePending());
-  }
+    long bytes = watcher.pendingBytes();
+    var events = watcher.takePending();
 
-  private void flush(Watcher watcher, List<Event> events) {
     if (watcher.state == Watcher.State.SYNCED) {
-      if (watcher.sink().isReady()) {
+      if (watcher.sink().isReady(bytes)) {
         watcher.next = events.getLast().revision() + 1;
         send(watcher, events, events.getLast().revision());
       } else {
@@ -220,7 +219,7 @@ public final class WatchHub {
         if (kept == null) {
           enqueue(watcher);
         } else {
-          deliver(kept);
+          deliverOrKeep(queueOf(watcher), kept);
         }
       }
     }
@@ -469,7 +468,13 @@ public final class WatchHub {
     if (watcher.next < compacted) {
       close(watcher);
       watcher.sink().onCompacted(watcher, compacted);
-    } else if (watcher.sink().isReady()) {
+    } else {
+      deliverOrKeep(queue, part);
+    }
+  }
+
+  private void deliverOrKeep(ReplayQueue queue, Replay.Batch part) {
+    if (part.watcher.sink().isReady(part.bytes())) {
       deliver(part);
     } else {
       queue.keep(part);
