@@ -2,6 +2,7 @@ package io.quorate.cli.process;
 
 import java.io.DataInputStream;
 import java.io.IOException;
+import java.lang.foreign.FunctionDescriptor;
 import java.util.Arrays;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
@@ -28,11 +29,21 @@ final class Watchdog {
   /// @param arguments the mark of the job, the grace period, the first time, the supervisor's
   ///   process id, and the ids of its other children
   static void main(String[] arguments) throws InterruptedException {
+    leaveProcessGroup();
     var numbers = Arrays.stream(arguments).skip(1).map(Long::valueOf).toList();
     var others = numbers.stream().skip(3).collect(Collectors.toSet());
     var watchdog = new Watchdog(numbers.get(1));
     Thread.ofPlatform().daemon().start(watchdog::listen);
     watchdog.watch(new WatchedJob(numbers.get(2), others, arguments[0]), numbers.get(0));
+  }
+
+  /// A shell sends SIGKILL and SIGSTOP to a whole process group, and no process can ignore them.
+  private static void leaveProcessGroup() {
+    try {
+      CLibrary.function("setsid", FunctionDescriptor.ofVoid()).invokeExact();
+    } catch (Throwable e) {
+      throw new IllegalStateException("cannot call setsid", e);
+    }
   }
 
   private void listen() {

@@ -17,11 +17,18 @@ import java.util.function.Supplier;
 final class WatchdogLink {
   private static final String MARK = "QUORATE_LOCK_RUN";
 
-  /// Signals for the whole process group, such as Ctrl-C and Ctrl-Z, must not stop the watchdog.
+  /// Signals for the whole process group, such as Ctrl-C and Ctrl-Z, must not stop the watchdog
+  /// before it has left that group.
   private static final String SHIELD = "trap '' HUP INT QUIT TERM TSTP; exec \"$0\" \"$@\"";
 
   private static final List<String> SMALL_JVM =
-      List.of("-Xrs", "-Xmx32m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1", "-XX:-UsePerfData");
+      List.of(
+          "-Xrs",
+          "-Xmx32m",
+          "-XX:+UseSerialGC",
+          "-XX:TieredStopAtLevel=1",
+          "-XX:-UsePerfData",
+          "--enable-native-access=ALL-UNNAMED");
 
   /// They are meant for the job, and could open an agent's port a second time.
   private static final List<String> JVM_VARIABLES =

@@ -23,6 +23,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 import org.junit.jupiter.params.ParameterizedClass;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// Tests how `lock` and `elect` stop the command that they run.
@@ -122,6 +124,34 @@ class SupervisedCommandIT {
     }
   }
 
+  /// A shell signals the whole process group of a command. The daemon has left that group.
+  @ParameterizedTest
+  @CsvSource({"KILL, ''", "STOP, ''", "KILL, -", "STOP, -"})
+  @Tag(Suite.TIMING)
+  void jobEndsBeforeTheLeaseIfItsCommandCannotAct(String signal, String ofGroup) throws Exception {
+    var words = new ArrayList<>(List.of("setsid"));
+    words.addAll(Cluster.quorate(holder.split(" ")));
+    var script = "setsid sleep 600 & echo pid $!; sleep 2; echo started; wait";
+    words.addAll(List.of("--endpoints=" + endpoint, "--ttl=6", "--", "sh", "-c", script));
+
+    try (var command = new Follow(words)) {
+      command.await("started");
+      var line = command.lines().stream().filter(each -> each.startsWith("pid ")).findFirst();
+      var daemon = ProcessHandle.of(Long.parseLong(line.orElseThrow().substring(4))).orElseThrow();
+      var supervisor = ProcessHandle.of(command.pid()).orElseThrow();
+      processes.addAll(supervisor.descendants().toList());
+      processes.add(supervisor);
+
+      Cluster.run(
+              List.of("bash", "-c", "kill -%s -- %s%s".formatted(signal, ofGroup, command.pid())))
+          .success();
+      awaitFree();
+      // A stopped parent leaves a zombie, which has no command any more.
+      assertThat(daemon.info().command()).isEmpty();
+      supervisor.destroyForcibly();
+    }
+  }
+
   @Test
   void interruptedWaiterLeavesTheQueue() throws Exception {
     var keys = Query.of(KeyRange.prefix(ByteSequence.EMPTY));
@@ -130,7 +160,7 @@ class SupervisedCommandIT {
       Awaitility.await().atMost(PATIENCE).until(() -> client.get(keys).count() == 2);
       waiter.terminate();
       first.terminate();
-      // The node revokes a lease shortly after its process has ended, long before its expiry.
+      // A lease is revoked shortly after its process has ended, long before its expiry.
       Awaitility.await().atMost(PATIENCE).until(() -> client.get(keys).count() == 0);
     }
   }
