@@ -8,11 +8,14 @@ import java.net.URI;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.CountDownLatch;
 
 /// A second address of a node. After [#cut], its connections stay open but carry nothing.
 public final class Relay implements AutoCloseable {
   private final ServerSocket listener = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
   private final List<Socket> sockets = new CopyOnWriteArrayList<>();
+  private final List<Socket> held = new CopyOnWriteArrayList<>();
+  private final CountDownLatch released = new CountDownLatch(1);
   private volatile boolean isCut;
   private volatile Duration delay = Duration.ZERO;
 
@@ -27,6 +30,15 @@ public final class Relay implements AutoCloseable {
   /// From now on, the bytes of clients take this long to reach the node.
   public void delayRequests(Duration time) {
     delay = time;
+  }
+
+  /// The connections that are open now hold the bytes of their clients back until [#release].
+  public void hold() {
+    held.addAll(sockets);
+  }
+
+  public void release() {
+    released.countDown();
   }
 
   public void cut() {
@@ -53,6 +65,9 @@ public final class Relay implements AutoCloseable {
     try {
       int count;
       while ((count = from.getInputStream().read(buffer)) >= 0 && !isCut) {
+        if (isToNode && held.contains(from)) {
+          released.await();
+        }
         if (isToNode && delay.isPositive()) {
           Thread.sleep(delay);
         }

@@ -2,10 +2,14 @@ package io.quorate.system.client;
 
 import static io.quorate.test.Patience.PATIENCE;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.client.QuorateClient;
+import io.quorate.client.QuorateException;
 import io.quorate.system.Cluster;
 import io.quorate.system.Etcd;
+import io.quorate.system.Relay;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.concurrent.Executors;
@@ -61,6 +65,25 @@ class WriteOnceIT {
       }
       assertThat(client.delete("key0")).isTrue();
       assertThat(client.delete("key0")).isFalse();
+    }
+  }
+
+  @Test
+  void writeThatIsStuckAtTheOnlyEndpointIsCancelledOnANewConnection() throws Exception {
+    try (var cluster = Cluster.of(1, "write-stuck").startAll();
+        var relay = new Relay(cluster.endpoint(1));
+        var client = QuorateClient.connect(relay.endpoint());
+        var other = cluster.connect()) {
+      client.put("key", "first");
+      Thread.sleep(500); // the first renewal of the session's lease is answered
+      relay.hold();
+      assertThatThrownBy(() -> client.within(Duration.ofSeconds(4)).put("key", "late"))
+          .isInstanceOf(QuorateException.Refused.class);
+
+      other.put("key", "newer");
+      relay.release();
+      Thread.sleep(1_000);
+      assertThat(other.get("key").orElseThrow().value()).hasToString("newer");
     }
   }
 

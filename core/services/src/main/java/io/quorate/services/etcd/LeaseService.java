@@ -93,11 +93,12 @@ final class LeaseService {
 
     if (!served.mayGrow(ReplicatedMemory.Kind.LEASES_AND_SESSIONS)) {
       reply.fail(Failure.TOO_MANY_LEASES);
-    } else if (request.getTtl() == 0) {
+    } else if (request.getTtl() == 0 && request.getLeaseId() != 0) {
       served.sessions().open(metadata.caller(), request.getLeaseId(), 0, reply);
-    } else if (request.getTtl() < 0 || request.getLeaseId() != 0) {
+    } else if (request.getTtl() <= 0 || request.getLeaseId() != 0) {
       reply.fail(
-          Failure.INVALID_REQUEST, "quorate: a session needs either a lease_id or a positive ttl");
+          Failure.INVALID_REQUEST,
+          "quorate: a session needs either a lease_id or a positive ttl, but not both");
     } else if (served.store().subject(Sessions.class).hasReserve()) {
       withNewLease.run();
     } else {

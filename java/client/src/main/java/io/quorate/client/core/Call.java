@@ -367,6 +367,7 @@ public final class Call<Q, A> {
     var why = explain(failure);
     if (why.isTransient()) {
       targets.stream().filter(Target::isRunning).forEach(Target::avoid);
+      targets.forEach(Target::replaceStuckConnection);
     }
     boolean isUnknown = kind.isWrite && !isSettled && (isUncertain || isAwaitingAnswer());
     stop();
@@ -439,6 +440,16 @@ public final class Call<Q, A> {
     void avoid() {
       hasMovedOn = true;
       endpoints.avoid(index);
+    }
+
+    /// Without another endpoint, only a new connection can cancel a write that is stuck on its way.
+    void replaceStuckConnection() {
+      if (kind == Kind.IDEMPOTENT_WRITE
+          && exchange != null
+          && endpoints.count(task.view()) == 1
+          && loop.nanos() - waitsSince > waitAtNode + MAX_PATIENCE / 2) {
+        endpoints.get(index).replaceIfSilentSince(waitsSince);
+      }
     }
 
     void begin(long now) {

@@ -28,8 +28,8 @@ public record CallError(
   static final CallError CUT =
       of(
           Status.RESOURCE_EXHAUSTED.withDescription(
-              "the write took effect, but its first answer was lost and is too long to be"
-                  + " repeated"),
+              "the write took effect, but its answer is too long: a session returns 16 MiB, and"
+                  + " only 4 KiB if the first answer was lost"),
           null,
           Consequence.APPLIED);
 

@@ -90,6 +90,15 @@ final class Endpoint {
         : Math.max(sentAt, heardAt) + Math.max(MIN_SILENCE, SILENT_ANSWER_TIMES * usualNanos);
   }
 
+  /// Lets later calls use a new connection if this one has delivered nothing since a time. Its
+  /// calls continue.
+  void replaceIfSilentSince(long time) {
+    if (connection != null && heardAt < time) {
+      connection.close();
+      connection = null;
+    }
+  }
+
   /// Returns true once in each interval without an answer, so that all groups share the probes.
   boolean claimProbe(long interval) {
     boolean isDue = loop.nanos() >= lastProbe + interval;
