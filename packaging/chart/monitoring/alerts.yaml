@@ -127,6 +127,17 @@ groups:
           summary: The group default uses {{ $value | humanizePercentage }} of its quota on {{ $labels.instance }}.
           description: Compact its history, or raise --quota-backend-bytes.
 
+      - alert: QuorateGroupQuotaNearlyUsed
+        expr: >-
+          max by (job, group) (
+          quorate_group_size_in_use_bytes{job=~".*quorate.*", group!="default"}
+          / quorate_group_quota_bytes{job=~".*quorate.*"}) > 0.8
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: The group {{ $labels.group }} uses {{ $value | humanizePercentage }} of its quota.
+          description: Compact its history, or raise its quota with quorate group set.
+
       - alert: QuorateFileLimitNearlyUsed
         expr: process_open_fds{job=~".*quorate.*"} / process_max_fds{job=~".*quorate.*"} > 0.8
         for: 10m

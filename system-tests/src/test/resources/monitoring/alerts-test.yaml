@@ -312,6 +312,27 @@ tests:
               summary: The group default uses 85% of its quota on n1.
               description: Compact its history, or raise --quota-backend-bytes.
 
+  - name: one group is nearly full
+    interval: 1m
+    input_series:
+      - series: quorate_group_size_in_use_bytes{job="quorate", instance="n1", group="blog"}
+        values: 85x20
+      - series: quorate_group_quota_bytes{job="quorate", instance="n1", group="blog"}
+        values: 100x20
+      - series: quorate_group_size_in_use_bytes{job="quorate", instance="n1", group="shop"}
+        values: 79x20
+      - series: quorate_group_quota_bytes{job="quorate", instance="n1", group="shop"}
+        values: 100x20
+    alert_rule_test:
+      - {alertname: QuorateGroupQuotaNearlyUsed, eval_time: 9m}
+      - alertname: QuorateGroupQuotaNearlyUsed
+        eval_time: 10m
+        exp_alerts:
+          - exp_labels: {job: quorate, group: blog, severity: warning}
+            exp_annotations:
+              summary: The group blog uses 85% of its quota.
+              description: Compact its history, or raise its quota with quorate group set.
+
   - name: one node has many open files
     interval: 1m
     input_series:

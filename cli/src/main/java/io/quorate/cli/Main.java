@@ -14,6 +14,7 @@ import io.quorate.cli.admin.snapshots.SnapshotCommand;
 import io.quorate.cli.admin.status.EndpointCommand;
 import io.quorate.cli.admin.status.HashKvCommand;
 import io.quorate.cli.admin.status.StatusCommand;
+import io.quorate.cli.admin.status.TopCommand;
 import io.quorate.cli.admin.users.AuthCommand;
 import io.quorate.cli.admin.users.CertsCommand;
 import io.quorate.cli.admin.users.RoleCommand;
@@ -89,6 +90,7 @@ public final class Main extends CommandGroup {
     COMMANDS.put("elect", ElectCommand.class);
     COMMANDS.put("compact", CompactCommand.class);
     COMMANDS.put("status", StatusCommand.class);
+    COMMANDS.put("top", TopCommand.class);
     COMMANDS.put("endpoint", EndpointCommand.class);
     COMMANDS.put("member", MemberCommand.class);
     COMMANDS.put("move-leader", MoveLeaderCommand.class);

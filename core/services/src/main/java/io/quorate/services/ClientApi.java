@@ -18,6 +18,7 @@ import io.quorate.services.queue.QueueServices;
 import io.quorate.services.recovery.RecoveryService;
 import io.quorate.services.rpc.ApiMethod;
 import io.quorate.services.rpc.MethodTable;
+import io.quorate.services.traffic.TopService;
 import io.quorate.services.zookeeper.TreeService;
 import java.util.List;
 import java.util.Map;
@@ -33,6 +34,7 @@ public final class ClientApi {
           RestoreService.METHODS,
           RecoveryService.METHODS,
           OverviewService.METHODS,
+          TopService.METHODS,
           LeaderMoveService.METHODS,
           BackupService.METHODS,
           LogService.METHODS,

@@ -57,6 +57,9 @@ import io.quorate.services.routing.UrlGroups;
 import io.quorate.services.rpc.RpcError;
 import io.quorate.services.rpc.RpcMethods;
 import io.quorate.services.rpc.SlowCalls;
+import io.quorate.services.traffic.RateLimits;
+import io.quorate.services.traffic.TopService;
+import io.quorate.services.traffic.Traffic;
 import io.quorate.services.upkeep.AutoCompactor;
 import io.quorate.services.upkeep.CorruptionCheck;
 import io.quorate.services.upkeep.DirectoryPublisher;
@@ -70,6 +73,7 @@ import io.quorate.services.watch.ReplayTurns;
 import io.quorate.services.watch.WatchHub;
 import io.quorate.services.zookeeper.TreeService;
 import io.quorate.store.KvStore;
+import io.quorate.store.cluster.directory.GroupDirectory;
 import io.quorate.store.cluster.directory.GroupEntry;
 import io.quorate.store.cluster.directory.GroupLimits;
 import io.quorate.store.cluster.directory.Publication;
@@ -127,6 +131,8 @@ public final class ServiceWiring {
   private final Settings settings;
   private final Reports reports;
   private final SlowCalls slowCalls;
+  private final RateLimits rates;
+  private final Traffic traffic = new Traffic(this::directory);
   private final LeaderHistory history = new LeaderHistory();
   private final DevService dev = new DevService();
   private final Parts ofDefault;
@@ -169,6 +175,7 @@ public final class ServiceWiring {
     this.slowCalls =
         new SlowCalls(
             node, settings.slowCalls(), id -> node.members().label(id), reports.slowCalls());
+    this.rates = new RateLimits(node, this::directory, settings.services().maxTxnOps());
     this.ofDefault = serve(GroupEntry.DEFAULT, node.group());
     this.registry =
         new GroupRegistry(
@@ -212,8 +219,14 @@ public final class ServiceWiring {
             auth,
             slowCalls,
             accounts,
+            rates,
+            traffic,
             settings.services().maxTxnOps());
     this.rpcs = ofAll();
+  }
+
+  private GroupDirectory directory() {
+    return ofDefault.store().groups();
   }
 
   /// The methods of `default` and of the whole cluster, checked, and routed by the group that a
@@ -229,6 +242,8 @@ public final class ServiceWiring {
     served.offer(RecoveryService.METHODS, recoveries);
     var work = new RecentWork(node, registry::all, members.placer().history());
     served.offer(OverviewService.METHODS, new OverviewService(served, history, work));
+    var top = new TopService(served, traffic, accounts, forwarder);
+    served.offer(TopService.METHODS, top);
     served.offer(LeaderMoveService.METHODS, new LeaderMoveService(served, registry));
     served.offer(
         TransactionService.METHODS,
@@ -242,14 +257,17 @@ public final class ServiceWiring {
     served.offer(LogService.METHODS, new LogService(served, registry, olderEntries));
     served.offer(DevService.METHODS, dev);
     served.offer(TakeoverService.METHODS, takeovers);
+    var limited =
+        rates.protect(
+            GroupRouting.of(node, served.rpcs(), registry, ClientApi::named), ClientApi::named);
     var own =
         new TreeGuard(registry, forwarder, settings.treeGuard(), settings.services().maxTxnOps())
-            .protect(
-                GroupRouting.of(node, served.rpcs(), registry, ClientApi::named), ClientApi::named);
-    var forNodes = authorizer.protect(own, ClientApi::named);
+            .protect(limited, ClientApi::named);
+    var forNodes = authorizer.protect(own, ClientApi::named, false);
     CutServer.addTo(forNodes, registry);
     participants.addTo(forNodes);
     lists.addTo(forNodes);
+    top.addTo(forNodes);
     olderEntries.addTo(forNodes);
     recoveries.addTo(forNodes);
     if (settings.corruptionCheckNanos() > 0) {
@@ -258,7 +276,7 @@ public final class ServiceWiring {
     ForwardedServer.listen(node, accounts, replicas, forNodes);
     var routed = ReplicaRouting.of(node, own, registry, forwarder, ClientApi::named);
     return authorizer.protect(
-        UrlGroups.of(routed, served.store(), ClientApi::named), ClientApi::named);
+        UrlGroups.of(routed, served.store(), ClientApi::named), ClientApi::named, true);
   }
 
   /// Watches would fall silent, and leases would expire. Their clients continue at another node.
@@ -324,7 +342,7 @@ public final class ServiceWiring {
             this::allWarnings,
             settings.services());
     QueueServices.addTo(services, hub, this::proposeElsewhere);
-    TreeService.addTo(services, slowCalls, settings.trees());
+    TreeService.addTo(services, slowCalls, rates, traffic, settings.trees());
     return new Parts(store, hub, lessor, services);
   }
 
@@ -427,6 +445,10 @@ public final class ServiceWiring {
 
   public AccountTree accounts() {
     return accounts;
+  }
+
+  public Traffic traffic() {
+    return traffic;
   }
 
   public Authorizer authorizer() {

@@ -1,5 +1,6 @@
 package io.quorate.client;
 
+import io.grpc.Status;
 import io.quorate.api.quorate.GroupSettings;
 import io.quorate.api.quorate.ZoneNames;
 import java.time.Duration;
@@ -47,6 +48,35 @@ public final class GroupOptions {
   /// @param bytes negative for no quota; 0 for the quota of each node's flags
   public GroupOptions quota(long bytes) {
     return with(settings.toBuilder().setQuotaBytes(bytes));
+  }
+
+  /// Limits the calls per second that each node serves for the group. Further calls wait for up to
+  /// a second, and are then refused. Renewals of leases and events of watches do not count.
+  ///
+  /// @param perSecond 0 for no limit
+  public GroupOptions maxCalls(long perSecond) {
+    return with(settings.toBuilder().setMaxCalls(rate(perSecond)));
+  }
+
+  /// Like [#maxCalls], for the bytes of requests that write.
+  public GroupOptions maxWriteBytes(long perSecond) {
+    return with(settings.toBuilder().setMaxWriteBytes(rate(perSecond)));
+  }
+
+  private static long rate(long perSecond) {
+    if (perSecond < 0) {
+      throw new IllegalArgumentException("a rate must not be negative: " + perSecond);
+    }
+    return perSecond;
+  }
+
+  /// Nodes of 0.8.0 ignore rate limits without an error.
+  void requireRates(boolean areConfirmed, String outcome) {
+    if (!areConfirmed && (settings.hasMaxCalls() || settings.hasMaxWriteBytes())) {
+      throw new QuorateException.Refused(
+          Status.FAILED_PRECONDITION.withDescription(
+              "quorate: rate limits need version 0.9.0 on all nodes, so " + outcome));
+    }
   }
 
   /// The number of voters. The cluster chooses their nodes, and spreads them over the zones. A

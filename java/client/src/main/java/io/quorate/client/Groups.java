@@ -10,6 +10,7 @@ import io.quorate.api.quorate.ListGroupsRequest;
 import io.quorate.api.quorate.ListGroupsResponse;
 import io.quorate.api.quorate.OverviewRequest;
 import io.quorate.api.quorate.RecoverGroupRequest;
+import io.quorate.api.quorate.TopRequest;
 import io.quorate.client.core.Call;
 import io.quorate.client.core.View;
 import java.time.Duration;
@@ -48,7 +49,8 @@ public final class Groups {
   ///
   /// @param protocol empty for the protocol of the group `default`
   public void create(String name, String protocol, GroupOptions options) {
-    calls.write(GroupsGrpc.getCreateMethod(), creation(name, protocol, options));
+    var response = calls.write(GroupsGrpc.getCreateMethod(), creation(name, protocol, options));
+    options.requireRates(response.getHasRates(), "the group was created without them");
   }
 
   private static CreateGroupRequest creation(String name, String protocol, GroupOptions options) {
@@ -73,6 +75,7 @@ public final class Groups {
             .setReplace(replace)
             .build();
     var response = calls.write(GroupsGrpc.getBeginRestoreMethod(), request);
+    options.requireRates(response.getFeatureLevel() > 0, "the group was not restored");
     return new GroupRestore(calls, response.getId(), response.getFeatureLevel());
   }
 
@@ -134,7 +137,8 @@ public final class Groups {
     if (options.localReadsMillis.isEmpty()
         || !options.settings.equals(GroupOptions.NONE.settings)) {
       var request = ConfigureGroupRequest.newBuilder().setName(name).setSettings(options.settings);
-      calls.write(GroupsGrpc.getConfigureMethod(), request.build());
+      var response = calls.write(GroupsGrpc.getConfigureMethod(), request.build());
+      options.requireRates(response.getHasRates(), "they were not set");
     }
     options.localReadsMillis.ifPresent(millis ->
         switchProtocol(name, ProtocolSwitch.to("").localReads(Duration.ofMillis(millis))));
@@ -187,6 +191,30 @@ public final class Groups {
   /// Returns all groups with their owners, limits and load. An owner gets only its home.
   public List<GroupUsage> listUsage() {
     return usage(ListGroupsRequest.getDefaultInstance());
+  }
+
+  /// Watches all nodes for a second, and returns who causes their load. Only `root` and owners may
+  /// call it, and an owner gets only its home.
+  ///
+  /// @param group empty for all groups
+  public ClusterLoad top(String group) {
+    return ClusterLoad.of(
+        calls.read(GroupsGrpc.getTopMethod(), TopRequest.newBuilder().setGroup(group).build()));
+  }
+
+  /// Returns the rate limits of the groups that have some, by name.
+  public Map<String, GroupRates> rates() {
+    return calls
+        .read(GroupsGrpc.getListMethod(), ListGroupsRequest.getDefaultInstance())
+        .getGroupsList()
+        .stream()
+        .filter(each -> each.getSettings().hasMaxCalls())
+        .collect(
+            Collectors.toUnmodifiableMap(
+                each -> each.getName(),
+                each ->
+                    new GroupRates(
+                        each.getSettings().getMaxCalls(), each.getSettings().getMaxWriteBytes())));
   }
 
   /// Returns the size to which each group's quota applies, in bytes and by name. Unlike the size on

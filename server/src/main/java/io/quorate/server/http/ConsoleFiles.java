@@ -42,6 +42,7 @@ final class ConsoleFiles {
           "keys.js",
           "listing.js",
           "live.js",
+          "load.js",
           "local-reads.js",
           "login.js",
           "machine.js",

@@ -1,11 +1,17 @@
 package io.quorate.server.metrics;
 
+import io.quorate.base.accounts.AccountTree;
+import io.quorate.node.DurationHistogram;
 import io.quorate.services.ServiceWiring;
 import io.quorate.services.groups.GroupLoad;
 import io.quorate.services.groups.ServedGroup;
+import io.quorate.services.traffic.Traffic;
+import io.quorate.store.cluster.directory.GroupEntry;
 import io.quorate.store.etcd.command.GroupKind;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.BiConsumer;
+import java.util.function.BinaryOperator;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.ToDoubleFunction;
@@ -54,6 +60,23 @@ public final class GroupMetrics {
             "Newest revision of a group.",
             LABELS,
             values -> add(values, group -> (double) group.store().revision()));
+    addTraffic(
+        "request_bytes",
+        "Bytes that the clients of a group have sent to this node.",
+        Traffic.Totals::requestBytes);
+    addTraffic(
+        "response_bytes",
+        "Bytes that this node has sent to the clients of a group.",
+        Traffic.Totals::responseBytes);
+    addTraffic(
+        "refused_calls",
+        "Number of calls that a rate limit or an overload has turned away.",
+        Traffic.Totals::refusals);
+    metrics.histograms(
+        "quorate_group_call_duration_seconds",
+        "Time until this node has answered a call of a group's client.",
+        LABELS,
+        values -> forTraffic(Traffic.Totals::latency, DurationHistogram::plus, values::add));
     addReadCounter("local", "that began at once", ServedGroup::localReads);
     addReadCounter("waiting", "that had to wait", ServedGroup::waitingReads);
     addTreeGauge(
@@ -69,6 +92,38 @@ public final class GroupMetrics {
         "watches",
         "Number of watches at this replica of a tree.",
         tree -> tree.treeCounts().watches());
+  }
+
+  private void addTraffic(String name, String help, Function<Traffic.Totals, Long> value) {
+    metrics.counters(
+        "quorate_group_%s_total".formatted(name),
+        help,
+        LABELS,
+        values -> forTraffic(value, Long::sum, (sum, labels) -> values.add((double) sum, labels)));
+  }
+
+  /// A node also has clients of groups of which it has no replica.
+  private <T> void forTraffic(
+      Function<Traffic.Totals, T> value, BinaryOperator<T> plus, BiConsumer<T, String[]> series) {
+    groups.ifPresent(served -> {
+      var store = served.ofDefault().store();
+      var owners = store.policy().owners();
+      Function<String, T> valueOf = name -> value.apply(served.traffic().totalsOf(name));
+      List.of(GroupEntry.DEFAULT, AccountTree.STRANGERS)
+          .forEach(name -> series.accept(valueOf.apply(name), new String[] {name, ""}));
+      var others = store.groups().groups();
+      others.stream()
+          .limit(MAX_GROUPS - 1)
+          .forEach(each ->
+              series.accept(
+                  valueOf.apply(each.name()),
+                  new String[] {each.name(), owners.getOrDefault(each.number(), "")}));
+      others.stream()
+          .skip(MAX_GROUPS - 1)
+          .map(each -> valueOf.apply(each.name()))
+          .reduce(plus)
+          .ifPresent(sum -> series.accept(sum, new String[] {OTHERS, ""}));
+    });
   }
 
   private void addReadCounter(String kind, String which, Function<ServedGroup, GroupLoad> reads) {

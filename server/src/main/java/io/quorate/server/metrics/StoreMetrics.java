@@ -273,6 +273,18 @@ final class StoreMetrics {
             "quorate_unread_response_bytes",
             "Size of the responses that clients have not read, in bytes.",
             () -> ofServed(served -> (double) served.accounts().unreadBytes()))
+        .gauge(
+            "quorate_client_memory_bytes",
+            "Memory that clients make this node hold, in bytes.",
+            () -> ofServed(served -> (double) served.accounts().bytes()))
+        .gauge(
+            "quorate_client_memory_limit_bytes",
+            "Limit for the memory that clients make this node hold, in bytes.",
+            () -> ofServed(served -> (double) served.accounts().limit()))
+        .counter(
+            "quorate_client_evictions_total",
+            "Number of connections and forwarded calls that this node has ended to make room.",
+            () -> ofServed(served -> (double) served.accounts().evicted()))
         .counter(
             "quorate_forwarded_calls_total",
             "Number of calls and streams that this node has passed to a node with a replica.",

@@ -9,6 +9,7 @@ import { forgetDrafts } from './editor.js';
 import { clock, sentence } from './format.js';
 import { KeysView } from './keys.js';
 import { Live } from './live.js';
+import { LoadView } from './load.js';
 import { Login } from './login.js';
 import { MapView } from './map.js';
 import { confirmQuorum, consoleOf, homeOf, loadOverview, nameOf } from './overview.js';
@@ -20,7 +21,7 @@ import { badge, button, empty, valueOf } from './widgets.js';
 /** @typedef {import('./route.js').Route} Route */
 
 /** @type {Record<string, string>} */
-const VIEWS = { cluster: 'Cluster', map: 'Map', keys: 'Keys', locks: 'Locks and leases', users: 'Users' };
+const VIEWS = { cluster: 'Cluster', map: 'Map', load: 'Load', keys: 'Keys', locks: 'Locks and leases', users: 'Users' };
 
 function closeDialog() {
   document.querySelector('dialog')?.close();
@@ -119,6 +120,7 @@ class App extends Live {
     const { group } = route;
     if (route.view === 'cluster') return h(ClusterView, { overview: this.overview, isConfirmed });
     if (route.view === 'map') return h(MapView, { overview: this.overview });
+    if (route.view === 'load') return h(LoadView, null);
     // The list of groups tells whether the user has a home.
     if (!this.overview.data && !this.overview.error) return empty('Loading…');
     if (route.view === 'users') {

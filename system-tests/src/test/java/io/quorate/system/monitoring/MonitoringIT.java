@@ -66,13 +66,21 @@ class MonitoringIT {
 
   @Test
   void queriesFindTheMetricsOfRealNodes() throws Exception {
-    try (var cluster = Cluster.of(3, "monitoring", certificateFlags()).startAll()) {
-      startPrometheus(cluster);
+    try (var cluster = Cluster.of(3, "monitoring", certificateFlags())) {
+      var targets = new ArrayList<String>();
+      for (int node = 1; node <= cluster.size(); node++) {
+        targets.add("127.0.0.1:" + FreePorts.next());
+        cluster.addFlag(
+            node, "--listen-metrics-urls=https://127.0.0.1:0,http://" + targets.getLast());
+      }
+      cluster.startAll();
+      startPrometheus(targets);
       var selectors = matches("(\\w+\\{job=[^}]*})", ALERTS);
       var queries = dashboardQueries();
       assertThat(selectors).hasSizeGreaterThan(10);
       assertThat(queries).hasSizeGreaterThan(20);
       try (var client = cluster.connect()) {
+        client.groups().create("blog");
         eventually(() -> {
           client.put("key", "value");
           for (var selector : selectors) {
@@ -99,20 +107,18 @@ class MonitoringIT {
     var certs = CertificateDirectory.open(directory.resolve("certs"));
     certs.addNode("node", List.of(), Instant.now().plus(Duration.ofDays(365)));
     return new String[] {
-      "--listen-metrics-urls=https://127.0.0.1:0",
-      "--cert-file=" + certs.certificate("node"),
-      "--key-file=" + certs.key("node")
+      "--cert-file=" + certs.certificate("node"), "--key-file=" + certs.key("node")
     };
   }
 
-  private void startPrometheus(Cluster cluster) throws IOException {
+  private void startPrometheus(List<String> targets) throws IOException {
     var config =
         """
         global: {scrape_interval: 1s, evaluation_interval: 1s}
         rule_files: ["%s"]
         scrape_configs: [{job_name: quorate, static_configs: [{targets: ["%s"]}]}]
         """
-            .formatted(ALERTS, String.join("\", \"", cluster.runningEndpoints()));
+            .formatted(ALERTS, String.join("\", \"", targets));
     port = FreePorts.next();
     prometheus.start(
         List.of(DebianPrograms.find("prometheus", "prometheus").toString()),

@@ -9,6 +9,7 @@ import io.quorate.cli.output.Table;
 import io.quorate.cli.output.Text;
 import io.quorate.client.Alarm;
 import io.quorate.client.ByteSequence;
+import io.quorate.client.GroupRates;
 import io.quorate.client.GroupStatus;
 import io.quorate.client.GroupUsage;
 import io.quorate.client.GroupZones;
@@ -28,7 +29,8 @@ import picocli.CommandLine.Command;
     description = {
       "Lists all groups with their protocols, leaders, sizes, owners and limits.",
       "SIZE is what the quota limits. CALLS/S is the load at the node that answers; quorate status"
-          + " adds up all nodes. REPLICAS, ZONES and LOCAL READS appear if a group sets them."
+          + " adds up all nodes. REPLICAS, ZONES, LOCAL READS and RATE LIMITS appear if a group"
+          + " sets them."
     },
     exitCodeList = {"0:listed", "1:failed", "2:wrong usage"})
 final class GroupListCommand extends ClusterCommand {
@@ -41,11 +43,13 @@ final class GroupListCommand extends ClusterCommand {
       var sizes = client.groups().sizesInUse();
       var zones = client.groups().zones();
       var delays = client.groups().localReadDelays();
+      var rates = client.groups().rates();
       if (output.isJson()) {
         output.json(
-            Json.object("groups", Json.array(groups, usage -> json(usage, sizes, zones, delays))));
+            Json.object(
+                "groups", Json.array(groups, usage -> json(usage, sizes, zones, delays, rates))));
       } else {
-        output.table(table(groups, sizes, zones, delays, names(client)));
+        output.table(table(groups, sizes, zones, delays, rates, names(client)));
       }
       return 0;
     }
@@ -56,6 +60,7 @@ final class GroupListCommand extends ClusterCommand {
       Map<String, Long> sizes,
       Map<String, GroupZones> zones,
       Map<String, Duration> delays,
+      Map<String, GroupRates> rates,
       Map<Long, String> names) {
     boolean showsReplicas = groups.stream().anyMatch(usage -> usage.replicas() > 0);
     var heads =
@@ -80,6 +85,9 @@ final class GroupListCommand extends ClusterCommand {
     if (!delays.isEmpty()) {
       heads.add("LOCAL READS");
     }
+    if (!rates.isEmpty()) {
+      heads.add("RATE LIMITS");
+    }
     var table = new Table(heads.toArray(String[]::new));
     for (var usage : groups) {
       var cells = new ArrayList<>(cells(usage, sizes, names));
@@ -94,9 +102,24 @@ final class GroupListCommand extends ClusterCommand {
         var delay = delays.get(usage.status().name());
         cells.add(delay == null ? "" : delay.toMillis() + " ms");
       }
+      if (!rates.isEmpty()) {
+        var own = rates.get(usage.status().name());
+        cells.add(own == null ? "" : describe(own));
+      }
       table.row(cells.toArray());
     }
     return table;
+  }
+
+  static String describe(GroupRates rates) {
+    var parts = new ArrayList<String>();
+    if (rates.maxCalls() > 0) {
+      parts.add(Text.counted(rates.maxCalls(), "call") + "/s");
+    }
+    if (rates.maxWriteBytes() > 0) {
+      parts.add(Table.bytes(rates.maxWriteBytes()) + "/s of writes");
+    }
+    return String.join(", ", parts);
   }
 
   private static String describe(GroupZones zones) {
@@ -162,7 +185,8 @@ final class GroupListCommand extends ClusterCommand {
       GroupUsage usage,
       Map<String, Long> sizes,
       Map<String, GroupZones> zones,
-      Map<String, Duration> delays) {
+      Map<String, Duration> delays,
+      Map<String, GroupRates> rates) {
     var group = usage.status();
     var object = new JsonObject();
     object.addProperty("group", group.name());
@@ -189,6 +213,11 @@ final class GroupListCommand extends ClusterCommand {
     var delay = delays.get(group.name());
     if (delay != null) {
       object.addProperty("localReadsMillis", delay.toMillis());
+    }
+    var own = rates.get(group.name());
+    if (own != null) {
+      object.addProperty("maxCalls", own.maxCalls());
+      object.addProperty("maxWriteBytes", own.maxWriteBytes());
     }
     return object;
   }

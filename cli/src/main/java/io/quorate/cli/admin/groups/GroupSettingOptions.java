@@ -81,6 +81,20 @@ public final class GroupSettingOptions {
   @Nullable String quota;
 
   @Option(
+      names = "--max-calls",
+      paramLabel = "N|none",
+      description =
+          "The calls per second that each node serves for the group. Further calls wait for up to a"
+              + " second, and are then refused. Renewals of leases do not count.")
+  @Nullable String maxCalls;
+
+  @Option(
+      names = "--max-write-bytes",
+      paramLabel = "SIZE|none",
+      description = "The same for the bytes that clients write per second, such as 1MiB.")
+  @Nullable String maxWriteBytes;
+
+  @Option(
       names = "--auto-compaction-retention",
       paramLabel = "TIME|N",
       description =
@@ -104,7 +118,17 @@ public final class GroupSettingOptions {
   }
 
   private boolean hasNoSettings() {
-    return Stream.of(owner, replicas, zones, learnerZones, leaderZone, quota, retention, mode)
+    return Stream.of(
+            owner,
+            replicas,
+            zones,
+            learnerZones,
+            leaderZone,
+            quota,
+            retention,
+            mode,
+            maxCalls,
+            maxWriteBytes)
         .allMatch(Objects::isNull);
   }
 
@@ -116,6 +140,7 @@ public final class GroupSettingOptions {
     }
     zoneWarnings(client, name).forEach(output::note);
     showLimits(client, name, output);
+    showRates(client, name, output);
     localReads.delay().map(LocalReadsOption::describe).ifPresent(output::note);
   }
 
@@ -225,6 +250,20 @@ public final class GroupSettingOptions {
     }
   }
 
+  private void showRates(QuorateClient client, String name, Output output) {
+    if (maxCalls == null && maxWriteBytes == null) {
+      return;
+    }
+    try {
+      var rates = client.groups().rates().get(name);
+      output.note(
+          "Rate limits at each node: %s."
+              .formatted(rates == null ? "none" : GroupListCommand.describe(rates)));
+    } catch (QuorateException e) {
+      output.note("To see the rate limits, run quorate group list.");
+    }
+  }
+
   private static String describe(GroupUsage usage, long size) {
     var limits =
         "Quota: %s. History: %s."
@@ -266,6 +305,21 @@ public final class GroupSettingOptions {
     }
     if (quota != null) {
       options = options.quota(bytes(quota.strip()));
+    }
+    if (maxCalls != null) {
+      var text = maxCalls.strip();
+      if (!text.matches("(?i)none|[0-9]{1,18}")) {
+        throw UsageException.mustBe("max-calls", "a whole number of calls, or none", text);
+      }
+      options = options.maxCalls(text.equalsIgnoreCase("none") ? 0 : Long.parseLong(text));
+    }
+    if (maxWriteBytes != null) {
+      var text = maxWriteBytes.strip();
+      options =
+          options.maxWriteBytes(
+              text.equalsIgnoreCase("none")
+                  ? 0
+                  : Quantities.bytes("max-write-bytes", text, 0, Long.MAX_VALUE));
     }
     if (retention == null && mode != null) {
       throw new UsageException("--auto-compaction-mode needs --auto-compaction-retention");

@@ -2,6 +2,7 @@ package io.quorate.services.auth;
 
 import io.quorate.api.errors.Code;
 import io.quorate.api.errors.Failure;
+import io.quorate.api.quorate.GroupsGrpc;
 import io.quorate.base.Bytes;
 import io.quorate.base.accounts.Charge;
 import io.quorate.base.accounts.Prices;
@@ -12,6 +13,7 @@ import io.quorate.services.rpc.Demand;
 import io.quorate.services.rpc.Rpc;
 import io.quorate.services.rpc.RpcError;
 import io.quorate.services.rpc.Scope;
+import io.quorate.services.traffic.Traffic;
 import java.util.List;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -29,15 +31,18 @@ final class AuthorizedCall implements Rpc.Reply, Authorizer.Lasting {
   private final Rpc.Reply reply;
   private final CheckedCaller caller;
   private final LargeRequests.Intake intake;
+  private final boolean isMetered;
+  private final long beganAt;
   private @Nullable Demand demand;
 
   /// Stops the service's waiting; null if it does not wait.
   private @Nullable Runnable cancel;
 
   private int retries;
+  private boolean isAllowed;
   private boolean isAnswered;
 
-  /// Whether an operator asks for the status, which must work under any load.
+  /// Whether an operator asks for the status or the load, which must work under any load.
   private boolean isPrivileged;
 
   AuthorizedCall(
@@ -46,7 +51,10 @@ final class AuthorizedCall implements Rpc.Reply, Authorizer.Lasting {
       Rpc rpc,
       Rpc.Metadata metadata,
       Bytes request,
-      Rpc.Reply reply) {
+      Rpc.Reply reply,
+      boolean isMetered) {
+    this.isMetered = isMetered;
+    this.beganAt = authorizer.now();
     this.authorizer = authorizer;
     this.method = method;
     this.rpc = rpc;
@@ -71,7 +79,11 @@ final class AuthorizedCall implements Rpc.Reply, Authorizer.Lasting {
 
   private void check() {
     var denial = caller.denial(this::demand);
-    isPrivileged = authorizer.identify(caller, metadata) && method.scope() == Scope.DIAGNOSTIC;
+    isPrivileged =
+        authorizer.identify(caller, metadata)
+            && (method.scope() == Scope.DIAGNOSTIC
+                || method.descriptor().equals(GroupsGrpc.getTopMethod()));
+    isAllowed = denial == null;
 
     if (!isPrivileged && !caller.charge().isAdmitted(0)) {
       refuse(RpcError.of(Failure.TOO_MANY_REQUESTS));
@@ -228,6 +240,9 @@ final class AuthorizedCall implements Rpc.Reply, Authorizer.Lasting {
     var parsed = intake.mayParse() ? request : Bytes.EMPTY;
     authorizer.audit(
         method, metadata, parsed, caller, outcome == null ? 0 : outcome.code().number());
+    if (isMetered) {
+      count(parsed, responseBytes, error);
+    }
     if (caller.timer().stop()
         && !method.waitsByDesign(parsed)
         && caller
@@ -236,6 +251,23 @@ final class AuthorizedCall implements Rpc.Reply, Authorizer.Lasting {
                 authorizer.applyDelayNanos(
                     authorizer.groupsOf(method, metadata, parsed, caller)))) {
       authorizer.slowCalls().add(caller.timer(), () -> summary(parsed, responseBytes, outcome));
+    }
+  }
+
+  private void count(Bytes parsed, int responseBytes, @Nullable RpcError error) {
+    boolean isRefused = Traffic.isRefusal(error);
+    var meter = authorizer.meterOf(caller, metadata);
+    meter.count(1, request.length(), responseBytes, isRefused);
+
+    if (method.isTimed() && !method.waitsByDesign(parsed)) {
+      meter.time(authorizer.now() - beganAt);
+    }
+    if (authorizer.traffic().isSampling()
+        && !parsed.isEmpty()
+        && (error == null || (isRefused && isAllowed))) {
+      authorizer
+          .traffic()
+          .countKeys(caller, demand().uses(), request.length(), responseBytes, isRefused);
     }
   }
 

@@ -11,6 +11,9 @@ import io.quorate.services.rpc.KeyUses;
 import io.quorate.services.rpc.Rpc;
 import io.quorate.services.rpc.RpcError;
 import io.quorate.services.rpc.StreamRpc;
+import io.quorate.services.traffic.RateLimits;
+import io.quorate.services.traffic.Traffic;
+import io.quorate.services.zookeeper.TreeService;
 import java.util.ArrayDeque;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -29,6 +32,7 @@ final class AuthorizedStream implements StreamRpc.Requests, Authorizer.Lasting {
   private final StreamRpc.Responses client;
   private final CheckedCaller caller;
   private final LargeRequests.Intake intake;
+  private final boolean isMetered;
 
   /// Null until the stream is allowed.
   private StreamRpc.@Nullable Requests service;
@@ -55,7 +59,9 @@ final class AuthorizedStream implements StreamRpc.Requests, Authorizer.Lasting {
       ApiMethod<?> method,
       StreamRpc rpc,
       Rpc.Metadata metadata,
-      StreamRpc.Responses client) {
+      StreamRpc.Responses client,
+      boolean isMetered) {
+    this.isMetered = isMetered;
     this.authorizer = authorizer;
     this.method = method;
     this.rpc = rpc;
@@ -130,13 +136,33 @@ final class AuthorizedStream implements StreamRpc.Requests, Authorizer.Lasting {
 
   @Override
   public void onRequest(Bytes request) {
+    // A tree counts the requests in these frames itself.
+    count(isOfTree() ? 0 : 1, request.length(), 0, null);
     arrived.addLast(() -> take(request));
     takeArrived();
   }
 
+  private boolean isOfTree() {
+    return method.descriptor().equals(TreeService.CONNECT);
+  }
+
+  private void count(int calls, int requestBytes, int responseBytes, @Nullable RpcError error) {
+    if (isMetered) {
+      authorizer
+          .meterOf(caller, metadata)
+          .count(calls, requestBytes, responseBytes, Traffic.isRefusal(error));
+    }
+  }
+
   private void take(Bytes request) {
     isChecking = true;
-    Runnable inTurn = () -> onChecked(() -> checkRight(request));
+    Runnable inRate = () -> onChecked(() -> checkRight(request));
+    Runnable inTurn =
+        () -> {
+          if (isWithinRate(inRate)) {
+            inRate.run();
+          }
+        };
     intake.take(
         request,
         () -> {
@@ -148,11 +174,26 @@ final class AuthorizedStream implements StreamRpc.Requests, Authorizer.Lasting {
         this::abort);
   }
 
+  /// The requests of a watch stream only wait, because Go's client would give up all its watches.
+  private boolean isWithinRate(Runnable later) {
+    var limit = authorizer.rates().of(metadata.groupName(), caller);
+    if (limit == null || service instanceof StreamRpc.Forwarded || !RateLimits.applyTo(method)) {
+      return true;
+    }
+    Runnable refused = () -> abort(RpcError.of(Failure.TOO_MANY_REQUESTS));
+    return limit.admits(
+        caller.charge(), 1, 0, later, service instanceof StreamRpc.Watchers ? null : refused);
+  }
+
   private void checkRight(Bytes request) {
     var requests = requireNonNull(service);
     Runnable allowed =
         () -> {
           authorizer.audit(method, metadata, request, caller, 0);
+          if (authorizer.traffic().isSampling() && !isOfTree()) {
+            var uses = authorizer.demand(method, metadata, request).uses();
+            authorizer.traffic().countKeys(caller, uses, request.length(), 0, false);
+          }
           requests.onRequest(request);
         };
     if (requests instanceof StreamRpc.Forwarded) {
@@ -216,6 +257,7 @@ final class AuthorizedStream implements StreamRpc.Requests, Authorizer.Lasting {
   private void abort(RpcError error) {
     if (!isOver) {
       authorizer.audit(method, metadata, Bytes.EMPTY, caller, error.code().number());
+      count(0, 0, 0, error);
       close();
       client.fail(error);
       onCancel();
@@ -325,6 +367,7 @@ final class AuthorizedStream implements StreamRpc.Requests, Authorizer.Lasting {
 
     @Override
     public void send(Bytes response) {
+      count(0, 0, response.length(), null);
       inOrder(() -> client.send(response));
     }
 
@@ -345,6 +388,7 @@ final class AuthorizedStream implements StreamRpc.Requests, Authorizer.Lasting {
     public void fail(RpcError why) {
       if (!isOver) {
         authorizer.audit(method, metadata, Bytes.EMPTY, caller, why.code().number());
+        count(0, 0, 0, why);
       }
       close();
       client.fail(why);

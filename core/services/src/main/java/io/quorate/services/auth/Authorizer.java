@@ -17,6 +17,8 @@ import io.quorate.services.rpc.Responder;
 import io.quorate.services.rpc.Rpc;
 import io.quorate.services.rpc.RpcMethods;
 import io.quorate.services.rpc.SlowCalls;
+import io.quorate.services.traffic.RateLimits;
+import io.quorate.services.traffic.Traffic;
 import io.quorate.store.cluster.directory.GroupEntry;
 import io.quorate.store.cluster.users.User;
 import io.quorate.store.etcd.request.Outcome;
@@ -42,6 +44,8 @@ public final class Authorizer {
   private final Logins logins;
   private final AccountTree accounts;
   private final Gate gate;
+  private final RateLimits rates;
+  private final Traffic traffic;
   private final SlowCalls slowCalls;
 
   private final @Nullable Consumer<AuthPorts.AuditRecord> audit;
@@ -63,7 +67,11 @@ public final class Authorizer {
       AuthPorts ports,
       SlowCalls slowCalls,
       AccountTree accounts,
+      RateLimits rates,
+      Traffic traffic,
       int maxTxnOps) {
+    this.rates = rates;
+    this.traffic = traffic;
     this.accounts = accounts;
     this.gate = new Gate(served.node());
     this.node = served.node();
@@ -84,15 +92,17 @@ public final class Authorizer {
   /// The same methods, for callers who have the right.
   ///
   /// @param declared gives the declaration of a method by its full name
-  public RpcMethods protect(RpcMethods all, Function<String, ApiMethod<?>> declared) {
+  /// @param isMetered false for forwarded calls, which the client's own node counts
+  public RpcMethods protect(
+      RpcMethods all, Function<String, ApiMethod<?>> declared, boolean isMetered) {
     return all.map(
         declared,
         (method, rpc) ->
             (metadata, request, reply) ->
-                new AuthorizedCall(this, method, rpc, metadata, request, reply).begin(),
+                new AuthorizedCall(this, method, rpc, metadata, request, reply, isMetered).begin(),
         (method, rpc) ->
             (metadata, responses) ->
-                new AuthorizedStream(this, method, rpc, metadata, responses).begin());
+                new AuthorizedStream(this, method, rpc, metadata, responses, isMetered).begin());
   }
 
   MinPolicyVersions minVersions() {
@@ -131,12 +141,16 @@ public final class Authorizer {
   boolean identify(CheckedCaller caller, Rpc.Metadata metadata) {
     boolean hasUsers = minVersions.policy().isEnabled();
     var user = hasUsers ? caller.claimedUser() : null;
-    identify(caller.charge(), metadata, user);
+    var group = identify(caller.charge(), metadata, user);
+    caller.meterBy(
+        traffic.meter(group, user == null ? "" : user.name(), metadata.credentials().address()));
     return !hasUsers || (user != null && user.isRoot());
   }
 
   /// An owner pays in its home, whatever group it names.
-  private void identify(Charge charge, Rpc.Metadata metadata, @Nullable User user) {
+  ///
+  /// @return the group of the account
+  private String identify(Charge charge, Rpc.Metadata metadata, @Nullable User user) {
     var directory = served.store().groups();
     var group = metadata.groupName();
 
@@ -149,6 +163,27 @@ public final class Authorizer {
     var name = user == null ? "" : user.name();
     charge.chargeTo(group, name);
     gate.onCall(group, name);
+    return group;
+  }
+
+  /// A call that has ended before its caller was known counts for the strangers.
+  Traffic.Meter meterOf(CheckedCaller caller, Rpc.Metadata metadata) {
+    var meter = caller.meter();
+    return meter != null
+        ? meter
+        : traffic.meter(AccountTree.STRANGERS, "", metadata.credentials().address());
+  }
+
+  Traffic traffic() {
+    return traffic;
+  }
+
+  long now() {
+    return node.now();
+  }
+
+  RateLimits rates() {
+    return rates;
   }
 
   Gate gate() {

@@ -14,6 +14,7 @@ import io.quorate.services.rpc.Gate;
 import io.quorate.services.rpc.Rpc;
 import io.quorate.services.rpc.RpcError;
 import io.quorate.services.rpc.Scope;
+import io.quorate.services.traffic.Traffic;
 import io.quorate.store.cluster.directory.GroupDirectory;
 import io.quorate.store.cluster.directory.GroupEntry;
 import io.quorate.store.cluster.users.Permit;
@@ -54,6 +55,9 @@ final class CheckedCaller implements Caller {
   /// For the audit log; empty if no user is known.
   private String name = "";
 
+  /// Null until it is known whose call it is.
+  private Traffic.@Nullable Meter meter;
+
   CheckedCaller(
       MinPolicyVersions minVersions,
       Logins logins,
@@ -91,6 +95,14 @@ final class CheckedCaller implements Caller {
   @Override
   public CallTimer timer() {
     return timer;
+  }
+
+  Traffic.@Nullable Meter meter() {
+    return meter;
+  }
+
+  void meterBy(Traffic.Meter ofAccount) {
+    meter = ofAccount;
   }
 
   void onRouted() {

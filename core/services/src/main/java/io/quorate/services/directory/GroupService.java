@@ -90,6 +90,7 @@ public final class GroupService {
                     .setHeader(header)
                     .setHasSettings(request.hasSettings())
                     .setLocalReadsMillis(request.getLocalReadsMillis())
+                    .setHasRates(creation.setup().changesRates())
                     .setHasZones(creation.setup().changesZoning())),
         reply);
   }
@@ -98,7 +99,7 @@ public final class GroupService {
   private void configure(Rpc.Metadata metadata, ConfigureGroupRequest request, Rpc.Reply reply) {
     GroupSetup setup;
     try {
-      setup = GroupSettingsMessages.setupOf(request.getSettings());
+      setup = GroupSettingsMessages.setupOf(request.getSettings(), served.store().featureLevel());
       var directory = served.store().groups();
       var present = directory.zoningOf(directory.numberOf(request.getName()).orElse(0));
       if (setup.changesZoning()) {
@@ -119,6 +120,7 @@ public final class GroupService {
                   reply.complete(
                       ConfigureGroupResponse.newBuilder()
                           .setHeader(header)
+                          .setHasRates(setup.changesRates())
                           .setHasZones(setup.changesZoning()));
           if (setup.owner() == null) {
             groups.whenCurrent(answer);

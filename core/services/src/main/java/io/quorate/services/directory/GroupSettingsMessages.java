@@ -4,9 +4,11 @@ import io.quorate.api.errors.WriteLimits;
 import io.quorate.api.quorate.CreateGroupRequest;
 import io.quorate.api.quorate.GroupSettings;
 import io.quorate.api.quorate.ZoneNames;
+import io.quorate.base.FeatureLevel;
 import io.quorate.store.cluster.directory.GroupEntry;
 import io.quorate.store.cluster.directory.GroupLimits;
 import io.quorate.store.cluster.directory.GroupSetup;
+import io.quorate.store.cluster.directory.Rates;
 import io.quorate.store.cluster.directory.Retention;
 import io.quorate.store.cluster.directory.Topology;
 import io.quorate.store.cluster.directory.Zoning;
@@ -22,8 +24,17 @@ public final class GroupSettingsMessages {
 
   private GroupSettingsMessages() {}
 
+  /// @param level the feature level of the group `default`
   /// @throws IllegalArgumentException with a message for the client if a value is not valid
-  static GroupSetup setupOf(GroupSettings settings) {
+  static GroupSetup setupOf(GroupSettings settings, long level) {
+    var rates =
+        new Rates(
+            settings.hasMaxCalls() ? Math.max(0, settings.getMaxCalls()) : -1,
+            settings.hasMaxWriteBytes() ? Math.max(0, settings.getMaxWriteBytes()) : -1);
+    if (!rates.equals(Rates.UNCHANGED) && !FeatureLevel.REVISION_FLOOR.isReachedAt(level)) {
+      throw new IllegalArgumentException(
+          "rate limits need version 0.9.0 on all nodes: finish the upgrade first");
+    }
     return new GroupSetup(
         settings.hasOwner() ? settings.getOwner() : null,
         settings.hasQuotaBytes() ? Math.max(-1, settings.getQuotaBytes()) : null,
@@ -38,7 +49,8 @@ public final class GroupSettingsMessages {
         new Zoning.Change(
             settings.hasZones() ? zones(settings.getZones()) : null,
             settings.hasLearnerZones() ? zones(settings.getLearnerZones()) : null,
-            settings.hasLeaderZone() ? zone(settings.getLeaderZone()) : null));
+            settings.hasLeaderZone() ? zone(settings.getLeaderZone()) : null),
+        rates);
   }
 
   private static List<String> zones(ZoneNames list) {
@@ -121,6 +133,9 @@ public final class GroupSettingsMessages {
     var settings = GroupSettings.newBuilder().setOwner(owner).setQuotaBytes(limits.quotaBytes());
     if (limits.voters() > 0) {
       settings.setReplicas(limits.voters());
+    }
+    if (!limits.rates().equals(Rates.NONE)) {
+      settings.setMaxCalls(limits.rates().calls()).setMaxWriteBytes(limits.rates().writeBytes());
     }
     addMissing(limits.zoning(), settings);
     return switch (limits.retention()) {

@@ -12,6 +12,8 @@ import io.quorate.services.rpc.Caller;
 import io.quorate.services.rpc.Rpc;
 import io.quorate.services.rpc.RpcError;
 import io.quorate.services.rpc.StreamRpc;
+import io.quorate.services.traffic.RateLimit;
+import io.quorate.store.cluster.directory.Rates;
 import io.quorate.store.etcd.request.Outcome;
 import io.quorate.store.zookeeper.TreeChange;
 import io.quorate.store.zookeeper.TreeCommand;
@@ -47,6 +49,9 @@ final class Connection implements StreamRpc.Requests, Watches.Client {
   /// client may have given up this connection, and have written elsewhere since. Its host then
   /// answers the reply with a reset, which ends the connection before the write begins.
   private static final long EARLY_WRITE_NANOS = 250_000_000;
+
+  /// Well below the shortest timeout of a session.
+  private static final long KEEP_ALIVE_NANOS = 500_000_000;
 
   private final TreeService tree;
   private final ServedGroup served;
@@ -94,6 +99,8 @@ final class Connection implements StreamRpc.Requests, Watches.Client {
   private boolean hasLeft;
 
   private boolean isStepping = true;
+  private boolean isThrottled;
+  private boolean isKeepingAlive;
   private boolean isAdvancing;
   private boolean hasAsked;
   private boolean isEndingSession;
@@ -142,11 +149,15 @@ final class Connection implements StreamRpc.Requests, Watches.Client {
         connect(ConnectRequest.decode(frame));
       } else if (renewals != null && Packet.hasOpCode(frame, OpCode.PING)) {
 
-        sendAtOnce(out -> Replies.ping(lastZxid, out));
+        answerPing();
       } else {
         inbox.add(frame);
       }
     }
+  }
+
+  private void answerPing() {
+    sendAtOnce(out -> Replies.ping(lastZxid, out));
   }
 
   private void renew() {
@@ -203,7 +214,14 @@ final class Connection implements StreamRpc.Requests, Watches.Client {
       return;
     }
     try {
-      var packets = inbox.takeStep();
+      var limit = tree.rateLimit();
+      var packets = inbox.takeStep(limit == null ? Rates.NONE : limit.rates());
+      if (limit != null && !isWithin(limit, packets)) {
+        inbox.putBack(packets);
+        isThrottled = true;
+        keepAlive();
+        return;
+      }
       tree.services().load().onCalls(served.node().now(), packets.size());
       switch (packets.getFirst().operation()) {
         case Operation.Write _ when served.node().now() < writesWaitUntil -> {
@@ -219,7 +237,44 @@ final class Connection implements StreamRpc.Requests, Watches.Client {
     }
   }
 
+  /// Bills the reads and writes of a step, each of them once.
+  private boolean isWithin(RateLimit limit, List<Packet> packets) {
+    var first = packets.getFirst().operation();
+    var unpaid = packets.subList(inbox.repeated(), packets.size());
+    long bytes =
+        first instanceof Operation.Write
+            ? unpaid.stream().mapToLong(packet -> packet.frame().length()).sum()
+            : 0;
+    return first instanceof Operation.Other
+        || limit.admits(caller.charge(), unpaid.size(), bytes, this::endStep, null);
+  }
+
+  /// Keeps the session while requests wait for a rate limit. A client that sends requests sends no
+  /// pings, and leaves if it hears nothing. If the inbox is full, its pings do not even arrive.
+  private void keepAlive() {
+    if (isKeepingAlive) {
+      return;
+    }
+    isKeepingAlive = true;
+    served
+        .node()
+        .after(
+            KEEP_ALIVE_NANOS,
+            () -> {
+              isKeepingAlive = false;
+              if (!isClosed && !inbox.hasRoom() && responses.isReady()) {
+                renew();
+              }
+              if (!isClosed && isThrottled) {
+                answerPing();
+                advance();
+                keepAlive();
+              }
+            });
+  }
+
   void endStep() {
+    isThrottled = false;
     isStepping = false;
     advance();
   }

@@ -3,6 +3,7 @@ package io.quorate.services.zookeeper;
 import io.quorate.base.Bytes;
 import io.quorate.base.MalformedException;
 import io.quorate.base.accounts.Charge;
+import io.quorate.store.cluster.directory.Rates;
 import io.quorate.store.zookeeper.wire.OpCode;
 import io.quorate.store.zookeeper.wire.Operation;
 import io.quorate.store.zookeeper.wire.Packet;
@@ -24,6 +25,11 @@ final class Inbox {
   private final ArrayDeque<Bytes> frames = new ArrayDeque<>(2);
   private final Charge charge;
   private long bytes;
+
+  /// How many of the first frames were put back.
+  private int putBack;
+
+  private int repeated;
 
   Inbox(Charge charge) {
     this.charge = charge;
@@ -53,12 +59,16 @@ final class Inbox {
   }
 
   /// Takes the next step: consecutive writes, consecutive reads, or one other request.
-  List<Packet> takeStep() throws MalformedException {
+  ///
+  /// @param rates a step takes only a small part of them, so that other clients do not wait long
+  List<Packet> takeStep(Rates rates) throws MalformedException {
+    long maxRequests = partOf(rates.calls(), STEP_REQUESTS);
+    long maxBytes = partOf(rates.writeBytes(), STEP_BYTES);
     var step = new ArrayList<Packet>();
     long stepBytes = 0;
-    while (!frames.isEmpty() && step.size() < STEP_REQUESTS) {
+    while (!frames.isEmpty() && step.size() < maxRequests) {
       stepBytes += frames.getFirst().length();
-      if (!step.isEmpty() && stepBytes > STEP_BYTES) {
+      if (!step.isEmpty() && stepBytes > maxBytes) {
         break;
       }
       var next = Packet.decode(frames.getFirst());
@@ -68,7 +78,18 @@ final class Inbox {
       step.add(next);
       count(-(REQUEST_OVERHEAD + frames.removeFirst().length()));
     }
+    repeated = Math.min(putBack, step.size());
+    putBack -= repeated;
     return step;
+  }
+
+  private static long partOf(long rate, long most) {
+    return rate == 0 ? most : Math.clamp(rate / 10, 1, most);
+  }
+
+  /// How many requests at the beginning of the last step have been in a step before.
+  int repeated() {
+    return repeated;
   }
 
   private static boolean shareStep(Operation first, Operation next) {
@@ -78,6 +99,7 @@ final class Inbox {
 
   /// Returns the end of a step that was not answered.
   void putBack(List<Packet> packets) {
+    putBack += packets.size();
     for (var packet : packets.reversed()) {
       frames.addFirst(packet.frame());
       count(REQUEST_OVERHEAD + packet.frame().length());

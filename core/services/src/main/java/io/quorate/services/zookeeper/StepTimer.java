@@ -5,6 +5,7 @@ import io.quorate.services.rpc.CallSummary;
 import io.quorate.services.rpc.CallTimer;
 import io.quorate.services.rpc.Rpc;
 import io.quorate.services.rpc.RpcError;
+import io.quorate.services.traffic.Traffic;
 import io.quorate.store.storage.mvcc.KeyRange;
 import io.quorate.store.zookeeper.wire.Identity;
 import io.quorate.store.zookeeper.wire.Operation;
@@ -13,23 +14,33 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// Times the reads and writes of a [Connection]. A step counts as one call.
+/// Times and counts the reads and writes of a [Connection]. A step is timed as one call.
 final class StepTimer {
   private final TreeService tree;
   private final Rpc.Metadata metadata;
   private final Identities identities;
   private final CallTimer timer;
+  private final Traffic.Meter meter;
   private List<Packet> packets = List.of();
+  private long beganAt;
 
   StepTimer(TreeService tree, Rpc.Metadata metadata, Identities identities) {
     this.tree = tree;
     this.metadata = metadata;
     this.identities = identities;
     this.timer = metadata.caller().timer();
+    var user = metadata.caller().permit().user();
+    this.meter =
+        tree.traffic()
+            .meter(
+                tree.services().name(),
+                user == null ? "" : user.name(),
+                metadata.credentials().address());
   }
 
   void start(List<Packet> step, CallTimer.Phase first) {
     packets = step;
+    beganAt = tree.services().node().now();
     timer.start();
     timer.enter(first);
   }
@@ -39,7 +50,31 @@ final class StepTimer {
     if (timer.stop() && timer.isSlowBeyond(tree.services().options().applyDelayNanos())) {
       tree.slowCalls().add(timer, () -> summary(replyBytes, error));
     }
+    if (!packets.isEmpty()) {
+      count(replyBytes / packets.size());
+    }
     packets = List.of();
+  }
+
+  /// The authorizer counts the bytes of the connection.
+  private void count(int bytesOfEachReply) {
+    meter.count(packets.size(), 0, 0, false);
+    meter.time(tree.services().node().now() - beganAt);
+
+    if (tree.traffic().isSampling()) {
+      for (var packet : packets) {
+        pathsOf(packet.operation())
+            .findFirst()
+            .ifPresent(path ->
+                tree.traffic()
+                    .countKey(
+                        tree.services().name(),
+                        path,
+                        packet.frame().length(),
+                        bytesOfEachReply,
+                        false));
+      }
+    }
   }
 
   private CallSummary summary(int replyBytes, @Nullable RpcError error) {

@@ -16,6 +16,9 @@ import io.quorate.services.rpc.Rpc;
 import io.quorate.services.rpc.Scope;
 import io.quorate.services.rpc.SlowCalls;
 import io.quorate.services.rpc.StreamRpc;
+import io.quorate.services.traffic.RateLimit;
+import io.quorate.services.traffic.RateLimits;
+import io.quorate.services.traffic.Traffic;
 import io.quorate.store.cluster.users.Policy;
 import io.quorate.store.cluster.users.User;
 import io.quorate.store.storage.mvcc.KeyRange;
@@ -64,6 +67,8 @@ public final class TreeService {
 
   private final ServedGroup services;
   private final SlowCalls slowCalls;
+  private final RateLimits rates;
+  private final Traffic traffic;
   private final Settings settings;
   private final WatchTable watches;
   private final ZnodeCounter znodes;
@@ -76,7 +81,14 @@ public final class TreeService {
   /// Those that have got events in this turn.
   private final Set<Connection> notified = new LinkedHashSet<>();
 
-  private TreeService(ServedGroup services, SlowCalls slowCalls, Settings settings) {
+  private TreeService(
+      ServedGroup services,
+      SlowCalls slowCalls,
+      RateLimits rates,
+      Traffic traffic,
+      Settings settings) {
+    this.traffic = traffic;
+    this.rates = rates;
     this.services = services;
     this.slowCalls = slowCalls;
     this.settings = settings;
@@ -86,8 +98,13 @@ public final class TreeService {
   }
 
   /// Offers the method, and starts the tasks that the group needs once it is a tree.
-  public static void addTo(ServedGroup services, SlowCalls slowCalls, Settings settings) {
-    var service = new TreeService(services, slowCalls, settings);
+  public static void addTo(
+      ServedGroup services,
+      SlowCalls slowCalls,
+      RateLimits rates,
+      Traffic traffic,
+      Settings settings) {
+    var service = new TreeService(services, slowCalls, rates, traffic, settings);
     services.offer(METHODS, service);
     services.store().observe(TreeChange.Observer.class, service::onChange);
     services.group().onProgress(service::onProgress);
@@ -136,6 +153,15 @@ public final class TreeService {
 
   SlowCalls slowCalls() {
     return slowCalls;
+  }
+
+  /// Null if the tree has no limits.
+  @Nullable RateLimit rateLimit() {
+    return rates.of(services.name());
+  }
+
+  Traffic traffic() {
+    return traffic;
   }
 
   Settings settings() {

@@ -183,7 +183,8 @@ public final class GroupChanges {
         limits.quotaBytes(),
         limits.retention(),
         limits.replicas(),
-        Zoning.Change.to(limits.zoning()));
+        Zoning.Change.to(limits.zoning()),
+        limits.rates());
   }
 
   private @Nullable Failure cancelRestore(int group) {

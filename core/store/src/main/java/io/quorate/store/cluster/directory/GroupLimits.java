@@ -2,16 +2,25 @@ package io.quorate.store.cluster.directory;
 
 import io.quorate.base.Codec;
 
-/// How much a group may store, how much history it keeps, and which replicas it has.
+/// How much a group may store, how much history it keeps, which replicas it has, and how much its
+/// clients may do.
 ///
 /// @param quotaBytes 0 for the quota of the node's flags; negative for none
 /// @param replicas the number of voters that was asked for, or 0: see [#voters]
-public record GroupLimits(long quotaBytes, Retention retention, int replicas, Zoning zoning) {
+public record GroupLimits(
+    long quotaBytes, Retention retention, int replicas, Zoning zoning, Rates rates) {
   /// The voters of a group that names zones, but no number.
   private static final int USUAL_VOTERS = 3;
 
   /// This bit of the encoded number of replicas says that a zoning follows.
   private static final int HAS_ZONING = 1 << 30;
+
+  /// This bit says that rates follow.
+  private static final int HAS_RATES = 1 << 29;
+
+  public GroupLimits(long quotaBytes, Retention retention, int replicas, Zoning zoning) {
+    this(quotaBytes, retention, replicas, zoning, Rates.NONE);
+  }
 
   public GroupLimits(long quotaBytes, Retention retention) {
     this(quotaBytes, retention, 0, Zoning.NONE);
@@ -27,11 +36,14 @@ public record GroupLimits(long quotaBytes, Retention retention, int replicas, Zo
           (limits, out) -> {
             out.u64(limits.quotaBytes);
             Retention.CODEC.write(limits.retention, out);
-            if (limits.zoning.equals(Zoning.NONE)) {
-              out.u32(limits.replicas);
-            } else {
-              out.u32(limits.replicas | HAS_ZONING);
+            boolean hasZoning = !limits.zoning.equals(Zoning.NONE);
+            boolean hasRates = !limits.rates.equals(Rates.NONE);
+            out.u32(limits.replicas | (hasZoning ? HAS_ZONING : 0) | (hasRates ? HAS_RATES : 0));
+            if (hasZoning) {
               Zoning.CODEC.write(limits.zoning, out);
+            }
+            if (hasRates) {
+              Rates.CODEC.write(limits.rates, out);
             }
           },
           in -> {
@@ -39,7 +51,9 @@ public record GroupLimits(long quotaBytes, Retention retention, int replicas, Zo
             var retention = Retention.CODEC.read(in);
             int replicas = in.u32();
             var zoning = (replicas & HAS_ZONING) == 0 ? Zoning.NONE : Zoning.CODEC.read(in);
-            return new GroupLimits(quotaBytes, retention, replicas & ~HAS_ZONING, zoning);
+            var rates = (replicas & HAS_RATES) == 0 ? Rates.NONE : Rates.CODEC.read(in);
+            return new GroupLimits(
+                quotaBytes, retention, replicas & ~(HAS_ZONING | HAS_RATES), zoning, rates);
           });
 
   /// The number of voters on nodes of the group's own; 0 for the voters of `default`.
@@ -57,6 +71,7 @@ public record GroupLimits(long quotaBytes, Retention retention, int replicas, Zo
         quotaBytes == 0 ? ofNode.quotaBytes : quotaBytes,
         retention instanceof Retention.OfNode ? ofNode.retention : retention,
         replicas,
-        zoning);
+        zoning,
+        rates);
   }
 }

@@ -13,14 +13,16 @@ import org.jspecify.annotations.Nullable;
 /// @param owner the user whose home the group becomes; empty for none
 /// @param replicas needs [FeatureLevel#PLACEMENT]
 /// @param zoning any change needs [FeatureLevel#DISTANCES]
+/// @param rates any change needs [FeatureLevel#REVISION_FLOOR]
 public record GroupSetup(
     @Nullable String owner,
     @Nullable Long quotaBytes,
     @Nullable Retention retention,
     @Nullable Integer replicas,
-    Zoning.Change zoning) {
+    Zoning.Change zoning,
+    Rates rates) {
   public static final GroupSetup NOTHING =
-      new GroupSetup(null, null, null, null, Zoning.Change.NOTHING);
+      new GroupSetup(null, null, null, null, Zoning.Change.NOTHING, Rates.UNCHANGED);
 
   /// It ends a request. [#NOTHING] has no bytes, so that earlier versions can read that request.
   public static final Codec<GroupSetup> CODEC =
@@ -32,8 +34,11 @@ public record GroupSetup(
               out.list(listOf(setup.retention), Retention.CODEC::write);
               out.list(listOf(setup.replicas), (count, to) -> to.u32(count));
             }
-            if (setup.changesZoning()) {
+            if (setup.changesZoning() || setup.changesRates()) {
               Zoning.Change.CODEC.write(setup.zoning, out);
+            }
+            if (setup.changesRates()) {
+              Rates.CODEC.write(setup.rates, out);
             }
           },
           in ->
@@ -44,10 +49,15 @@ public record GroupSetup(
                       firstOf(in.list(1, WireReader::u64)),
                       firstOf(in.list(1, Retention.CODEC::read)),
                       firstOf(in.list(1, WireReader::u32)),
-                      in.remaining() == 0 ? Zoning.Change.NOTHING : Zoning.Change.CODEC.read(in)));
+                      in.remaining() == 0 ? Zoning.Change.NOTHING : Zoning.Change.CODEC.read(in),
+                      in.remaining() == 0 ? Rates.UNCHANGED : Rates.CODEC.read(in)));
 
   public boolean changesZoning() {
     return !zoning.equals(Zoning.Change.NOTHING);
+  }
+
+  public boolean changesRates() {
+    return !rates.equals(Rates.UNCHANGED);
   }
 
   private static <T> List<T> listOf(@Nullable T value) {
@@ -63,6 +73,7 @@ public record GroupSetup(
         Objects.requireNonNullElse(quotaBytes, before.quotaBytes()),
         Objects.requireNonNullElse(retention, before.retention()),
         Objects.requireNonNullElse(replicas, before.replicas()),
-        zoning.appliedTo(before.zoning()));
+        zoning.appliedTo(before.zoning()),
+        rates.appliedTo(before.rates()));
   }
 }

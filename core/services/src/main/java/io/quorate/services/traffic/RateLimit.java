@@ -1,0 +1,61 @@
+package io.quorate.services.traffic;
+
+import io.quorate.base.accounts.Charge;
+import io.quorate.node.Node;
+import io.quorate.store.cluster.directory.Rates;
+import org.jspecify.annotations.Nullable;
+
+/// The limits for the calls and the written bytes of one group on this node.
+public final class RateLimit {
+  private static final long LONGEST_WAIT_NANOS = 1_000_000_000;
+
+  private final Node<?> node;
+  private final Throttle calls;
+  private final Throttle bytes;
+
+  RateLimit(Node<?> node, Runnable refresh) {
+    this.node = node;
+    this.calls = new Throttle(node, refresh);
+    this.bytes = new Throttle(node, refresh);
+  }
+
+  public Rates rates() {
+    return new Rates(calls.rate(), bytes.rate());
+  }
+
+  void set(Rates rates) {
+    calls.setRate(rates.calls());
+    bytes.setRate(rates.writeBytes());
+  }
+
+  /// Bills calls. Reads never wait behind writes that exceed their own limit.
+  ///
+  /// @param later runs when the calls may run, unless this method returns true
+  /// @param refused runs instead if that takes too long; null if the calls wait as long as it takes
+  /// @return whether the calls may run now
+  public boolean admits(
+      Charge charge, int count, long writtenBytes, Runnable later, @Nullable Runnable refused) {
+    boolean isCounted = calls.passes(count);
+    if (isCounted && bytes.passes(writtenBytes)) {
+      return true;
+    }
+    var wait = new Throttle.Wait(charge, later, refused);
+    Runnable billBytes =
+        () -> {
+          if (bytes.passes(writtenBytes)) {
+            wait.end(true);
+          } else {
+            bytes.await(wait, writtenBytes, () -> wait.end(true));
+          }
+        };
+    if (isCounted) {
+      bytes.await(wait, writtenBytes, () -> wait.end(true));
+    } else {
+      calls.await(wait, count, billBytes);
+    }
+    if (refused != null) {
+      node.after(LONGEST_WAIT_NANOS, () -> wait.end(false));
+    }
+    return false;
+  }
+}

@@ -1,0 +1,149 @@
+package io.quorate.services.traffic;
+
+import io.quorate.base.accounts.Charge;
+import io.quorate.base.accounts.FairQueue;
+import io.quorate.node.Node;
+import java.util.ArrayList;
+import org.jspecify.annotations.Nullable;
+
+/// Lets an amount per second pass. Callers that have to wait take turns. A pause saves the credit
+/// of one second. Work passes whenever there is no debt, so no request is too large for a rate.
+final class Throttle {
+  private static final double SECOND = 1e9;
+
+  /// The credit is checked at least this often, because the rate may have been raised.
+  private static final long LONGEST_SLEEP_NANOS = 100_000_000;
+
+  /// One call that waits, perhaps at one throttle after another. It ends once.
+  static final class Wait {
+    final Charge charge;
+    private @Nullable Runnable admitted;
+    private @Nullable Runnable refused;
+    private @Nullable Throttle at;
+
+    /// @param refused null if the call waits as long as it takes
+    Wait(Charge charge, Runnable admitted, @Nullable Runnable refused) {
+      this.charge = charge;
+      this.admitted = admitted;
+      this.refused = refused;
+    }
+
+    /// A throttle may keep it for a while, so it lets go of the request.
+    void end(boolean isAdmitted) {
+      var then = isAdmitted ? admitted : refused;
+      admitted = null;
+      refused = null;
+
+      if (at != null) {
+        at.live--;
+        at = null;
+      }
+      if (then != null) {
+        then.run();
+      }
+    }
+  }
+
+  private record Waiting(Wait call, long amount, Runnable next) {}
+
+  private final Node<?> node;
+  private final Runnable refresh;
+  private final FairQueue<Waiting> queue = new FairQueue<>();
+
+  /// The entries of the queue whose calls have not been refused.
+  private int live;
+
+  private long perSecond;
+  private double credit;
+  private long creditedAt;
+  private boolean isPlanned;
+
+  /// @param refresh sets the newest rate
+  Throttle(Node<?> node, Runnable refresh) {
+    this.refresh = refresh;
+    this.node = node;
+  }
+
+  /// 0 if there is no limit.
+  long rate() {
+    return perSecond;
+  }
+
+  /// A new rate forgives the debt of the old one.
+  void setRate(long rate) {
+    if (rate != perSecond) {
+      perSecond = rate;
+      credit = (double) rate;
+      creditedAt = node.now();
+    }
+  }
+
+  /// Bills an amount if it may pass now.
+  boolean passes(long amount) {
+    if (perSecond == 0 || amount == 0) {
+      return true;
+    }
+    boolean passes = live == 0 && hasCredit();
+    credit -= passes ? (double) amount : 0;
+    return passes;
+  }
+
+  private boolean hasCredit() {
+    long now = node.now();
+    credit =
+        Math.min((double) perSecond, credit + (double) (now - creditedAt) / SECOND * perSecond);
+    creditedAt = now;
+    return perSecond == 0 || credit >= 1;
+  }
+
+  /// Runs `next` when the amount has been billed, unless the call has ended before.
+  void await(Wait call, long amount, Runnable next) {
+    if (queue.size() > 2 * live + 16) {
+      dropEnded();
+    }
+    call.at = this;
+    live++;
+    queue.add(call.charge, amount, new Waiting(call, amount, next));
+    plan();
+  }
+
+  private void dropEnded() {
+    var all = new ArrayList<Waiting>();
+    while (!queue.isEmpty()) {
+      all.add(queue.take().work());
+    }
+    all.removeIf(each -> each.call.at == null);
+    all.forEach(each -> queue.add(each.call.charge, each.amount, each));
+  }
+
+  private void plan() {
+    if (!isPlanned && !queue.isEmpty()) {
+      isPlanned = true;
+      long nanos = (long) ((1 - credit) * SECOND / (double) Math.max(1, perSecond));
+      node.after(Math.clamp(nanos, 1_000_000, LONGEST_SLEEP_NANOS), this::serve);
+    }
+  }
+
+  private void serve() {
+    refresh.run();
+
+    while (!queue.isEmpty() && (live == 0 || hasCredit())) {
+      var turn = queue.take();
+      var call = turn.work().call;
+
+      if (call.at == null) {
+        continue;
+      }
+      if (!call.charge.isOpen() || (turn.isLate() && call.refused != null)) {
+        call.end(false);
+      } else {
+        call.at = null;
+        live--;
+        credit -= (double) turn.work().amount;
+        turn.work().next.run();
+      }
+    }
+    isPlanned = false;
+    plan();
+  }
+}

@@ -1,0 +1,189 @@
+package io.quorate.services.traffic;
+
+import com.google.protobuf.InvalidProtocolBufferException;
+import io.quorate.api.errors.Failure;
+import io.quorate.api.quorate.GroupsGrpc;
+import io.quorate.api.quorate.TopRequest;
+import io.quorate.api.quorate.TopResponse;
+import io.quorate.base.Bytes;
+import io.quorate.base.Codec;
+import io.quorate.base.FeatureLevel;
+import io.quorate.base.MalformedException;
+import io.quorate.base.WireReader;
+import io.quorate.base.accounts.AccountTree;
+import io.quorate.node.Node;
+import io.quorate.services.forwarding.Forwarder;
+import io.quorate.services.groups.ServedGroup;
+import io.quorate.services.peers.NodeMethod;
+import io.quorate.services.rpc.ApiMethod;
+import io.quorate.services.rpc.Demand;
+import io.quorate.services.rpc.MethodTable;
+import io.quorate.services.rpc.Rpc;
+import io.quorate.services.rpc.RpcMethods;
+import io.quorate.services.rpc.Scope;
+import io.quorate.store.cluster.directory.GroupEntry;
+import io.quorate.store.cluster.users.User;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+
+/// Shows who causes the load of all nodes. Each node samples its clients for a second.
+public final class TopService {
+  public static final MethodTable<TopService> METHODS =
+      MethodTable.of(
+          ApiMethod.of(
+                  GroupsGrpc.getTopMethod(),
+                  Scope.CLUSTER,
+                  _ -> Demand.ofUser(User::isOwner).repeated())
+              .unary(TopService::top));
+
+  /// Takes the name of a group, or an empty one for all. Only nodes with
+  /// [FeatureLevel#REVISION_FLOOR] have it.
+  private static final NodeMethod<String, TopResponse> SAMPLE =
+      new NodeMethod<>(
+          "node/Sample",
+          Codec.of((group, out) -> out.string(group), WireReader::string),
+          Codec.of((report, out) -> out.raw(Bytes.of(report.toByteArray())), TopService::read));
+
+  private static final long SAMPLE_NANOS = 1_000_000_000;
+  private static final long TIMEOUT_NANOS = 2_500_000_000L;
+
+  private final ServedGroup served;
+  private final Traffic traffic;
+  private final AccountTree accounts;
+  private final Forwarder forwarder;
+
+  /// All who look share the sample that is under way.
+  private final List<Consumer<Sample>> looking = new ArrayList<>();
+
+  /// The calls that share a round, by the group that they ask for.
+  private final Map<String, List<Rpc.Reply>> rounds = new LinkedHashMap<>();
+
+  /// @param served the group `default`
+  public TopService(
+      ServedGroup served, Traffic traffic, AccountTree accounts, Forwarder forwarder) {
+    this.served = served;
+    this.traffic = traffic;
+    this.accounts = accounts;
+    this.forwarder = forwarder;
+  }
+
+  private static TopResponse read(WireReader in) throws MalformedException {
+    try {
+      return TopResponse.parseFrom(in.raw(in.remaining()).asByteBuffer());
+    } catch (InvalidProtocolBufferException e) {
+      throw new MalformedException("the load of a node: " + e.getMessage());
+    }
+  }
+
+  /// Adds the method for other nodes.
+  public void addTo(RpcMethods forNodes) {
+    SAMPLE.offer(forNodes, (group, _, then) -> sample(group, then));
+  }
+
+  private void sample(String group, Consumer<TopResponse> then) {
+    looking.add(sample -> then.accept(sample.report(group).build()));
+
+    if (looking.size() == 1) {
+      var sample = new Sample();
+      traffic.sampleInto(sample);
+      served
+          .node()
+          .after(
+              SAMPLE_NANOS,
+              () -> {
+                traffic.sampleInto(null);
+                sample.addHeld(accounts);
+                var all = List.copyOf(looking);
+                looking.clear();
+                all.forEach(each -> each.accept(sample));
+              });
+    }
+  }
+
+  private void top(Rpc.Metadata metadata, TopRequest request, Rpc.Reply reply) {
+    var rights = metadata.caller().permit().rights();
+    var directory = served.store().groups();
+    var named =
+        request.getGroup().isEmpty() && !rights.isRoot() ? GroupEntry.DEFAULT : request.getGroup();
+    var group = directory.resolve(named, metadata.caller().home());
+    var number = directory.numberOf(group);
+
+    if (!rights.isRoot() && (number.isEmpty() || !rights.mayMaintain(number.getAsInt()))) {
+      reply.fail(Failure.PERMISSION_DENIED);
+    } else if (!named.isEmpty() && number.isEmpty()) {
+      reply.fail(Failure.GROUP_NOT_FOUND);
+    } else {
+      var calls = rounds.computeIfAbsent(group, _ -> new ArrayList<>());
+      calls.add(reply);
+      if (calls.size() == 1) {
+        new Round(group, calls).begin();
+      }
+    }
+  }
+
+  /// Asks all nodes once.
+  private final class Round {
+    private final String group;
+    private final List<Rpc.Reply> calls;
+    private final Sample sum = new Sample();
+
+    /// The names of the nodes that have not reported, by id.
+    private final Map<Long, String> missing = new TreeMap<>();
+
+    private int awaited = 1;
+
+    Round(String group, List<Rpc.Reply> calls) {
+      this.group = group;
+      this.calls = calls;
+    }
+
+    void begin() {
+      var node = served.node();
+      boolean mayAsk = FeatureLevel.REVISION_FLOOR.isReachedAt(served.store().featureLevel());
+      sample(group, report -> onReport(node.id(), report));
+
+      for (var each : node.members().nodes().values()) {
+        long id = each.id();
+        missing.put(id, each.label());
+
+        if (mayAsk && id != node.id() && node.isReachable(id)) {
+          awaited++;
+          SAMPLE.call(
+              forwarder.only(id),
+              Node.DEFAULT_GROUP,
+              group,
+              _ -> onAnswer(),
+              report -> onReport(id, report));
+        }
+      }
+      node.after(TIMEOUT_NANOS, this::finish);
+    }
+
+    private void onReport(long id, TopResponse report) {
+      missing.remove(id);
+      sum.add(report);
+      onAnswer();
+    }
+
+    private void onAnswer() {
+      if (--awaited == 0) {
+        finish();
+      }
+    }
+
+    private void finish() {
+      if (!calls.isEmpty()) {
+        rounds.remove(group);
+        var response = sum.report(group).setHeader(served.header(served.store().revision()));
+        response.addAllMissingNodes(missing.values());
+        var all = List.copyOf(calls);
+        calls.clear();
+        all.forEach(reply -> reply.complete(response));
+      }
+    }
+  }
+}

@@ -1,0 +1,26 @@
+package io.quorate.store.cluster.directory;
+
+import io.quorate.base.Codec;
+import io.quorate.base.FeatureLevel;
+
+/// What a group's clients may do per second at each serving node. 0 means no limit. Any limit needs
+/// [FeatureLevel#REVISION_FLOOR].
+public record Rates(long calls, long writeBytes) {
+  public static final Rates NONE = new Rates(0, 0);
+
+  static final Codec<Rates> CODEC =
+      Codec.of(
+          (rates, out) -> {
+            out.u64(rates.calls);
+            out.u64(rates.writeBytes);
+          },
+          in -> new Rates(in.u64(), in.u64()));
+
+  /// In a change, a negative number keeps the rate as it is.
+  public static final Rates UNCHANGED = new Rates(-1, -1);
+
+  Rates appliedTo(Rates before) {
+    return new Rates(
+        calls < 0 ? before.calls : calls, writeBytes < 0 ? before.writeBytes : writeBytes);
+  }
+}

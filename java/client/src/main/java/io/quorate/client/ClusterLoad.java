@@ -1,0 +1,54 @@
+package io.quorate.client;
+
+import io.quorate.api.quorate.ClientLoad;
+import io.quorate.api.quorate.TopResponse;
+import java.util.List;
+
+/// Who has caused the load of all nodes in one second. Each list has the 50 heaviest loads,
+/// beginning with the heaviest.
+///
+/// @param missingNodes the names of the nodes whose load is not included
+public record ClusterLoad(
+    List<Row> groups,
+    List<Row> users,
+    List<Row> addresses,
+    List<Row> prefixes,
+    List<String> missingNodes) {
+  /// One load.
+  ///
+  /// @param name the user, the address or the key prefix; empty for a group, and if it is unknown
+  /// @param calls including the refused ones
+  /// @param refusals the calls that a rate limit or an overload has turned away
+  /// @param heldBytes the memory that the nodes hold for these clients; 0 for a prefix
+  public record Row(
+      String group,
+      ByteSequence name,
+      long calls,
+      long requestBytes,
+      long responseBytes,
+      long refusals,
+      long heldBytes) {}
+
+  static ClusterLoad of(TopResponse response) {
+    return new ClusterLoad(
+        rows(response.getGroupsList()),
+        rows(response.getUsersList()),
+        rows(response.getAddressesList()),
+        rows(response.getPrefixesList()),
+        List.copyOf(response.getMissingNodesList()));
+  }
+
+  private static List<Row> rows(List<ClientLoad> loads) {
+    return loads.stream()
+        .map(each ->
+            new Row(
+                each.getGroup(),
+                ByteSequence.of(each.getName().toByteArray()),
+                each.getCalls(),
+                each.getRequestBytes(),
+                each.getResponseBytes(),
+                each.getRefusals(),
+                each.getHeldBytes()))
+        .toList();
+  }
+}

@@ -1,0 +1,56 @@
+// The view Load: who causes the load of all nodes, as `quorate top` shows it.
+
+import { h } from './lib/preact.js';
+import { call } from './api.js';
+import { bytesOf, shortened } from './bytes.js';
+import { number, size, some } from './format.js';
+import { Live, shown } from './live.js';
+import { code, empty, section, table } from './widgets.js';
+
+/**
+ * @typedef {{ group: string, name?: string, calls?: string, refusals?: string, request_bytes?: string,
+ *   response_bytes?: string, held_bytes?: string }} Load
+ * @typedef {{ groups?: Load[], users?: Load[], addresses?: Load[], prefixes?: Load[], missing_nodes?: string[] }} Top
+ */
+
+const ROWS = 10;
+
+/** @param {AbortSignal} signal @returns {Promise<Top>} */
+function loadTop(signal) {
+  return call('/quorate/v1/Groups/Top', {}, { signal, millis: 5000 });
+}
+
+/** @param {string} title @param {string} kind the heading of the names; empty for groups @param {Load[]} [loads] */
+function loadTable(title, kind, loads = []) {
+  const hasMemory = kind !== 'Prefix';
+  const headings = [kind, 'Group', 'Calls/s', 'Refused/s', 'In/s', 'Out/s', hasMemory ? 'Memory' : ''].filter(Boolean);
+  const rows = loads.slice(0, ROWS).map((load) => ({
+    key: `${load.group} ${load.name}`,
+    cells: [
+      ...(kind ? [load.name ? code(shortened(bytesOf(load.name))) : '(none)'] : []),
+      load.group,
+      number(load.calls),
+      number(load.refusals),
+      size(load.request_bytes),
+      size(load.response_bytes),
+      ...(hasMemory ? [size(load.held_bytes)] : []),
+    ],
+  }));
+  return section(`load-${kind.toLowerCase() || 'group'}`, title, rows.length ? table(headings, rows) : empty('No calls in the last second.'));
+}
+
+/** @extends {Live<{}>} */
+export class LoadView extends Live {
+  top = this.poll(1000, loadTop);
+
+  render() {
+    return shown(this.top, (top) => [
+      h('p', { class: 'hint' }, 'The heaviest loads of one second, summed over all nodes. This page’s own calls count too.',
+        top.missing_nodes && ` The load of ${some(top.missing_nodes)} is missing.`),
+      loadTable('Groups', '', top.groups),
+      loadTable('Users', 'User', top.users),
+      loadTable('Addresses', 'Address', top.addresses),
+      loadTable('Key prefixes', 'Prefix', top.prefixes),
+    ], 'Only root and the owners of groups may see the load.');
+  }
+}
