@@ -18,8 +18,11 @@ final class ArrivingMessages extends Http2FrameListenerDecorator {
   /// A message begins with one byte for its compression, and four for its length.
   private static final int PREFIX_BYTES = 5;
 
+  /// A frame keeps the buffer into which it was read, and usually fills half of it.
+  private static final long BUFFER_FACTOR = 2;
+
   /// The streams are looked at after this much input, and after 64 bytes for each of them.
-  private static final int SURVEY_BYTES = 1 << 20;
+  private static final int SURVEY_BYTES = 256 << 10;
 
   private static final Context.Key<Tracer> TRACER = Context.key("quorate-arriving");
 
@@ -34,6 +37,7 @@ final class ArrivingMessages extends Http2FrameListenerDecorator {
 
   private final GrpcHttp2ConnectionHandler handler;
   private final ClientConnection connection;
+  private final int maxMessageBytes;
 
   /// The length that the present frame announces, if a message begins with it.
   private int announced;
@@ -44,14 +48,17 @@ final class ArrivingMessages extends Http2FrameListenerDecorator {
   /// The input of streams that do not ask for their next request, as of the last survey.
   private long buffered;
 
-  private ArrivingMessages(GrpcHttp2ConnectionHandler handler, ClientConnection connection) {
+  private ArrivingMessages(
+      GrpcHttp2ConnectionHandler handler, ClientConnection connection, int maxMessageBytes) {
     super(handler.decoder().frameListener());
     this.handler = handler;
+    this.maxMessageBytes = maxMessageBytes;
     this.connection = connection;
   }
 
-  static ArrivingMessages watch(GrpcHttp2ConnectionHandler handler, ClientConnection connection) {
-    var messages = new ArrivingMessages(handler, connection);
+  static ArrivingMessages watch(
+      GrpcHttp2ConnectionHandler handler, ClientConnection connection, int maxMessageBytes) {
+    var messages = new ArrivingMessages(handler, connection, maxMessageBytes);
     handler.decoder().frameListener(messages);
     return messages;
   }
@@ -89,7 +96,8 @@ final class ArrivingMessages extends Http2FrameListenerDecorator {
         .connection()
         .forEachActiveStream(each -> {
           // The input of a call that has ended is discarded.
-          sum[0] += each.state().localSideOpen() ? windows.unconsumedBytes(each) : 0;
+          sum[0] +=
+              each.state().localSideOpen() ? BUFFER_FACTOR * windows.unconsumedBytes(each) : 0;
           return true;
         });
 
@@ -124,17 +132,20 @@ final class ArrivingMessages extends Http2FrameListenerDecorator {
     }
 
     /// The first message of a call reserves its whole length. So it is refused at its start or not
-    /// at all, and never when it has nearly arrived. A usual frame fills half of a buffer.
+    /// at all, and never when it has nearly arrived.
     @Override
     public void inboundMessage(int number) {
-      announced = number == 0 && frames != null ? frames.announced : 0;
+      announced =
+          number == 0 && frames != null
+              ? Math.clamp(frames.announced, 0, frames.maxMessageBytes)
+              : 0;
     }
 
     /// gRPC copies no piece of a message, so each piece keeps the buffer into which it was read.
     @Override
     public void inboundWireSize(long more) {
       arrived += Math.max(more, ClientPort.READ_BYTES);
-      hold(Math.max(arrived, 2 * announced + 2 * ClientPort.READ_BYTES));
+      hold(Math.max(arrived, BUFFER_FACTOR * (announced + ClientPort.READ_BYTES)));
     }
 
     @Override

@@ -76,9 +76,11 @@ public final class ClientConnection {
         client().pauseBy(isPaused -> onOwnLoop(() -> channel.config().setAutoRead(!isPaused))));
   }
 
-  /// Counts further memory of the connection itself, or releases it. Called on its loop.
+  /// Counts further memory of the connection itself, or releases it. Any thread may call it.
   void count(long moreBytes) {
-    loops.onNode(() -> client().add(moreBytes));
+    if (moreBytes != 0) {
+      onNode(() -> client().add(moreBytes));
+    }
   }
 
   /// Reports a request to the node loop when all input of this turn is read. Most requests are

@@ -3,6 +3,8 @@ package io.quorate.server.rpc;
 import io.grpc.Attributes;
 import io.grpc.BindableService;
 import io.grpc.Server;
+import io.grpc.ServerInterceptors;
+import io.grpc.ServerServiceDefinition;
 import io.grpc.ServerTransportFilter;
 import io.grpc.health.v1.HealthCheckResponse.ServingStatus;
 import io.grpc.netty.NettyServerBuilder;
@@ -72,7 +74,8 @@ public final class ClientPort {
 
   public ClientPort(List<SocketAddress> addresses, Limits limits, Parts parts) {
     loops = parts.loop;
-    firstBytes = new FirstBytes(parts.http, () -> turnsAway.getAsBoolean());
+    int maxMessageBytes = limits.maxRequestBytes + EtcdServices.MESSAGE_OVERHEAD;
+    firstBytes = new FirstBytes(parts.http, () -> turnsAway.getAsBoolean(), maxMessageBytes);
     var builder =
         NettyServerBuilder.forAddress(addresses.getFirst())
             .bossEventLoopGroup(parts.loop)
@@ -88,7 +91,7 @@ public final class ClientPort {
             .protocolNegotiator(firstBytes)
             .handshakeTimeout(Long.MAX_VALUE, TimeUnit.MILLISECONDS) // FirstBytes has one
             .maxRstFramesPerWindow(MOST_RESETS, RESET_SECONDS)
-            .maxInboundMessageSize(limits.maxRequestBytes + EtcdServices.MESSAGE_OVERHEAD)
+            .maxInboundMessageSize(maxMessageBytes)
             .maxInboundMetadataSize(METADATA_BYTES)
             .flowControlWindow(WINDOW_BYTES)
             .maxConcurrentCallsPerConnection((int) Math.min(limits.maxStreams, Integer.MAX_VALUE))
@@ -101,12 +104,16 @@ public final class ClientPort {
     open = parts.services.open();
     server =
         builder
-            .addService(health.getHealthService())
-            .addService(ProtoReflectionServiceV1.newInstance())
-            .addService(olderReflection())
+            .addService(counted(health.getHealthService()))
+            .addService(counted(ProtoReflectionServiceV1.newInstance()))
+            .addService(counted(olderReflection()))
             .addTransportFilter(new ConnectionCounter())
             .build();
     health.setStatus("", ServingStatus.NOT_SERVING);
+  }
+
+  private static ServerServiceDefinition counted(BindableService service) {
+    return ServerInterceptors.intercept(service, new LibraryCalls());
   }
 
   /// gRPC treats the maximum duration as "never".

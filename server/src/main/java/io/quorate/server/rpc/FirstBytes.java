@@ -51,6 +51,7 @@ final class FirstBytes implements InternalProtocolNegotiator.ProtocolNegotiator 
       InternalProtocolNegotiators.serverPlaintext();
   private final Supplier<List<ChannelHandler>> http;
   private final BooleanSupplier turnsAway;
+  private final int maxMessageBytes;
 
   /// The open gRPC connections.
   private final Set<Channel> connections = ConcurrentHashMap.newKeySet();
@@ -58,7 +59,8 @@ final class FirstBytes implements InternalProtocolNegotiator.ProtocolNegotiator 
   /// @param http the channel handlers for HTTP/1, in pipeline order; empty if HTTP/1 connections
   ///   are closed
   /// @param turnsAway whether only Quorate's client may use gRPC at present
-  FirstBytes(Supplier<List<ChannelHandler>> http, BooleanSupplier turnsAway) {
+  FirstBytes(Supplier<List<ChannelHandler>> http, BooleanSupplier turnsAway, int maxMessageBytes) {
+    this.maxMessageBytes = maxMessageBytes;
     this.http = http;
     this.turnsAway = turnsAway;
   }
@@ -161,7 +163,7 @@ final class FirstBytes implements InternalProtocolNegotiator.ProtocolNegotiator 
         connection.allowPauses();
         facts
             .set(CONNECTION, connection)
-            .set(MESSAGES, ArrivingMessages.watch(grpcHandler, connection));
+            .set(MESSAGES, ArrivingMessages.watch(grpcHandler, connection, maxMessageBytes));
       }
       var group = UrlGroup.of(context.channel());
       if (group != null) {

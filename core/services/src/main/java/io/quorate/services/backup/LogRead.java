@@ -34,6 +34,9 @@ final class LogRead {
   private final List<Entry> entries = new ArrayList<>();
   private long bytesLeft;
 
+  /// The room in the caller's account for the entries, until they count as its response.
+  private long reservedBytes;
+
   LogRead(
       ServedGroup ofDefault,
       Group<Outcome> group,
@@ -63,6 +66,20 @@ final class LogRead {
 
   /// Answers with what the replica has applied by now.
   void answer() {
+    long needed = request.hasAfter() ? bytesLeft : 0;
+
+    if (reply.isCancelled()) {
+      reply.fail(RpcError.CANCELLED);
+    } else if (reply.charge().hasRoom(needed)) {
+      reservedBytes = needed;
+      reply.charge().add(needed);
+      read();
+    } else {
+      reply.charge().awaitRoom(needed, this::answer);
+    }
+  }
+
+  private void read() {
     if (refuseIfUnfit()) {
       return;
     }
@@ -158,6 +175,7 @@ final class LogRead {
   }
 
   private void complete(Result result) {
+    reply.charge().add(-reservedBytes);
     if (!entries.isEmpty()) {
       var out = new WireWriter((int) Entry.size(entries));
       Entry.LIST_CODEC.write(entries, out);

@@ -35,6 +35,9 @@ final class SnapshotService {
   /// Maximum number of open snapshots. Each keeps the files of its state.
   private static final int MAX_STREAMS = 16;
 
+  /// The memory of a snapshot that is being read: its buffers, and the piece that comes next.
+  private static final long STREAM_BYTES = 2 << 20;
+
   private final ServedGroup served;
   private final LeaderlessStreams leaderless;
   private final ReadLatencies times;
@@ -47,11 +50,12 @@ final class SnapshotService {
   }
 
   private StreamRpc.Requests open(Rpc.Metadata metadata, StreamRpc.Responses responses) {
-    if (streams.size() >= MAX_STREAMS) {
-      var why = Failure.TOO_MANY_REQUESTS;
-      responses.fail(why);
+    var charge = metadata.caller().charge();
+    if (streams.size() >= MAX_STREAMS || !charge.isAdmitted(STREAM_BYTES)) {
+      responses.fail(Failure.TOO_MANY_REQUESTS);
       return IgnoredRequests.INSTANCE;
     }
+    charge.add(STREAM_BYTES);
     return leaderless.openLocal(metadata, responses, () -> open(responses));
   }
 
