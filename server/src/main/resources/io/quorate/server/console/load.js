@@ -44,13 +44,13 @@ export class LoadView extends Live {
   top = this.poll(1000, loadTop);
 
   render() {
-    return shown(this.top, (top) => [
+    return shown(this.top, (top) => h('div', { class: 'side' },
       h('p', { class: 'hint' }, 'The heaviest loads of one second, summed over all nodes. This page’s own calls count too.',
         top.missing_nodes && ` The load of ${some(top.missing_nodes)} is missing.`),
       loadTable('Groups', '', top.groups),
       loadTable('Users', 'User', top.users),
       loadTable('Addresses', 'Address', top.addresses),
       loadTable('Key prefixes', 'Prefix', top.prefixes),
-    ], 'Only root and the owners of groups may see the load.');
+    ), 'Only root and the owners of groups may see the load.');
   }
 }

@@ -105,6 +105,9 @@ final class Sample {
   /// Adds the memory that the largest accounts hold now.
   void addHeld(AccountTree accounts) {
     for (var group : accounts.root().children()) {
+      if (group.name().equals(AccountTree.STRANGERS) && group.connections() == 0) {
+        continue; // the calls of other nodes, such as the one for this sample
+      }
       groups.row(group.name(), ByteString.EMPTY, true).heldBytes += group.bytes();
       addLargest(group.children(), group, users);
       addLargest(
