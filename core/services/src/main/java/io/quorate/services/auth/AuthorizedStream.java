@@ -174,7 +174,7 @@ final class AuthorizedStream implements StreamRpc.Requests, Authorizer.Lasting {
         this::abort);
   }
 
-  /// The requests of a watch stream only wait, because Go's client would give up all its watches.
+  /// The requests of a watch stream only wait, because Go's client would end all its watches.
   private boolean isWithinRate(Runnable later) {
     var limit = authorizer.rates().of(metadata.groupName(), caller);
     if (limit == null || service instanceof StreamRpc.Forwarded || !RateLimits.applyTo(method)) {

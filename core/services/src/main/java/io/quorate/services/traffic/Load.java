@@ -26,6 +26,14 @@ final class Load {
     heldBytes += other.getHeldBytes();
   }
 
+  /// Turns the counters of a longer time into those of one second.
+  void divideBy(double seconds) {
+    calls = Math.round((double) calls / seconds);
+    requestBytes = Math.round((double) requestBytes / seconds);
+    responseBytes = Math.round((double) responseBytes / seconds);
+    refusals = Math.round((double) refusals / seconds);
+  }
+
   /// Makes calls, bytes and memory comparable.
   long weight() {
     return (calls + refusals) * Prices.of(0) + Prices.of(requestBytes + responseBytes + heldBytes);

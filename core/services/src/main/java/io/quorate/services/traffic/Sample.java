@@ -102,6 +102,13 @@ final class Sample {
     return end > 0 ? end : firstDigit;
   }
 
+  /// The timer of a busy node is late, so its sample covers more than a second.
+  void divideBy(double seconds) {
+    for (var table : List.of(groups, users, addresses, prefixes)) {
+      table.rows.values().forEach(rows -> rows.values().forEach(load -> load.divideBy(seconds)));
+    }
+  }
+
   /// Adds the memory that the largest accounts hold now.
   void addHeld(AccountTree accounts) {
     for (var group : accounts.root().children()) {

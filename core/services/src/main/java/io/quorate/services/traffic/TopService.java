@@ -89,6 +89,7 @@ public final class TopService {
 
     if (looking.size() == 1) {
       var sample = new Sample();
+      long began = served.node().now();
       traffic.sampleInto(sample);
       served
           .node()
@@ -96,6 +97,7 @@ public final class TopService {
               SAMPLE_NANOS,
               () -> {
                 traffic.sampleInto(null);
+                sample.divideBy((double) (served.node().now() - began) / SAMPLE_NANOS);
                 sample.addHeld(accounts);
                 var all = List.copyOf(looking);
                 looking.clear();
