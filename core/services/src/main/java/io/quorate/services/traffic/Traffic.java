@@ -71,7 +71,7 @@ public final class Traffic {
   private final Supplier<GroupDirectory> directory;
   private final Map<String, Totals> byGroup = new LinkedHashMap<>();
 
-  /// Null while nobody looks.
+  /// Null unless a call of `Top` is under way.
   private @Nullable Sample sample;
 
   public Traffic(Supplier<GroupDirectory> directory) {
