@@ -4,9 +4,9 @@ import io.grpc.Context;
 import io.grpc.Metadata;
 import io.grpc.ServerStreamTracer;
 import io.grpc.Status;
-import io.grpc.netty.GrpcHttp2ConnectionHandler;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.ChannelHandlerContext;
+import io.netty.handler.codec.http2.Http2ConnectionHandler;
 import io.netty.handler.codec.http2.Http2Exception;
 import io.netty.handler.codec.http2.Http2FrameListenerDecorator;
 import java.util.concurrent.TimeUnit;
@@ -35,7 +35,7 @@ final class ArrivingMessages extends Http2FrameListenerDecorator {
         }
       };
 
-  private final GrpcHttp2ConnectionHandler handler;
+  private final Http2ConnectionHandler handler;
   private final ClientConnection connection;
   private final int maxMessageBytes;
 
@@ -49,7 +49,7 @@ final class ArrivingMessages extends Http2FrameListenerDecorator {
   private long buffered;
 
   private ArrivingMessages(
-      GrpcHttp2ConnectionHandler handler, ClientConnection connection, int maxMessageBytes) {
+      Http2ConnectionHandler handler, ClientConnection connection, int maxMessageBytes) {
     super(handler.decoder().frameListener());
     this.handler = handler;
     this.maxMessageBytes = maxMessageBytes;
@@ -57,7 +57,7 @@ final class ArrivingMessages extends Http2FrameListenerDecorator {
   }
 
   static ArrivingMessages watch(
-      GrpcHttp2ConnectionHandler handler, ClientConnection connection, int maxMessageBytes) {
+      Http2ConnectionHandler handler, ClientConnection connection, int maxMessageBytes) {
     var messages = new ArrivingMessages(handler, connection, maxMessageBytes);
     handler.decoder().frameListener(messages);
     return messages;

@@ -21,7 +21,7 @@ public final class ArrivingRequest {
   private Charge charge = Charge.NONE;
   private long counted;
 
-  /// @param connection null if nothing is to be counted
+  /// @param connection null for a channel that has no account
   /// @param refusal ends the call
   public ArrivingRequest(@Nullable ClientConnection connection, Consumer<RpcError> refusal) {
     this.connection = connection;

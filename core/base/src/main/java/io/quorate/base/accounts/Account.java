@@ -90,7 +90,7 @@ public final class Account {
     charges++;
   }
 
-  /// Removes the accounts that nobody uses any more.
+  /// Removes the accounts that no call or connection uses any more.
   void onChargeClosed() {
     charges--;
 

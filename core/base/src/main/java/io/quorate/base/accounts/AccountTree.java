@@ -9,10 +9,9 @@ import java.util.Map;
 /// Anybody may use the first three quarters of the limit. The last quarter is divided equally on
 /// each level of the tree, and an account is *small* while it holds no more than its part.
 ///
-/// A part shrinks when further accounts appear, so many small accounts together could take all.
-/// Each level therefore leaves a sixteenth of the limit to the levels above it. Many connections
-/// then cannot crowd out another address, nor many addresses another user, nor many users another
-/// group.
+/// A part shrinks when further accounts appear, and together they could take all the memory. Each
+/// level therefore leaves a sixteenth of the limit to the levels above it. Many connections then
+/// cannot crowd out another address, nor many addresses another user, nor many users another group.
 public final class AccountTree {
   /// Stands for the group of a call whose caller is not known. No group can have this name.
   public static final String STRANGERS = "(strangers)";

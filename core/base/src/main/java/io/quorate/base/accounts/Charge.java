@@ -80,7 +80,7 @@ public final class Charge {
     }
   }
 
-  /// Whether the call may take this much more. Nothing is counted yet.
+  /// Whether the call may take this much more. This check reserves no memory.
   public boolean hasRoom(long more) {
     return !isOpen() || tree.hasRoom(this, more);
   }
@@ -137,9 +137,14 @@ public final class Charge {
     }
   }
 
-  /// The time by which the call has waited for half of the time that it has left now.
+  /// How long the call may wait in a queue: half of the time that it has left.
+  public long patience() {
+    return deadline == NEVER ? NEVER : Math.max(0, (deadline - tree.ports().now()) / 2);
+  }
+
+  /// When a wait that begins now has used up the call's [#patience].
   long halfway() {
-    return deadline == NEVER ? NEVER : deadline - (deadline - tree.ports().now()) / 2;
+    return deadline == NEVER ? NEVER : tree.ports().now() + patience();
   }
 
   boolean isPast(long time) {

@@ -15,7 +15,7 @@ public final class FairQueue<T> {
   /// A piece of work whose turn has come.
   ///
   /// @param isLate whether it has waited for half of the time that its call had left. It should
-  ///   then be refused, because its caller would probably give up before the answer
+  ///   then be refused, because its caller would probably cancel it before the answer
   public record Turn<T>(T work, long price, boolean isLate) {}
 
   private record Entry<T>(T work, long price, Charge charge, long lateAt) {}

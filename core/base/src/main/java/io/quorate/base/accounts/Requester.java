@@ -2,9 +2,9 @@ package io.quorate.base.accounts;
 
 import java.util.function.BooleanSupplier;
 
-/// Whoever waits for some work.
+/// The caller that waits for a piece of work.
 public interface Requester {
-  /// Whether nobody waits any more. Any thread may ask.
+  /// Whether the caller no longer waits. Any thread may ask.
   boolean isCancelled();
 
   /// Who pays for the work, and until when it is of use.

@@ -54,7 +54,7 @@ public final class RateLimit {
       calls.await(wait, count, billBytes);
     }
     if (refused != null) {
-      node.after(LONGEST_WAIT_NANOS, () -> wait.end(false));
+      node.after(Math.min(LONGEST_WAIT_NANOS, charge.patience()), () -> wait.end(false));
     }
     return false;
   }

@@ -83,7 +83,7 @@ public final class Tree implements Subject.Digested {
   }
 
   /// Whether a command has written or removed an ACL that denies something to somebody. The tree
-  /// remembers that for ever, because the journal keeps such znodes after a compaction.
+  /// remembers that permanently, because the journal keeps such znodes after a compaction.
   public boolean wasRestricted() {
     return wasRestricted;
   }

@@ -11,7 +11,7 @@ final class Cancellations {
   private final Set<Promise<Done>> waiters = new LinkedHashSet<>();
   private int unfinished;
 
-  /// Why the cancellations take so long. A call that waits in vain fails with it.
+  /// The last failure of a cancellation. A call that waits in vain fails with it.
   private CallError obstacle = CallError.late("the cluster");
 
   void add(Promise<?> cancellation) {
