@@ -31,6 +31,7 @@ class CallErrorTest {
                 TIMED_OUT_DISCONNECTED,
                 STOPPED,
                 TRANSFER_TIMED_OUT,
+                EVICTED,
                 TOO_MANY_WAITING_READS,
                 GROUP_JUST_STARTED,
                 SNAPSHOT_STALLED,
