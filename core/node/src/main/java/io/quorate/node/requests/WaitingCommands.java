@@ -9,12 +9,14 @@ import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 
-/// The commands of a group that are not in a batch yet. Usually they all fit into the next one, in
-/// the order of their arrival. Otherwise they become a *backlog*, in which their callers take
-/// turns.
+/// The commands of a group that are not in a batch yet. Usually they fit into the next few, in the
+/// order of their arrival. Otherwise they become a *backlog*, in which their callers take turns.
 ///
 /// @param <R> the result of a command
 final class WaitingCommands<R> {
+  /// This many batches leave in one turn, so their order delays no caller.
+  private static final int FEW_BATCHES = 4;
+
   /// It is no record, because equal commands of one caller are different entries.
   static final class Waiting<R> {
     final Bytes command;
@@ -84,11 +86,12 @@ final class WaitingCommands<R> {
     var taken = new ArrayList<Waiting<R>>();
 
     if (backlog.isEmpty()
-        && fresh.size() <= maxCommands
-        && bytes - fresh.getLast().command.length() < maxBytes) {
-      taken.addAll(fresh);
-      fresh.clear();
-      bytes = 0;
+        && fresh.size() <= FEW_BATCHES * maxCommands
+        && bytes <= FEW_BATCHES * maxBytes) {
+      for (long size = 0; !fresh.isEmpty() && taken.size() < maxCommands && size < maxBytes; ) {
+        taken.add(removeOldest());
+        size += taken.getLast().command.length();
+      }
       return taken;
     }
     while (!fresh.isEmpty()) {
