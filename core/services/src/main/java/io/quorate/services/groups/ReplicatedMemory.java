@@ -1,5 +1,6 @@
 package io.quorate.services.groups;
 
+import io.quorate.api.errors.WriteLimits;
 import io.quorate.base.accounts.AccountTree;
 import io.quorate.base.accounts.Prices;
 import io.quorate.node.GroupTasks;
@@ -61,8 +62,11 @@ public final class ReplicatedMemory {
   /// Whether a group may add state of a kind. A kind that takes little may always grow, so that too
   /// many leases do not stop the writes that would revoke them.
   boolean allows(ServedGroup group, Kind kind) {
-    long bytes = measure(group);
-    return partOf(group).fits(0) || kind.bytesIn(group.store()) < bytes / 8;
+    long ofKind = kind.bytesIn(group.store());
+    if (ofKind < accounts.limit() / 2 / WriteLimits.MAX_GROUPS) {
+      return true; // each group may hold this much, and most writes end here
+    }
+    return ofKind < measure(group) / 8 || partOf(group).fits(0);
   }
 
   private long measure(ServedGroup group) {

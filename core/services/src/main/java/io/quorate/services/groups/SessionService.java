@@ -21,6 +21,7 @@ import io.quorate.store.etcd.command.CommandType;
 import io.quorate.store.etcd.request.Outcome;
 import io.quorate.store.etcd.session.SessionCommands;
 import io.quorate.store.etcd.session.Sessions;
+import java.util.OptionalLong;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -68,15 +69,21 @@ public final class SessionService {
       call.onResult(new Outcome.Failed(Failure.FOREIGN_SESSION));
     } else if (session.group() != served.group().number()) {
       call.onResult(new Outcome.Failed(Failure.SESSION_OF_ANOTHER_GROUP));
-    } else if (stored().contains(session.number())) {
-      checkSalt(session, call, then);
     } else {
-      served.afterBarrier(call, () -> checkSalt(session, call, then)); // this replica may be behind
+      var salt = saltOf(session);
+      if (salt.isPresent()) {
+        check(session, salt, call, then);
+      } else { // this replica may be behind
+        served.afterBarrier(call, () -> check(session, saltOf(session), call, then));
+      }
     }
   }
 
-  private void checkSalt(SessionId session, Callback<Outcome> call, Runnable then) {
-    var salt = stored().saltOf(session.number());
+  private OptionalLong saltOf(SessionId session) {
+    return stored().saltOf(session.number());
+  }
+
+  private void check(SessionId session, OptionalLong salt, Callback<Outcome> call, Runnable then) {
 
     if (salt.isEmpty()) {
       call.onResult(new Outcome.Failed(Failure.SESSION_ENDED));
