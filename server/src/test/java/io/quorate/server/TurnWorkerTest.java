@@ -1,5 +1,6 @@
 package io.quorate.server;
 
+import static io.quorate.test.Patience.PATIENCE_SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.replica.ports.Worker;
@@ -37,7 +38,7 @@ class TurnWorkerTest {
             }
           },
           () -> {});
-      hasBegun.get(30, TimeUnit.SECONDS);
+      hasBegun.get(PATIENCE_SECONDS, TimeUnit.SECONDS);
     }
   }
 
@@ -65,19 +66,19 @@ class TurnWorkerTest {
     for (int group = 0; group < 10; group++) {
       new LongTask(preparer, 0);
     }
-    assertThat(start(preparer, 100, 1 << 20).get(30, TimeUnit.SECONDS)).isTrue();
+    assertThat(start(preparer, 100, 1 << 20).get(PATIENCE_SECONDS, TimeUnit.SECONDS)).isTrue();
   }
 
   @Test
   void largeTaskWaitsForMemoryWhileTheLargestAndSmallOnesContinue() throws Exception {
     var largest = new LongTask(worker, 3 * LIMIT);
     var large = new LongTask(worker, LIMIT);
-    assertThat(start(worker, 100, 10).get(30, TimeUnit.SECONDS)).isTrue();
+    assertThat(start(worker, 100, 10).get(PATIENCE_SECONDS, TimeUnit.SECONDS)).isTrue();
     assertThat(largest.steps.get()).isGreaterThan(50);
     assertThat(large.steps.get()).isZero();
 
     large.isEnded = true;
     largest.isEnded = true;
-    assertThat(start(worker, 100, LIMIT).get(30, TimeUnit.SECONDS)).isTrue();
+    assertThat(start(worker, 100, LIMIT).get(PATIENCE_SECONDS, TimeUnit.SECONDS)).isTrue();
   }
 }

@@ -11,6 +11,7 @@ import io.quorate.system.LocalNodes;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -57,6 +58,39 @@ class GroupOptionsIT {
           .hasMessageContaining("space exceeded");
     }
     client.put("large", large);
+  }
+
+  @Test
+  void callsBeyondTheRateAreRefused() throws Exception {
+    nodes.start();
+    try (var client = withoutRetries()) {
+      for (var way : Way.values()) {
+        way.make(nodes, GroupOptions.NONE.maxCalls(2), "--max-calls=2");
+        var group = client.inGroup(way.group()).async();
+        var gets = Stream.generate(() -> group.get("key")).limit(20).toList();
+        assertThatThrownBy(() -> gets.forEach(CompletableFuture::join), "%s", way)
+            .hasMessageContaining("too many requests");
+      }
+    }
+  }
+
+  @Test
+  void writesBeyondTheRateAreRefused() throws Exception {
+    nodes.start();
+    try (var client = withoutRetries()) {
+      for (var way : Way.values()) {
+        way.make(nodes, GroupOptions.NONE.maxWriteBytes(1 << 10), "--max-write-bytes=1KiB");
+        var group = client.inGroup(way.group());
+        group.put("large", "x".repeat(100_000));
+        assertThatThrownBy(() -> group.put("small", "x"), "%s", way)
+            .hasMessageContaining("too many requests");
+        assertThat(group.get("large")).isPresent();
+      }
+    }
+  }
+
+  private QuorateClient withoutRetries() {
+    return QuorateClient.connect(nodes.client(1).addresses()).writingPlainly();
   }
 
   @Test
