@@ -102,7 +102,7 @@ public abstract class StoreModelSuite {
         }
         case 3 -> {
           if (random.nextInt(4) == 0) {
-            directory = "image-" + step;
+            directory = "2-" + step;
             replaceByImage(store, directory);
           }
         }

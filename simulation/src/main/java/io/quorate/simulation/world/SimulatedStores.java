@@ -106,7 +106,8 @@ public final class SimulatedStores {
   }
 
   public static SimulatedStores ofProduction() {
-    return new SimulatedStores(StoreLimits.DEFAULT, GroupEngines.Limits.DEFAULT);
+    return new SimulatedStores(StoreLimits.DEFAULT, GroupEngines.Limits.DEFAULT)
+        .limitingClientsTo(256 << 20);
   }
 
   /// Sets the zones of the hosts, and the time after which a node counts as dead. Each node then
