@@ -248,6 +248,29 @@ public enum Failure {
   SECOND_HOME(
       Code.FAILED_PRECONDITION,
       "quorate: this user owns another group, and can own only one: see quorate group list"),
+  TENANT_USER_AS_OWNER(
+      Code.FAILED_PRECONDITION,
+      "quorate: a tenant's user cannot own a group: take a user of the cluster"),
+  TENANT_NEEDS_OWNER(
+      Code.FAILED_PRECONDITION,
+      "quorate: this group has users or roles of its own, so it needs an owner: delete them first,"
+          + " or name another owner"),
+  ACROSS_TENANTS(
+      Code.FAILED_PRECONDITION,
+      "quorate: a tenant's user can only have roles of that tenant, and such a role is only for its"
+          + " users and its group: a tenant's names end with @ and the name of its group"),
+  TENANT_TOO_LARGE(
+      Code.RESOURCE_EXHAUSTED,
+      "quorate: the users and roles of this tenant would take up more than 128 KiB, or a user's"
+          + " name more than 256 bytes: use prefixes, or delete what is not needed"),
+  TENANTS_NOT_READY(
+      Code.FAILED_PRECONDITION,
+      "quorate: users and roles of a tenant need version 0.9.0 on all nodes: finish the upgrade"
+          + " first"),
+  PASSWORD_TOO_COSTLY(
+      Code.INVALID_ARGUMENT,
+      "quorate: the bcrypt cost of this hash exceeds both 12 and the node's --bcrypt-cost, so it"
+          + " would delay the logins of other tenants: set the password itself"),
   HOME_LOST(Code.NOT_FOUND, "quorate: the group of this user was deleted, or has another owner"),
 
   /// A call or stream has begun in one group, and would now continue in another.

@@ -95,7 +95,7 @@ final class FakeEtcd {
   }
 
   static User user(String name) {
-    return new User(name, 0, null, 0, List.of(), 0);
+    return new User(name, 0, null, 0, List.of());
   }
 
   Optional<Server> listenerAt(Url url) {

@@ -1,12 +1,26 @@
 package io.quorate.server.auth;
 
 import at.favre.lib.crypto.bcrypt.BCrypt;
+import at.favre.lib.crypto.bcrypt.IllegalBCryptFormatException;
 import at.favre.lib.crypto.bcrypt.LongPasswordStrategies;
 import io.quorate.services.auth.AuthPorts;
 import java.nio.charset.StandardCharsets;
 
 /// Password hashes in etcd's format, so that its users keep their passwords.
 public record BcryptPasswords(int cost) implements AuthPorts.Passwords {
+  /// The cost that a tenant's hash may have on every node.
+  private static final int USUAL_COST = 12;
+
+  @Override
+  public boolean isTooCostly(String hash) {
+    try {
+      return BCrypt.Version.VERSION_2A.parser.parse(hash.getBytes(StandardCharsets.UTF_8)).cost
+          > Math.max(USUAL_COST, cost);
+    } catch (IllegalBCryptFormatException | IllegalArgumentException e) {
+      return false; // no password matches it, and the check ends at once
+    }
+  }
+
   @Override
   public String hash(String password) {
     var hash =

@@ -23,6 +23,11 @@ public record AuthPorts(
 
     /// @param hash any text
     boolean matches(String password, String hash);
+
+    /// Whether a check against this hash would hold up other logins for too long.
+    default boolean isTooCostly(String hash) {
+      return false;
+    }
   }
 
   /// Tokens that carry their own proof (etcd-A4).

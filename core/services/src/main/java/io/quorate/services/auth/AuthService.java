@@ -1,6 +1,8 @@
 package io.quorate.services.auth;
 
 import com.google.protobuf.ByteString;
+import io.quorate.api.AuthEnableRequest;
+import io.quorate.api.AuthEnableResponse;
 import io.quorate.api.AuthGrpc;
 import io.quorate.api.AuthRoleGetRequest;
 import io.quorate.api.AuthRoleGetResponse;
@@ -19,6 +21,7 @@ import io.quorate.api.AuthUserListResponse;
 import io.quorate.api.ResponseHeader;
 import io.quorate.api.errors.Failure;
 import io.quorate.base.Bytes;
+import io.quorate.base.FeatureLevel;
 import io.quorate.base.MalformedException;
 import io.quorate.node.Node;
 import io.quorate.services.groups.ServedGroup;
@@ -30,34 +33,40 @@ import io.quorate.services.rpc.Right;
 import io.quorate.services.rpc.Rpc;
 import io.quorate.services.rpc.RpcError;
 import io.quorate.services.rpc.Scope;
-import io.quorate.store.cluster.directory.GroupEntry;
+import io.quorate.store.cluster.directory.GroupDirectory;
 import io.quorate.store.cluster.users.Permission;
 import io.quorate.store.cluster.users.Policy;
 import io.quorate.store.cluster.users.PolicyChange;
-import io.quorate.store.cluster.users.Role;
+import io.quorate.store.cluster.users.Tenant;
+import io.quorate.store.cluster.users.User;
+import io.quorate.store.etcd.request.Outcome;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
 import java.util.List;
+import java.util.OptionalInt;
 import java.util.function.BiConsumer;
+import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.function.ObjIntConsumer;
 import org.jspecify.annotations.Nullable;
 
 /// etcd's `Auth`, except logins: reads and changes users and roles (etcd-A1, A11, A15, A19).
 /// Permissions belong to the group that the call's metadata name.
+///
+/// A tenant's administrator manages that tenant's users and roles, by the names of [PolicyView].
 final class AuthService {
   static final MethodTable<AuthService> METHODS =
       MethodTable.of(
-          ApiMethod.of(AuthGrpc.getAuthEnableMethod(), Scope.CLUSTER, Right.ROOT)
+          ApiMethod.of(AuthGrpc.getAuthEnableMethod(), Scope.CLUSTER, Right.ADMINISTRATOR)
               .at("auth/enable")
-              .unary(change(_ -> new PolicyChange.Enable())),
+              .unary(atOnce(AuthService::enable)),
           ApiMethod.of(AuthGrpc.getAuthDisableMethod(), Scope.CLUSTER, Right.ROOT)
               .at("auth/disable")
-              .unary(change(_ -> new PolicyChange.Disable())),
+              .unary(change((_, _) -> new PolicyChange.Disable())),
           ApiMethod.of(AuthGrpc.getAuthStatusMethod(), Scope.CLUSTER, Right.OPEN)
               .at("auth/status")
               .unary(afterBarrier(AuthService::status)),
-          ApiMethod.of(AuthGrpc.getUserAddMethod(), Scope.CLUSTER, Right.ROOT)
+          ApiMethod.of(AuthGrpc.getUserAddMethod(), Scope.CLUSTER, Right.ADMINISTRATOR)
               .at("auth/user/add")
               .auditTarget((it, _) -> it.getName())
               .unary(atOnce(AuthService::addUser)),
@@ -68,51 +77,65 @@ final class AuthService {
               .at("auth/user/get")
               .auditTarget((it, _) -> it.getName())
               .unary(afterBarrier(AuthService::user)),
-          ApiMethod.of(AuthGrpc.getUserListMethod(), Scope.CLUSTER, Right.ROOT_READS)
+          ApiMethod.of(AuthGrpc.getUserListMethod(), Scope.CLUSTER, Right.ADMINISTRATOR_READS)
               .at("auth/user/list")
               .unary(afterBarrier(AuthService::users)),
-          ApiMethod.of(AuthGrpc.getUserDeleteMethod(), Scope.CLUSTER, Right.ROOT)
+          ApiMethod.of(AuthGrpc.getUserDeleteMethod(), Scope.CLUSTER, Right.ADMINISTRATOR)
               .at("auth/user/delete")
               .auditTarget((it, _) -> it.getName())
-              .unary(change(it -> new PolicyChange.DeleteUser(it.getName()))),
-          ApiMethod.of(AuthGrpc.getUserChangePasswordMethod(), Scope.CLUSTER, Right.ROOT)
+              .unary(
+                  change((it, view) -> new PolicyChange.DeleteUser(view.userName(it.getName())))),
+          ApiMethod.of(AuthGrpc.getUserChangePasswordMethod(), Scope.CLUSTER, Right.ADMINISTRATOR)
               .at("auth/user/changepw")
               .auditTarget((it, _) -> it.getName())
               .unary(afterBarrier(AuthService::changePassword)),
-          ApiMethod.of(AuthGrpc.getUserGrantRoleMethod(), Scope.CLUSTER, Right.ROOT)
+          ApiMethod.of(AuthGrpc.getUserGrantRoleMethod(), Scope.CLUSTER, Right.ADMINISTRATOR)
               .at("auth/user/grant")
               .auditTarget((it, _) -> it.getUser() + " " + it.getRole())
-              .unary(change(it -> new PolicyChange.GrantRole(it.getUser(), it.getRole()))),
-          ApiMethod.of(AuthGrpc.getUserRevokeRoleMethod(), Scope.CLUSTER, Right.ROOT)
+              .unary(
+                  change((it, view) ->
+                      new PolicyChange.GrantRole(
+                          view.userName(it.getUser()), view.roleName(it.getRole())))),
+          ApiMethod.of(AuthGrpc.getUserRevokeRoleMethod(), Scope.CLUSTER, Right.ADMINISTRATOR)
               .at("auth/user/revoke")
               .auditTarget((it, _) -> it.getName() + " " + it.getRole())
-              .unary(change(it -> new PolicyChange.RevokeRole(it.getName(), it.getRole()))),
-          ApiMethod.of(AuthGrpc.getRoleAddMethod(), Scope.CLUSTER, Right.ROOT)
+              .unary(
+                  change((it, view) ->
+                      new PolicyChange.RevokeRole(
+                          view.userName(it.getName()), view.roleName(it.getRole())))),
+          ApiMethod.of(AuthGrpc.getRoleAddMethod(), Scope.CLUSTER, Right.ADMINISTRATOR)
               .at("auth/role/add")
               .auditTarget((it, _) -> it.getName())
-              .unary(change(it -> new PolicyChange.AddRole(it.getName()))),
+              .unary(change((it, view) -> new PolicyChange.AddRole(view.roleName(it.getName())))),
           ApiMethod.of(
                   AuthGrpc.getRoleGetMethod(),
                   Scope.ABOUT_GROUP,
                   call -> toGetRole(call.keys(), call.request().getRole()))
               .at("auth/role/get")
               .auditTarget((it, _) -> it.getRole())
-              .unary(afterBarrier((service, call) -> service.inGroup(call, service::role))),
-          ApiMethod.of(AuthGrpc.getRoleListMethod(), Scope.CLUSTER, Right.ROOT_READS)
+              .unary(
+                  afterBarrier((service, call) ->
+                      service.inGroup(call, call.request.getRole(), service::role))),
+          ApiMethod.of(AuthGrpc.getRoleListMethod(), Scope.CLUSTER, Right.ADMINISTRATOR_READS)
               .at("auth/role/list")
               .unary(afterBarrier(AuthService::roles)),
-          ApiMethod.of(AuthGrpc.getRoleDeleteMethod(), Scope.CLUSTER, Right.ROOT)
+          ApiMethod.of(AuthGrpc.getRoleDeleteMethod(), Scope.CLUSTER, Right.ADMINISTRATOR)
               .at("auth/role/delete")
               .auditTarget((it, _) -> it.getRole())
-              .unary(change(it -> new PolicyChange.DeleteRole(it.getRole()))),
-          ApiMethod.of(AuthGrpc.getRoleGrantPermissionMethod(), Scope.ABOUT_GROUP, Right.ROOT)
+              .unary(
+                  change((it, view) -> new PolicyChange.DeleteRole(view.roleName(it.getRole())))),
+          ApiMethod.of(AuthGrpc.getRoleGrantPermissionMethod(), Scope.ABOUT_GROUP, Right.OWNER)
               .at("auth/role/grant")
               .auditTarget((it, _) -> it.getName())
-              .unary(afterBarrier((service, call) -> service.inGroup(call, service::grant))),
-          ApiMethod.of(AuthGrpc.getRoleRevokePermissionMethod(), Scope.ABOUT_GROUP, Right.ROOT)
+              .unary(
+                  afterBarrier((service, call) ->
+                      service.inGroup(call, call.request.getName(), service::grant))),
+          ApiMethod.of(AuthGrpc.getRoleRevokePermissionMethod(), Scope.ABOUT_GROUP, Right.OWNER)
               .at("auth/role/revoke")
               .auditTarget((it, _) -> it.getRole())
-              .unary(afterBarrier((service, call) -> service.inGroup(call, service::revoke))));
+              .unary(
+                  afterBarrier((service, call) ->
+                      service.inGroup(call, call.request.getRole(), service::revoke))));
 
   /// bcrypt ignores further bytes.
   private static final int MAX_PASSWORD_BYTES = 72;
@@ -120,7 +143,7 @@ final class AuthService {
   private static final ByteString ALL_KEYS_END = ByteString.copyFrom(new byte[1]);
 
   /// One call, with its decoded request.
-  private record Call<T>(Rpc.Metadata metadata, T request, Rpc.Reply reply) {}
+  private record Call<T>(Rpc.Metadata metadata, T request, Rpc.Reply reply, PolicyView view) {}
 
   private final ServedGroup served;
   private final MinPolicyVersions minVersions;
@@ -140,40 +163,67 @@ final class AuthService {
   }
 
   private static Demand toGetUser(String name) {
-    return Demand.ofUser(user -> user.name().equals(name)).checked();
+    return Demand.ofUser(user -> user.isAdministrator() || user.name().equals(fullName(name, user)))
+        .checked();
+  }
+
+  private static String fullName(String name, User caller) {
+    return caller.isTenantUser() ? Tenant.fullName(name, Tenant.groupOf(caller.name())) : name;
   }
 
   private static Demand toGetRole(KeyUses keys, String role) {
     return new Demand(
-        user -> user.roles().contains(role), List.of(keys.use()), Demand.Answer.CHECKED, null);
+        user -> user.isAdministrator() || user.roles().contains(fullName(role, user)),
+        List.of(keys.use()),
+        Demand.Answer.CHECKED,
+        null);
   }
 
   private static <T> ApiMethod.Handler<AuthService, T> atOnce(
       BiConsumer<AuthService, Call<T>> then) {
-    return (service, metadata, request, reply) ->
-        then.accept(service, new Call<>(metadata, request, reply));
+    return (service, metadata, request, reply) -> service.begin(metadata, request, reply, then);
   }
 
   /// For a method that needs the newest users, roles and groups.
   private static <T> ApiMethod.Handler<AuthService, T> afterBarrier(
       BiConsumer<AuthService, Call<T>> then) {
-    return atOnce((service, call) ->
-        service.served.afterBarrier(call.reply, () -> then.accept(service, call)));
+    return (service, metadata, request, reply) ->
+        service.served.afterBarrier(reply, () -> service.begin(metadata, request, reply, then));
   }
 
-  private static <T> ApiMethod.Handler<AuthService, T> change(Function<T, PolicyChange> change) {
-    return atOnce((service, call) -> service.propose(call, change.apply(call.request)));
+  private <T> void begin(
+      Rpc.Metadata metadata, T request, Rpc.Reply reply, BiConsumer<AuthService, Call<T>> then) {
+    int home = metadata.caller().home();
+    var group = home == User.NO_HOME ? "" : served.store().groups().nameOf(home);
+    if (group == null) {
+      reply.fail(Failure.POLICY_CHANGED); // The home has ended since the caller was checked.
+    } else {
+      then.accept(
+          this,
+          new Call<>(metadata, request, reply, new PolicyView(minVersions.policy(), home, group)));
+    }
+  }
+
+  private static <T> ApiMethod.Handler<AuthService, T> change(
+      BiFunction<T, PolicyView, PolicyChange> change) {
+    return atOnce((service, call) -> service.propose(call, change.apply(call.request, call.view)));
   }
 
   private ResponseHeader header() {
     return served.header(served.store().revision());
   }
 
-  private <T> void inGroup(Call<T> call, ObjIntConsumer<Call<T>> then) {
+  /// For a tenant's role, `default` stands for the tenant's home.
+  private <T> void inGroup(Call<T> call, String roleName, ObjIntConsumer<Call<T>> then) {
     var name = call.metadata.groupName();
-    var entry = served.store().groups().named(name);
-    if (entry != null || name.equals(GroupEntry.DEFAULT)) {
-      then.accept(call, entry == null ? Node.DEFAULT_GROUP : entry.number());
+    var role = call.view.role(roleName);
+    int home = role == null ? call.view.home() : role.home();
+    var number =
+        GroupDirectory.meansHome(name, home)
+            ? OptionalInt.of(home)
+            : served.store().groups().numberOf(name);
+    if (number.isPresent()) {
+      then.accept(call, number.getAsInt());
     } else {
       call.reply.fail(RpcError.unknownGroup(name));
     }
@@ -191,37 +241,41 @@ final class AuthService {
   }
 
   private void user(Call<AuthUserGetRequest> call) {
-    var user = minVersions.policy().user(call.request.getName());
+    var caller = call.metadata.caller().permit().user();
+    // A tenant's user who asks for itself must not get an owner with the same short name.
+    var user =
+        call.view.user(
+            caller != null && caller.isTenantUser() && !caller.isAdministrator()
+                ? caller.name()
+                : call.request.getName());
     if (user == null) {
       call.reply.fail(Failure.USER_NOT_FOUND);
     } else {
       call.reply.complete(
-          AuthUserGetResponse.newBuilder().setHeader(header()).addAllRoles(user.roles()));
+          AuthUserGetResponse.newBuilder()
+              .setHeader(header())
+              .addAllRoles(call.view.shownRoles(user.roles())));
     }
   }
 
   private void users(Call<AuthUserListRequest> call) {
     call.reply.complete(
-        AuthUserListResponse.newBuilder()
-            .setHeader(header())
-            .addAllUsers(minVersions.policy().users().keySet()));
+        AuthUserListResponse.newBuilder().setHeader(header()).addAllUsers(call.view.users()));
   }
 
   private void roles(Call<AuthRoleListRequest> call) {
     call.reply.complete(
-        AuthRoleListResponse.newBuilder()
-            .setHeader(header())
-            .addAllRoles(minVersions.policy().roles().keySet()));
+        AuthRoleListResponse.newBuilder().setHeader(header()).addAllRoles(call.view.roles()));
   }
 
   private void role(Call<AuthRoleGetRequest> call, int group) {
-    var role = minVersions.policy().roles().get(call.request.getRole());
+    var role = call.view.role(call.request.getRole());
     if (role == null) {
       call.reply.fail(Failure.ROLE_NOT_FOUND);
       return;
     }
     var response = AuthRoleGetResponse.newBuilder().setHeader(header());
-    if (role.name().equals(Role.ROOT)) {
+    if (role.isRoot()) {
       response
           .addPermBuilder()
           .setPermTypeValue(Permission.Type.READWRITE.number())
@@ -242,8 +296,17 @@ final class AuthService {
 
   // Changes
 
+  /// For a tenant, authentication is always on.
+  private void enable(Call<AuthEnableRequest> call) {
+    if (call.view.isOfTenant()) {
+      call.reply.complete(AuthEnableResponse.newBuilder().setHeader(header()));
+    } else {
+      propose(call, new PolicyChange.Enable());
+    }
+  }
+
   private void addUser(Call<AuthUserAddRequest> call) {
-    var name = call.request.getName();
+    var name = call.view.userName(call.request.getName());
     if (call.request.getOptions().getNoPassword()) {
       propose(call, new PolicyChange.AddUser(name, null));
     } else {
@@ -253,8 +316,8 @@ final class AuthService {
 
   /// Without a password, the request may have a hash in base64 (etcd-A15).
   private void changePassword(Call<AuthUserChangePasswordRequest> call) {
-    var name = call.request.getName();
-    var user = minVersions.policy().user(name);
+    var name = call.view.userName(call.request.getName());
+    var user = call.view.user(name);
     if (user != null && user.password() == null) {
       call.reply.fail(Failure.NO_PASSWORD_TO_CHANGE); // The policy would ignore the password.
       return;
@@ -267,6 +330,9 @@ final class AuthService {
     if (hash == null) {
       call.reply.fail(
           Failure.INVALID_REQUEST, "quorate: hashedPassword must be a bcrypt hash in base64");
+    } else if ((call.view.isOfTenant() || (user != null && user.hasHome()))
+        && passwords.isTooCostly(hash)) {
+      call.reply.fail(Failure.PASSWORD_TOO_COSTLY);
     } else {
       propose(call, new PolicyChange.ChangePassword(name, hash));
     }
@@ -304,7 +370,7 @@ final class AuthService {
       propose(
           call,
           new PolicyChange.GrantPermission(
-              call.request.getName(),
+              call.view.roleName(call.request.getName()),
               permission(group, type, asked.getKey(), asked.getRangeEnd())));
     } catch (MalformedException e) {
       call.reply.fail(Failure.INVALID_AUTH_MANAGEMENT);
@@ -315,7 +381,8 @@ final class AuthService {
     var keys =
         permission(
             group, Permission.Type.READWRITE, call.request.getKey(), call.request.getRangeEnd());
-    propose(call, new PolicyChange.RevokePermission(call.request.getRole(), keys));
+    propose(
+        call, new PolicyChange.RevokePermission(call.view.roleName(call.request.getRole()), keys));
   }
 
   private static Permission permission(
@@ -334,11 +401,27 @@ final class AuthService {
       call.reply.fail(Failure.POLICY_TOO_LARGE);
       return;
     }
+    var policy = minVersions.policy();
+    int home = policy.homeOf(change, served.store().groups());
+    boolean adds = change instanceof PolicyChange.AddUser || change instanceof PolicyChange.AddRole;
+    if ((call.view.isOfTenant() || (adds && home != User.NO_HOME))
+        && !FeatureLevel.REVISION_FLOOR.isReachedAt(served.store().featureLevel())) {
+      call.reply.fail(Failure.TENANTS_NOT_READY);
+      return;
+    }
+    long before = policy.versionOf(User.NO_HOME);
     var reply = call.reply;
     var answer =
         ServedGroup.replyTo(
             reply,
-            outcome -> minVersions.whenRaised(() -> served.answer(outcome, reply), reply::fail));
+            outcome -> {
+              // A name may have passed from a tenant to the cluster in the meantime.
+              boolean staysInHome =
+                  outcome instanceof Outcome.Done
+                      && minVersions.policy().versionOf(User.NO_HOME) == before;
+              int awaited = staysInHome && !call.view.isOfTenant() ? home : call.view.home();
+              minVersions.whenRaised(awaited, () -> served.answer(outcome, reply), reply::fail);
+            });
     var encoded =
         command.by(call.metadata.caller().authority(Node.DEFAULT_GROUP, command)).encode();
     served.group().propose(encoded, answer);

@@ -14,6 +14,7 @@ import io.quorate.services.rpc.StreamRpc;
 import io.quorate.services.traffic.RateLimits;
 import io.quorate.services.traffic.Traffic;
 import io.quorate.services.zookeeper.TreeService;
+import io.quorate.store.cluster.users.User;
 import java.util.ArrayDeque;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -280,12 +281,17 @@ final class AuthorizedStream implements StreamRpc.Requests, Authorizer.Lasting {
 
   private boolean maySend() {
     var minVersions = authorizer.minVersions();
-    return allowedIn == minVersions.policy().version() && !minVersions.isBehind();
+    return allowedIn >= minVersions.policy().versionOf(caller.home())
+        && !minVersions.isBehind(caller.home());
   }
 
   @Override
   public void onPolicyChange() {
-    if (isOver || service == null) {
+    // A caller without a home renews its permit, because it may be in the group of the tenant that
+    // has changed.
+    if (isOver
+        || service == null
+        || (caller.home() != User.NO_HOME && held.isEmpty() && maySend())) {
       return;
     }
     if (caller.denial(this::standing) == null) {
@@ -359,7 +365,7 @@ final class AuthorizedStream implements StreamRpc.Requests, Authorizer.Lasting {
 
     /// If not, the stream resumes when the policy has changed, or when this node has caught up.
     private boolean isOpen() {
-      if (authorizer.minVersions().isBehind()) {
+      if (authorizer.minVersions().isBehind(caller.home())) {
         catchUp();
       }
       return held.isEmpty() && maySend();

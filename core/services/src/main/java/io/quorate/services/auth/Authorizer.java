@@ -147,14 +147,14 @@ public final class Authorizer {
     return !hasUsers || (user != null && user.isRoot());
   }
 
-  /// An owner pays in its home, whatever group it names.
+  /// A user with a home pays there, whatever group it names.
   ///
   /// @return the group of the account
   private String identify(Charge charge, Rpc.Metadata metadata, @Nullable User user) {
     var directory = served.store().groups();
     var group = metadata.groupName();
 
-    if (user != null && user.isOwner()) {
+    if (user != null && user.hasHome()) {
       group = requireNonNullElse(directory.nameOf(user.home()), AccountTree.STRANGERS);
     } else if ((user == null && minVersions.policy().isEnabled())
         || (!group.equals(GroupEntry.DEFAULT) && directory.named(group) == null)) {

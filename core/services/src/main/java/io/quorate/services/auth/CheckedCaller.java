@@ -147,12 +147,12 @@ final class CheckedCaller implements Caller {
 
   @Override
   public boolean isOutdated() {
-    return permit.version() != minVersions.policy().version();
+    return permit.version() < minVersions.policy().versionOf(home);
   }
 
   /// Whether data may be sent without another check.
   boolean isCurrent() {
-    return !isOutdated() && !minVersions.isBehind();
+    return !isOutdated() && !minVersions.isBehind(home);
   }
 
   @Override
@@ -257,7 +257,7 @@ final class CheckedCaller implements Caller {
     if (demand.suffices() == null
         && demand.invalid() == null
         && method.scope().isRouted()
-        && isOwner()) {
+        && hasHome()) {
       demand = Demand.ANY_USER; // a stream in `default` needs no user, but one in a home does
     }
     var suffices = demand.suffices();
@@ -287,12 +287,12 @@ final class CheckedCaller implements Caller {
     return null;
   }
 
-  private boolean isOwner() {
+  private boolean hasHome() {
     if (home != User.NO_HOME) {
       return true;
     }
     var user = currentUser();
-    return user != null && user.isOwner();
+    return user != null && user.hasHome();
   }
 
   /// Sets the name. The errors follow etcd-A7.

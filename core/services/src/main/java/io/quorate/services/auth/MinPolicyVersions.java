@@ -13,13 +13,16 @@ import io.quorate.services.rpc.RpcError;
 import io.quorate.store.cluster.users.CommandAuthorizer;
 import io.quorate.store.cluster.users.MinPolicyVersion;
 import io.quorate.store.cluster.users.Policy;
+import io.quorate.store.cluster.users.User;
 import io.quorate.store.cluster.users.UserCommands;
 import io.quorate.store.etcd.command.Command;
 import io.quorate.store.etcd.request.Outcome;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.OptionalInt;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Consumer;
 
@@ -38,6 +41,9 @@ public final class MinPolicyVersions {
 
   /// The highest minimum version that this node has applied in any group.
   private long highest;
+
+  /// The minimum versions that were above this node's policy when it applied them, by group.
+  private final Map<Integer, Long> ahead = new TreeMap<>();
 
   private Runnable listener = () -> {};
   private long seenVersion;
@@ -72,12 +78,18 @@ public final class MinPolicyVersions {
   }
 
   /// Whether a group may have data here that a newer policy protects.
-  boolean isBehind() {
-    return policy().version() < highest;
+  ///
+  /// @param home a caller with a home reaches no other group, so only that group counts
+  boolean isBehind(int home) {
+    return policy().version() < (home > User.NO_HOME ? ahead.getOrDefault(home, 0L) : highest);
   }
 
   private void onMinVersion(ServedGroup group) {
-    highest = Math.max(highest, group.store().authorizer().minVersion());
+    long minVersion = group.store().authorizer().minVersion();
+    highest = Math.max(highest, minVersion);
+    if (minVersion > policy().version()) {
+      ahead.merge(group.number(), minVersion, Math::max);
+    }
     if (policy().version() != seenVersion && !isPlanned) {
       isPlanned = true;
       groups.whenCurrent(this::onNewVersion);
@@ -87,12 +99,13 @@ public final class MinPolicyVersions {
   private void onNewVersion() {
     isPlanned = false;
     seenVersion = policy().version();
+    ahead.values().removeIf(each -> each <= seenVersion);
     List.copyOf(groups.all()).forEach(this::raiseIfLeader);
     listener.run();
   }
 
   private boolean isLow(ServedGroup group) {
-    return group.store().authorizer().minVersion() < policy().version();
+    return group.store().authorizer().minVersion() < policy().versionOf(group.number());
   }
 
   private void raiseIfLeader(ServedGroup group) {
@@ -110,11 +123,11 @@ public final class MinPolicyVersions {
   }
 
   private void raise(ServedGroup group, Runnable then, Consumer<RpcError> failed) {
-    group.group().propose(raising(), step(then, failed));
+    group.group().propose(raising(group.number()), step(then, failed));
   }
 
-  private Bytes raising() {
-    var minVersion = new MinPolicyVersion(policy().version(), policy().isEnabled());
+  private Bytes raising(int group) {
+    var minVersion = new MinPolicyVersion(policy().versionOf(group), policy().isEnabled());
     return Command.of(UserCommands.RAISE_MIN_VERSION, MinPolicyVersion.CODEC.encode(minVersion))
         .encode();
   }
@@ -131,12 +144,19 @@ public final class MinPolicyVersions {
         why -> failed.accept(RpcError.of(why)));
   }
 
-  /// Continues when all groups have a minimum version of at least this node's present version.
+  /// Continues when the minimum versions of all groups cover the changes that this node has
+  /// applied.
   public void whenRaised(Runnable then, Consumer<RpcError> failed) {
+    whenRaised(User.NO_HOME, then, failed);
+  }
+
+  /// @param home the only group to wait for, after a tenant's change; [User#NO_HOME] for all
+  void whenRaised(int home, Runnable then, Consumer<RpcError> failed) {
     groups.whenCurrent(() -> {
       var numbers = new TreeSet<Integer>();
       groups.all().stream().filter(this::isLow).forEach(group -> numbers.add(group.number()));
       groups.unserved().forEach(entry -> numbers.add(entry.number()));
+      numbers.removeIf(number -> home != User.NO_HOME && number != home);
       var missed = new ArrayList<String>();
       Countdown.forAll(
           List.copyOf(numbers),
@@ -166,7 +186,7 @@ public final class MinPolicyVersions {
     if (groups.locate(number) instanceof GroupLocation.Here(var here)) {
       raise(here, then, failed);
     } else {
-      participants.proposeElsewhere(number, raising(), step(then, failed));
+      participants.proposeElsewhere(number, raising(number), step(then, failed));
     }
   }
 

@@ -67,7 +67,7 @@ final class PasswordQueue {
   <T> void submitFor(
       User user, Rpc.Metadata metadata, Rpc.Reply reply, Supplier<T> work, Consumer<T> then) {
     var address = metadata.credentials().address();
-    submit(user.isOwner() ? address + " " + user.id() : address, reply, work, then);
+    submit(user.hasHome() ? address + " " + user.home() : address, reply, work, then);
   }
 
   private <T> void submit(String address, Rpc.Reply reply, Supplier<T> work, Consumer<T> then) {

@@ -69,7 +69,7 @@ final class InspectService {
               .formatted(served.name()));
     }
     var rights = metadata.caller().permit().rights();
-    if (!rights.isOwner()) { // an owner cannot act on them
+    if (!rights.hasHome()) { // a tenant cannot act on them
       // The warnings for root name znodes, which ACLs may hide from a stranger.
       boolean isStranger =
           metadata.caller().permit().user() == null && !metadata.credentials().isTrusted();

@@ -41,10 +41,10 @@ final class LeaseService {
                   LeaseGrpc.getLeaseGrantMethod(),
                   Request.LeaseGrant::read,
                   Scope.GROUP,
-                  Right.USER)
+                  Right.NEW_LEASE)
               .at("lease/grant")
               .unary(LeaseService::grant),
-          ApiMethod.of(SessionsGrpc.getOpenMethod(), Scope.GROUP, Right.USER)
+          ApiMethod.of(SessionsGrpc.getOpenMethod(), Scope.GROUP, Right.NEW_LEASE)
               .unary(LeaseService::openSession),
           ApiMethod.of(
                   LeaseGrpc.getLeaseRevokeMethod(),

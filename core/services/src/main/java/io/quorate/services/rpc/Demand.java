@@ -6,6 +6,7 @@ import io.quorate.store.cluster.users.User;
 import io.quorate.store.storage.mvcc.KeyRange;
 import io.quorate.store.storage.mvcc.KeySet;
 import java.util.List;
+import java.util.function.BiPredicate;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -37,10 +38,14 @@ public record Demand(
 
   /// The use of a group. It needs some permission there, even without keys.
   ///
-  /// @param maintains whether it is for the group's owner only
-  public record Use(String group, List<KeyRange> read, List<KeyRange> written, boolean maintains) {
+  /// @param admits whether a user's rights suffice for the group with a number
+  public record Use(
+      String group,
+      List<KeyRange> read,
+      List<KeyRange> written,
+      BiPredicate<Rights, Integer> admits) {
     public boolean isAllowed(Rights rights, int number) {
-      return (maintains ? rights.mayMaintain(number) : rights.mayUse(number))
+      return admits.test(rights, number)
           && covers(rights.readable(number), read)
           && covers(rights.writable(number), written);
     }
@@ -64,9 +69,13 @@ public record Demand(
     return new Demand(ANY_USER.suffices, uses, Answer.UNCHECKED, null);
   }
 
-  /// Only `root` and the owner of a group may maintain it.
+  /// Only `root` and the administrators of a group may maintain it.
   public static Demand toMaintain(String group) {
-    return of(List.of(new Use(group, List.of(), List.of(), true)));
+    return of(List.of(new Use(group, List.of(), List.of(), Rights::mayMaintain)));
+  }
+
+  public static Demand toGrantLease(String group) {
+    return of(List.of(new Use(group, List.of(), List.of(), Rights::mayGrantLease)));
   }
 
   public static Demand invalid(Failure why) {

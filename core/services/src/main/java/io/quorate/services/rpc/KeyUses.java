@@ -2,6 +2,7 @@ package io.quorate.services.rpc;
 
 import com.google.protobuf.ByteString;
 import io.quorate.base.Bytes;
+import io.quorate.store.cluster.users.Rights;
 import io.quorate.store.etcd.request.Request;
 import io.quorate.store.storage.mvcc.KeyRange;
 import java.util.ArrayList;
@@ -63,7 +64,7 @@ public final class KeyUses {
   }
 
   public Demand.Use use() {
-    return new Demand.Use(group, read, written, false);
+    return new Demand.Use(group, read, written, Rights::mayUse);
   }
 
   public Demand demand() {

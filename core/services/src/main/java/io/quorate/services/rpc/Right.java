@@ -3,6 +3,7 @@ package io.quorate.services.rpc;
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.quorate.base.Bytes;
 import io.quorate.base.MalformedException;
+import io.quorate.store.cluster.users.User;
 import io.quorate.store.etcd.request.Request;
 import io.quorate.store.etcd.request.Validation;
 
@@ -17,13 +18,21 @@ public interface Right<Q> {
   Right<Object> ROOT = _ -> Demand.ROOT;
   Right<Object> ROOT_READS = _ -> Demand.ROOT.checked();
 
-  /// `root`, or the owner of the group that the metadata name.
+  /// `root`, or the administrator of a tenant. The service keeps the latter within its tenant.
+  Right<Object> ADMINISTRATOR = _ -> Demand.ofUser(User::isAdministrator);
+
+  Right<Object> ADMINISTRATOR_READS = _ -> Demand.ofUser(User::isAdministrator).checked();
+
+  /// `root`, or an administrator of the group that the metadata name.
   Right<Object> OWNER = call -> Demand.toMaintain(call.metadata().groupName());
 
   Right<Object> OWNER_READS = call -> Demand.toMaintain(call.metadata().groupName()).checked();
 
   /// Some permission in the group that the metadata name.
   Right<Object> USER = call -> call.keys().demand();
+
+  /// Like [#USER], for a call that grants a lease.
+  Right<Object> NEW_LEASE = call -> Demand.toGrantLease(call.metadata().groupName());
 
   /// Like [#USER]. The service limits its answer to what the caller may read.
   Right<Object> FILTERED = call -> call.keys().demand().repeated();

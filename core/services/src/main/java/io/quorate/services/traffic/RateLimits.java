@@ -7,6 +7,7 @@ import io.quorate.services.rpc.ApiMethod;
 import io.quorate.services.rpc.CallTimer.Phase;
 import io.quorate.services.rpc.Caller;
 import io.quorate.services.rpc.Demand;
+import io.quorate.services.rpc.KeyUses;
 import io.quorate.services.rpc.Rpc;
 import io.quorate.services.rpc.RpcMethods;
 import io.quorate.store.cluster.directory.GroupDirectory;
@@ -107,7 +108,7 @@ public final class RateLimits {
       }
       var uses = method.demand(metadata, request, maxTxnOps).uses();
       if (isRouted && uses.isEmpty()) {
-        uses = List.of(new Demand.Use(metadata.groupName(), List.of(), List.of(), false));
+        uses = List.of(new KeyUses(metadata.groupName()).use());
       }
       new LimitedCall(rpc, metadata, request, reply, uses).bill(0);
     };

@@ -37,7 +37,7 @@ public final class TopService {
           ApiMethod.of(
                   GroupsGrpc.getTopMethod(),
                   Scope.CLUSTER,
-                  _ -> Demand.ofUser(User::isOwner).repeated())
+                  _ -> Demand.ofUser(User::isAdministrator).repeated())
               .unary(TopService::top));
 
   /// Takes the name of a group, or an empty one for all. Only nodes with

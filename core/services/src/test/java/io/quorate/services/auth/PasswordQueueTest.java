@@ -51,8 +51,8 @@ class PasswordQueueTest implements Rpc.Reply {
 
   @Test
   void anOwnerDoesNotWaitForAnotherAtItsAddress() {
-    var flooder = new User("flooder", 1, null, 1, List.of(), 2);
-    var neighbour = new User("neighbour", 2, null, 2, List.of(), 3);
+    var flooder = new User("flooder", 1, null, 1, List.of(), 2, false);
+    var neighbour = new User("neighbour", 2, null, 2, List.of(), 3, false);
     IntStream.range(0, 257)
         .forEach(
             number -> queue.submitFor(flooder, Rpc.Metadata.NONE, this, () -> number, done::add));

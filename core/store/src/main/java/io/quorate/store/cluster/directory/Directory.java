@@ -46,7 +46,7 @@ public final class Directory implements Subject.Digested {
     var stored = context.stored();
     this.context = context;
     context.provide(Alarms.Nodes.class, this::contains);
-    context.provide(CommandAuthorizer.Groups.class, group -> groups().exists(group));
+    context.provide(CommandAuthorizer.GroupSource.class, this::groups);
     storedNodes(stored).forEach(node -> nodes.put(node.id(), node));
     this.nodeList = List.copyOf(nodes.values());
     this.groups = Directory.GROUPS.get(stored, GroupDirectory.EMPTY);

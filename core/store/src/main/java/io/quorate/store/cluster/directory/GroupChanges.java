@@ -160,6 +160,7 @@ public final class GroupChanges {
     boolean continuesTerms = context.hasLevel(FeatureLevel.CONTINUED_TERMS);
     int erasBefore = replaced != null && continuesTerms ? erasUpTo(replaced) : 0;
     if (replaced != null) {
+      policy.moveTenant(replaced.number(), group);
       cluster.delete(replaced);
     }
     cluster.finishRestore(begun.group(), erasBefore);

@@ -3,6 +3,7 @@ package io.quorate.store.cluster.directory;
 import io.quorate.base.Codec;
 import io.quorate.base.FeatureLevel;
 import io.quorate.base.MalformedException;
+import io.quorate.store.cluster.users.CommandAuthorizer;
 import io.quorate.store.cluster.users.Permission;
 import io.quorate.store.cluster.users.User;
 import java.util.ArrayList;
@@ -25,7 +26,8 @@ public record GroupDirectory(
     int lastNumber,
     List<GroupEntry> groups,
     SortedMap<Integer, GroupLimits> limits,
-    Restores restores) {
+    Restores restores)
+    implements CommandAuthorizer.Groups {
   /// `default` has number 1.
   public static final GroupDirectory EMPTY = new GroupDirectory(1, List.of());
 
@@ -70,6 +72,7 @@ public record GroupDirectory(
   }
 
   /// The number of a group; empty if it does not exist.
+  @Override
   public OptionalInt numberOf(String name) {
     if (name.equals(GroupEntry.DEFAULT)) {
       return OptionalInt.of(Permission.DEFAULT_GROUP);
@@ -214,6 +217,7 @@ public record GroupDirectory(
           });
 
   /// Whether a group exists, which `default` always does.
+  @Override
   public boolean exists(int number) {
     return nameOf(number) != null;
   }

@@ -16,12 +16,13 @@ import org.jspecify.annotations.Nullable;
 ///
 /// | key | value |
 /// | --- | --- |
-/// | 00 | the version of the policy, and whether authentication is on |
+/// | 00 | the version of the policy, whether authentication is on, and the version of the last change for the whole cluster if that is older |
 /// | 01, name | a [User] |
 /// | 02, name | a [Role] |
 /// | 03, hash | a [Token] |
 /// | 04 | the minimum version |
 /// | 05, session id | the id of the session's owner |
+/// | 06, group | the version of the last change of a [Tenant] |
 public final class AuthRecords {
   public static final RecordType<Bytes> RECORDS =
       RecordType.of(
@@ -33,6 +34,7 @@ public final class AuthRecords {
   static final int TOKEN = 3;
   static final int MIN_VERSION = 4;
   static final int OWNER = 5;
+  static final int TENANT = 6;
 
   /// Takes a changed record.
   interface Writer {

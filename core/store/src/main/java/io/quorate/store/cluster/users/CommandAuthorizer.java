@@ -2,6 +2,7 @@ package io.quorate.store.cluster.users;
 
 import io.quorate.api.errors.Failure;
 import io.quorate.base.Bytes;
+import io.quorate.base.FeatureLevel;
 import io.quorate.base.WireReader;
 import io.quorate.base.WireWriter;
 import io.quorate.store.etcd.command.Action;
@@ -15,12 +16,13 @@ import io.quorate.store.storage.mvcc.KeySet;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalInt;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /// Checks the [Authority] of commands and lease renewals against the state of one group.
 public final class CommandAuthorizer implements Sessions.Owners, Subject.Digested {
-  /// Is notified when the minimum version may have risen. In `default`, it rises with the policy.
+  /// Is notified when the minimum version or the version of the policy may have risen.
   public interface Observer {
     void onMinVersion();
   }
@@ -28,6 +30,13 @@ public final class CommandAuthorizer implements Sessions.Owners, Subject.Digeste
   /// The groups of the cluster.
   public interface Groups {
     boolean exists(int group);
+
+    OptionalInt numberOf(String name);
+  }
+
+  /// Gives the groups as they are now.
+  public interface GroupSource {
+    Groups groups();
   }
 
   private final ApplyContext context;
@@ -55,8 +64,13 @@ public final class CommandAuthorizer implements Sessions.Owners, Subject.Digeste
   }
 
   /// Commands that an earlier version of the policy has allowed have no effect. In `default`, this
-  /// is the version of the policy itself.
+  /// is the version of the last change for the whole cluster.
   public long minVersion() {
+    return Math.max(minVersion, policy.versionOf(User.NO_HOME));
+  }
+
+  /// The newest version of the policy of which this group knows.
+  public long newestVersion() {
     return Math.max(minVersion, policy.version());
   }
 
@@ -67,10 +81,11 @@ public final class CommandAuthorizer implements Sessions.Owners, Subject.Digeste
     var authority = command.authority();
     if (!command.type().mayComeFromClients() || authority.isOfNode()) {
       return null;
+    } else if (command.type() == UserCommands.CHANGE_POLICY
+        && (authority.isRestricted() || authority.version() < minVersion())) {
+      return policy.stillAllowsChanges(authority) ? null : Failure.POLICY_CHANGED;
     } else if (authority.version() < minVersion()) {
-      boolean isAllowed =
-          command.type() == UserCommands.CHANGE_POLICY && policy.stillAllowsChanges(authority);
-      return isAllowed ? null : Failure.POLICY_CHANGED;
+      return Failure.POLICY_CHANGED;
     } else if (!authority.isRestricted()) {
       return null;
     }
@@ -139,7 +154,15 @@ public final class CommandAuthorizer implements Sessions.Owners, Subject.Digeste
   }
 
   @Nullable Failure change(PolicyChange change) {
-    var failure = policy.change(change, context.get(Groups.class)::exists);
+    var groups = context.get(GroupSource.class).groups();
+    int home =
+        context.hasLevel(FeatureLevel.REVISION_FLOOR)
+            ? policy.homeOf(change, groups)
+            : User.NO_HOME;
+    var failure =
+        policy.allows(context.command().authority(), change, home)
+            ? policy.change(change, home, groups::exists)
+            : Failure.PERMISSION_DENIED;
     if (policy.isEnabled()) {
       endSessionsWithoutOwner();
     }

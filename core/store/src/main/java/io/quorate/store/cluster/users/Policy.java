@@ -1,8 +1,11 @@
 package io.quorate.store.cluster.users;
 
+import static java.util.Objects.requireNonNullElseGet;
+
 import io.quorate.api.errors.Failure;
 import io.quorate.base.Bytes;
 import io.quorate.base.Codec;
+import io.quorate.base.WireReader;
 import io.quorate.base.WireWriter;
 import io.quorate.store.cluster.users.PolicyChange.AddRole;
 import io.quorate.store.cluster.users.PolicyChange.AddUser;
@@ -20,9 +23,7 @@ import io.quorate.store.storage.engine.EngineView;
 import io.quorate.store.storage.memtable.Memtable;
 import java.util.ArrayList;
 import java.util.Collections;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.IntPredicate;
@@ -35,7 +36,7 @@ public final class Policy {
   /// Maximum size of an encoded user or role.
   public static final int MAX_RECORD_BYTES = 1 << 20;
 
-  /// Maximum size of all users and roles. They stay on the heap.
+  /// Maximum size of the users and roles of the cluster. They stay on the heap.
   public static final long MAX_BYTES = 16 << 20;
 
   /// Estimated heap use of a user or role in addition to its bytes. All replicas count alike.
@@ -46,12 +47,13 @@ public final class Policy {
   private final TreeMap<String, Role> roles = new TreeMap<>();
   private final Tokens tokens;
 
-  /// The rights of the users who have called since the last change, by their roles.
-  private final Map<List<String>, Rights> rights = new LinkedHashMap<>();
+  private final Tenant cluster = new Tenant();
+
+  /// By the numbers of their groups.
+  private final TreeMap<Integer, Tenant> tenants = new TreeMap<>();
 
   private long version;
   private boolean isEnabled;
-  private long bytes;
 
   /// Loads the policy from an engine.
   ///
@@ -65,26 +67,31 @@ public final class Policy {
         (_, value) -> {
           version = value.count();
           isEnabled = value.bool();
+          cluster.version = value.remaining() == 0 ? version : value.count();
         });
+    AuthRecords.read(stored, AuthRecords.USER, (_, value) -> index(User.CODEC.read(value)));
+    AuthRecords.read(stored, AuthRecords.ROLE, (_, value) -> index(Role.CODEC.read(value)));
     AuthRecords.read(
         stored,
-        AuthRecords.USER,
-        (name, value) -> {
-          bytes += OVERHEAD + value.remaining();
-          users.put(name.toUtf8(), User.CODEC.read(value));
-        });
-    AuthRecords.read(
-        stored,
-        AuthRecords.ROLE,
-        (name, value) -> {
-          bytes += OVERHEAD + value.remaining();
-          roles.put(name.toUtf8(), Role.CODEC.read(value));
-        });
+        AuthRecords.TENANT,
+        (home, value) -> open((int) new WireReader(home).u64()).version = value.u64());
   }
 
   /// Rises with each change; 0 before the first one.
   public long version() {
     return version;
+  }
+
+  /// The version of the last change that concerns a group, or the users who have it as their home.
+  /// A tenant's change concerns only its own group.
+  public long versionOf(int group) {
+    var tenant = tenants.get(group);
+    return Math.max(cluster.version, tenant == null ? 0 : tenant.version);
+  }
+
+  /// The users and roles of a home; empty for any other group.
+  public Tenant tenant(int home) {
+    return requireNonNullElseGet(tenants.get(home), Tenant::new);
   }
 
   /// The version as etcd's API shows it, which starts at 1 (etcd-A5).
@@ -115,55 +122,103 @@ public final class Policy {
 
   /// The rights of a current user.
   public Rights rightsOf(User user) {
-    if (user.isOwner()) {
+    if (user.isAdministrator() || user.home() == User.LOST_HOME) {
       return new Rights(user.home());
     }
-    return user.isRoot() ? Rights.ROOT : rights.computeIfAbsent(user.roles(), this::unionOf);
+    var cache = user.hasHome() ? tenant(user.home()).rights : cluster.rights;
+    return user.isRoot() ? Rights.ROOT : cache.computeIfAbsent(user.roles(), _ -> unionOf(user));
   }
 
   /// The names of the owners, by the numbers of their groups.
   public SortedMap<Integer, String> owners() {
     var owners = new TreeMap<Integer, String>();
-    users.values().forEach(user -> owners.put(user.home(), user.name()));
-    return owners.tailMap(Permission.DEFAULT_GROUP);
+    users.values().stream()
+        .filter(User::isOwner)
+        .forEach(user -> owners.put(user.home(), user.name()));
+    return owners;
   }
 
-  private Rights unionOf(List<String> names) {
+  private Rights unionOf(User user) {
     var permissions = new ArrayList<Permission>();
-    for (var name : names) {
+    for (var name : user.roles()) {
       var role = roles.get(name);
-      if (role != null) {
+      if (role != null && role.home() == user.home()) {
         permissions.addAll(role.permissions());
       }
     }
-    return new Rights(false, permissions);
+    return new Rights(false, user.home(), permissions);
   }
 
   /// Whether a change that an earlier version has allowed is still allowed. So concurrent changes
   /// by the same administrator do not hold each other up.
   boolean stillAllowsChanges(Authority authority) {
+    var user = authorOf(authority);
     return !isEnabled
-        || users.values().stream()
-            .anyMatch(user ->
-                user.id() == authority.user()
-                    && user.isRoot()
-                    && user.passwordVersion() <= authority.version());
+        || (user != null
+            && user.passwordVersion() <= authority.version()
+            && (authority.isRestricted() ? user.isAdministrator() : user.isRoot()));
+  }
+
+  private @Nullable User authorOf(Authority authority) {
+    return users.values().stream()
+        .filter(user -> user.id() == authority.user())
+        .findAny()
+        .orElse(null);
+  }
+
+  /// The home of the tenant that a change concerns; [User#NO_HOME] if it concerns the cluster. A
+  /// name decides that only if no user or role has it yet.
+  public int homeOf(PolicyChange change, CommandAuthorizer.Groups groups) {
+    var ofUser = change.changedUser();
+    var name = ofUser != null ? ofUser : change.changedRole();
+    if (name == null) {
+      return User.NO_HOME;
+    }
+    var user = users.get(name);
+    var role = roles.get(name);
+    if (ofUser != null && user != null) {
+      return Math.max(user.home(), User.NO_HOME);
+    } else if (ofUser == null && role != null) {
+      return role.home();
+    }
+    int named = groups.numberOf(Tenant.groupOf(name)).orElse(User.NO_HOME);
+    return tenant(named).users.isEmpty() ? User.NO_HOME : named;
+  }
+
+  /// Whether a change is within the reach of its author. A tenant's administrators change only that
+  /// tenant. They cannot change its owner, except that the owner may change its own password.
+  ///
+  /// @param home see [#homeOf]
+  boolean allows(Authority authority, PolicyChange change, int home) {
+    if (!authority.isRestricted()) {
+      return true;
+    }
+    var author = authorOf(authority);
+    var name = change.changedUser();
+    var changed = name == null ? null : users.get(name);
+    return author != null
+        && author.isAdministrator()
+        && author.home() == home
+        && (changed == null
+            || changed.isTenantUser()
+            || (changed.equals(author) && change instanceof ChangePassword));
   }
 
   // Commands
 
+  /// @param home see [#homeOf]
   /// @param isGroup returns whether a group exists
   /// @return the failure; null if the change has taken effect
-  public @Nullable Failure change(PolicyChange change, IntPredicate isGroup) {
+  public @Nullable Failure change(PolicyChange change, int home, IntPredicate isGroup) {
     return switch (change) {
       case Enable _ -> enable();
       case Disable _ -> disable();
-      case AddUser(var name, var password) -> addUser(name, password);
-      case DeleteUser(var name) -> deleteUser(name);
-      case ChangePassword(var name, var password) -> changePassword(name, password);
+      case AddUser(var name, var password) -> addUser(name, password, home);
+      case DeleteUser(var name) -> deleteUser(name, home);
+      case ChangePassword(var name, var password) -> changePassword(name, password, home);
       case GrantRole(var user, var role) -> grantRole(user, role);
       case RevokeRole(var user, var role) -> revokeRole(user, role);
-      case AddRole(var name) -> addRole(name);
+      case AddRole(var name) -> addRole(name, home);
       case DeleteRole(var name) -> deleteRole(name);
       case GrantPermission(var role, var permission) ->
           isGroup.test(permission.group()) ? grant(role, permission) : Failure.GROUP_NOT_FOUND;
@@ -187,7 +242,7 @@ public final class Policy {
   private @Nullable Failure disable() {
     if (!isEnabled) {
       return null;
-    } else if (users.values().stream().anyMatch(User::isOwner)) {
+    } else if (users.values().stream().anyMatch(User::hasHome)) {
       return Failure.OWNERS_NEED_AUTH;
     }
     isEnabled = false;
@@ -195,27 +250,30 @@ public final class Policy {
     return changed();
   }
 
-  private @Nullable Failure addUser(String name, @Nullable String password) {
+  private @Nullable Failure addUser(String name, @Nullable String password, int home) {
+    boolean isOfTenant = home != User.NO_HOME;
     if (name.isEmpty()) {
       return Failure.USER_EMPTY;
+    } else if (isOfTenant && Bytes.utf8(name).length() > Tenant.MAX_NAME_BYTES) {
+      return Failure.TENANT_TOO_LARGE;
     }
     return users.containsKey(name)
         ? Failure.USER_EXISTS
-        : putIfSmall(new User(name, version + 1, password, version + 1, List.of()));
+        : putIfSmall(
+            new User(name, version + 1, password, version + 1, List.of(), home, isOfTenant));
   }
 
-  private @Nullable Failure deleteUser(String name) {
+  private @Nullable Failure deleteUser(String name, int home) {
     if (isEnabled && name.equals(User.ROOT)) {
       return Failure.INVALID_AUTH_MANAGEMENT;
     } else if (!users.containsKey(name)) {
       return Failure.USER_NOT_FOUND;
     }
-    put(users, AuthRecords.USER, User.CODEC, name, null);
-    tokens.endAllOf(name);
-    return changed();
+    removeUser(name);
+    return changed(home);
   }
 
-  private @Nullable Failure changePassword(String name, String password) {
+  private @Nullable Failure changePassword(String name, String password, int home) {
     var user = users.get(name);
     if (user == null) {
       return Failure.USER_NOT_FOUND;
@@ -227,19 +285,26 @@ public final class Policy {
             user.password() == null ? null : password,
             version + 1,
             user.roles(),
-            user.home()));
+            user.home(),
+            user.isTenantUser()));
     tokens.endAllOf(name);
-    return changed();
+    return changed(home);
   }
 
   private @Nullable Failure grantRole(String name, String role) {
     var user = users.get(name);
     if (user == null) {
       return Failure.USER_NOT_FOUND;
-    } else if (user.isOwner()) {
+    } else if (user.hasHome() && !user.isTenantUser()) {
       return Failure.OWNER_WITH_ROLE;
-    } else if (!role.equals(Role.ROOT) && !roles.containsKey(role)) {
-      return Failure.ROLE_NOT_FOUND;
+    }
+    var granted = roles.get(role);
+    if (!user.isRootOfTenant(role)) {
+      if (granted == null && !role.equals(Role.ROOT)) {
+        return Failure.ROLE_NOT_FOUND;
+      } else if (user.home() != (granted == null ? User.NO_HOME : granted.home())) {
+        return Failure.ACROSS_TENANTS;
+      }
     }
     return user.roles().contains(role) ? null : putIfSmall(user.withRole(role));
   }
@@ -254,29 +319,32 @@ public final class Policy {
       return Failure.ROLE_NOT_GRANTED;
     }
     put(user.withoutRole(role));
-    return changed();
+    return changed(user.home());
   }
 
-  private @Nullable Failure addRole(String name) {
+  private @Nullable Failure addRole(String name, int home) {
     if (name.isEmpty()) {
       return Failure.ROLE_EMPTY;
     }
-    return roles.containsKey(name) ? Failure.ROLE_EXISTS : putIfSmall(new Role(name, List.of()));
+    return roles.containsKey(name)
+        ? Failure.ROLE_EXISTS
+        : putIfSmall(new Role(name, List.of(), home));
   }
 
   private @Nullable Failure deleteRole(String name) {
+    var role = roles.get(name);
     if (isEnabled && name.equals(Role.ROOT)) {
       return Failure.INVALID_AUTH_MANAGEMENT;
-    } else if (!roles.containsKey(name)) {
+    } else if (role == null) {
       return Failure.ROLE_NOT_FOUND;
     }
-    put(roles, AuthRecords.ROLE, Role.CODEC, name, null);
+    removeRole(name);
     for (var user : List.copyOf(users.values())) {
-      if (user.roles().contains(name)) {
+      if (user.home() == role.home() && user.roles().contains(name)) {
         put(user.withoutRole(name));
       }
     }
-    return changed();
+    return changed(role.home());
   }
 
   private @Nullable Failure grant(String name, Permission permission) {
@@ -284,7 +352,12 @@ public final class Policy {
       return Failure.INVALID_AUTH_MANAGEMENT;
     }
     var role = roles.get(name);
-    return role == null ? Failure.ROLE_NOT_FOUND : putIfSmall(role.with(permission));
+    if (role == null) {
+      return Failure.ROLE_NOT_FOUND;
+    }
+    return role.home() != User.NO_HOME && role.home() != permission.group()
+        ? Failure.ACROSS_TENANTS
+        : putIfSmall(role.with(permission));
   }
 
   private @Nullable Failure revoke(String name, Permission permission) {
@@ -295,7 +368,7 @@ public final class Policy {
       return Failure.PERMISSION_NOT_GRANTED;
     }
     put(role.without(permission::hasKeysOf));
-    return changed();
+    return changed(role.home());
   }
 
   /// Why a user cannot become the owner of a group; null if that is possible.
@@ -304,13 +377,16 @@ public final class Policy {
   public @Nullable Failure refusalToOwn(String name, int group) {
     var user = users.get(name);
     if (name.isEmpty()) {
-      return null;
+      var tenant = tenant(group);
+      return tenant.bytes == 0 ? null : Failure.TENANT_NEEDS_OWNER;
     } else if (group == Permission.DEFAULT_GROUP) {
       return Failure.DEFAULT_AS_HOME;
     } else if (!isEnabled) {
       return Failure.HOME_WITHOUT_AUTH;
     } else if (user == null) {
       return Failure.OWNER_NOT_FOUND;
+    } else if (user.isTenantUser()) {
+      return Failure.TENANT_USER_AS_OWNER;
     } else if (!user.roles().isEmpty()) {
       return Failure.OWNER_WITH_ROLE;
     }
@@ -337,32 +413,49 @@ public final class Policy {
   /// @return whether a user has lost a home
   private boolean loseHomes(IntPredicate isLost) {
     var losers =
-        users.values().stream()
-            .filter(user -> user.home() > User.NO_HOME && isLost.test(user.home()))
-            .toList();
+        users.values().stream().filter(user -> user.isOwner() && isLost.test(user.home())).toList();
     losers.forEach(user -> put(user.withHome(User.LOST_HOME)));
     return !losers.isEmpty();
   }
 
   /// Passes the permissions in a group on to its successor.
   public void movePermissions(int from, int to) {
-    var moved = new ArrayList<Role>();
-    for (var role : roles.values()) {
-      var permissions = new ArrayList<>(role.permissions());
-      permissions.replaceAll(each -> each.group() == from ? each.in(to) : each);
-      if (!permissions.equals(role.permissions())) {
-        moved.add(new Role(role.name(), permissions));
-      }
-    }
+    var moved = roles.values().stream().filter(role -> !role.moved(from, to).equals(role)).toList();
     if (!moved.isEmpty()) {
-      moved.forEach(this::put);
+      moved.forEach(role -> put(role.moved(from, to)));
       changed();
     }
   }
 
-  /// Ends the permissions and homes in groups that do not exist any more.
+  /// Passes the users and roles of a tenant on to the successor of its group.
+  public void moveTenant(int from, int to) {
+    var tenant = tenant(from);
+    if (tenant.bytes > 0) {
+      tenant.users.stream()
+          .map(users::get)
+          .filter(User::isTenantUser)
+          .toList()
+          .forEach(user -> put(user.withHome(to)));
+      tenant.roles.stream().map(roles::get).toList().forEach(role -> put(role.moved(from, to)));
+      changed();
+    }
+  }
+
+  /// Ends the permissions, homes and tenants of groups that do not exist any more.
   public void keepGroups(IntPredicate isGroup) {
     boolean hasChanged = loseHomes(isGroup.negate());
+    for (int home : List.copyOf(tenants.keySet())) {
+      if (!isGroup.test(home)) {
+        var tenant = tenant(home);
+        hasChanged |= tenant.bytes > 0;
+        List.copyOf(tenant.users).forEach(this::removeUser);
+        List.copyOf(tenant.roles).forEach(this::removeRole);
+        tenants.remove(home);
+        if (tenant.version > 0) {
+          records.put(keyOf(home), null);
+        }
+      }
+    }
     for (var role : List.copyOf(roles.values())) {
       var left = role.without(permission -> !isGroup.test(permission.group()));
       if (!left.equals(role)) {
@@ -385,79 +478,158 @@ public final class Policy {
     } else if (user == null || user.passwordVersion() != issue.passwordVersion()) {
       return Failure.AUTH_FAILED;
     }
-    tokens.issue(issue.token(), issue.nowMillis());
+    tokens.issue(
+        issue.token(),
+        issue.nowMillis(),
+        user.home() > User.NO_HOME ? tenant(user.home()).users : List.of(user.name()));
     return null;
   }
 
   // Records
 
   private @Nullable Failure putIfSmall(User user) {
-    if (!fits(User.CODEC, users.get(user.name()), user)) {
-      return Failure.POLICY_TOO_LARGE;
+    var failure = refusalToGrow(user.home(), User.CODEC, users.get(user.name()), user);
+    if (failure == null) {
+      put(user);
+      changed(user.home());
     }
-    put(user);
-    return changed();
+    return failure;
   }
 
   private @Nullable Failure putIfSmall(Role role) {
-    if (!fits(Role.CODEC, roles.get(role.name()), role)) {
-      return Failure.POLICY_TOO_LARGE;
+    var failure = refusalToGrow(role.home(), Role.CODEC, roles.get(role.name()), role);
+    if (failure == null) {
+      put(role);
+      changed(role.home());
     }
-    put(role);
-    return changed();
+    return failure;
   }
 
-  private <T> boolean fits(Codec<T> codec, @Nullable T before, T after) {
+  private <T> @Nullable Failure refusalToGrow(
+      int home, Codec<T> codec, @Nullable T before, T after) {
     long growth = sizeOf(codec, after) - sizeOf(codec, before);
-    return growth <= 0 || (sizeOf(codec, after) <= MAX_RECORD_BYTES && bytes + growth <= MAX_BYTES);
+    if (growth <= 0) {
+      return null;
+    } else if (home != User.NO_HOME) {
+      return tenant(home).bytes + growth <= Tenant.MAX_BYTES ? null : Failure.TENANT_TOO_LARGE;
+    }
+    return sizeOf(codec, after) <= MAX_RECORD_BYTES && cluster.bytes + growth <= MAX_BYTES
+        ? null
+        : Failure.POLICY_TOO_LARGE;
   }
 
-  private static <T> long sizeOf(Codec<T> codec, @Nullable T record) {
+  /// The size with which a user or role counts towards the limits.
+  public static <T> long sizeOf(Codec<T> codec, @Nullable T record) {
     return record == null ? 0 : OVERHEAD + codec.encode(record).length();
   }
 
+  /// The part of a home, or that of the cluster.
+  private Tenant open(int home) {
+    return home <= User.NO_HOME ? cluster : tenants.computeIfAbsent(home, _ -> new Tenant());
+  }
+
   void put(User user) {
-    put(users, AuthRecords.USER, User.CODEC, user.name(), user);
+    index(user);
+    records.put(keyOf(AuthRecords.USER, user.name()), User.CODEC.encode(user));
   }
 
   void put(Role role) {
-    put(roles, AuthRecords.ROLE, Role.CODEC, role.name(), role);
+    index(role);
+    records.put(keyOf(AuthRecords.ROLE, role.name()), Role.CODEC.encode(role));
   }
 
-  /// @param record null to delete it
-  private <T> void put(
-      Map<String, T> all, int kind, Codec<T> codec, String name, @Nullable T record) {
-    var before = record == null ? all.remove(name) : all.put(name, record);
-    bytes += sizeOf(codec, record) - sizeOf(codec, before);
-    records.put(
-        AuthRecords.key(kind, Bytes.utf8(name)), record == null ? null : codec.encode(record));
+  private void removeUser(String name) {
+    forget(users.remove(name));
+    records.put(keyOf(AuthRecords.USER, name), null);
+    tokens.endAllOf(name);
   }
 
-  /// Raises the version.
+  private void removeRole(String name) {
+    forget(roles.remove(name));
+    records.put(keyOf(AuthRecords.ROLE, name), null);
+  }
+
+  private void index(User user) {
+    forget(users.put(user.name(), user));
+    open(user.home()).users.add(user.name());
+    payerOf(user).bytes += sizeOf(User.CODEC, user);
+  }
+
+  private void index(Role role) {
+    forget(roles.put(role.name(), role));
+    open(role.home()).roles.add(role.name());
+    open(role.home()).bytes += sizeOf(Role.CODEC, role);
+  }
+
+  private void forget(@Nullable User user) {
+    if (user != null) {
+      open(user.home()).users.remove(user.name());
+      payerOf(user).bytes -= sizeOf(User.CODEC, user);
+    }
+  }
+
+  private void forget(@Nullable Role role) {
+    if (role != null) {
+      open(role.home()).roles.remove(role.name());
+      open(role.home()).bytes -= sizeOf(Role.CODEC, role);
+    }
+  }
+
+  private Tenant payerOf(User user) {
+    return user.isTenantUser() ? open(user.home()) : cluster;
+  }
+
+  private static Bytes keyOf(int kind, String name) {
+    return AuthRecords.key(kind, Bytes.utf8(name));
+  }
+
+  private static Bytes keyOf(int home) {
+    return AuthRecords.key(AuthRecords.TENANT, AuthRecords.number(home));
+  }
+
+  /// Raises the version, for a change that concerns the whole cluster.
   ///
   /// @return null, which means success
   private @Nullable Failure changed() {
-    set(version + 1, isEnabled);
+    return changed(User.NO_HOME);
+  }
+
+  private @Nullable Failure changed(int home) {
+    var part = open(home);
+    part.version = ++version;
+    part.rights.clear();
+    if (home > User.NO_HOME) {
+      records.put(keyOf(home), AuthRecords.number(version));
+    }
+    var state = new WireWriter();
+    state.varint(version);
+    state.bool(isEnabled);
+    if (cluster.version != version) {
+      state.varint(cluster.version); // only from FeatureLevel.REVISION_FLOOR on
+    }
+    records.put(AuthRecords.key(AuthRecords.STATE, Bytes.EMPTY), state.toBytes());
     return null;
   }
 
   void set(long next, boolean enabled) {
-    version = next;
+    version = next - 1;
     isEnabled = enabled;
-    rights.clear();
-    var state = new WireWriter();
-    state.varint(version);
-    state.bool(isEnabled);
-    records.put(AuthRecords.key(AuthRecords.STATE, Bytes.EMPTY), state.toBytes());
+    changed();
   }
 
   /// Writes everything, to compare replicas.
   void write(WireWriter out) {
     out.varint(version);
     out.bool(isEnabled);
-    out.varint(bytes);
+    out.varint(cluster.bytes);
     users.values().forEach(user -> User.CODEC.write(user, out));
     roles.values().forEach(role -> Role.CODEC.write(role, out));
     tokens.write(out);
+    if (cluster.version != version) {
+      out.varint(cluster.version);
+    }
+    tenants.values().stream()
+        .filter(each -> each.version > 0)
+        .forEach(each -> out.varint(each.version));
   }
 }

@@ -36,6 +36,29 @@ public sealed interface PolicyChange {
   /// @param permission its type does not matter
   record RevokePermission(String role, Permission permission) implements PolicyChange {}
 
+  /// The name of the user whom the change concerns; null if it concerns none.
+  default @Nullable String changedUser() {
+    return switch (this) {
+      case AddUser(var name, _) -> name;
+      case DeleteUser(var name) -> name;
+      case ChangePassword(var name, _) -> name;
+      case GrantRole(var user, _) -> user;
+      case RevokeRole(var user, _) -> user;
+      default -> null;
+    };
+  }
+
+  /// The name of the role that the change adds, deletes or changes; null if there is none.
+  default @Nullable String changedRole() {
+    return switch (this) {
+      case AddRole(var name) -> name;
+      case DeleteRole(var name) -> name;
+      case GrantPermission(var role, _) -> role;
+      case RevokePermission(var role, _) -> role;
+      default -> null;
+    };
+  }
+
   default Command command() {
     return Command.of(UserCommands.CHANGE_POLICY, CODEC.encode(this));
   }

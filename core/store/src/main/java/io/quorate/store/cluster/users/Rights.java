@@ -9,8 +9,8 @@ import java.util.TreeMap;
 
 /// What a user may do: the union of the permissions of all their roles (etcd-A12).
 public final class Rights {
-  public static final Rights ROOT = new Rights(true, List.of());
-  public static final Rights NONE = new Rights(false, List.of());
+  public static final Rights ROOT = new Rights(true, User.NO_HOME, List.of());
+  public static final Rights NONE = new Rights(false, User.NO_HOME, List.of());
 
   private static final KeySet ALL_KEYS = new KeySet(List.of(KeyRange.ALL));
   private static final KeySet NO_KEYS = new KeySet(List.of());
@@ -20,13 +20,16 @@ public final class Rights {
   /// As in [User#home].
   private final int home;
 
+  private final boolean isAdministrator;
+
   /// By the number of the group.
   private final Map<Integer, KeySet> readable;
 
   private final Map<Integer, KeySet> writable;
 
-  /// The rights of an owner.
-  public Rights(int home) {
+  /// The rights of the administrator of a home.
+  Rights(int home) {
+    this.isAdministrator = true;
     this.isRoot = false;
     this.home = home;
     this.readable = new TreeMap<>();
@@ -36,9 +39,10 @@ public final class Rights {
     }
   }
 
-  public Rights(boolean isRoot, List<Permission> permissions) {
+  Rights(boolean isRoot, int home, List<Permission> permissions) {
     this.isRoot = isRoot;
-    this.home = User.NO_HOME;
+    this.home = home;
+    this.isAdministrator = false;
     this.readable = keysExcept(Permission.Type.WRITE, permissions);
     this.writable = keysExcept(Permission.Type.READ, permissions);
   }
@@ -60,21 +64,30 @@ public final class Rights {
   }
 
   /// Whether the user has, or had, a home.
-  public boolean isOwner() {
+  public boolean hasHome() {
     return home != User.NO_HOME;
   }
 
   /// Whether the user may compact, save and hash a group, and clear its alarms.
   public boolean mayMaintain(int group) {
-    return isRoot || group == home;
+    return isRoot || (isAdministrator && group == home);
   }
 
-  /// Whether the user may use a group at all. All but owners may use `default` (etcd-A9).
+  /// Whether the user may use a group at all. Everybody may use the home, or else `default`
+  /// (etcd-A9).
   public boolean mayUse(int group) {
     return isRoot
-        || (group == Permission.DEFAULT_GROUP && home == User.NO_HOME)
+        || group == (hasHome() ? home : Permission.DEFAULT_GROUP)
         || readable.containsKey(group)
         || writable.containsKey(group);
+  }
+
+  /// As in etcd, a lease needs no permission. But a user whose permissions all lie in other groups
+  /// must not fill `default`, whose alarms concern the whole cluster.
+  public boolean mayGrantLease(int group) {
+    return readable.containsKey(group)
+        || writable.containsKey(group)
+        || (mayUse(group) && readable.isEmpty() && writable.isEmpty());
   }
 
   public KeySet readable(int group) {

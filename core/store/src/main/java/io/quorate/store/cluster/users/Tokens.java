@@ -5,6 +5,8 @@ import static java.util.Objects.requireNonNull;
 import io.quorate.base.Bytes;
 import io.quorate.base.WireWriter;
 import io.quorate.store.storage.engine.EngineView;
+import java.util.Collection;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -14,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 
 /// The tokens of all users.
 public final class Tokens {
-  /// A further login ends the user's token that expires first.
+  /// The limit for a user without a home, and for all users of a home together.
   static final int MAX_PER_USER = 10_000;
 
   /// Expired tokens that one login deletes.
@@ -38,15 +40,18 @@ public final class Tokens {
     return byHash.get(hash);
   }
 
-  void issue(Token token, long nowMillis) {
+  /// At the limit, the user with the most tokens loses the one that expires first.
+  ///
+  /// @param sharing the users who share the limit
+  void issue(Token token, long nowMillis, Collection<String> sharing) {
     for (int i = 0;
         i < MAX_PURGED && !byExpiry.isEmpty() && byExpiry.first().expiresMillis() <= nowMillis;
         i++) {
       remove(byExpiry.first());
     }
-    var own = byUser.get(token.user());
-    if (own != null && own.size() >= MAX_PER_USER) {
-      remove(own.first());
+    var held = sharing.stream().filter(byUser::containsKey).map(byUser::get).toList();
+    if (held.stream().mapToInt(TreeSet::size).sum() >= MAX_PER_USER) {
+      remove(Collections.max(held, Comparator.comparingInt(TreeSet::size)).first());
     }
     put(token);
   }

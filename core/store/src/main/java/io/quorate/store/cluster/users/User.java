@@ -12,14 +12,18 @@ import org.jspecify.annotations.Nullable;
 /// @param password its bcrypt hash; null for a user who logs in only with a certificate
 /// @param passwordVersion the version of the policy that set the password
 /// @param roles their names, sorted
-/// @param home the number of the group that this user owns, [#NO_HOME] or [#LOST_HOME]
+/// @param home the number of the group that `default` stands for in this user's calls, [#NO_HOME]
+///   or [#LOST_HOME]
+/// @param isTenantUser whether the user belongs to the [Tenant] of its home. Any other user with a
+///   home is the owner of that home
 public record User(
     String name,
     long id,
     @Nullable String password,
     long passwordVersion,
     List<String> roles,
-    int home) {
+    int home,
+    boolean isTenantUser) {
   public static final int NO_HOME = 0;
 
   /// The home was deleted, or has another owner now. The user's calls reach no group.
@@ -42,6 +46,9 @@ public record User(
             if (user.home != NO_HOME) {
               out.u32(user.home); // only from FeatureLevel.HOMES on
             }
+            if (user.isTenantUser) {
+              out.bool(true); // only from FeatureLevel.REVISION_FLOOR on
+            }
           },
           in ->
               new User(
@@ -50,7 +57,8 @@ public record User(
                   in.bool() ? in.string() : null,
                   in.count(),
                   in.strings(),
-                  in.remaining() == 0 ? NO_HOME : in.u32()));
+                  in.remaining() == 0 ? NO_HOME : in.u32(),
+                  in.remaining() > 0 && in.bool()));
 
   public User {
     roles = List.copyOf(new TreeSet<>(roles));
@@ -58,18 +66,35 @@ public record User(
 
   public User(
       String name, long id, @Nullable String password, long passwordVersion, List<String> roles) {
-    this(name, id, password, passwordVersion, roles, NO_HOME);
+    this(name, id, password, passwordVersion, roles, NO_HOME, false);
   }
 
-  /// Whether the user has or had a home. Such a user has no roles, and never reaches `default`.
-  public boolean isOwner() {
+  /// Whether the user has or had a home. Such a user never reaches another group.
+  public boolean hasHome() {
     return home != NO_HOME;
   }
 
-  public User withHome(int group) {
-    return new User(name, id, password, passwordVersion, roles, group);
+  /// Whether the user owns its home. An owner has no roles.
+  public boolean isOwner() {
+    return home > NO_HOME && !isTenantUser;
   }
 
+  /// Whether the user may do everything in its home, and manage the users and roles of that tenant.
+  public boolean isAdministrator() {
+    return isOwner() || roles.stream().anyMatch(this::isRootOfTenant);
+  }
+
+  /// Whether a role is `root` in this user's tenant. The user may have it even if it was never
+  /// added.
+  boolean isRootOfTenant(String role) {
+    return isTenantUser && role.equals(Tenant.fullName(Role.ROOT, Tenant.groupOf(name)));
+  }
+
+  public User withHome(int group) {
+    return new User(name, id, password, passwordVersion, roles, group, isTenantUser);
+  }
+
+  /// Whether the user has the role `root` of the cluster.
   public boolean isRoot() {
     return roles.contains(Role.ROOT);
   }
@@ -82,12 +107,12 @@ public record User(
   public User withRole(String role) {
     var all = new ArrayList<>(roles);
     all.add(role);
-    return new User(name, id, password, passwordVersion, all, home);
+    return new User(name, id, password, passwordVersion, all, home, isTenantUser);
   }
 
   public User withoutRole(String role) {
     var left = roles.stream().filter(each -> !each.equals(role)).toList();
-    return new User(name, id, password, passwordVersion, left, home);
+    return new User(name, id, password, passwordVersion, left, home, isTenantUser);
   }
 
   /// Leaves out the password's hash.

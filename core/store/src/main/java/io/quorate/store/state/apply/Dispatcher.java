@@ -46,12 +46,12 @@ public final class Dispatcher {
   /// @param responseNeeded whether a local caller waits for the response
   public Outcome apply(Bytes command, boolean responseNeeded) {
     var flusher = context.storage().layers().flusher();
-    long minVersion = authorizer.minVersion();
+    long version = authorizer.newestVersion();
     flusher.onCommandStart();
     var outcome = outcome(command, responseNeeded);
     context.onCommandEnd(outcome);
     flusher.onCommandEnd();
-    if (authorizer.minVersion() != minVersion) {
+    if (authorizer.newestVersion() != version) {
       context
           .observers()
           .tell(CommandAuthorizer.Observer.class, CommandAuthorizer.Observer::onMinVersion);

@@ -219,7 +219,7 @@ class SnapshotTest {
             new PolicyChange.AddRole("app"),
             new PolicyChange.GrantPermission("app", own),
             new PolicyChange.GrantPermission("app", foreign))
-        .forEach(change -> policy.change(change, _ -> true));
+        .forEach(change -> policy.change(change, 0, _ -> true));
     var token = new Token(Bytes.utf8("hash"), "root", 1);
     assertThat(policy.issue(new Token.Issue(token, 1, 0))).isNull();
     store.put("a", "1");

@@ -1,0 +1,71 @@
+package io.quorate.services.auth;
+
+import static java.util.Objects.requireNonNull;
+
+import io.quorate.store.cluster.users.Policy;
+import io.quorate.store.cluster.users.Role;
+import io.quorate.store.cluster.users.Tenant;
+import io.quorate.store.cluster.users.User;
+import java.util.Collection;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// The users and roles as one caller sees and names them. A caller with a home sees only its
+/// [Tenant], under short names. Any other caller sees everything, under full names.
+///
+/// @param home the caller's, or [User#NO_HOME]
+/// @param group the name of that home
+record PolicyView(Policy policy, int home, String group) {
+  boolean isOfTenant() {
+    return home != User.NO_HOME;
+  }
+
+  /// The stored name of a user. The owner keeps its own name.
+  String userName(String given) {
+    var user = policy.user(given);
+    return user != null && user.isOwner() && user.home() == home ? given : roleName(given);
+  }
+
+  /// The stored name of a role.
+  String roleName(String given) {
+    return isOfTenant() ? Tenant.fullName(given, group) : given;
+  }
+
+  @Nullable User user(String given) {
+    var user = policy.user(userName(given));
+    return user != null && sees(user.home()) ? user : null;
+  }
+
+  @Nullable Role role(String given) {
+    var role = policy.roles().get(roleName(given));
+    return role != null && sees(role.home()) ? role : null;
+  }
+
+  private boolean sees(int ofRecord) {
+    return !isOfTenant() || ofRecord == home;
+  }
+
+  Collection<String> users() {
+    return isOfTenant()
+        ? policy.tenant(home).users().stream().map(this::shownUser).sorted().toList()
+        : policy.users().keySet();
+  }
+
+  /// A user whose short name is the owner's name appears under its full name.
+  private String shownUser(String stored) {
+    var shortName = Tenant.shortName(stored, group);
+    boolean isOwner = requireNonNull(policy.user(stored)).isOwner();
+    return !isOwner && userName(shortName).equals(stored) ? shortName : stored;
+  }
+
+  List<String> roles() {
+    return shownRoles(isOfTenant() ? policy.tenant(home).roles() : policy.roles().keySet());
+  }
+
+  List<String> shownRoles(Collection<String> stored) {
+    return stored.stream()
+        .map(name -> isOfTenant() ? Tenant.shortName(name, group) : name)
+        .sorted()
+        .toList();
+  }
+}

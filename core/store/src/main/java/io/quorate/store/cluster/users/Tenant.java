@@ -1,0 +1,62 @@
+package io.quorate.store.cluster.users;
+
+import java.util.Collections;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.SortedSet;
+import java.util.TreeSet;
+
+/// The part of the policy that belongs to one home. The users and roles without a home form a
+/// further part, the cluster's.
+///
+/// The user `app` of the tenant `shop` has the full name `app@shop`, and roles are named likewise.
+/// The policy stores only full names. A name never decides membership, because a user of the
+/// cluster may have such a name too.
+public final class Tenant {
+  /// Maximum size of a tenant's users and roles.
+  public static final long MAX_BYTES = 128 << 10;
+
+  /// Maximum size of the full name of a tenant's user, which each of its tokens repeats.
+  public static final int MAX_NAME_BYTES = 256;
+
+  /// Includes the owner.
+  final SortedSet<String> users = new TreeSet<>();
+
+  final SortedSet<String> roles = new TreeSet<>();
+
+  /// The rights of the users who have called since the last change, by their roles.
+  final Map<List<String>, Rights> rights = new LinkedHashMap<>();
+
+  /// The size of the users and roles. An owner counts for the cluster.
+  long bytes;
+
+  /// The version of the last change of this part.
+  long version;
+
+  /// The full names of the users, and the name of the owner.
+  public SortedSet<String> users() {
+    return Collections.unmodifiableSortedSet(users);
+  }
+
+  public SortedSet<String> roles() {
+    return Collections.unmodifiableSortedSet(roles);
+  }
+
+  /// The name of the group that ends a full name; empty if the name has no such end.
+  public static String groupOf(String name) {
+    int at = name.lastIndexOf('@');
+    return at <= 0 ? "" : name.substring(at + 1);
+  }
+
+  /// Appends the name of a group to a name that lacks it. An empty name stays empty.
+  public static String fullName(String name, String group) {
+    return name.isEmpty() || groupOf(name).equals(group) ? name : name + "@" + group;
+  }
+
+  /// The reverse of [#fullName].
+  public static String shortName(String name, String group) {
+    var bare = groupOf(name).equals(group) ? name.substring(0, name.lastIndexOf('@')) : name;
+    return fullName(bare, group).equals(name) ? bare : name;
+  }
+}
