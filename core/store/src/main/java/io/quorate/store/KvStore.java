@@ -438,7 +438,7 @@ public final class KvStore implements StateMachine<Outcome>, KeyView, LeaseView,
 
   /// See [Engines#admitsKey].
   public boolean admitsKey(int length) {
-    return ports.engines().admitsKey(length);
+    return ports.engines().admitsKey(length, (_, _) -> true);
   }
 
   /// Whether only a part of an entry is applied. Such a state must not be compared with another

@@ -1,8 +1,13 @@
 package io.quorate.server.rocksdb;
 
+import io.quorate.base.Bytes;
 import io.quorate.store.storage.engine.Batch;
+import java.util.Arrays;
+import java.util.HashMap;
 import java.util.List;
-import java.util.concurrent.atomic.AtomicLong;
+import java.util.Map;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.rocksdb.LiveFileMetaData;
 
 /// Counts the long keys that an engine keeps in memory. Any thread may use it.
@@ -16,11 +21,19 @@ final class LongKeys {
   /// A flush writes at least about this much for each first or last key.
   private static final int BYTES_PER_FILE_END = 4 << 20;
 
-  private final AtomicLong bytes = new AtomicLong();
+  /// The first bytes of a key name its group, if several groups share the engine.
+  private static final int START_BYTES = Integer.BYTES;
+
+  private final Map<Bytes, Long> bytesByStart = new HashMap<>();
 
   /// The length of the long keys at the ends of all files.
-  long bytes() {
-    return bytes.get();
+  ///
+  /// @param counts chooses the keys by their first bytes
+  synchronized long bytes(Predicate<Bytes> counts) {
+    return bytesByStart.entrySet().stream()
+        .filter(each -> counts.test(each.getKey()))
+        .mapToLong(Map.Entry::getValue)
+        .sum();
   }
 
   /// Adds what a batch will probably contribute, because a measurement is up to a second away.
@@ -28,17 +41,20 @@ final class LongKeys {
     for (var change : batch.changes()) {
       long length = change.key().length();
       if (length > MIN_BYTES) {
-        bytes.addAndGet(length * length / BYTES_PER_FILE_END);
+        add(change.key().toArray(), length * length / BYTES_PER_FILE_END);
       }
     }
   }
 
-  void measure(List<LiveFileMetaData> files) {
-    bytes.set(
-        files.stream().mapToLong(file -> of(file.smallestKey()) + of(file.largestKey())).sum());
+  synchronized void measure(List<LiveFileMetaData> files) {
+    bytesByStart.clear();
+    files.stream()
+        .flatMap(file -> Stream.of(file.smallestKey(), file.largestKey()))
+        .filter(key -> key.length > MIN_BYTES)
+        .forEach(key -> add(key, key.length));
   }
 
-  private static long of(byte[] key) {
-    return key.length > MIN_BYTES ? key.length : 0;
+  private synchronized void add(byte[] key, long bytes) {
+    bytesByStart.merge(Bytes.of(Arrays.copyOf(key, START_BYTES)), bytes, Long::sum);
   }
 }

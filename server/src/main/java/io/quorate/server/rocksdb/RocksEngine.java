@@ -19,6 +19,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BiPredicate;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.rocksdb.ColumnFamilyDescriptor;
@@ -558,8 +559,10 @@ final class RocksEngine implements Engine {
     return files;
   }
 
-  long longKeyBytes() {
-    return isClosed ? 0 : longKeys.bytes();
+  long longKeyBytes(BiPredicate<String, Bytes> counts) {
+    return isClosed
+        ? 0
+        : longKeys.bytes(start -> counts.test(path.getFileName().toString(), start));
   }
 
   boolean isOpenIn(Path parent) {

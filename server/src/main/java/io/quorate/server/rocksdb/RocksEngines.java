@@ -1,5 +1,6 @@
 package io.quorate.server.rocksdb;
 
+import io.quorate.base.Bytes;
 import io.quorate.journal.Disk;
 import io.quorate.journal.DiskException;
 import io.quorate.server.disk.Directories;
@@ -18,6 +19,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BiPredicate;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -192,10 +194,19 @@ public final class RocksEngines implements Engines, AutoCloseable {
     return opened.stream().flatMap(engine -> engine.findLostFile().stream()).findFirst();
   }
 
+  /// A group may hold as much as is still free, so it cannot take all from the others.
   @Override
-  public boolean admitsKey(int length) {
-    return length <= LongKeys.MIN_BYTES
-        || opened.stream().mapToLong(RocksEngine::longKeyBytes).sum() < settings.longKeyBytes();
+  public boolean admitsKey(int length, BiPredicate<String, Bytes> isOwn) {
+    if (length <= LongKeys.MIN_BYTES) {
+      return true;
+    }
+    long all = 0;
+    long own = 0;
+    for (var engine : opened) {
+      all += engine.longKeyBytes((_, _) -> true);
+      own += engine.isOpenIn(root) ? engine.longKeyBytes(isOwn) : 0;
+    }
+    return own < settings.longKeyBytes() - all;
   }
 
   /// The durations of all engines.

@@ -6,6 +6,7 @@ import io.quorate.base.Bytes;
 import io.quorate.store.storage.engine.Batch;
 import io.quorate.store.storage.engine.Engine;
 import io.quorate.store.storage.engine.Engine.Family;
+import io.quorate.store.storage.groups.GroupEngines;
 import java.nio.file.Path;
 import java.util.Optional;
 import java.util.Random;
@@ -77,12 +78,31 @@ class RocksCacheTest {
   }
 
   @Test
-  void veryLongKeysOfAllEnginesAreAdmittedOnlyWhileTheyTakeLittleMemory(@TempDir Path root) {
+  void longKeysOfOneGroupLeaveRoomForThoseOfOthers(@TempDir Path root) {
+    int length = 200_000;
+    try (var engines = new RocksEngines(root, RocksEngines.OPEN_FILES, 16 * MIB)) {
+      var groups = new GroupEngines(engines.in(root.resolve("groups")));
+      var flood = groups.of(2).open("1");
+      for (int i = 0; groups.of(2).admitsKey(length, (_, _) -> true); i++) {
+        assertThat(i).isLessThan(100);
+        var batch = new Batch();
+        batch.put(Family.IDX, longKey(length, i), Bytes.EMPTY);
+        flood.write(batch);
+      }
+
+      assertThat(groups.of(3).admitsKey(length, (_, _) -> true)).isTrue();
+      assertThat(engines.admitsKey(length, (_, _) -> true)).as("the group default").isTrue();
+    }
+  }
+
+  @Test
+  void veryLongKeysAreAdmittedOnlyWhileTheyTakeLittleMemory(@TempDir Path root) {
     int length = 1_000_000;
     try (var engines = new RocksEngines(root, RocksEngines.OPEN_FILES, 16 * MIB)) {
-      var engine = engines.in(root.resolve("groups")).open("1");
+      var groups = engines.in(root.resolve("groups"));
+      var engine = groups.open("1");
       var removal = new Batch();
-      for (int i = 0; engines.admitsKey(length); i++) {
+      for (int i = 0; groups.admitsKey(length, (_, _) -> true); i++) {
         assertThat(i).as("keys before a measurement").isLessThan(8);
         var batch = new Batch();
         batch.put(Family.IDX, longKey(length, i), Bytes.EMPTY);
@@ -91,15 +111,15 @@ class RocksCacheTest {
       }
       engine.sync();
       assertThat(engines.findLostFile()).isEmpty();
-      assertThat(engines.admitsKey(length)).isFalse();
-      assertThat(engines.admitsKey(32 << 10)).isTrue();
+      assertThat(groups.admitsKey(length, (_, _) -> true)).isFalse();
+      assertThat(groups.admitsKey(32 << 10, (_, _) -> true)).isTrue();
 
       engine.write(removal);
       var rewritten = new CompletableFuture<Optional<String>>();
       engine.defragment(rewritten::complete);
       assertThat(rewritten.join()).isEmpty();
       assertThat(engines.findLostFile()).isEmpty();
-      assertThat(engines.admitsKey(length)).isTrue();
+      assertThat(groups.admitsKey(length, (_, _) -> true)).isTrue();
     }
   }
 

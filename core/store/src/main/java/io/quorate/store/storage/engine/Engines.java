@@ -1,6 +1,8 @@
 package io.quorate.store.storage.engine;
 
+import io.quorate.base.Bytes;
 import java.util.List;
+import java.util.function.BiPredicate;
 import org.jspecify.annotations.Nullable;
 
 /// Opens and deletes engines, each in a directory of its own: a port.
@@ -30,7 +32,10 @@ public interface Engines {
 
   /// Whether a client may put a key of this length now. Very long keys take memory for as long as
   /// they are stored. Commands in the log are applied regardless. Any thread may ask.
-  default boolean admitsKey(int length) {
+  ///
+  /// @param isOwn whether stored keys belong to the client's group, by their directory and their
+  ///   first four bytes
+  default boolean admitsKey(int length, BiPredicate<String, Bytes> isOwn) {
     return true;
   }
 }

@@ -9,6 +9,7 @@ import io.quorate.store.storage.engine.Folder;
 import io.quorate.store.storage.engine.HeapEngines;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.BiPredicate;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -202,8 +203,13 @@ public final class GroupEngines {
     }
 
     @Override
-    public boolean admitsKey(int length) {
-      return engines.admitsKey(length);
+    public boolean admitsKey(int length, BiPredicate<String, Bytes> isOwn) {
+      return engines.admitsKey(
+          length,
+          (directory, start) ->
+              directory.equals(SHARED)
+                  ? start.equals(Location.prefixOf(group))
+                  : directory.startsWith(new Location(group, "").separateName()));
     }
 
     @Override

@@ -64,7 +64,7 @@ public final class HeldStates {
     return hold;
   }
 
-  /// Gives up states until the others are within the limits. Call it about once a second.
+  /// Releases states until the others are within the limits. Call it about once a second.
   ///
   /// @param quotaBytes negative: no quota
   /// @param slackBytes the dead space in files of values that does not count
