@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelDuplexHandler;
+import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelHandler;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelOption;
@@ -26,11 +27,15 @@ import io.netty.handler.codec.http.LastHttpContent;
 import io.netty.handler.ssl.SslHandler;
 import io.netty.handler.timeout.IdleStateEvent;
 import io.netty.handler.timeout.IdleStateHandler;
+import io.netty.util.AttributeKey;
 import io.netty.util.ReferenceCountUtil;
+import io.quorate.base.accounts.Client;
+import io.quorate.base.accounts.Prices;
 import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Executor;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -41,6 +46,10 @@ import org.slf4j.LoggerFactory;
 /// written. So responses keep the order of the requests (RFC 9112, section 9.3.2), and a client
 /// that does not read costs at most one response.
 public final class HttpHandler extends ChannelDuplexHandler {
+  /// Gives the account of a connection, on the node loop.
+  public static final AttributeKey<Supplier<Client>> CLIENT =
+      AttributeKey.valueOf("quorate-client");
+
   private static final int HEADER_BYTES = 64 << 10;
   private static final int IDLE_SECONDS = 60;
 
@@ -58,6 +67,10 @@ public final class HttpHandler extends ChannelDuplexHandler {
           "a % in a URL must be followed by two hexadecimal digits; a % itself is written %25\n");
   private static final HttpPages.Answer BAD_UPGRADE =
       text(HttpResponseStatus.BAD_REQUEST, "a WebSocket needs a key and version 13\n");
+  private static final HttpPages.Answer NO_ROOM =
+      text(
+          HttpResponseStatus.SERVICE_UNAVAILABLE,
+          "the node holds too much for this client: try again later\n");
   private static final HttpPages.Answer FAILED =
       text(HttpResponseStatus.INTERNAL_SERVER_ERROR, "internal error: see the node's log\n");
   private static final Logger LOG = LoggerFactory.getLogger(HttpHandler.class);
@@ -284,16 +297,30 @@ public final class HttpHandler extends ChannelDuplexHandler {
       started.headers().set(HttpHeaderNames.ALLOW, "GET, HEAD");
       answer(started, text(HttpResponseStatus.METHOD_NOT_ALLOWED, "Method Not Allowed\n"));
     } else {
-      var reader = new PageReader(started);
+      var reader = new PageReader(started, node);
       node.execute(() -> reader.take(() -> page.show(parameters, reader)));
     }
   }
 
   /// Used on the node loop.
-  private record PageReader(PlainExchange exchange) implements HttpPages.Reader {
+  private record PageReader(PlainExchange exchange, Executor node) implements HttpPages.Reader {
     @Override
     public void answer(HttpPages.Answer answer) {
-      onConnectionLoop(() -> HttpHandler.answer(exchange, answer));
+      var client = exchange.channel().attr(CLIENT).get();
+      int bytes = answer.body().length();
+      if (client == null || bytes <= Prices.SMALL_RESPONSE_BYTES) {
+        onConnectionLoop(() -> HttpHandler.answer(exchange, answer));
+        return;
+      }
+      var charge = client.get().open(0);
+      if (charge.isAdmitted(bytes)) {
+        charge.addUnread(bytes);
+        onConnectionLoop(() ->
+            HttpHandler.answer(exchange, answer).addListener(_ -> node.execute(charge::release)));
+      } else {
+        charge.release();
+        answer(NO_ROOM);
+      }
     }
 
     private void onConnectionLoop(Runnable task) {
@@ -321,14 +348,16 @@ public final class HttpHandler extends ChannelDuplexHandler {
     return new HttpPages.Answer(status, HttpPages.TEXT, body);
   }
 
-  private static void answer(PlainExchange exchange, HttpPages.Answer answer) {
-    if (!exchange.hasBegun()) {
-      exchange.headers().set(HttpHeaderNames.CONTENT_TYPE, answer.type());
-      if (answer.location() != null) {
-        exchange.headers().set(HttpHeaderNames.LOCATION, answer.location());
-      }
-      exchange.respond(answer.status(), Unpooled.wrappedBuffer(answer.body().getBytes(UTF_8)));
+  /// @return completes when the response has left, or the connection has closed
+  private static ChannelFuture answer(PlainExchange exchange, HttpPages.Answer answer) {
+    if (exchange.hasBegun()) {
+      return exchange.channel().newSucceededFuture();
     }
+    exchange.headers().set(HttpHeaderNames.CONTENT_TYPE, answer.type());
+    if (answer.location() != null) {
+      exchange.headers().set(HttpHeaderNames.LOCATION, answer.location());
+    }
+    return exchange.respond(answer.status(), Unpooled.wrappedBuffer(answer.body().getBytes(UTF_8)));
   }
 
   @Override

@@ -4,6 +4,7 @@ import io.netty.channel.Channel;
 import io.netty.util.AttributeKey;
 import io.quorate.base.accounts.AccountTree;
 import io.quorate.base.accounts.Client;
+import io.quorate.server.http.HttpHandler;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Executor;
@@ -36,6 +37,7 @@ public final class ClientConnection {
   public static void add(Channel channel, AccountTree accounts, ClientLoops loops) {
     var connection = new ClientConnection(channel, accounts, loops);
     channel.attr(KEY).set(connection);
+    channel.attr(HttpHandler.CLIENT).set(connection::client);
     connection.onNode(connection::client);
     channel.closeFuture().addListener(_ -> connection.onNode(() -> connection.client().onClosed()));
   }

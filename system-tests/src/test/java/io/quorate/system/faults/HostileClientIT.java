@@ -113,9 +113,13 @@ class HostileClientIT {
               .split("\\s+"));
 
   private final int treePort = FreePorts.next();
+  private final int metricsPort = FreePorts.next();
   private final Cluster cluster =
       Cluster.of(
-          1, "hostile", "--listen-zookeeper-urls=tcp://127.0.0.1:%s/tree".formatted(treePort));
+          1,
+          "hostile",
+          "--listen-zookeeper-urls=tcp://127.0.0.1:%s/tree".formatted(treePort),
+          "--listen-metrics-urls=http://127.0.0.1:" + metricsPort);
   private final QuorateClient neighbour =
       QuorateClient.connect(cluster.endpoint(1)).inGroup("other");
   private final List<RawCalls> connections = new ArrayList<>();
@@ -202,7 +206,7 @@ class HostileClientIT {
         gauge(metrics, "quorate_client_memory_bytes"));
   }
 
-  private static long gauge(String metrics, String name) {
+  static long gauge(String metrics, String name) {
     var line =
         metrics.lines().filter(each -> each.startsWith(name + " ")).findFirst().orElseThrow();
     return (long) Double.parseDouble(line.substring(name.length()));
@@ -326,6 +330,16 @@ class HostileClientIT {
         cluster.clientPort(1),
         60,
         connection -> connection.write(post("/v3/watch", watch.length()) + watch));
+  }
+
+  /// The socket takes the first responses, so each connection asks for many.
+  @Test
+  void pagesThatAreNotRead() throws Exception {
+    for (int i = 0; i < 150; i++) {
+      neighbour.groups().create("listed" + i, "");
+    }
+    var get = "GET /metrics HTTP/1.1\r\nHost: 127.0.0.1\r\n\r\n";
+    check(metricsPort, 150, connection -> connection.write(get.repeat(30)));
   }
 
   private static String post(String path, int length) {
