@@ -14,6 +14,9 @@ public final class Headers {
   /// `true` if the call is to fail at once while the node knows no leader.
   public static final String HAS_LEADER = "hasleader";
 
+  /// gRPC's header with the time that the client waits for the answer, such as `500m`.
+  public static final String TIMEOUT = "grpc-timeout";
+
   /// The token of a login.
   public static final String TOKEN = "token";
 

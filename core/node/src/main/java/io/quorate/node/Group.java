@@ -89,6 +89,7 @@ public final class Group<R> {
   private boolean isStopped;
   private boolean wantsToRejoin;
   private long memberLacksRoomUntil = Long.MIN_VALUE;
+  private long memberLacksMemoryUntil = Long.MIN_VALUE;
   private LongConsumer keepListener = _ -> {};
   private Consumer<ReplicaId> rejoinListener = _ -> {};
   private Consumer<ElectionEvent> electionListener = event -> {};
@@ -385,6 +386,16 @@ public final class Group<R> {
     return clock.getAsLong() < memberLacksRoomUntil;
   }
 
+  /// Tells the other members that this replica has no memory for further replicated state.
+  public void reportLackOfMemory() {
+    sendToOthers(new GroupMessage.LacksMemory());
+  }
+
+  /// Whether another member has just called [#reportLackOfMemory].
+  public boolean memberLacksMemory() {
+    return clock.getAsLong() < memberLacksMemoryUntil;
+  }
+
   /// Transfers leadership if this replica leads. [#leadership()] shows whether it succeeded.
   public void transferTo(ReplicaId to) {
     replica.transfer(to);
@@ -546,6 +557,7 @@ public final class Group<R> {
         }
       }
       case GroupMessage.LacksRoom _ -> memberLacksRoomUntil = clock.getAsLong() + timeoutNanos;
+      case GroupMessage.LacksMemory _ -> memberLacksMemoryUntil = clock.getAsLong() + timeoutNanos;
       case GroupMessage.OfQuestions message -> questions.onMessage(from, message);
       case GroupMessage.AskTransfer(long node) -> onTransferRequest(node);
     }

@@ -8,6 +8,9 @@ import io.quorate.replica.ports.ImageEvent;
 interface GroupHost extends GroupMessage.Sender {
   Distances distances();
 
+  /// Whether the clients of the node use several groups at present.
+  boolean isShared();
+
   /// The group's replica has fallen asleep or woken up.
   void onSleepChange();
 

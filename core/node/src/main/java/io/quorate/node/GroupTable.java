@@ -85,6 +85,8 @@ public final class GroupTable<R> {
   private final NodeSettings settings;
   private final NodePorts ports;
   private final Node.StateMachines<R> stateMachines;
+  private long sharedUntil = Long.MIN_VALUE;
+
   private final SharedBudget requests = new SharedBudget(REQUEST_BYTES);
   private final SharedBudget unapplied = new SharedBudget(UNAPPLIED_BYTES);
   private final SharedBudget early = new SharedBudget(EARLY_BYTES);
@@ -377,6 +379,11 @@ public final class GroupTable<R> {
     return Math.min(most, FULL_WINDOWS * most / Math.max(1, awake().size()));
   }
 
+  /// Until this time, clients count as using several groups, so each group has a smaller window.
+  public void shareUntil(long time) {
+    sharedUntil = time;
+  }
+
   private final class ToNodes implements GroupHost {
     private final int number;
     private final ReplicaId from;
@@ -394,6 +401,11 @@ public final class GroupTable<R> {
     @Override
     public Distances distances() {
       return node.distances();
+    }
+
+    @Override
+    public boolean isShared() {
+      return ports.clock().getAsLong() < sharedUntil;
     }
 
     @Override

@@ -33,6 +33,11 @@ record LeaderRoute(ReplicaId self, GroupHost host, Consumer<Payload.Batch> order
   }
 
   @Override
+  public boolean isShared() {
+    return host.isShared();
+  }
+
+  @Override
   public long roundTripNanos(ReplicaId to) {
     var distances = host.distances();
     return Math.max(distances.to(to.node()), distances.toQuorum(to.node(), era.get()))

@@ -422,8 +422,12 @@ public final class Node<R> implements Scheduler {
 
   /// Whether every member supports a feature level, as its last hello said.
   public boolean allSupport(long level) {
-    return members().nodes().keySet().stream()
-        .allMatch(node -> connections.handshake.supports(node, level));
+    return members().nodes().keySet().stream().allMatch(node -> supports(node, level));
+  }
+
+  /// The same for one node.
+  public boolean supports(long node, long level) {
+    return connections.handshake.supports(node, level);
   }
 
   /// The reasons for which other nodes refuse this one, or are too old for it, by node.

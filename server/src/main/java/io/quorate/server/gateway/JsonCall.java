@@ -6,6 +6,7 @@ import io.grpc.Status;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.ChannelOption;
 import io.netty.handler.codec.http.HttpHeaderNames;
+import io.quorate.api.connection.Headers;
 import io.quorate.server.http.Exchange;
 import io.quorate.server.rpc.BytesMarshaller;
 import io.quorate.server.rpc.Caller;
@@ -60,7 +61,7 @@ final class JsonCall extends ImitatedCall
   }
 
   Exchange.Listener start() {
-    var timeout = exchange.request().headers().get(GrpcTimeout.HEADER);
+    var timeout = exchange.request().headers().get(Headers.TIMEOUT);
     if (timeout != null) {
       long nanos = GrpcTimeout.parse(timeout);
       if (nanos < 0) {
@@ -86,7 +87,7 @@ final class JsonCall extends ImitatedCall
       if (prefixed.matches()) {
         metadata.put(key(prefixed.group(1)), header.getValue());
       } else if (HttpHeaderNames.AUTHORIZATION.contentEqualsIgnoreCase(header.getKey())
-          || header.getKey().equalsIgnoreCase(GrpcTimeout.HEADER)) {
+          || header.getKey().equalsIgnoreCase(Headers.TIMEOUT)) {
         metadata.put(key(header.getKey()), header.getValue());
       }
     }

@@ -45,7 +45,10 @@ record CallHead(
   /// The head of a call within this stream. It has only its own metadata.
   CallHead ofInner(Map<String, String> headers) {
     return new CallHead(
-        caller, parse(caller, headers.keySet(), headers::get), clientVersion, Charge.NEVER);
+        caller,
+        parse(caller, headers.keySet(), headers::get),
+        clientVersion,
+        GrpcTimeout.nanosOf(headers.get(Headers.TIMEOUT)));
   }
 
   /// Opens the charge of the call. Called on the node loop.

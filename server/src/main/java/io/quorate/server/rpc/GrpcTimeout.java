@@ -2,6 +2,7 @@ package io.quorate.server.rpc;
 
 import io.grpc.Metadata;
 import io.grpc.ServerStreamTracer;
+import io.quorate.api.connection.Headers;
 import io.quorate.base.accounts.Charge;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -11,9 +12,8 @@ import org.jspecify.annotations.Nullable;
 /// grpc-java resets a stream whose timeout is malformed. As a tracer factory, this class sees the
 /// headers first. It moves such a value aside, so that the call can end with a status.
 public final class GrpcTimeout extends ServerStreamTracer.Factory {
-  public static final String HEADER = "grpc-timeout";
 
-  private static final Metadata.Key<String> TIMEOUT = MetadataKeys.named(HEADER);
+  private static final Metadata.Key<String> TIMEOUT = MetadataKeys.named(Headers.TIMEOUT);
   private static final Metadata.Key<String> MALFORMED = MetadataKeys.named("quorate-bad-timeout");
   private static final ServerStreamTracer NO_TRACER = new ServerStreamTracer() {};
   private static final int MAX_DIGITS = 8;
@@ -47,7 +47,11 @@ public final class GrpcTimeout extends ServerStreamTracer.Factory {
 
   /// The timeout of a call; [Charge#NEVER] if it has none.
   static long nanosOf(Metadata headers) {
-    var text = headers.get(TIMEOUT);
+    return nanosOf(headers.get(TIMEOUT));
+  }
+
+  /// The same for the text of the header.
+  static long nanosOf(@Nullable String text) {
     long nanos = text == null ? -1 : parse(text);
     return nanos < 0 ? Charge.NEVER : nanos;
   }

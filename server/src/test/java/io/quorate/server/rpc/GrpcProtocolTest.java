@@ -344,7 +344,7 @@ class GrpcProtocolTest {
   @ParameterizedTest
   @ValueSource(strings = {"soon", "5", "5s", "-5S", "1234567890S"})
   void malformedTimeoutGetsAStatus(String timeout) throws Exception {
-    header(GrpcTimeout.HEADER, timeout);
+    header(Headers.TIMEOUT, timeout);
     for (var method : List.of(PUT, WATCH)) {
       var status = new Call(method, 1).finish();
       assertThat(status.getCode()).isEqualTo(Status.Code.INTERNAL);

@@ -23,6 +23,7 @@ import io.quorate.api.quorate.CallResponse;
 import io.quorate.api.quorate.CallsGrpc;
 import io.quorate.base.Bytes;
 import io.quorate.base.accounts.AccountTree;
+import io.quorate.base.accounts.Charge;
 import io.quorate.server.config.ServerConfig;
 import io.quorate.server.net.FreePorts;
 import io.quorate.services.rpc.Rpc;
@@ -145,6 +146,16 @@ class MultiplexedCallsTest {
 
   private void run(Runnable task) throws Exception {
     loops.node().submit(task).get(PATIENCE_SECONDS, TimeUnit.SECONDS);
+  }
+
+  @Test
+  void callsHaveTheirOwnDeadlines() throws Exception {
+    open();
+    var urgent = ask(get(1).addMetadata(Headers.TIMEOUT).addMetadata("60S")).reply.charge();
+    var patient = ask(get(2)).reply.charge();
+
+    assertThat(onLoop(urgent::nanosLeft)).isBetween(1L, 60_000_000_000L);
+    assertThat(onLoop(patient::nanosLeft)).isEqualTo(Charge.NEVER);
   }
 
   @Test

@@ -97,6 +97,15 @@ public final class Charge {
     }
   }
 
+  /// Like [#hasRoom]. If there is none, it calls [#awaitRoom].
+  public boolean hasRoomOrAwaits(long more, Runnable then) {
+    boolean hasRoom = hasRoom(more);
+    if (!hasRoom) {
+      awaitRoom(more, then);
+    }
+    return hasRoom;
+  }
+
   /// Counts memory whether there is room or not, or releases it if the number is negative.
   public void add(long more) {
     if (isOpen() && more != 0) {
@@ -137,9 +146,14 @@ public final class Charge {
     }
   }
 
+  /// The time until the client gives the call up; [#NEVER] if it has no deadline.
+  public long nanosLeft() {
+    return deadline == NEVER ? NEVER : Math.max(0, deadline - tree.ports().now());
+  }
+
   /// How long the call may wait in a queue: half of the time that it has left.
   public long patience() {
-    return deadline == NEVER ? NEVER : Math.max(0, (deadline - tree.ports().now()) / 2);
+    return deadline == NEVER ? NEVER : nanosLeft() / 2;
   }
 
   /// When a wait that begins now has used up the call's [#patience].

@@ -122,6 +122,10 @@ public sealed interface GroupMessage {
   /// The sender's disk has no room for the image that its replica needs. It is repeated.
   record LacksRoom() implements GroupMessage {}
 
+  /// The group's replicated state has reached its part of the sender's memory. It is repeated, and
+  /// needs the level `REVISION_FLOOR`.
+  record LacksMemory() implements GroupMessage {}
+
   /// Asks the leader to announce each decision at once, up to an index.
   record Awaiting(long upTo) implements GroupMessage {}
 
@@ -197,6 +201,7 @@ public sealed interface GroupMessage {
       case Term _ -> 35;
       case LacksRoom _ -> 36;
       case Delays _ -> 37;
+      case LacksMemory _ -> 38;
     };
   }
 
@@ -237,7 +242,7 @@ public sealed interface GroupMessage {
             }
             case NoLessor(long number) -> out.varint(number);
             case KeepLeaders(long nanos) -> out.varint(nanos);
-            case Ping _, AskRejoin _, LacksRoom _ -> {}
+            case Ping _, AskRejoin _, LacksRoom _, LacksMemory _ -> {}
             case AskReport(long number) -> out.varint(number);
             case Report(long number, var report) -> {
               out.varint(number);
@@ -341,6 +346,7 @@ public sealed interface GroupMessage {
             case 35 -> new Term(in.count(), in.count(), in.count(), in.count() - 1);
             case 36 -> new LacksRoom();
             case 37 -> new Delays(in.count(), in.count(), readByNode(in));
+            case 38 -> new LacksMemory();
             default -> throw new MalformedException("unknown kind of group message: " + kind);
           };
         }

@@ -48,6 +48,10 @@ public final class Proposals<R> {
 
   private static final int MAX_IN_FLIGHT_BATCHES = 256;
 
+  /// The limit while clients use other groups too, because their commands wait behind these bytes
+  /// on the links and in the journal. A larger command is in flight alone.
+  private static final long SHARED_IN_FLIGHT_BYTES = 256 << 10;
+
   /// The leader is asked this often about a batch that this node has not applied.
   private static final long CHECK_NANOS = 500_000_000;
 
@@ -64,6 +68,9 @@ public final class Proposals<R> {
     /// The longer of the round trips to the leader, and from there to its quorum. The delay of
     /// local reads is added, because a batch stays in flight until it is applied.
     long roundTripNanos(ReplicaId leader);
+
+    /// Whether the clients of this node use several groups at present.
+    boolean isShared();
   }
 
   private static final class SentBatch<R> {
@@ -226,13 +233,24 @@ public final class Proposals<R> {
 
   /// Whether another batch may be in flight.
   private boolean windowIsOpen() {
-    return inFlightBytes < MAX_IN_FLIGHT_BYTES && inFlight.size() < MAX_IN_FLIGHT_BATCHES;
+    return inFlight.size() < MAX_IN_FLIGHT_BATCHES && inFlightBytes < windowBytes();
+  }
+
+  /// A small window would leave a long link idle.
+  private long windowBytes() {
+    return route.isShared() && !Distances.isFar(roundTripNanos())
+        ? SHARED_IN_FLIGHT_BYTES
+        : MAX_IN_FLIGHT_BYTES;
+  }
+
+  private long roundTripNanos() {
+    var to = leader.leadership().leader();
+    return to == null ? 0 : route.roundTripNanos(to);
   }
 
   /// When a small batch may be sent although others are in flight.
   private long followsAt() {
-    var to = leader.leadership().leader();
-    return Distances.followsAt(lastOpenedAt, to == null ? 0 : route.roundTripNanos(to));
+    return Distances.followsAt(lastOpenedAt, roundTripNanos());
   }
 
   public void turn(long now) {

@@ -51,6 +51,7 @@ class GroupMessageTest {
                       new TreeSet<>(List.of(2, 999))),
                   new GroupMessage.AskRejoin(),
                   new GroupMessage.LacksRoom(),
+                  new GroupMessage.LacksMemory(),
                   new GroupMessage.AskTerm(7),
                   new GroupMessage.Term(7, 2, 1_025, -1),
                   new GroupMessage.Probe(-5, true),

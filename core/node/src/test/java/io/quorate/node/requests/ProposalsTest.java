@@ -13,6 +13,8 @@ import io.quorate.replica.ports.SharedBudget;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class ProposalsTest {
   private static final ReplicaId SELF = new ReplicaId(2, 1);
@@ -43,9 +45,15 @@ class ProposalsTest {
             public long roundTripNanos(ReplicaId to) {
               return way;
             }
+
+            @Override
+            public boolean isShared() {
+              return isShared;
+            }
           });
 
   private long way;
+  private boolean isShared;
 
   ProposalsTest() {
     leader.onLeadership(0, new Leadership(new ReplicaId(1, 1), 1));
@@ -59,6 +67,19 @@ class ProposalsTest {
   private Callback<String> answerTo(String command) {
     return Callback.of(
         result -> answers.add(command + ": " + result), why -> answers.add(command + ": " + why));
+  }
+
+  @ParameterizedTest
+  @CsvSource({"false, 0, 4", "true, 0, 1", "true, 80000000, 4"})
+  void groupHasOneLargeCommandInFlightWhileOthersAreInUseUnlessItsLeaderIsFar(
+      boolean hasNeighbours, long roundTrip, int inFlight) {
+    isShared = hasNeighbours;
+    way = roundTrip;
+    for (int i = 0; i < 10; i++) {
+      submit("x".repeat(1 << 20));
+    }
+
+    assertThat(sent).hasSize(inFlight);
   }
 
   @Test

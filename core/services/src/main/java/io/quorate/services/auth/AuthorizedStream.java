@@ -356,11 +356,8 @@ final class AuthorizedStream implements StreamRpc.Requests, Authorizer.Lasting {
 
     /// If not, the stream resumes when its account has room.
     private boolean hasRoom() {
-      boolean hasRoom = method.limitsItself() || caller.charge().hasRoom(0);
-      if (!hasRoom) {
-        caller.charge().awaitRoom(0, AuthorizedStream.this::onReady);
-      }
-      return hasRoom;
+      return method.limitsItself()
+          || caller.charge().hasRoomOrAwaits(0, AuthorizedStream.this::onReady);
     }
 
     /// If not, the stream resumes when the policy has changed, or when this node has caught up.

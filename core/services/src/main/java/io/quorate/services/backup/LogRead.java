@@ -70,12 +70,10 @@ final class LogRead {
 
     if (reply.isCancelled()) {
       reply.fail(RpcError.CANCELLED);
-    } else if (reply.charge().hasRoom(needed)) {
+    } else if (reply.charge().hasRoomOrAwaits(needed, this::answer)) {
       reservedBytes = needed;
       reply.charge().add(needed);
       read();
-    } else {
-      reply.charge().awaitRoom(needed, this::answer);
     }
   }
 

@@ -91,10 +91,9 @@ final class LeaseService {
             admitTtl(
                 asked, reply, ttl -> served.sessions().open(metadata.caller(), pick(), ttl, reply));
 
-    if (!served.mayGrow(ReplicatedMemory.Kind.LEASES_AND_SESSIONS)) {
-      reply.fail(Failure.TOO_MANY_LEASES);
-    } else if (request.getTtl() == 0 && request.getLeaseId() != 0) {
-      served.sessions().open(metadata.caller(), request.getLeaseId(), 0, reply);
+    if (request.getTtl() == 0 && request.getLeaseId() != 0) {
+      admitGrowth(
+          reply, () -> served.sessions().open(metadata.caller(), request.getLeaseId(), 0, reply));
     } else if (request.getTtl() <= 0 || request.getLeaseId() != 0) {
       reply.fail(
           Failure.INVALID_REQUEST,
@@ -110,10 +109,16 @@ final class LeaseService {
   private void admitTtl(Request.LeaseGrant asked, Rpc.Reply reply, LongConsumer then) {
     if (asked.ttlSeconds() > Request.LeaseGrant.MAX_TTL) {
       reply.fail(Failure.LEASE_TTL_TOO_LARGE);
-    } else if (!served.mayGrow(ReplicatedMemory.Kind.LEASES_AND_SESSIONS)) {
-      reply.fail(Failure.TOO_MANY_LEASES);
     } else {
-      then.accept(Math.max(asked.ttlSeconds(), lessor.minTtlSeconds()));
+      admitGrowth(reply, () -> then.accept(Math.max(asked.ttlSeconds(), lessor.minTtlSeconds())));
+    }
+  }
+
+  private void admitGrowth(Rpc.Reply reply, Runnable then) {
+    if (served.mayGrow(ReplicatedMemory.Kind.LEASES_AND_SESSIONS)) {
+      then.run();
+    } else {
+      reply.fail(Failure.TOO_MANY_LEASES);
     }
   }
 

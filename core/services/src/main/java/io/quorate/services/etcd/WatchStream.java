@@ -277,14 +277,7 @@ final class WatchStream implements StreamRpc.Watchers, EventSink {
 
   @Override
   public boolean isReady(long bytes) {
-    if (!responses.isReady()) {
-      return false;
-    }
-    boolean hasRoom = caller.charge().hasRoom(bytes);
-    if (!hasRoom) {
-      caller.charge().awaitRoom(bytes, this::onReady);
-    }
-    return hasRoom;
+    return responses.isReady() && caller.charge().hasRoomOrAwaits(bytes, this::onReady);
   }
 
   @Override

@@ -4,7 +4,9 @@ import static java.util.Objects.requireNonNull;
 
 import io.quorate.api.errors.Failure;
 import io.quorate.base.Bytes;
+import io.quorate.base.FeatureLevel;
 import io.quorate.base.MalformedException;
+import io.quorate.base.accounts.Charge;
 import io.quorate.node.Node;
 import io.quorate.node.calls.Call;
 import io.quorate.node.distance.Distances;
@@ -133,6 +135,11 @@ final class Attempts implements Call.Receiver {
       fail(CallFailure.TOO_MANY_REQUESTS);
     } else {
       open.metadata().caller().timer().onForwarded(tried.getLast());
+      long nanosLeft = open.metadata().caller().charge().nanosLeft();
+      if (nanosLeft != Charge.NEVER
+          && node.supports(tried.getLast(), FeatureLevel.REVISION_FLOOR.number())) {
+        opened.send(new Message.Timeout(nanosLeft).encode());
+      }
       opened.send(open.encode());
     }
   }

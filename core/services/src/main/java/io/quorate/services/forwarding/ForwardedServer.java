@@ -36,6 +36,7 @@ public final class ForwardedServer implements Call.Receiver {
   private StreamRpc.@Nullable Requests requests;
 
   private Charge charge = Charge.NONE;
+  private long timeoutNanos = Charge.NEVER;
   private @Nullable Runnable cancel;
 
   private boolean isOver;
@@ -74,6 +75,8 @@ public final class ForwardedServer implements Call.Receiver {
   private void onMessage(Message message) {
     if (message instanceof Message.Open open) {
       replicas.checkOwn(open.group(), hasReplica -> serve(open, hasReplica));
+    } else if (message instanceof Message.Timeout(long nanos)) {
+      timeoutNanos = nanos;
     } else if (message instanceof Message.Taken(long bytes) && responses != null) {
       onGrant(bytes, responses);
     } else if (requests != null) {
@@ -96,6 +99,7 @@ public final class ForwardedServer implements Call.Receiver {
     nameLeader(open.group());
     long bytes = unary == null ? Prices.STREAM_BYTES : Prices.CALL_BYTES;
     charge = accounts.openAlone(open.metadata().credentials().address(), this::evict, bytes);
+    charge.setTimeout(timeoutNanos);
     var queue = new ResponseQueue(call, charge, unary == null);
     responses = queue;
     if (unary != null) {

@@ -85,8 +85,7 @@ final class ForwardedStream implements StreamRpc.Forwarded, Attempts.Listener {
     if ((wantedBytes == 0 && usedBytes < ResponseQueue.STREAM_CREDIT_BYTES / 2)
         || !client.isReady()) {
       return;
-    } else if (wantedBytes > 0 && !charge.hasRoom(0)) {
-      charge.awaitRoom(0, this::onReady);
+    } else if (wantedBytes > 0 && !charge.hasRoomOrAwaits(0, this::onReady)) {
       return;
     }
     // An earlier grant may have crossed the question.

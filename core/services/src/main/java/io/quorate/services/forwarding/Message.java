@@ -23,6 +23,10 @@ sealed interface Message {
   /// @param request the request of a unary method; empty for a stream
   record Open(String method, int group, Rpc.Metadata metadata, Bytes request) implements Message {}
 
+  /// Precedes an [Open] whose client gives the call up after this time. Only nodes that support the
+  /// level `REVISION_FLOOR` get it.
+  record Timeout(long nanos) implements Message {}
+
   /// A request of a stream. Each follows a [Next].
   record Request(Bytes bytes) implements Message {}
 
@@ -126,6 +130,10 @@ sealed interface Message {
         out.u8(10);
         out.u64(node);
       }
+      case Timeout(long nanos) -> {
+        out.u8(11);
+        out.varint(nanos);
+      }
     }
   }
 
@@ -142,6 +150,7 @@ sealed interface Message {
       case 8 -> readEnd(in);
       case 9 -> new Waiting(in.count());
       case 10 -> new Leader(in.u64());
+      case 11 -> new Timeout(in.count());
       default -> throw new MalformedException("unknown message of a forwarded call: " + kind);
     };
   }

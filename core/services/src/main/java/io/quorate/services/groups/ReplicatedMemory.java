@@ -1,6 +1,7 @@
 package io.quorate.services.groups;
 
 import io.quorate.api.errors.WriteLimits;
+import io.quorate.base.FeatureLevel;
 import io.quorate.base.accounts.AccountTree;
 import io.quorate.base.accounts.Prices;
 import io.quorate.node.GroupTasks;
@@ -16,6 +17,7 @@ import java.util.function.Supplier;
 /// it may take half of the accounts' limit, which the groups share by the rule of [SharedBudget].
 ///
 /// A node refuses growth before it proposes it. Applying never asks, so replicas cannot diverge.
+/// Other replicas may have a smaller heap or more groups, so they report when they are short.
 public final class ReplicatedMemory {
   private static final long INTERVAL_NANOS = 1_000_000_000;
 
@@ -56,7 +58,15 @@ public final class ReplicatedMemory {
           budget = new SharedBudget(accounts.limit() / 2);
           parts.clear();
           accounts.setReplicatedBytes(groups.get().stream().mapToLong(this::measure).sum());
+          groups.get().forEach(this::reportIfShort);
         });
+  }
+
+  private void reportIfShort(ServedGroup group) {
+    if (!partOf(group).fits(0)
+        && FeatureLevel.REVISION_FLOOR.isReachedAt(group.store().featureLevel())) {
+      group.group().reportLackOfMemory();
+    }
   }
 
   /// Whether a group may add state of a kind. A kind that takes little may always grow, so that too
@@ -66,7 +76,8 @@ public final class ReplicatedMemory {
     if (ofKind < accounts.limit() / 2 / WriteLimits.MAX_GROUPS) {
       return true; // each group may hold this much, and most writes end here
     }
-    return ofKind < measure(group) / 8 || partOf(group).fits(0);
+    return ofKind < measure(group) / 8
+        || (partOf(group).fits(0) && !group.group().memberLacksMemory());
   }
 
   private long measure(ServedGroup group) {

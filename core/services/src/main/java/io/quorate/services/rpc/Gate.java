@@ -45,9 +45,12 @@ public final class Gate {
   /// Learns who is calling.
   public void onCall(String group, String user) {
     if (!group.equals(lastGroup) || !user.equals(lastUser)) {
+      sharedUntil = node.now() + SHARED_FOR_NANOS;
+      if (!group.equals(lastGroup)) {
+        node.table().shareUntil(sharedUntil);
+      }
       lastGroup = group;
       lastUser = user;
-      sharedUntil = node.now() + SHARED_FOR_NANOS;
     }
   }
 

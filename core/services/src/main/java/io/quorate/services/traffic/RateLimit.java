@@ -40,18 +40,12 @@ public final class RateLimit {
       return true;
     }
     var wait = new Throttle.Wait(charge, later, refused);
-    Runnable billBytes =
-        () -> {
-          if (bytes.passes(writtenBytes)) {
-            wait.end(true);
-          } else {
-            bytes.await(wait, writtenBytes, () -> wait.end(true));
-          }
-        };
+    Runnable admit = () -> wait.end(true);
+    Runnable awaitBytes = () -> bytes.await(wait, writtenBytes, admit);
     if (isCounted) {
-      bytes.await(wait, writtenBytes, () -> wait.end(true));
+      awaitBytes.run();
     } else {
-      calls.await(wait, count, billBytes);
+      calls.await(wait, count, () -> (bytes.passes(writtenBytes) ? admit : awaitBytes).run());
     }
     if (refused != null) {
       node.after(Math.min(LONGEST_WAIT_NANOS, charge.patience()), () -> wait.end(false));

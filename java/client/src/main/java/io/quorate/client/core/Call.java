@@ -53,6 +53,9 @@ public final class Call<Q, A> {
   private static final long MAX_PATIENCE = Loop.SECOND;
   private static final long MIN_ATTEMPT = 10 * Loop.SECOND;
 
+  /// The header with a call's timeout has at most eight digits.
+  private static final long MOST_TIMEOUT_UNITS = 99_999_999;
+
   /// Each change of a user or role can outdate a JWT, so one new login may not be enough.
   private static final int MAX_LOGINS = 5;
 
@@ -499,6 +502,9 @@ public final class Call<Q, A> {
       due += waitAtNode;
       newest = this;
       nextStart = loop.nanos() + patience + waitAtNode;
+      if (method.getType() == MethodDescriptor.MethodType.UNARY) {
+        metadata.put(Headers.TIMEOUT, timeoutText());
+      }
       var opened =
           new Exchange<>(
               task,
@@ -514,11 +520,26 @@ public final class Call<Q, A> {
               response ->
                   response.ifPresentOrElse(
                       each -> onResponse(opened, each), () -> onFailure(Exchange.ENDED)),
-              this::onFailure);
+              why ->
+                  onFailure(
+                      loop.nanos() >= endsAt() && why.is(Status.Code.CANCELLED) ? late() : why));
       opened.send(request.get());
       if (!keepsSending) {
         opened.halfClose();
       }
+    }
+
+    private long endsAt() {
+      return Math.min(due, task.deadline());
+    }
+
+    /// Lets an overloaded node refuse what it cannot answer in time. The time is rounded up, so the
+    /// client gives up before the node does, and HTTP/2 can compress the header.
+    private String timeoutText() {
+      long millis = (Math.max(0, endsAt() - loop.nanos()) / Loop.MILLISECOND / 100 + 2) * 100;
+      return millis <= MOST_TIMEOUT_UNITS
+          ? millis + "m"
+          : Math.min(millis / 1_000 + 1, MOST_TIMEOUT_UNITS) + "S";
     }
 
     private void onResponse(Exchange<Q, A> from, A response) {

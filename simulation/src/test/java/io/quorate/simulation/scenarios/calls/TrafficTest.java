@@ -2,6 +2,7 @@ package io.quorate.simulation.scenarios.calls;
 
 import static io.quorate.simulation.scenarios.fixtures.ChangeScenario.MILLISECOND;
 import static io.quorate.simulation.scenarios.fixtures.ChangeScenario.SECOND;
+import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.tuple;
 
@@ -17,9 +18,11 @@ import io.quorate.api.quorate.GroupSettings;
 import io.quorate.api.quorate.TopRequest;
 import io.quorate.api.quorate.TopResponse;
 import io.quorate.base.Bytes;
+import io.quorate.base.accounts.Charge;
 import io.quorate.consensus.raft.Raft;
 import io.quorate.services.rpc.Credentials;
 import io.quorate.services.rpc.Rpc;
+import io.quorate.services.rpc.RpcError;
 import io.quorate.simulation.scenarios.fixtures.ChangeScenario;
 import io.quorate.simulation.world.Draw;
 import io.quorate.simulation.world.Site;
@@ -92,6 +95,42 @@ class TrafficTest {
 
   private static int served(List<String> outcomes) {
     return Collections.frequency(outcomes, "ok");
+  }
+
+  @Test
+  void forwardedCallWaitsOnlyForHalfOfItsTime() {
+    limit(PLAIN, calls(1));
+    get(20, serving, PLAIN, FLOODER);
+    var errors = new ArrayList<String>();
+    var reply =
+        new Rpc.Reply() {
+          @Override
+          public Charge charge() {
+            var charge =
+                scenario.cluster.machines.accounts(forwarding.host).openAlone(FLOODER, () -> {}, 0);
+            charge.setTimeout(200 * MILLISECOND);
+            return charge;
+          }
+
+          @Override
+          public void metadata(String key, String value) {}
+
+          @Override
+          public void complete(Bytes response) {}
+
+          @Override
+          public void fail(RpcError why) {
+            errors.add(why.text());
+          }
+        };
+    var range =
+        scenario.cluster.machines.services(forwarding.host).unary().get("etcdserverpb.KV/Range");
+    forwarding.host.onLoop(() ->
+        requireNonNull(range)
+            .call(Rpc.Metadata.NONE.in(PLAIN), Bytes.of(GET.toByteArray()), reply));
+    scenario.world.run(150 * MILLISECOND);
+
+    assertThat(errors).containsExactly(REFUSED);
   }
 
   @Test
