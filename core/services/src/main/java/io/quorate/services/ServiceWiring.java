@@ -81,11 +81,13 @@ import io.quorate.store.cluster.directory.Retention;
 import io.quorate.store.cluster.users.Rights;
 import io.quorate.store.etcd.command.GroupKind;
 import io.quorate.store.etcd.request.Outcome;
+import io.quorate.store.state.apply.Dispatcher;
 import io.quorate.store.state.snapshot.Protection;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /// Starts the services and background tasks of each group of a node.
 public final class ServiceWiring {
@@ -130,6 +132,7 @@ public final class ServiceWiring {
   private final ReplayTurns replayTurns;
   private final Settings settings;
   private final Reports reports;
+  private final AuthPorts.@Nullable Audit audit;
   private final SlowCalls slowCalls;
   private final RateLimits rates;
   private final Traffic traffic = new Traffic(this::directory);
@@ -172,6 +175,7 @@ public final class ServiceWiring {
     this.replayTurns = new ReplayTurns(node::after);
     this.settings = settings;
     this.reports = reports;
+    this.audit = auth.audit();
     this.slowCalls =
         new SlowCalls(
             node, settings.slowCalls(), id -> node.members().label(id), reports.slowCalls());
@@ -324,6 +328,7 @@ public final class ServiceWiring {
           .accept(GroupEntry.logLine(name, event.describe(this::nameOf, protocol::describeTerm)));
       history.add(node.now(), group, name, event, this::nameOf);
     });
+    auditOwnChanges(name, store);
     var hub = new WatchHub(store, replayTurns);
     hub.whileWatched(group::awaitDecisions);
     var locks = new LockWaits(node, group, store);
@@ -344,6 +349,32 @@ public final class ServiceWiring {
     QueueServices.addTo(services, hub, this::proposeElsewhere);
     TreeService.addTo(services, slowCalls, rates, traffic, settings.trees());
     return new Parts(store, hub, lessor, services);
+  }
+
+  /// Gives the changes that no client has asked for a line in the audit log, such as an expiry.
+  private void auditOwnChanges(String group, KvStore store) {
+    var log = audit;
+
+    if (log != null) {
+      store.observe(
+          Dispatcher.OwnChanges.class,
+          (type, first, last) -> {
+            for (long revision = first; revision <= last; revision++) {
+              log.lines()
+                  .accept(
+                      new AuthPorts.AuditRecord(
+                          node.wallMillis(),
+                          "",
+                          "",
+                          "",
+                          group,
+                          "Node/" + type.label(),
+                          "",
+                          "OK",
+                          revision));
+            }
+          });
+    }
   }
 
   private boolean proposeElsewhere(int group, Bytes command, Callback<Outcome> call) {

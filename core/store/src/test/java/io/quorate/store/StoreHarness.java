@@ -55,7 +55,7 @@ public final class StoreHarness {
   public record Answer(long revision, Bytes body, @Nullable Failure failure) {
     public static Answer of(Outcome outcome) {
       return switch (outcome) {
-        case Outcome.Done(long revision, Bytes body) -> new Answer(revision, body, null);
+        case Outcome.Done(long revision, Bytes body, _) -> new Answer(revision, body, null);
         case Outcome.Failed(Failure why) -> new Answer(0, Bytes.EMPTY, why);
         case Outcome.Settled(Outcome answer, _) -> of(answer);
         case Outcome.Locked _ -> new Answer(0, Bytes.EMPTY, Failure.LOCKED);

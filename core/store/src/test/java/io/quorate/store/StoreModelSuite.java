@@ -352,7 +352,7 @@ public abstract class StoreModelSuite {
           assertThat(request.getRevision()).isPositive().isLessThan(naive.compacted());
         }
       }
-      case Outcome.Done(long revision, Bytes body) -> {
+      case Outcome.Done(long revision, Bytes body, _) -> {
         assertThat(revision).isBetween(newest, naive.revision());
         long at = request.getRevision() > 0 ? request.getRevision() : revision;
         var parsed = Answer.of(new Outcome.Done(revision, body));
@@ -368,7 +368,7 @@ public abstract class StoreModelSuite {
 
   private void readAnswered(Outcome outcome, TxnRequest request, long newest, long compacted) {
     openReads--;
-    if (outcome instanceof Outcome.Done(long revision, Bytes _)) {
+    if (outcome instanceof Outcome.Done(long revision, Bytes _, _)) {
       assertThat(revision).isBetween(newest, naive.revision());
     }
     try {

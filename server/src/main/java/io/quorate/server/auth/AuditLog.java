@@ -1,7 +1,6 @@
 package io.quorate.server.auth;
 
 import com.google.gson.stream.JsonWriter;
-import io.grpc.Status;
 import io.quorate.server.config.UsageException;
 import io.quorate.server.disk.FileDisk;
 import io.quorate.server.disk.OwnerOnly;
@@ -75,11 +74,13 @@ final class AuditLog implements Consumer<AuditRecord> {
         new AuditRecord(
             call.timeMillis(),
             cut(call.user()),
+            cut(call.identities()),
             call.address(),
             cut(call.group()),
             call.call(),
             cut(call.target()),
-            call.code());
+            call.outcome(),
+            call.revision());
     if (!waiting.offer(cut)) {
       lost.incrementAndGet();
     }
@@ -149,12 +150,20 @@ final class AuditLog implements Consumer<AuditRecord> {
 
   private static void write(AuditRecord call, Writer out) throws IOException {
     var line = line(out, Instant.ofEpochMilli(call.timeMillis()));
-    line.name("user").value(call.user()).name("address").value(call.address());
+    line.name("user").value(call.user());
+    if (!call.identities().isEmpty()) {
+      line.name("identities").value(call.identities());
+    }
+    line.name("address").value(call.address());
     line.name("group").value(call.group()).name("call").value(call.call());
     if (!call.target().isEmpty()) {
       line.name("target").value(call.target());
     }
-    line.name("outcome").value(Status.fromCodeValue(call.code()).getCode().name()).endObject();
+    line.name("outcome").value(call.outcome());
+    if (call.revision() != 0) {
+      line.name("revision").value(call.revision());
+    }
+    line.endObject();
     out.write('\n');
   }
 }

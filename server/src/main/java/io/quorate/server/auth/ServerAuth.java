@@ -57,7 +57,7 @@ public final class ServerAuth {
         new BcryptPasswords(config.bcryptCost()),
         signedTokens,
         config.tokenTtl().toMillis(),
-        audit);
+        audit == null ? null : new AuthPorts.Audit(audit, config.auditsReads()));
   }
 
   /// Writes the rest of the audit log.

@@ -121,7 +121,12 @@ public record ServerConfig(
   /// @param token the text of `--auth-token`
   /// @param tokenTtl time after which an unused simple token expires
   /// @param auditLog the file of the audit log, if there is one
-  public record Auth(String token, Duration tokenTtl, int bcryptCost, Optional<Path> auditLog) {
+  public record Auth(
+      String token,
+      Duration tokenTtl,
+      int bcryptCost,
+      Optional<Path> auditLog,
+      boolean auditsReads) {
     private static final int LEAST_COST = 4;
     private static final int DEFAULT_COST = 10;
     private static final int MOST_COST = 31;
@@ -137,7 +142,11 @@ public record ServerConfig(
         cost = DEFAULT_COST;
       }
       return new Auth(
-          flags.get(ServerFlags.AUTH_TOKEN), ttl, cost, flags.get(ServerFlags.AUDIT_LOG));
+          flags.get(ServerFlags.AUTH_TOKEN),
+          ttl,
+          cost,
+          flags.get(ServerFlags.AUDIT_LOG),
+          flags.get(ServerFlags.AUDIT_LEVEL).equals("all"));
     }
   }
 

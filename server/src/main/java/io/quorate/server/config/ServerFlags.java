@@ -383,6 +383,10 @@ final class ServerFlags {
           .help("cost of hashing a password, from 4 to 31");
   static final Flag<Optional<Path>> AUDIT_LOG =
       flag("audit-log", FILE).help("file to which a JSON line is appended for each checked call");
+  static final Flag<String> AUDIT_LEVEL =
+      flag("audit-level", oneOf(List.of("all", "writes")))
+          .byDefault("all")
+          .help("with writes, the audit log leaves out the reads and renewals that are allowed");
   static final Flag<Duration> ZOOKEEPER_MAX_SESSION_TIMEOUT =
       flag("zookeeper-max-session-timeout", DURATION.parsedBy(ZooKeeperConfig::sessionTimeout))
           .byDefault("40s")

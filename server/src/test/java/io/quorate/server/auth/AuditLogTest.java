@@ -15,7 +15,8 @@ class AuditLogTest {
   @TempDir Path folder;
 
   private static AuthPorts.AuditRecord call(String user) {
-    return new AuthPorts.AuditRecord(0, user, "127.0.0.1", "default", "etcdserverpb.KV/Put", "", 7);
+    return new AuthPorts.AuditRecord(
+        0, user, "", "127.0.0.1", "default", "etcdserverpb.KV/Put", "", "PERMISSION_DENIED", 0);
   }
 
   @Test

@@ -146,7 +146,8 @@ class JwtTokensTest {
         assertThatThrownBy(
                 () ->
                     new ServerAuth(
-                        new ServerConfig.Auth(flag, Duration.ofMinutes(5), 4, Optional.empty())),
+                        new ServerConfig.Auth(
+                            flag, Duration.ofMinutes(5), 4, Optional.empty(), true)),
                 flag)
             .isInstanceOf(UsageException.class)
             .hasMessageContaining(expected));

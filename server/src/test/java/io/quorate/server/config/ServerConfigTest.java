@@ -270,6 +270,7 @@ class ServerConfigTest {
           Example.of("--bcrypt-cost=4", config -> config.auth().bcryptCost(), 4),
           Example.of(
               "--audit-log=x", config -> config.auth().auditLog(), Optional.of(Path.of("x"))),
+          Example.of("--audit-level=writes", config -> config.auth().auditsReads(), false),
           Example.of(
               "--zookeeper-max-session-timeout=2m",
               config -> config.zooKeeper().maxSessionTimeout(),

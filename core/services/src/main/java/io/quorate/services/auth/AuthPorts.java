@@ -15,7 +15,12 @@ public record AuthPorts(
     Passwords passwords,
     @Nullable SignedTokens signedTokens,
     long tokenTtlMillis,
-    @Nullable Consumer<AuditRecord> audit) {
+    @Nullable Audit audit) {
+
+  /// The audit log.
+  ///
+  /// @param hasReads false if it leaves out the reads that are allowed
+  public record Audit(Consumer<AuditRecord> lines, boolean hasReads) {}
 
   /// A slow hash for passwords.
   public interface Passwords {
@@ -50,15 +55,19 @@ public record AuthPorts(
   /// One line of the audit log. It has no value, password or token.
   ///
   /// @param user empty if no user is known
+  /// @param identities those of a ZooKeeper client; otherwise empty
   /// @param call the full name of the method
   /// @param target the user or role that an `Auth` call concerns; otherwise empty
-  /// @param code the gRPC status code; 0 for success
+  /// @param outcome the name of the gRPC status, or of ZooKeeper's error
+  /// @param revision the revision at which the call has changed keys; 0 if it has changed none
   public record AuditRecord(
       long timeMillis,
       String user,
+      String identities,
       String address,
       String group,
       String call,
       String target,
-      int code) {}
+      String outcome,
+      long revision) {}
 }

@@ -238,8 +238,7 @@ final class AuthorizedCall implements Rpc.Reply, Authorizer.Lasting {
     caller.charge().release();
     var outcome = error != null && isCancelled() ? RpcError.CANCELLED : error;
     var parsed = intake.mayParse() ? request : Bytes.EMPTY;
-    authorizer.audit(
-        method, metadata, parsed, caller, outcome == null ? 0 : outcome.code().number());
+    caller.audit(parsed, outcome == null ? Code.OK : outcome.code());
     if (isMetered) {
       count(parsed, responseBytes, error);
     }

@@ -2,6 +2,7 @@ package io.quorate.services.auth;
 
 import static java.util.Objects.requireNonNull;
 
+import io.quorate.api.errors.Code;
 import io.quorate.api.errors.Failure;
 import io.quorate.base.Bytes;
 import io.quorate.base.accounts.Prices;
@@ -190,7 +191,9 @@ final class AuthorizedStream implements StreamRpc.Requests, Authorizer.Lasting {
     var requests = requireNonNull(service);
     Runnable allowed =
         () -> {
-          authorizer.audit(method, metadata, request, caller, 0);
+          if (!isOfTree()) {
+            caller.audit(request, Code.OK);
+          }
           if (authorizer.traffic().isSampling() && !isOfTree()) {
             var uses = authorizer.demand(method, metadata, request).uses();
             authorizer.traffic().countKeys(caller, uses, request.length(), 0, false);
@@ -223,7 +226,7 @@ final class AuthorizedStream implements StreamRpc.Requests, Authorizer.Lasting {
       deny(denial);
     } else {
       intake.release();
-      authorizer.audit(method, metadata, Bytes.EMPTY, caller, denial.code().number());
+      caller.audit(Bytes.EMPTY, denial.code());
       watchers.onRefused(denial);
     }
   }
@@ -257,7 +260,7 @@ final class AuthorizedStream implements StreamRpc.Requests, Authorizer.Lasting {
 
   private void abort(RpcError error) {
     if (!isOver) {
-      authorizer.audit(method, metadata, Bytes.EMPTY, caller, error.code().number());
+      caller.audit(Bytes.EMPTY, error.code());
       count(0, 0, 0, error);
       close();
       client.fail(error);
@@ -390,7 +393,7 @@ final class AuthorizedStream implements StreamRpc.Requests, Authorizer.Lasting {
     @Override
     public void fail(RpcError why) {
       if (!isOver) {
-        authorizer.audit(method, metadata, Bytes.EMPTY, caller, why.code().number());
+        caller.audit(Bytes.EMPTY, why.code());
         count(0, 0, 0, why);
       }
       close();

@@ -25,7 +25,6 @@ import io.quorate.store.etcd.request.Outcome;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
-import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -48,7 +47,7 @@ public final class Authorizer {
   private final Traffic traffic;
   private final SlowCalls slowCalls;
 
-  private final @Nullable Consumer<AuthPorts.AuditRecord> audit;
+  private final AuthPorts.@Nullable Audit audit;
 
   /// The open streams and waiting calls. Each is checked again when the policy has changed.
   private final Set<Lasting> lasting = new LinkedHashSet<>();
@@ -123,8 +122,14 @@ public final class Authorizer {
         !ofTransport.equals(Charge.NONE)
             ? ofTransport.retain()
             : accounts.openAlone(metadata.credentials().address(), () -> {}, Prices.CALL_BYTES);
-    return new CheckedCaller(
-        minVersions, logins, method, metadata.credentials(), timer, charge, gate, standing);
+    var caller =
+        new CheckedCaller(
+            minVersions, logins, method, metadata.credentials(), timer, charge, gate, standing);
+
+    if (audit != null) {
+      caller.auditBy(new AuditedCall(this, audit, method, metadata, caller));
+    }
+    return caller;
   }
 
   /// Moves a call whose request is still arriving to the account of its caller.
@@ -182,6 +187,10 @@ public final class Authorizer {
     return node.now();
   }
 
+  long wallMillis() {
+    return node.wallMillis();
+  }
+
   RateLimits rates() {
     return rates;
   }
@@ -230,26 +239,5 @@ public final class Authorizer {
 
   void remove(Lasting call) {
     lasting.remove(call);
-  }
-
-  /// Writes a line for each group of a call into the audit log, if there is one.
-  ///
-  /// @param code the gRPC status code; 0 for success
-  void audit(
-      ApiMethod<?> method, Rpc.Metadata metadata, Bytes request, CheckedCaller caller, int code) {
-    if (audit != null) {
-      var target = method.targetOf(request, minVersions.policy());
-      for (var group : groupsOf(method, metadata, request, caller)) {
-        audit.accept(
-            new AuthPorts.AuditRecord(
-                node.wallMillis(),
-                caller.name(),
-                metadata.credentials().address(),
-                group,
-                method.name(),
-                target,
-                code));
-      }
-    }
   }
 }

@@ -3,9 +3,12 @@ package io.quorate.services.auth;
 import static java.util.Objects.requireNonNull;
 import static java.util.Objects.requireNonNullElse;
 
+import io.quorate.api.errors.Code;
 import io.quorate.api.errors.Failure;
+import io.quorate.base.Bytes;
 import io.quorate.base.accounts.Charge;
 import io.quorate.services.rpc.ApiMethod;
+import io.quorate.services.rpc.CallAudit;
 import io.quorate.services.rpc.CallTimer;
 import io.quorate.services.rpc.Caller;
 import io.quorate.services.rpc.Credentials;
@@ -58,6 +61,9 @@ final class CheckedCaller implements Caller {
   /// Null until it is known whose call it is.
   private Traffic.@Nullable Meter meter;
 
+  /// Null if there is no audit log.
+  private @Nullable AuditedCall audited;
+
   CheckedCaller(
       MinPolicyVersions minVersions,
       Logins logins,
@@ -103,6 +109,22 @@ final class CheckedCaller implements Caller {
 
   void meterBy(Traffic.Meter ofAccount) {
     meter = ofAccount;
+  }
+
+  void auditBy(AuditedCall call) {
+    audited = call;
+  }
+
+  @Override
+  public CallAudit audit() {
+    return requireNonNullElse(audited, CallAudit.NONE);
+  }
+
+  /// See [AuditedCall#onRequest].
+  void audit(Bytes request, Code outcome) {
+    if (audited != null) {
+      audited.onRequest(request, outcome);
+    }
   }
 
   void onRouted() {

@@ -36,7 +36,7 @@ final class ReadConfirmation {
     Consumer<Outcome> then =
         outcome -> {
           switch (outcome) {
-            case Outcome.Done(long revision, _) -> {
+            case Outcome.Done(long revision, _, _) -> {
               revisions.put(share.group().number(), revision);
               confirmed.run();
             }

@@ -201,10 +201,12 @@ final class TransactionCommit {
       result.onRefused(outcome);
       return;
     }
+    caller.audit().onChange(coordinator.name(), outcome.changedAt());
+
     if (coordinator.store().transactions().holding(id) != null) {
       TransactionEnd.finish(shares.getFirst().group, id, 0, Callback.ignored());
     }
-    if (outcome instanceof Outcome.Settled(Outcome.Done(long revision, _), _)) {
+    if (outcome instanceof Outcome.Settled(Outcome.Done(long revision, _, _), _)) {
       commit(revision);
     } else {
       others.forEach(each -> follow(each, Callback.ignored()));
@@ -231,7 +233,10 @@ final class TransactionCommit {
   private void commit(Share share, Map<Integer, Long> revisions, Runnable done) {
     Consumer<Outcome> then =
         outcome -> {
-          if (outcome instanceof Outcome.Done(long written, _)) {
+          if (outcome instanceof Outcome.Done(long written, var changed, _)) {
+            if (!changed.isEmpty()) {
+              caller.audit().onChange(share.group.name(), written);
+            }
             revisions.put(share.group.number(), written);
           }
         };

@@ -154,7 +154,7 @@ public final class TransactionResolver {
   }
 
   private static List<Step.Decided> heldOf(List<Step.Decided> prepares, Outcome answer) {
-    if (!(answer instanceof Outcome.Done(_, var isHeld))) {
+    if (!(answer instanceof Outcome.Done(_, var isHeld, _))) {
       return prepares;
     }
     return IntStream.range(0, prepares.size())

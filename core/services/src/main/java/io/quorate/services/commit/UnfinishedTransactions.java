@@ -89,7 +89,7 @@ public final class UnfinishedTransactions {
     Consumer<Outcome> read =
         outcome -> {
           try {
-            if (outcome instanceof Outcome.Done(_, var body)) {
+            if (outcome instanceof Outcome.Done(_, var body, _)) {
               answered.accept(new Report(participant, OpenTransactions.CODEC.decode(body)));
             }
           } catch (MalformedException e) {

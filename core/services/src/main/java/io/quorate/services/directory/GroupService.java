@@ -208,7 +208,7 @@ public final class GroupService {
         ServedGroup.replyTo(
             reply,
             outcome -> {
-              if (outcome instanceof Outcome.Done(long revision, _)) {
+              if (outcome instanceof Outcome.Done(long revision, _, _)) {
                 done.accept(served.header(revision));
               } else {
                 served.answer(outcome, reply);

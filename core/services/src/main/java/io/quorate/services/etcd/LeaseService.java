@@ -182,7 +182,7 @@ final class LeaseService {
                           reply,
                           outcome -> {
                             switch (outcome) {
-                              case Outcome.Done(long _, Bytes keys) ->
+                              case Outcome.Done(long _, Bytes keys, _) ->
                                   timeToLive(lease, keys, reply);
                               case Outcome other -> served.answer(other, reply);
                             }

@@ -338,7 +338,8 @@ public final class ServedGroup {
 
   public void answer(Outcome outcome, Rpc.Reply reply) {
     switch (outcome) {
-      case Outcome.Done(long revision, Bytes body) -> reply.complete(headerField(revision), body);
+      case Outcome.Done(long revision, Bytes body, _) ->
+          reply.complete(headerField(revision), body);
       case Outcome.Failed(var why) -> reply.fail(why);
       case Outcome.Settled(var answer, boolean isCut) -> {
         if (answer instanceof Outcome.Failed) {
@@ -406,9 +407,24 @@ public final class ServedGroup {
           if (group.replica().backlog() > MAX_UNAPPLIED) {
             call.onFailure(CallFailure.TOO_MANY_REQUESTS);
           } else {
-            authorize(caller, command, call, encoded -> locks.propose(encoded, caller, call));
+            authorize(
+                caller,
+                command,
+                call,
+                encoded -> locks.propose(encoded, caller, audited(caller, call)));
           }
         });
+  }
+
+  private Callback<Outcome> audited(Caller caller, Callback<Outcome> call) {
+    return !caller.audit().isOn()
+        ? call
+        : Callback.of(
+            outcome -> {
+              caller.audit().onChange(name, outcome.changedAt());
+              call.onResult(outcome);
+            },
+            call::onFailure);
   }
 
   /// Continues if this replica is fit, once it no longer awaits `default`.

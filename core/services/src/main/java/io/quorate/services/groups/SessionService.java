@@ -173,7 +173,7 @@ public final class SessionService {
     }
     boolean tookEffect = answer instanceof Outcome.Done;
     long revision =
-        answer instanceof Outcome.Done(long written, _) ? written : served.store().revision();
+        answer instanceof Outcome.Done(long written, _, _) ? written : served.store().revision();
     reply.complete(
         SettleResponse.newBuilder().setHeader(served.header(revision)).setTookEffect(tookEffect));
   }
@@ -193,7 +193,7 @@ public final class SessionService {
   }
 
   private void onAcknowledged(Outcome outcome, Rpc.Reply reply) {
-    if (outcome instanceof Outcome.Done(long revision, _)) {
+    if (outcome instanceof Outcome.Done(long revision, _, _)) {
       reply.complete(AcknowledgeResponse.newBuilder().setHeader(served.header(revision)));
     } else {
       served.answer(outcome, reply);

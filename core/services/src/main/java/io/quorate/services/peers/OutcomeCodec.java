@@ -16,7 +16,7 @@ public final class OutcomeCodec {
 
   private static void write(Outcome outcome, WireWriter out) {
     switch (outcome) {
-      case Outcome.Done(long revision, var body) -> {
+      case Outcome.Done(long revision, var body, _) -> {
         out.u8(1);
         out.u64(revision);
         out.bytes(body);

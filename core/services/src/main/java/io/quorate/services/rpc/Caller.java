@@ -41,6 +41,8 @@ public interface Caller {
   /// Measures the call, if its method is [timed][ApiMethod#isTimed].
   CallTimer timer();
 
+  CallAudit audit();
+
   /// The authority for a command in a group.
   Authority authority(int group, Command command);
 }

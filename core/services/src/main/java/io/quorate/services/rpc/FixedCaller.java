@@ -46,6 +46,11 @@ record FixedCaller(Authority authority) implements Caller {
   }
 
   @Override
+  public CallAudit audit() {
+    return CallAudit.NONE;
+  }
+
+  @Override
   public CallTimer timer() {
     return CallTimer.NONE;
   }

@@ -59,7 +59,7 @@ public final class MachineCompactor {
         .range(
             HEAD,
             outcome -> {
-              if (!(outcome instanceof Outcome.Done(long revision, Bytes response))) {
+              if (!(outcome instanceof Outcome.Done(long revision, Bytes response, _))) {
                 done.after(INTERVAL_NANOS);
                 return;
               }

@@ -63,6 +63,7 @@ final class Connection implements StreamRpc.Requests, Watches.Client {
   private final Outbox outbox;
   private final Watches watches;
   private final StepTimer timer;
+  private final RequestAudit audit;
 
   /// Follows the requests in the inbox. No further request is taken until it is handled.
   private @Nullable LoginResult loginResult;
@@ -120,6 +121,7 @@ final class Connection implements StreamRpc.Requests, Watches.Client {
     this.outbox = new Outbox(responses, caller.charge(), served.node()::now);
     this.watches = new Watches(tree.watches(), this, caller.charge());
     this.timer = new StepTimer(tree, metadata, identities);
+    this.audit = new RequestAudit(caller.audit(), identities);
     askForMore();
   }
 
@@ -311,7 +313,8 @@ final class Connection implements StreamRpc.Requests, Watches.Client {
             accepted.onResult(outcome);
           }
         });
-    commands.propose(handshake.command(tree.settings()), call);
+    var operation = handshake.isNew() ? "CreateSession" : "Reconnect";
+    commands.propose(handshake.command(tree.settings()), audit.ofSession(operation, call));
   }
 
   private void onConnected(Handshake handshake, TreeSession granted, long began) {
@@ -367,7 +370,9 @@ final class Connection implements StreamRpc.Requests, Watches.Client {
     watches.clear();
     commands.propose(
         new TreeCommand.Close(session, number),
-        whenDone(done -> finish(out -> lastFrame.accept(done.revision(), out))));
+        audit.ofSession(
+            "CloseSession",
+            whenDone(done -> finish(out -> lastFrame.accept(done.revision(), out)))));
   }
 
   private void follow(LoginResult next) {
@@ -416,7 +421,9 @@ final class Connection implements StreamRpc.Requests, Watches.Client {
   private void propose(List<Packet> packets, boolean hasSpace, Callback<Outcome> call) {
     long now = served.node().wallMillis();
     var all = identities.access().identities();
-    commands.propose(new TreeCommand.Writes(session, number, now, hasSpace, all, packets), call);
+    commands.propose(
+        new TreeCommand.Writes(session, number, now, hasSpace, all, packets),
+        audit.ofWrites(packets, call));
   }
 
   private void onWritten(Outcome.Done done) {
@@ -458,6 +465,7 @@ final class Connection implements StreamRpc.Requests, Watches.Client {
                 watches.resume();
               } else {
                 result.large().forEach(each -> tree.largeZnodes().add(each, maxReplyBytes));
+                audit.onReads(packets.subList(0, result.answered()), result.frames());
                 inbox.putBack(packets.subList(result.answered(), packets.size()));
                 onRead(result);
               }
@@ -481,44 +489,47 @@ final class Connection implements StreamRpc.Requests, Watches.Client {
     switch (request) {
       case Operation.Sync(var path) ->
           served.whenReadable(
-              commands.orClose(_ -> {}), () -> reply(xid, out -> Jute.write(path, out)));
+              commands.orClose(_ -> {}), () -> reply(xid, request, out -> Jute.write(path, out)));
       case Operation.AddWatch(var path, var kind) -> {
         watches.add(path, kind);
-        reply(xid, out -> out.u32(ErrorCode.OK.number()));
+        reply(xid, request, out -> out.u32(ErrorCode.OK.number()));
       }
       case Operation.FindWatches(var path, var kinds, boolean removes) -> {
         boolean isFound = removes ? watches.remove(path, kinds) : watches.contains(path, kinds);
-        reply(xid, isFound ? ErrorCode.OK : ErrorCode.NO_WATCHER);
+        reply(xid, request, isFound ? ErrorCode.OK : ErrorCode.NO_WATCHER);
       }
       case Operation.Authenticate secret -> {
         if (identities.add(secret)) {
-          reply(xid, ErrorCode.OK);
+          reply(xid, request, ErrorCode.OK);
         } else {
+          audit.onOther(request, ErrorCode.AUTH_FAILED);
           refuse(
               out -> Replies.empty(xid, lastZxid, ErrorCode.AUTH_FAILED, out),
               Closing.NOT_AUTHENTICATED);
         }
       }
-      case Operation.WhoAmI _ -> reply(xid, identities::write);
-      case Operation.Ping _ -> reply(xid, ErrorCode.OK);
+      case Operation.WhoAmI _ -> reply(xid, request, identities::write);
+      case Operation.Ping _ -> reply(xid, request, ErrorCode.OK);
       case Operation.CloseSession _ ->
           closeSession((zxid, out) -> Replies.empty(xid, zxid, ErrorCode.OK, out));
       case Operation.Sasl _ ->
           refuse(out -> Replies.sasl(xid, ErrorCode.AUTH_FAILED, null, out), Closing.NO_SASL);
       case Operation.Refused(var error, boolean closes) when closes ->
           refuse(out -> Replies.empty(xid, lastZxid, error, out), Closing.UNSUPPORTED);
-      case Operation.Refused refused -> reply(xid, refused.error());
+      case Operation.Refused refused -> reply(xid, request, refused.error());
     }
   }
 
-  private void reply(int xid, Consumer<WireWriter> body) {
+  private void reply(int xid, Operation.Other request, Consumer<WireWriter> body) {
     if (!isClosed) {
+      audit.onOther(request, ErrorCode.OK);
       Replies.success(xid, lastZxid, body, outbox.writer());
       endStep();
     }
   }
 
-  private void reply(int xid, ErrorCode error) {
+  private void reply(int xid, Operation.Other request, ErrorCode error) {
+    audit.onOther(request, error);
     Replies.empty(xid, lastZxid, error, outbox.writer());
     endStep();
   }

@@ -29,6 +29,14 @@ final class Identities {
     return access;
   }
 
+  /// The identities as logs show them: with their schemes, and without the address.
+  List<String> names() {
+    return access.identities().stream()
+        .filter(each -> !each.scheme().equals(Identity.IP) && !each.equals(Identity.SUPER))
+        .map(each -> each.scheme().toUtf8() + ":" + each.user().toUtf8())
+        .toList();
+  }
+
   /// Any secret proves a digest, although no ACL may name it.
   ///
   /// @return false if the scheme is not supported, or if the connection has too many identities

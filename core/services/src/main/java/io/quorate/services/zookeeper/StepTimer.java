@@ -7,7 +7,6 @@ import io.quorate.services.rpc.Rpc;
 import io.quorate.services.rpc.RpcError;
 import io.quorate.services.traffic.Traffic;
 import io.quorate.store.storage.mvcc.KeyRange;
-import io.quorate.store.zookeeper.wire.Identity;
 import io.quorate.store.zookeeper.wire.Operation;
 import io.quorate.store.zookeeper.wire.Packet;
 import java.util.List;
@@ -78,16 +77,13 @@ final class StepTimer {
   }
 
   private CallSummary summary(int replyBytes, @Nullable RpcError error) {
-    var proved =
-        identities.access().identities().stream()
-            .filter(each -> !each.scheme().equals(Identity.IP) && !each.equals(Identity.SUPER))
-            .map(each -> each.scheme().toUtf8() + ":" + each.user().toUtf8());
+
     var user = metadata.caller().permit().user();
     var ofPort = user == null ? Stream.<String>empty() : Stream.of(user.name());
     var name = "ZooKeeper/" + packets.getFirst().operation().getClass().getSimpleName();
     return new CallSummary(
         packets.size() == 1 ? name : "%s and %s more".formatted(name, packets.size() - 1),
-        Stream.concat(proved, ofPort).toList(),
+        Stream.concat(identities.names().stream(), ofPort).toList(),
         metadata.credentials().address(),
         List.of(tree.services().name()),
         packets.stream()

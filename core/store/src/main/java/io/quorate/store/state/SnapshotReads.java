@@ -49,7 +49,7 @@ final class SnapshotReads {
     Read(Function<StoreView, T> work, Consumer<T> then, Requester requester, Runnable giveUp) {
       this(
           work,
-          result -> result instanceof Outcome.Done(_, Bytes body) ? body.length() : 0,
+          result -> result instanceof Outcome.Done(_, Bytes body, _) ? body.length() : 0,
           then,
           requester,
           giveUp);

@@ -132,7 +132,7 @@ public final class ApplyContext {
     command = null;
     prepared = null;
     var answer = outcome instanceof Outcome.Settled(var settled, _) ? settled : outcome;
-    if (answer instanceof Outcome.Done(_, Bytes body)) {
+    if (answer instanceof Outcome.Done(_, Bytes body, _)) {
       entryResponseBytes += body.length();
     }
   }

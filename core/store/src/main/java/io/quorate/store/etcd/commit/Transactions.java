@@ -48,6 +48,8 @@ public final class Transactions implements ApplyContext.Locks, Subject.Digested 
   /// Estimated heap use of a locked key or range in addition to its bytes.
   private static final long LOCK_OVERHEAD = 300;
 
+  private static final Bytes CHANGED = Bytes.of(new byte[] {1});
+
   private final ApplyContext context;
 
   /// The transactions that have locked keys here.
@@ -374,9 +376,15 @@ public final class Transactions implements ApplyContext.Locks, Subject.Digested 
   }
 
   /// The response has the revision of the writes, or the newest one if they were applied before.
+  /// Its body is empty unless this command has changed keys.
   Outcome finish(Finish asked) {
     if (end(asked.id()) instanceof Prepared held && held.position() == asked.position()) {
+      long before = context.revision();
       write(held.part());
+
+      if (context.revision() > before) {
+        return new Outcome.Done(context.revision(), CHANGED);
+      }
     }
     return context.done();
   }

@@ -123,7 +123,7 @@ public final class Transaction {
 
   private void add(List<OpResponse> parts, int kind, @Nullable Outcome outcome) {
     switch (outcome) {
-      case Outcome.Done(long revision, Bytes body) ->
+      case Outcome.Done(long revision, Bytes body, _) ->
           parts.add(new OpResponse(kind, revision, body));
       case Outcome.Failed(Failure why) -> failure = why;
       case null, default -> {}

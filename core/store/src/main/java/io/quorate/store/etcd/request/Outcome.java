@@ -5,13 +5,40 @@ import io.quorate.base.Bytes;
 import io.quorate.base.MalformedException;
 import io.quorate.base.WireReader;
 import io.quorate.base.WireWriter;
+import org.jspecify.annotations.Nullable;
 
 /// The result of a request.
 public sealed interface Outcome {
+  /// The revision at which the command has changed keys; 0 if it has changed none.
+  default long changedAt() {
+    return switch (this) {
+      case Done done when done.newRevisions > 0 -> done.revision;
+      case Settled settled -> settled.answer.changedAt();
+      default -> 0;
+    };
+  }
+
   /// @param revision for the response header: the revision of the write, or the store's when it was
   ///   read
   /// @param body the encoded response without its header, which the answering node adds
-  record Done(long revision, Bytes body) implements Outcome {
+  /// @param newRevisions how many revisions the command has added, up to `revision`. It is neither
+  ///   stored on disk nor sent to other nodes
+  record Done(long revision, Bytes body, long newRevisions) implements Outcome {
+    public Done(long revision, Bytes body) {
+      this(revision, body, 0);
+    }
+
+    /// Compares what the client gets.
+    @Override
+    public boolean equals(@Nullable Object other) {
+      return other instanceof Done done && revision == done.revision && body.equals(done.body);
+    }
+
+    @Override
+    public int hashCode() {
+      return 31 * Long.hashCode(revision) + body.hashCode();
+    }
+
     /// The outcome of a command that answers with a position in the log.
     public static Done ofPosition(long revision, long position) {
       var body = new WireWriter(Long.BYTES);

@@ -167,7 +167,7 @@ public final class Sessions implements Subject.Digested {
 
   private static long sizeOf(Settled settled) {
     return ANSWER_OVERHEAD
-        + (settled.answer() instanceof Outcome.Done(_, Bytes body) ? body.length() : 0);
+        + (settled.answer() instanceof Outcome.Done(_, Bytes body, _) ? body.length() : 0);
   }
 
   public int count() {
@@ -346,7 +346,7 @@ public final class Sessions implements Subject.Digested {
             acknowledged,
             number,
             StoredAnswer.of(command.type() == KeyCommands.TXN, answer));
-    return answer instanceof Outcome.Done(_, Bytes body) && body.length() <= maxReply
+    return answer instanceof Outcome.Done(_, Bytes body, _) && body.length() <= maxReply
         ? new Settled(answer, false)
         : kept;
   }

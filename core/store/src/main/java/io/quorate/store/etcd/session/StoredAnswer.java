@@ -27,7 +27,7 @@ public final class StoredAnswer {
       Codec.of(
           (settled, out) -> {
             switch (settled.answer()) {
-              case Outcome.Done(long revision, Bytes body) -> {
+              case Outcome.Done(long revision, Bytes body, _) -> {
                 out.u8(settled.isCut() ? CUT : DONE);
                 out.varint(revision);
                 out.bytes(body);
@@ -56,7 +56,7 @@ public final class StoredAnswer {
   /// @param answer null to delete it
   public static void put(Memtable memtable, long session, long number, @Nullable Settled answer) {
     int bytes =
-        answer != null && answer.answer() instanceof Outcome.Done(_, Bytes body)
+        answer != null && answer.answer() instanceof Outcome.Done(_, Bytes body, _)
             ? body.length()
             : 0;
     RECORDS.put(memtable, MetaKey.ANSWER.with(session, number), answer, bytes);
@@ -72,9 +72,11 @@ public final class StoredAnswer {
 
   /// Only the revision is kept of a long response, and `succeeded` of one to a transaction.
   public static Settled of(boolean isTxn, Outcome answer) {
-    if (answer instanceof Outcome.Done(long revision, Bytes body) && body.length() > MAX_BYTES) {
+    if (answer instanceof Outcome.Done(long revision, Bytes body, long added)
+        && body.length() > MAX_BYTES) {
       boolean succeeded = isTxn && body.slice(0, SUCCEEDED.length()).equals(SUCCEEDED);
-      return new Settled(new Outcome.Done(revision, succeeded ? SUCCEEDED : Bytes.EMPTY), true);
+      return new Settled(
+          new Outcome.Done(revision, succeeded ? SUCCEEDED : Bytes.EMPTY, added), true);
     }
     return answer instanceof Settled cut ? cut : new Settled(answer, false);
   }

@@ -10,11 +10,13 @@ import io.quorate.store.cluster.users.CommandAuthorizer;
 import io.quorate.store.etcd.command.Action;
 import io.quorate.store.etcd.command.ApplyContext;
 import io.quorate.store.etcd.command.Command;
+import io.quorate.store.etcd.command.CommandType;
 import io.quorate.store.etcd.command.Subject;
 import io.quorate.store.etcd.keys.KvWrites;
 import io.quorate.store.etcd.lease.LeaseCommands;
 import io.quorate.store.etcd.request.Outcome;
 import io.quorate.store.etcd.session.Sessions;
+import io.quorate.store.zookeeper.Tree;
 import io.quorate.store.zookeeper.TreeChange;
 import java.util.ArrayList;
 import java.util.List;
@@ -23,6 +25,12 @@ import org.jspecify.annotations.Nullable;
 /// Passes each command to its subject, if its sender, its session and the kind of the group allow
 /// it.
 public final class Dispatcher {
+  /// Is told of the changes of keys that this node has proposed in its own name, such as the expiry
+  /// of a lease.
+  public interface OwnChanges {
+    void onChange(CommandType type, long firstRevision, long lastRevision);
+  }
+
   private final ApplyContext context;
   private final List<Object> subjects = new ArrayList<>();
   private final CommandAuthorizer authorizer;
@@ -79,12 +87,35 @@ public final class Dispatcher {
     }
     context.onCommandStart(command, responseNeeded || command.session() != 0);
     return command.session() == 0
-        ? command.type().apply(context, request)
+        ? run(command, request)
         : sessions.apply(
             command,
             context.revision(),
             responseNeeded ? context.responseBytesLeft() : 0,
-            () -> command.type().apply(context, request));
+            () -> run(command, request));
+  }
+
+  /// Applies a command, and adds the number of its revisions to the outcome.
+  private Outcome run(Command command, @Nullable Object request) {
+    long before = context.revision();
+    var outcome = command.type().apply(context, request);
+    long last = context.revision();
+
+    if (last == before || !(outcome instanceof Outcome.Done done)) {
+      return outcome;
+    } else if (context.isResponseNeeded() && isOwnChange(command)) {
+      context
+          .observers()
+          .tell(OwnChanges.class, by -> by.onChange(command.type(), before + 1, last));
+    }
+    return new Outcome.Done(done.revision(), done.body(), last - before);
+  }
+
+  private static boolean isOwnChange(Command command) {
+    var type = command.type();
+    return type.mayComeFromClients()
+        ? command.authority().isOfNode()
+        : type == LeaseCommands.EXPIRE || type == Tree.SWEEP;
   }
 
   /// A group serves no clients while it follows an etcd, or waits for its floor.

@@ -1,5 +1,7 @@
 package io.quorate.store.zookeeper.wire;
 
+import java.util.Arrays;
+
 /// The errors of replies, with ZooKeeper's numbers.
 public enum ErrorCode {
   OK(0),
@@ -27,6 +29,11 @@ public enum ErrorCode {
 
   ErrorCode(int number) {
     this.number = number;
+  }
+
+  /// @param number of an error that this enum has
+  static ErrorCode of(int number) {
+    return Arrays.stream(values()).filter(each -> each.number == number).findFirst().orElseThrow();
   }
 
   public int number() {

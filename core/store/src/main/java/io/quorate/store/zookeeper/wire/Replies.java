@@ -2,6 +2,9 @@ package io.quorate.store.zookeeper.wire;
 
 import io.quorate.base.Bytes;
 import io.quorate.base.WireWriter;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -15,7 +18,51 @@ public final class Replies {
   /// The state of the session that each event names.
   private static final int CONNECTED = 3;
 
+  /// The size of the header of a reply, without the length of its frame.
+  private static final int HEADER_BYTES = 16;
+
+  /// The size of the header of a part of a multi.
+  private static final int PART_BYTES = 9;
+
+  /// The result of a request.
+  ///
+  /// @param error for a multi that has failed, the error of the part that has caused that
+  public record Header(long zxid, ErrorCode error) {}
+
   private Replies() {}
+
+  /// Reads the results of requests from the frames that this node has encoded, and skips events.
+  public static List<Header> headers(List<Packet> requests, Bytes frames) {
+    var headers = new ArrayList<Header>(requests.size());
+    var in = frames.asByteBuffer();
+
+    while (headers.size() < requests.size()) {
+      var request = requests.get(headers.size());
+      int length = in.getInt();
+      int end = in.position() + length;
+
+      if (in.getInt() == request.xid()) {
+        long zxid = in.getLong();
+        int error = in.getInt();
+        boolean hasParts = request.operation() instanceof Operation.Multi && length > HEADER_BYTES;
+        headers.add(new Header(zxid, ErrorCode.of(hasParts ? errorOfParts(in, end) : error)));
+      }
+      in.position(end);
+    }
+    return headers;
+  }
+
+  /// The parts of a failed multi all have an error, which is `OK` before the part that has failed.
+  private static int errorOfParts(ByteBuffer in, int end) {
+    int error = 0;
+
+    for (int at = in.position();
+        error == 0 && at + PART_BYTES < end && in.getInt(at) == OpCode.ERROR;
+        at += PART_BYTES + Integer.BYTES) {
+      error = in.getInt(at + PART_BYTES);
+    }
+    return error;
+  }
 
   /// Writes the header of a reply. Its body follows.
   ///

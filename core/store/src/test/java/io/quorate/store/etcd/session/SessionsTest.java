@@ -6,11 +6,13 @@ import static io.quorate.store.StoreHarness.putOf;
 import static io.quorate.store.StoreHarness.rangeOf;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.protobuf.ByteString;
 import com.google.protobuf.MessageLite;
 import io.quorate.api.AlarmRequest;
 import io.quorate.api.AlarmRequest.AlarmAction;
 import io.quorate.api.AlarmType;
 import io.quorate.api.Compare;
+import io.quorate.api.DeleteRangeRequest;
 import io.quorate.api.DeleteRangeResponse;
 import io.quorate.api.LeaseRevokeRequest;
 import io.quorate.api.PutResponse;
@@ -120,6 +122,17 @@ class SessionsTest {
       id(open(100 + open, 1, 60));
     }
     assertThat(open(8, 1, 60)).isEqualTo(new Failed(Failure.NO_SPACE));
+  }
+
+  @Test
+  void repeatedWriteTellsWhetherItHasChangedKeys() {
+    var delete = DeleteRangeRequest.newBuilder().setKey(ByteString.copyFromUtf8("missing")).build();
+
+    for (int attempt = 0; attempt < 2; attempt++) {
+      assertThat(put(1, 0, "a").changedAt()).isEqualTo(2);
+      assertThat(apply(command(KeyCommands.DELETE_RANGE, 2, 0, delete)).changedAt()).isZero();
+      assertThat(put(3, 0, "b").changedAt()).isEqualTo(3);
+    }
   }
 
   private static long id(Outcome opened) throws MalformedException {

@@ -1,0 +1,132 @@
+package io.quorate.services.auth;
+
+import io.quorate.api.errors.Code;
+import io.quorate.base.Bytes;
+import io.quorate.services.rpc.ApiMethod;
+import io.quorate.services.rpc.CallAudit;
+import io.quorate.services.rpc.Rpc;
+import io.quorate.services.zookeeper.TreeService;
+import java.util.ArrayList;
+import java.util.List;
+
+/// Writes the lines of one call or stream into the audit log. A change gets its line as soon as it
+/// is applied, because the call may last much longer, or fail afterwards.
+final class AuditedCall implements CallAudit {
+  /// The methods that `--audit-level writes` leaves out. Snapshots are not among them, because they
+  /// reveal all data at once.
+  private static final List<String> READS =
+      List.of(
+          ("Range RangeStream Watch LeaseTimeToLive LeaseLeases LeaseKeepAlive Acknowledge Leader"
+                  + " Observe Await Status Hash HashKV MemberList AuthStatus UserGet UserList"
+                  + " RoleGet RoleList List Overview Activity Changes Takeovers State Prefixes Top")
+              .split(" "));
+
+  /// These methods count as reads if their request names no key to write.
+  private static final List<String> TRANSACTIONS = List.of("Txn", "Commit");
+
+  /// The outcomes that are logged even for reads, in gRPC's and in ZooKeeper's terms.
+  private static final List<String> DENIALS =
+      List.of("PERMISSION_DENIED", "UNAUTHENTICATED", "NO_AUTH");
+
+  private final Authorizer authorizer;
+  private final AuthPorts.Audit log;
+  private final ApiMethod<?> method;
+  private final Rpc.Metadata metadata;
+  private final CheckedCaller caller;
+
+  /// The groups in which the present request has a line already.
+  private final List<String> changed = new ArrayList<>(0);
+
+  AuditedCall(
+      Authorizer authorizer,
+      AuthPorts.Audit log,
+      ApiMethod<?> method,
+      Rpc.Metadata metadata,
+      CheckedCaller caller) {
+    this.authorizer = authorizer;
+    this.log = log;
+    this.method = method;
+    this.metadata = metadata;
+    this.caller = caller;
+  }
+
+  @Override
+  public boolean isOn() {
+    return true;
+  }
+
+  /// A tree reports its requests singly, although several of them share a command.
+  @Override
+  public void onChange(String group, long revision) {
+    if (revision != 0 && !method.descriptor().equals(TreeService.CONNECT)) {
+      changed.add(group);
+      write(group, method.name(), "", List.of(), Code.OK.name(), revision);
+    }
+  }
+
+  @Override
+  public void onTreeRequest(
+      String operation, boolean isRead, List<String> identities, String outcome, long revision) {
+    if (!isRead || includesRead(outcome)) {
+      var group = authorizer.groupsOf(method, metadata, Bytes.EMPTY, caller).getFirst();
+      write(group, "ZooKeeper/" + operation, "", identities, outcome, revision);
+    }
+  }
+
+  /// Writes a line for each group of a request, unless the line of its change says the same.
+  ///
+  /// @param request empty if it must not be parsed
+  void onRequest(Bytes request, Code outcome) {
+    if (includesRead(outcome.name()) || !isRead(request)) {
+      var target = method.targetOf(request, authorizer.minVersions().policy());
+
+      for (var group : authorizer.groupsOf(method, metadata, request, caller)) {
+        if (outcome != Code.OK || !changed.contains(group)) {
+          write(group, method.name(), target, List.of(), outcome.name(), 0);
+        }
+      }
+    }
+    changed.clear();
+  }
+
+  private boolean includesRead(String outcome) {
+    return log.hasReads() || DENIALS.contains(outcome);
+  }
+
+  private boolean isRead(Bytes request) {
+    var name = method.descriptor().getBareMethodName();
+    return READS.contains(name)
+        || (TRANSACTIONS.contains(name)
+            && !request.isEmpty()
+            && authorizer.demand(method, metadata, request).uses().stream()
+                .allMatch(use -> use.written().isEmpty()));
+  }
+
+  /// While authentication is off, a certificate still tells who has called.
+  private String user() {
+    var commonName = metadata.credentials().commonName();
+    boolean hasUsers = authorizer.minVersions().policy().isEnabled();
+    return hasUsers || commonName == null ? caller.name() : commonName;
+  }
+
+  private void write(
+      String group,
+      String call,
+      String target,
+      List<String> identities,
+      String outcome,
+      long revision) {
+    log.lines()
+        .accept(
+            new AuthPorts.AuditRecord(
+                authorizer.wallMillis(),
+                user(),
+                String.join(" ", identities),
+                metadata.credentials().address(),
+                group,
+                call,
+                target,
+                outcome,
+                revision));
+  }
+}
