@@ -68,7 +68,7 @@ final class Shell {
   private final InProcessTransport inProcess;
   private final ClientCore core;
   private final ReleaserLink releaser;
-  private final Thread hook = new Thread(this::exit, "quorate-client-exit");
+  private final Thread hook = new Thread(this::exit, ContainerExit.HOOK);
   private final Set<Dependent> dependents = ConcurrentHashMap.newKeySet();
   private final ThreadHolds threadHolds = new ThreadHolds();
 
@@ -285,6 +285,14 @@ final class Shell {
     prepared.awaitEnd();
     start(View.DEFAULT, task -> core.finishExit(releaser::add)).awaitEnd();
     releaser.awaitSent();
+    if (ContainerExit.awaitLastJob(this::hasLocks)) {
+      close();
+    }
+  }
+
+  private boolean hasLocks() {
+    var asked = start(View.DEFAULT, task -> Promise.of(!core.leasesWithKeys().isEmpty()));
+    return asked.result.exceptionally(isClosed -> false).join();
   }
 
   private CompletableFuture<Void> tellDependents(

@@ -2,6 +2,7 @@ package io.quorate.system.client;
 
 import static io.quorate.test.Patience.PATIENCE;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.quorate.client.Consistency;
 import io.quorate.client.Event;
@@ -19,6 +20,7 @@ import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CountDownLatch;
@@ -27,6 +29,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /// A Java client whose program ends, or whose cluster is replaced.
 class ClientLifeIT {
@@ -128,6 +132,69 @@ class ClientLifeIT {
       assertThat(ran.out().lines()).as(ran.err()).containsExactly("elected", "job done");
       assertThat(client.lock("job").tryAcquire(PATIENCE)).isPresent();
       assertThat(client.election("scheduler").leader()).isEmpty();
+    }
+  }
+
+  /// The JVM is the first process of its namespace, so no other one outlives it.
+  @ParameterizedTest
+  @CsvSource({
+    "returns, true",
+    "exits, true",
+    "closes, true",
+    "unlocks, true",
+    "hook, true",
+    "daemon, false",
+    "virtual, false",
+    "interrupted, false"
+  })
+  void containerPassesItsLockOnUnlessAJobMayStillRun(String end, boolean passesOn)
+      throws Exception {
+    var unshare = List.of("unshare", "--map-root-user", "--pid", "--fork");
+    assumeTrue(Cluster.run(List.of("sh", "-c", String.join(" ", unshare) + " true")).exit() == 0);
+    try (var cluster = EmbeddedCluster.start();
+        var client = cluster.connect()) {
+      var command = new ArrayList<>(unshare);
+      command.addAll(
+          List.of(
+              Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+              "-XX:TieredStopAtLevel=1",
+              "-cp",
+              System.getProperty("java.class.path"),
+              Contained.class.getName(),
+              cluster.addresses().getFirst(),
+              end));
+      Cluster.run(command).success();
+      assertThat(client.lock("job").tryAcquire(Duration.ZERO).isPresent()).isEqualTo(passesOn);
+      assertThat(client.get("done").isPresent()).isEqualTo(end.equals("hook"));
+    }
+  }
+
+  /// Takes a lock, and ends in one of several ways.
+  static final class Contained {
+    private Contained() {}
+
+    public static void main(String[] arguments) throws InterruptedException {
+      var client = QuorateClient.connect(arguments[0]);
+      var held = client.lock("job", LONG_LEASE, NOBODY).acquire();
+      Runnable endless = () -> LockSupport.parkNanos(LONG_LEASE.toNanos());
+      Runnable lastStep =
+          () -> {
+            LockSupport.parkNanos(TimeUnit.SECONDS.toNanos(3));
+            held.guarded().put("done", "");
+          };
+      switch (arguments[1]) {
+        case "exits" -> System.exit(0);
+        case "closes" -> client.close();
+        case "unlocks" -> held.close();
+        case "hook" -> Runtime.getRuntime().addShutdownHook(new Thread(lastStep));
+        case "daemon" -> Thread.ofPlatform().daemon().start(endless);
+        case "virtual" -> Thread.ofVirtual().start(endless);
+        case "interrupted" -> {
+          new Thread(() -> System.exit(0)).start();
+          endless.run();
+        }
+        default -> {}
+      }
     }
   }
 

@@ -196,7 +196,7 @@ public final class ClientCore {
         });
   }
 
-  private List<TrustedLease> leasesWithKeys() {
+  public List<TrustedLease> leasesWithKeys() {
     return leases.stream().filter(each -> !each.keys().isEmpty()).toList();
   }
 

@@ -1,0 +1,69 @@
+package io.quorate.client;
+
+import java.util.Arrays;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
+import java.util.regex.Pattern;
+
+/// Finds the moment of a shutdown at which no job can run any more. A container ends with its JVM
+/// and kills the [Releaser], so the client must release the locks there before the JVM ends.
+final class ContainerExit {
+  static final String HOOK = "quorate-client-exit";
+
+  /// Linux gives lower numbers only to the first processes of a machine or a container.
+  private static final int RESERVED_PIDS = 300;
+
+  /// The JVM does not show whether a thread is a hook, so the wait may be for one that never ends.
+  private static final long PATIENCE = TimeUnit.SECONDS.toNanos(5);
+
+  private static final long PAUSE = TimeUnit.MILLISECONDS.toNanos(20);
+
+  /// The classes that run no job by themselves.
+  private static final Pattern RUNTIME =
+      Pattern.compile("(java|jdk|sun|com\\.sun|io\\.quorate\\.client|io\\.grpc|.*\\.netty)\\..*");
+
+  /// The classes in which the thread of a library, such as a logger, waits for work.
+  private static final Pattern IDLE = Pattern.compile("java\\..*Queue|sun\\.nio\\..*SelectorImpl");
+
+  private ContainerExit() {}
+
+  /// Returns whether this is a container, and the program has stopped while it still has locks.
+  static boolean awaitLastJob(BooleanSupplier hasLocks) {
+    long end = System.nanoTime() + PATIENCE;
+    boolean wasQuiet = false;
+    while (ProcessHandle.current().pid() < RESERVED_PIDS
+        && System.nanoTime() - end < 0
+        && hasLocks.getAsBoolean()) {
+      var stacks = Thread.getAllStackTraces();
+      if (stacks.keySet().stream().anyMatch(ContainerExit::servesVirtualThreads)) {
+        return false; // no list shows whether one of them is in a job
+      }
+      boolean isQuiet =
+          stacks.entrySet().stream().noneMatch(e -> mayWork(e.getKey(), e.getValue()));
+      // The first list may lack a thread that was started while the stacks were read.
+      if (isQuiet && wasQuiet) {
+        return true;
+      }
+      wasQuiet = isQuiet;
+      LockSupport.parkNanos(PAUSE);
+    }
+    return false;
+  }
+
+  private static boolean servesVirtualThreads(Thread thread) {
+    return thread.getName().startsWith("VirtualThread-")
+        || thread.getClass().getSimpleName().equals("CarrierThread");
+  }
+
+  private static boolean mayWork(Thread thread, StackTraceElement[] stack) {
+    var classes = Arrays.stream(stack).map(StackTraceElement::getClassName).toList();
+    if (classes.contains("java.lang.Shutdown")) {
+      return thread.getState() == Thread.State.RUNNABLE; // it is still starting the hooks
+    } else if (!thread.isDaemon()) {
+      return !thread.getName().equals(HOOK);
+    }
+    return !classes.stream().allMatch(RUNTIME.asMatchPredicate())
+        && classes.stream().noneMatch(IDLE.asMatchPredicate());
+  }
+}
