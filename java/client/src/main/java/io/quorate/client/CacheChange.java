@@ -2,8 +2,10 @@ package io.quorate.client;
 
 import io.quorate.client.core.Done;
 import io.quorate.client.core.cache.CacheProtocol;
+import io.quorate.client.core.cache.Reading;
 import io.quorate.client.core.recipes.Hold;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Objects;
@@ -22,6 +24,9 @@ public final class CacheChange implements AutoCloseable {
   /// Null stands for all keys. The hold is missing if the eviction has failed.
   private final Map<@Nullable String, Optional<Hold>> holds = new LinkedHashMap<>();
 
+  /// What [#expectPut] has read, by the same keys.
+  private final Map<@Nullable String, Reading<?>> misses = new HashMap<>();
+
   CacheChange(SharedCache<?> cache, CacheProtocol<?> protocol) {
     this.cache = cache;
     this.protocol = protocol;
@@ -37,6 +42,22 @@ public final class CacheChange implements AutoCloseable {
   /// The same for all keys.
   public void clear() {
     begin(null);
+  }
+
+  /// Evicts a key, and prepares [SharedCache#put(String, Object, CacheChange)].
+  ///
+  /// @param key null for all keys, if it is not known yet
+  public void expectPut(@Nullable String key) {
+    begin(key);
+    var hold = Objects.requireNonNull(holds.get(key)).orElse(null);
+    if (hold != null && !misses.containsKey(key)) {
+      misses.put(key, cache.await(cache.start(task -> protocol.readInChange(task, key, hold))));
+    }
+  }
+
+  /// Null if no put of the key was expected.
+  @Nullable Reading<?> missFor(String key) {
+    return misses.getOrDefault(key, misses.get(null));
   }
 
   private void begin(@Nullable String key) {
@@ -58,8 +79,14 @@ public final class CacheChange implements AutoCloseable {
   @Override
   public void close() {
     var ends = new ArrayList<Shell.Job<Done>>();
-    holds.forEach(
-        (key, hold) -> ends.add(cache.start(task -> protocol.endChange(task, key, hold))));
+    holds.forEach((key, hold) -> {
+      boolean isQuiet = hold.isPresent() && misses.containsKey(key);
+      ends.add(
+          cache.start(task ->
+              isQuiet
+                  ? protocol.endChangeQuietly(task, key, hold.get())
+                  : protocol.endChange(task, key, hold)));
+    });
     holds.clear();
     ends.forEach(cache::await);
   }

@@ -219,6 +219,19 @@ public final class SharedCache<V> implements AutoCloseable {
     counters.puts.increment();
   }
 
+  /// Stores the result of a closed change that has [expected][CacheChange#expectPut] it. If another
+  /// change of the key has overlapped that one, the key is evicted, because either may be the
+  /// newer.
+  public void put(String key, V value, CacheChange change) {
+    requireValid(key);
+    var miss = change.missFor(key);
+    if (miss == null) {
+      evict(key);
+    } else {
+      storeOrEvict(key, miss.missOf(key), value);
+    }
+  }
+
   void storeOrEvict(String key, Reading<V> miss, V value) {
     var bytes = encodeOrEvict(key, value);
     write(task -> protocol.storeOrEvict(task, miss, bytes));

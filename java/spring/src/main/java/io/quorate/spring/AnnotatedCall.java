@@ -46,6 +46,9 @@ final class AnnotatedCall {
   /// The writes before the subscription, which are repeated for a reactive transaction.
   private final List<Runnable> earlyWrites = new CopyOnWriteArrayList<>();
 
+  /// Keeps the method's keys out of the caches while it runs.
+  private volatile CacheTransaction change = new CacheTransaction();
+
   private volatile boolean hasCommitted;
   private volatile boolean hasRolledBack;
   private volatile boolean usesQuorate;
@@ -63,6 +66,17 @@ final class AnnotatedCall {
 
   @Nullable CacheTransaction transaction() {
     return transaction;
+  }
+
+  CacheTransaction change() {
+    return change;
+  }
+
+  /// A publisher does its work after the method has returned, once for each subscription.
+  CacheTransaction nextChange() {
+    var next = new CacheTransaction();
+    change = next;
+    return next;
   }
 
   /// A transaction commits within the method.

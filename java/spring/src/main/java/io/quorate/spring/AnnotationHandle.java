@@ -78,7 +78,7 @@ final class AnnotationHandle extends CacheHandle {
     if (lookup != null) {
       return () -> lookup.store(value);
     }
-    return isLoad() ? () -> {} : () -> cache.put(key, value);
+    return isLoad() ? () -> {} : () -> use.call().change().put(cache, key, value);
   }
 
   @Override

@@ -4,11 +4,12 @@ import static java.util.Objects.requireNonNull;
 
 import io.quorate.client.SharedCache;
 import java.lang.reflect.Method;
+import java.util.ArrayList;
 import java.util.Collection;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.springframework.aop.framework.AopProxyUtils;
@@ -21,9 +22,11 @@ import org.springframework.cache.interceptor.CacheInterceptor;
 import org.springframework.cache.interceptor.CacheOperation;
 import org.springframework.cache.interceptor.CacheOperationInvocationContext;
 import org.springframework.cache.interceptor.CacheOperationInvoker;
+import org.springframework.cache.interceptor.CachePutOperation;
 import org.springframework.cache.interceptor.CacheResolver;
 import org.springframework.cache.interceptor.CacheableOperation;
 import org.springframework.core.PriorityOrdered;
+import org.springframework.expression.EvaluationException;
 
 /// Spring's interceptor for the cache annotations, which also tells [QuorateCacheManager] for which
 /// annotation it asks. `CacheManager.getCache` has no parameter for that, and the application may
@@ -78,41 +81,24 @@ final class BindingInterceptor extends CacheInterceptor {
       CacheOperationInvoker invoker, Object target, Method method, Object[] arguments) {
     boolean mayBlock = !isAsync.computeIfAbsent(method, BindingInterceptor::returnsLater);
     var call = new AnnotatedCall(mayBlock, this::getErrorHandler);
-    var following = followingCommits(invoker, call, target, method, arguments);
-    return call.delayed(
-        with(CALL, call, () -> super.execute(following, target, method, arguments)));
+    CacheOperationInvoker changing =
+        () -> {
+          var bean = AopProxyUtils.ultimateTargetClass(target);
+          var keys = keysOf(bean, target, method, arguments);
+          return new SourceChange(call, keys, this::getErrorHandler).invoke(invoker, method, bean);
+        };
+    return call.delayed(with(CALL, call, () -> super.execute(changing, target, method, arguments)));
   }
 
-  /// Returns an invoker that evicts the keys of a method's evictions and puts before its commits.
-  private CacheOperationInvoker followingCommits(
-      CacheOperationInvoker invoker,
-      AnnotatedCall call,
-      Object target,
-      Method method,
-      Object[] arguments) {
-    var bean = AopProxyUtils.ultimateTargetClass(target);
+  /// The keys of a method's evictions and puts.
+  private List<SourceChange.Key> keysOf(
+      Class<?> bean, Object target, Method method, Object[] arguments) {
     var all = requireNonNull(getCacheOperationSource()).getCacheOperations(method, bean);
-    if (!CacheTransaction.IS_POSSIBLE || all == null) {
-      return invoker;
-    }
-    var changes = all.stream().filter(each -> !(each instanceof CacheableOperation)).toList();
-    Consumer<CacheTransaction> evictions =
-        transaction -> {
-          call.onCommit();
-          for (var each : changes) {
-            CacheTransaction.logFailure(() ->
-                new EarlyContext(getCacheOperationMetadata(each, method, bean), arguments, target)
-                    .evict(transaction));
-          }
-        };
-    return () -> {
-      var result = ThreadTransactions.invoke(invoker, call, evictions);
-      var adapter =
-          result == null || changes.isEmpty() ? null : Publishers.adapterOf(result.getClass());
-      return result != null && adapter != null && ReactiveTransactions.isTransactional(method, bean)
-          ? ReactiveTransactions.evicting(adapter, result, evictions)
-          : result;
-    };
+    return requireNonNull(all).stream()
+        .filter(each -> !(each instanceof CacheableOperation))
+        .map(each -> getCacheOperationMetadata(each, method, bean))
+        .flatMap(each -> new EarlyContext(each, arguments, target).keys().stream())
+        .toList();
   }
 
   /// Evaluates an annotation before the method has a result.
@@ -123,18 +109,33 @@ final class BindingInterceptor extends CacheInterceptor {
       super(metadata, arguments, target);
     }
 
-    void evict(CacheTransaction transaction) {
+    List<SourceChange.Key> keys() {
+      var keys = new ArrayList<SourceChange.Key>();
+      for (var each : getCaches()) {
+        if (each.getNativeCache() instanceof SharedCache<?> shared && mayApply()) {
+          boolean isPut = getOperation() instanceof CachePutOperation;
+          keys.add(new SourceChange.Key(each, shared, key(), isPut));
+        }
+      }
+      return keys;
+    }
+
+    private boolean mayApply() {
+      try {
+        return getOperation().getCondition().contains(RESULT) || isConditionPassing(null);
+      } catch (EvaluationException e) {
+        return true; // it needs a field that the method sets
+      }
+    }
+
+    /// Null for all keys, and for a key that is known only afterwards.
+    private @Nullable Object key() {
       var operation = getOperation();
       boolean isClear = operation instanceof CacheEvictOperation evict && evict.isCacheWide();
-      if ((!isClear && operation.getKey().contains(RESULT))
-          || (!operation.getCondition().contains(RESULT) && !isConditionPassing(null))) {
-        return;
-      }
-      for (var each : getCaches()) {
-        if (each.getNativeCache() instanceof SharedCache<?> cache) {
-          var key = isClear ? null : KeyTexts.of(requireNonNull(generateKey(null)));
-          CacheTransaction.logFailure(() -> CacheTransaction.evict(transaction, cache, key));
-        }
+      try {
+        return isClear || operation.getKey().contains(RESULT) ? null : generateKey(null);
+      } catch (RuntimeException e) {
+        return null; // Spring evaluates it again, and then reports a mistake
       }
     }
   }

@@ -13,8 +13,9 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.cache.Cache.ValueWrapper;
 import org.springframework.util.ClassUtils;
 
-/// What one Spring transaction does to the caches. Its evicted keys stay out of them until its end,
-/// because other callers would load the old values, and store them again.
+/// What one Spring transaction, or one method that changes a source, does to the caches. Its
+/// evicted keys stay out of them until its end, because other callers would load the old values,
+/// and store them again.
 final class CacheTransaction {
   /// If not, [ThreadTransactions] and [ReactiveTransactions] cannot be loaded.
   static final boolean IS_POSSIBLE =
@@ -84,6 +85,17 @@ final class CacheTransaction {
       change.evict(key);
     }
     return true;
+  }
+
+  /// Evicts a key whose new value [#put] may store after the end.
+  ///
+  /// @param key null for all keys
+  void expectPut(SharedCache<?> cache, @Nullable String key) {
+    runLocked(() -> changes.computeIfAbsent(cache, SharedCache::change).expectPut(key));
+  }
+
+  void put(SharedCache<ValueWrapper> cache, String key, ValueWrapper value) {
+    runLocked(() -> cache.put(key, value, changes.computeIfAbsent(cache, SharedCache::change)));
   }
 
   /// Whether the transaction has changed the source of a key, so that a hit could hide its write.

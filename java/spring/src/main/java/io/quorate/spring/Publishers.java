@@ -1,15 +1,20 @@
 package io.quorate.spring;
 
 import java.lang.reflect.Method;
+import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.BiFunction;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.springframework.core.ReactiveAdapter;
 import org.springframework.core.ReactiveAdapterRegistry;
 import org.springframework.util.ClassUtils;
+import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
+import reactor.core.scheduler.Schedulers;
 
 /// The reactive types whose content Spring caches. It does that only if Reactor is present.
 final class Publishers {
@@ -46,7 +51,36 @@ final class Publishers {
   }
 
   /// The JVM loads this class only if there is an adapter.
-  private static final class WithReactor {
+  static final class WithReactor {
+    /// A statement that was sent before a cancellation may still be committed.
+    private static final Duration AFTER_CANCELLATION = Duration.ofSeconds(10);
+
+    private WithReactor() {}
+
+    static Mono<Void> blocking(Runnable work) {
+      return Mono.<Void>fromRunnable(work).subscribeOn(Schedulers.boundedElastic());
+    }
+
+    /// Returns a publisher of the same kind whose keys are evicted for as long as it runs.
+    static Object evicting(
+        ReactiveAdapter adapter,
+        Object publisher,
+        Supplier<CacheTransaction> changes,
+        Consumer<CacheTransaction> evictions) {
+      var source = adapter.<Object>toPublisher(publisher);
+      var begin = Mono.fromSupplier(changes);
+      Function<CacheTransaction, Mono<Void>> evict = each -> blocking(() -> evictions.accept(each));
+      Function<CacheTransaction, Mono<Void>> end = each -> blocking(() -> each.end(false));
+      BiFunction<CacheTransaction, Throwable, Mono<Void>> fail = (each, e) -> end.apply(each);
+      Function<CacheTransaction, Mono<Void>> cancel =
+          each -> Mono.delay(AFTER_CANCELLATION).then(end.apply(each));
+      return adapter.fromPublisher(
+          adapter.isMultiValue()
+              ? Flux.usingWhen(begin, each -> evict.apply(each).thenMany(source), end, fail, cancel)
+              : Mono.usingWhen(
+                  begin, each -> evict.apply(each).then(Mono.from(source)), end, fail, cancel));
+    }
+
     static Object delayed(
         ReactiveAdapter adapter,
         Object publisher,

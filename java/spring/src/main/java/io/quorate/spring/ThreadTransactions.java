@@ -49,18 +49,12 @@ final class ThreadTransactions {
     }
   }
 
-  /// Invokes a method. Spring evicts only after it, which is too late for a commit within it.
+  /// Invokes a method, and tells its call of the transactions that end within it.
   ///
-  /// @param evictions runs before each such commit
-  static @Nullable Object invoke(
-      CacheOperationInvoker method, AnnotatedCall call, Consumer<CacheTransaction> evictions) {
-    var transaction = new CacheTransaction();
-    var invocation = new Invocation(call, () -> evictions.accept(transaction), INNERMOST.get());
-    try {
-      return BindingInterceptor.with(INNERMOST, invocation, method::invoke);
-    } finally {
-      transaction.end(false);
-    }
+  /// @param evict runs before each commit
+  static @Nullable Object invoke(CacheOperationInvoker method, AnnotatedCall call, Runnable evict) {
+    return BindingInterceptor.with(
+        INNERMOST, new Invocation(call, evict, INNERMOST.get()), method::invoke);
   }
 
   /// Lets a bean report its commits and rollbacks to [#invoke], if it is a transaction manager.
@@ -76,7 +70,12 @@ final class ThreadTransactions {
   private static final class Listener implements TransactionExecutionListener {
     @Override
     public void beforeCommit(TransactionExecution transaction) {
-      tell(transaction, each -> each.evict.run());
+      tell(
+          transaction,
+          each -> {
+            each.call.onCommit();
+            CacheTransaction.logFailure(each.evict);
+          });
     }
 
     @Override

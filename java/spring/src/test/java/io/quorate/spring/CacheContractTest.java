@@ -299,6 +299,14 @@ class CacheContractTest extends Applications {
   }
 
   @Test
+  void methodDoesNotChangeItsSourceIfItsKeyCannotBeEvicted() {
+    var catalog = catalog(IMPATIENT);
+    duringOutage(
+        () -> assertThatThrownBy(() -> catalog.raise("tea")).isInstanceOf(QuorateException.class));
+    assertThat(PRICE).hasValue(100);
+  }
+
+  @Test
   void errorHandlerGetsAFailedEvictionWhichIsRepeated() {
     var catalog = instance(Forgiving.class, IMPATIENT).getBean(Catalog.class);
     var another = catalog();
@@ -309,7 +317,7 @@ class CacheContractTest extends Applications {
       assertThat(catalog.evictLater("rum", Mono.just(1)).block()).isOne();
     });
 
-    assertThat(FAILED_EVICTIONS).containsExactly("tea", "rum");
+    assertThat(FAILED_EVICTIONS).as("before and after").containsExactly("tea", "tea", "rum", "rum");
     assertThat(catalog.price("tea")).isEqualTo(101);
     soon().until(() -> another.price("tea") == 101);
   }
@@ -328,7 +336,7 @@ class CacheContractTest extends Applications {
 
     transactions.executeWithoutResult(status -> {
       north.raise("tea");
-      assertThat(south.price("tea")).isEqualTo(101);
+      assertThat(south.price("tea")).as("this source has no isolation").isEqualTo(102);
     });
     assertThat(south.price("tea")).isEqualTo(102);
   }

@@ -2,6 +2,7 @@ package io.quorate.spring;
 
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.r2dbc.h2.H2ConnectionConfiguration;
 import io.r2dbc.h2.H2ConnectionFactory;
@@ -9,8 +10,11 @@ import io.r2dbc.spi.ConnectionFactory;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import javax.sql.DataSource;
@@ -24,6 +28,7 @@ import org.springframework.cache.CacheManager;
 import org.springframework.cache.annotation.CacheEvict;
 import org.springframework.cache.annotation.CachePut;
 import org.springframework.cache.annotation.Cacheable;
+import org.springframework.cache.annotation.Caching;
 import org.springframework.cache.annotation.EnableCaching;
 import org.springframework.context.annotation.Bean;
 import org.springframework.jdbc.core.JdbcTemplate;
@@ -122,6 +127,39 @@ class CacheTransactionTest extends Applications {
     @CachePut(cacheNames = "prices", key = "#result > 0 ? 'tea' : 'rum'")
     public Integer putByResult(Supplier<Integer> change) {
       return change.get();
+    }
+
+    @Caching(
+        put = @CachePut(cacheNames = "prices", key = "'tea'", unless = "#result > 0"),
+        evict = @CacheEvict(cacheNames = "others", key = "'tea'"))
+    public Integer putUnless(Supplier<Integer> change) {
+      return change.get();
+    }
+
+    @CacheEvict(cacheNames = "prices", key = "'tea'", condition = "#result > 0")
+    public Integer evictIf(Supplier<Integer> change) {
+      return change.get();
+    }
+
+    @CacheEvict(cacheNames = "prices", key = "#p0.get()")
+    public Integer evictNamed(AtomicReference<String> product, Supplier<Integer> change) {
+      product.set("tea");
+      return change.get();
+    }
+
+    @CachePut(cacheNames = "prices", key = "'tea'")
+    public CompletableFuture<Integer> putFuture(Supplier<Integer> change) {
+      return CompletableFuture.supplyAsync(change, work -> new Thread(work).start());
+    }
+
+    @CachePut(cacheNames = "prices", key = "'tea'")
+    public Mono<Integer> putMono(Mono<Integer> change) {
+      return change;
+    }
+
+    @CacheEvict(cacheNames = "prices", allEntries = true, beforeInvocation = true)
+    public Flux<Integer> clearFlux(Mono<Integer> change) {
+      return change.flux();
     }
 
     @Transactional("blocking")
@@ -272,14 +310,45 @@ class CacheTransactionTest extends Applications {
     return Map.of(
         "evict", prices::evict,
         "evict first", prices::evictFirst,
+        "evict if", prices::evictIf,
+        "evict a key that the method sets",
+            each -> prices.evictNamed(new AtomicReference<>(), each),
         "clear", prices::clear,
-        "put", prices::put);
+        "put", prices::put,
+        "put unless", prices::putUnless,
+        "put by result", prices::putByResult);
+  }
+
+  private Map<String, Consumer<Supplier<Integer>>> puts() {
+    var prices = north.prices;
+    return Map.of(
+        "put",
+        prices::put,
+        "put by result",
+        prices::putByResult,
+        "future",
+        each -> prices.putFuture(each).join(),
+        "mono",
+        each -> prices.putMono(Mono.fromSupplier(each)).block());
+  }
+
+  private Map<String, Consumer<Supplier<Integer>>> allMethods() {
+    var all = new TreeMap<>(annotatedChanges());
+    all.putAll(puts());
+    all.put("flux", each -> north.prices.clearFlux(Mono.fromSupplier(each)).blockLast());
+    return all;
+  }
+
+  private int raiseBetweenReads() {
+    readElsewhere();
+    int price = raise();
+    readElsewhere();
+    return price;
   }
 
   private List<Runnable> changes() {
     var all = new ArrayList<Runnable>();
     annotatedChanges().values().forEach(each -> all.add(() -> each.accept(() -> raise())));
-    all.add(() -> north.prices.putByResult(() -> raise()));
     all.add(() -> north.cache.put("tea", raise()));
     all.add(() -> north.cache.evict(raise() > 0 ? "tea" : ""));
     all.add(() -> {
@@ -331,6 +400,68 @@ class CacheTransactionTest extends Applications {
         .forEach((name, change) -> {
           change.accept(raiseInTransaction(commits));
           assertRight(name);
+        });
+  }
+
+  @Test
+  void changeInAutoCommitModeIsFollowed() {
+    allMethods()
+        .forEach((name, change) -> {
+          change.accept(this::raiseBetweenReads);
+          assertRight(name);
+        });
+  }
+
+  @Test
+  void changeOfAMethodThatThenFailsIsFollowed() {
+    Supplier<Integer> failing =
+        () -> {
+          throw new IllegalStateException("failed at " + raiseBetweenReads());
+        };
+    allMethods()
+        .forEach((name, change) -> {
+          assertThatThrownBy(() -> change.accept(failing)).hasMessageContaining("failed at");
+          assertRight(name);
+        });
+  }
+
+  @Test
+  void reactiveMethodWithAnOperatorIsFollowed() {
+    north.prices.putMono(north.reactive.transactional(raiseLater())).block();
+    assertRight("the commit");
+  }
+
+  @Test
+  void statementThatOutlastsItsCancellationIsFollowed() throws InterruptedException {
+    var sent = new CountDownLatch(1);
+    var call = north.prices.putMono(Mono.create(sink -> sent.countDown())).subscribe();
+    sent.await();
+    call.dispose();
+    Thread.sleep(500);
+    raiseBetweenReads();
+    assertThat(wrongAnswers).isEmpty();
+    soon().until(() -> south.prices.load(() -> stored()).equals(south.prices.load(() -> -1)));
+  }
+
+  @Test
+  void putInAutoCommitModeIsStoredUnlessAnotherChangeOverlaps() {
+    puts()
+        .forEach((name, put) -> {
+          put.accept(() -> raise());
+          assertThat(south.cache.get("tea", Integer.class)).as(name).isEqualTo(stored());
+
+          put.accept(() -> {
+            int older = raise();
+            south.prices.put(() -> raise());
+            return older;
+          });
+          assertRight(name + " around another one");
+
+          south.prices.evict(() -> {
+            put.accept(() -> raise());
+            return raiseBetweenReads();
+          });
+          assertRight(name + " within another change");
         });
   }
 

@@ -92,6 +92,16 @@ final class CacheKeys {
         .addCompare(isEmpty(below(changeFolder(null))));
   }
 
+  /// Succeeds if the change with a token is the only open one of its keys.
+  ///
+  /// @param key null for all keys
+  TxnRequest ifOnlyChange(@Nullable String key, long token) {
+    return TxnRequest.newBuilder()
+        .addCompare(isEmpty(below(changeFolder(key))).toBuilder().setCreateRevision(token))
+        .addCompare(isEmpty(below(key == null ? "changes" : changeFolder(null))))
+        .build();
+  }
+
   private static Compare isEmpty(Keys range) {
     return Compare.newBuilder()
         .setKey(range.key())

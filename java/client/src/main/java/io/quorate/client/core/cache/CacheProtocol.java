@@ -207,6 +207,31 @@ public final class CacheProtocol<V> {
     return result;
   }
 
+  /// Returns the miss of a client that has begun a change, and wants to store its result. Another
+  /// change that overlaps it is open now, or writes a marker later. Either prevents the store.
+  ///
+  /// @param key null for all keys
+  public Promise<Reading<V>> readInChange(Task task, @Nullable String key, Hold hold) {
+    var latest = task.with(task.view().reading(ReadLevel.LINEARIZABLE));
+    return stamp
+        .check(latest)
+        .then(history ->
+            KeyValueCalls.txn(latest, keys.ifOnlyChange(key, hold.token()))
+                .map(alone ->
+                    new Reading<>(
+                        "",
+                        history,
+                        alone.getHeader().getRevision(),
+                        null,
+                        !alone.getSucceeded())));
+  }
+
+  /// Ends a change without a marker, which would prevent its own store, unless the hold was lost.
+  public Promise<Done> endChangeQuietly(Task task, @Nullable String key, Hold hold) {
+    return hold.releaseChecking()
+        .then(wasHeld -> wasHeld ? Promise.done() : evictOrClear(task, key));
+  }
+
   /// Evicts the key again, because the hold may have been lost.
   public Promise<Done> endChange(Task task, @Nullable String key, Optional<Hold> hold) {
     var eviction = evictOrClear(task, key);

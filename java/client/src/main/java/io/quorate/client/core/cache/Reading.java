@@ -37,6 +37,11 @@ public final class Reading<V> {
     return isChanging;
   }
 
+  /// A miss of another key at the same moment.
+  public <T> Reading<T> missOf(String other) {
+    return new Reading<>(other, history, revision, null, isChanging);
+  }
+
   public boolean isHit() {
     return bytes != null;
   }

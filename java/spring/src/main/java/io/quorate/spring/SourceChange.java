@@ -1,0 +1,91 @@
+package io.quorate.spring;
+
+import io.quorate.client.SharedCache;
+import java.lang.reflect.Method;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+import java.util.concurrent.Executors;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.springframework.cache.Cache;
+import org.springframework.cache.interceptor.CacheErrorHandler;
+import org.springframework.cache.interceptor.CacheOperationInvoker;
+
+/// Keeps the keys of a method's evictions and puts out of the caches while the method runs. Spring
+/// evicts only afterwards, which is too late for a commit within the method.
+record SourceChange(AnnotatedCall call, List<Key> keys, Supplier<CacheErrorHandler> errors) {
+  /// The thread that completes a future may be an event loop, which must not wait for the cluster.
+  private static final Executor THREADS =
+      Executors.newCachedThreadPool(work -> {
+        var thread = new Thread(work, "quorate-cache-change");
+        thread.setDaemon(true);
+        return thread;
+      });
+
+  /// @param key null for all keys
+  record Key(Cache cache, SharedCache<?> shared, @Nullable Object key, boolean isPut) {}
+
+  @Nullable Object invoke(CacheOperationInvoker invoker, Method method, Class<?> bean) {
+    var type = method.getReturnType();
+    var change = call.change();
+    var outer = call.transaction();
+    boolean isFuture = CompletionStage.class.isAssignableFrom(type);
+    boolean endsNow = true;
+    try {
+      if (Publishers.adapterOf(type) == null && !Publishers.isSuspending(method)) {
+        evict(outer != null ? outer : change);
+        if (outer != null && isFuture) {
+          evict(change); // the future may outlast the transaction
+        }
+      }
+      var result =
+          CacheTransaction.IS_POSSIBLE
+              ? ThreadTransactions.invoke(invoker, call, () -> evict(change))
+              : invoker.invoke();
+      if (keys.isEmpty() || result == null) {
+        return result;
+      } else if (result instanceof CompletableFuture<?> future) {
+        endsNow = false;
+        var ended = future.whenCompleteAsync((value, e) -> change.end(false), THREADS);
+        return type.isInstance(ended) ? ended : future;
+      }
+      var adapter = Publishers.adapterOf(result.getClass());
+      if (adapter == null) {
+        return result;
+      } else if (CacheTransaction.IS_POSSIBLE
+          && ReactiveTransactions.isTransactional(method, bean)) {
+        call.onCommit();
+      }
+      return Publishers.WithReactor.evicting(adapter, result, call::nextChange, this::evict);
+    } finally {
+      if (endsNow) {
+        change.end(false);
+      }
+    }
+  }
+
+  /// A failure prevents the change of the source, unless the application's handler ignores it.
+  private void evict(CacheTransaction until) {
+    for (var each : keys) {
+      var key = each.key;
+      try {
+        var text = key == null ? null : KeyTexts.of(key);
+        if (each.isPut && call.transaction() == null) {
+          until.expectPut(each.shared, text);
+        } else {
+          CacheTransaction.evict(until, each.shared, text);
+        }
+      } catch (RuntimeException e) {
+        if (key == null) {
+          errors.get().handleCacheClearError(e, each.cache);
+        } else if (each.isPut) {
+          errors.get().handleCachePutError(e, each.cache, key, null);
+        } else {
+          errors.get().handleCacheEvictError(e, each.cache, key);
+        }
+      }
+    }
+  }
+}
