@@ -44,13 +44,15 @@ final class Options {
       split = ",",
       description =
           "Comma-separated scenes, of ${COMPLETION-CANDIDATES} (default: all but light, small,"
-              + " neighbours, owners, bulk, size, backup, move, znodes, regions, sick and calm).")
+              + " neighbours, overload, owners, bulk, size, backup, move, znodes, regions, sick and"
+              + " calm).")
   Set<Scene> scenes =
       EnumSet.complementOf(
           EnumSet.of(
               Scene.LIGHT,
               Scene.SMALL,
               Scene.NEIGHBOURS,
+              Scene.OVERLOAD,
               Scene.OWNERS,
               Scene.BULK,
               Scene.SIZE,

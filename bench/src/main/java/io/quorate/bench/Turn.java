@@ -2,6 +2,7 @@ package io.quorate.bench;
 
 import static io.quorate.bench.Options.DATA;
 import static java.util.Objects.requireNonNull;
+import static java.util.Objects.requireNonNullElse;
 
 import io.quorate.bench.load.H2load;
 import io.quorate.bench.network.DistantLinks;
@@ -22,6 +23,7 @@ import io.quorate.bench.scenes.ManyOwners;
 import io.quorate.bench.scenes.MemberChanges;
 import io.quorate.bench.scenes.MoveFromEtcd;
 import io.quorate.bench.scenes.Neighbours;
+import io.quorate.bench.scenes.Overload;
 import io.quorate.bench.scenes.PlacedLoad;
 import io.quorate.bench.scenes.Regions;
 import io.quorate.bench.scenes.RollingRestart;
@@ -209,8 +211,14 @@ final class Turn {
       security();
     }
     if (scenes.contains(Scene.NEIGHBOURS)) {
-      try (var contender = new Contender(system, options.withoutQuota(system), DATA)) {
+      try (var contender = withMemoryOfChart()) {
         new Neighbours(contender, table, options.rows)
+            .measure(options.warmUp(), Duration.ofSeconds(options.secondsOr(10)));
+      }
+    }
+    if (scenes.contains(Scene.OVERLOAD)) {
+      try (var contender = withMemoryOfChart()) {
+        new Overload(contender, table)
             .measure(options.warmUp(), Duration.ofSeconds(options.secondsOr(10)));
       }
     }
@@ -436,6 +444,14 @@ final class Turn {
 
   private SmallRequests smallRequests(Contender contender, Table results) {
     return new SmallRequests(contender, load, results, options.rows, options.sizes());
+  }
+
+  /// Quorate's nodes size themselves for 2 GiB, as in the Helm chart. etcd has no such setting.
+  private Contender withMemoryOfChart() throws IOException {
+    var others = requireNonNullElse(System.getenv("QUORATE_JAVA_OPTS"), "");
+    var program = new ArrayList<>(List.of("env", "QUORATE_JAVA_OPTS=-XX:MaxRAM=2g " + others));
+    program.addAll(options.withoutQuota(system));
+    return new Contender(system, program, DATA);
   }
 
   private Contender newCluster() throws IOException {

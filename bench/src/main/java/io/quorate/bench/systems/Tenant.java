@@ -28,7 +28,8 @@ import io.quorate.api.LeaseKeepAliveRequest;
 import io.quorate.api.PutRequest;
 import io.quorate.api.PutResponse;
 import io.quorate.api.RangeRequest;
-import io.quorate.api.RangeResponse;
+import io.quorate.api.TxnRequest;
+import io.quorate.api.TxnResponse;
 import io.quorate.api.WatchGrpc;
 import io.quorate.api.WatchRequest;
 import io.quorate.api.auth.Permission;
@@ -38,18 +39,26 @@ import io.quorate.api.quorate.GroupsGrpc;
 import io.quorate.api.quorate.OpenSessionRequest;
 import io.quorate.api.quorate.OpenSessionResponse;
 import io.quorate.api.quorate.SessionsGrpc;
+import io.quorate.bench.load.Dataset;
+import io.quorate.bench.load.Generator;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.List;
+import java.util.Random;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /// An application with a connection of its own. In Quorate it owns a group, and in a shared etcd a
 /// prefix. It uses the keys below its name in both.
 public final class Tenant implements AutoCloseable {
+  /// What [#fill] puts.
+  public static final int OBJECTS = 1_000;
+
+  public static final ByteString OBJECT = random(3_000);
+
   private static final String ROOT = "root";
   private static final String PASSWORD = "secret";
-  private static final int PATIENCE_SECONDS = 30;
+  private static final Duration PATIENCE = Duration.ofSeconds(30);
 
   private final String name;
   private final ManagedChannel connection;
@@ -134,8 +143,13 @@ public final class Tenant implements AutoCloseable {
 
   private static <Q, R> CompletableFuture<R> call(
       Channel through, MethodDescriptor<Q, R> method, Q request) {
+    return call(through, method, request, PATIENCE);
+  }
+
+  private static <Q, R> CompletableFuture<R> call(
+      Channel through, MethodDescriptor<Q, R> method, Q request, Duration deadline) {
     var answer = new CompletableFuture<R>();
-    var options = CallOptions.DEFAULT.withDeadlineAfter(PATIENCE_SECONDS, TimeUnit.SECONDS);
+    var options = CallOptions.DEFAULT.withDeadlineAfter(deadline);
     ClientCalls.asyncUnaryCall(
         through.newCall(method, options),
         request,
@@ -190,13 +204,49 @@ public final class Tenant implements AutoCloseable {
                 OpenSessionRequest.newBuilder().setLeaseId(lease.getID()).build()));
   }
 
-  public CompletableFuture<RangeResponse> list(int limit) {
-    var request =
-        RangeRequest.newBuilder()
-            .setKey(key(""))
-            .setRangeEnd(ByteString.copyFromUtf8(name + "0"))
-            .setLimit(limit);
-    return call(channel, KVGrpc.getRangeMethod(), request.build());
+  public static ByteString random(int length) {
+    var bytes = new byte[length];
+    new Random(1).nextBytes(bytes);
+    return ByteString.copyFrom(bytes);
+  }
+
+  /// Puts the [#OBJECTS], and goes on putting and listing them for a time.
+  public void fill(Duration warmUp) throws InterruptedException {
+    var isWarming = Generator.during(warmUp);
+    new Generator(64).run(number -> number < OBJECTS, number -> () -> put(number, OBJECT));
+    new Generator(64)
+        .run(
+            isWarming,
+            number -> () -> number % 2 == 0 ? put(number / 2 % OBJECTS, OBJECT) : list(10));
+  }
+
+  private RangeRequest.Builder first(int keys) {
+    return RangeRequest.newBuilder()
+        .setKey(key(""))
+        .setRangeEnd(ByteString.copyFromUtf8(name + "0"))
+        .setLimit(keys);
+  }
+
+  /// Fails unless it gets that many keys.
+  public CompletableFuture<Void> list(int keys) {
+    return list(keys, PATIENCE);
+  }
+
+  public CompletableFuture<Void> list(int keys, Duration deadline) {
+    return call(channel, KVGrpc.getRangeMethod(), first(keys).build(), deadline)
+        .thenAccept(list -> Dataset.expect("listed keys", keys, list.getKvsCount()));
+  }
+
+  /// The longest transaction that is allowed. Each replica has to sort all keys for each read.
+  public CompletableFuture<TxnResponse> putWithSortedReads() {
+    var request = TxnRequest.newBuilder();
+    for (int i = 0; i < 127; i++) {
+      request
+          .addSuccessBuilder()
+          .setRequestRange(first(1).setSortTarget(RangeRequest.SortTarget.VALUE));
+    }
+    request.addSuccessBuilder().getRequestPutBuilder().setKey(key("sorted"));
+    return call(channel, KVGrpc.getTxnMethod(), request.build());
   }
 
   public CompletableFuture<LeaseGrantResponse> grant(int seconds) {
