@@ -23,6 +23,7 @@ final class RawCalls implements AutoCloseable {
 
   private final Socket socket = new Socket();
   private int stream = -1;
+  private String token = "";
 
   RawCalls(int port) throws IOException {
     socket.setReceiveBufferSize(4 << 10);
@@ -51,6 +52,12 @@ final class RawCalls implements AutoCloseable {
     return this;
   }
 
+  /// Its calls are those of a user from now on.
+  RawCalls withToken(String ofUser) {
+    token = ofUser;
+    return this;
+  }
+
   private void frame(int type, int flags, int id, byte[] content) {
     write(
         ByteBuffer.allocate(9 + content.length)
@@ -75,11 +82,13 @@ final class RawCalls implements AutoCloseable {
       "content-type",
       "application/grpc",
       "te",
-      "trailers"
+      "trailers",
+      "token",
+      token
     };
     var block = new ByteArrayOutputStream();
 
-    for (int i = 0; i < fields.length; i++) {
+    for (int i = 0; i < fields.length - (token.isEmpty() ? 2 : 0); i++) {
       if (i % 2 == 0) {
         block.write(0); // a literal field that is not indexed
       }
