@@ -44,6 +44,7 @@ import io.quorate.cli.process.HeapLimiter;
 import io.quorate.cli.process.Logging;
 import io.quorate.cli.sim.SimCommand;
 import io.quorate.client.QuorateException;
+import io.quorate.move.ports.MoveException;
 import io.quorate.server.config.FilePath;
 import io.quorate.server.config.UsageException;
 import java.io.IOException;
@@ -314,6 +315,10 @@ public final class Main extends CommandGroup {
         if (failed instanceof QuorateException.Unknown) {
           err.println("The write may or may not have taken effect.");
         }
+        yield FAILURE;
+      }
+      case MoveException failed -> {
+        err.println("quorate: " + failed.getMessage());
         yield FAILURE;
       }
       case IOException failed -> {

@@ -21,7 +21,7 @@ public final class Failures {
           ". This user logs in with a client certificate: see --cert and --key.";
       case PERMISSION_DENIED ->
           ". See the user's roles with quorate user get NAME --detail. Commands that administer the"
-              + " cluster or its groups need the role root, and an owner may use only its own"
+              + " cluster or its groups need the role root, and a tenant may use only its own"
               + " group.";
       case NO_ROOT_USER -> ". Add it with quorate user add root.";
       case USER_NOT_FOUND -> ". See quorate user list.";

@@ -37,6 +37,8 @@ import io.quorate.api.quorate.MoveStepRequest;
 import io.quorate.api.quorate.MoveStepResponse;
 import io.quorate.api.quorate.TakeoversRequest;
 import io.quorate.api.quorate.TakeoversResponse;
+import io.quorate.api.quorate.TenantRequest;
+import io.quorate.api.quorate.TenantResponse;
 import io.quorate.base.Bytes;
 import io.quorate.base.FeatureLevel;
 import io.quorate.move.ports.Link;
@@ -46,6 +48,7 @@ import io.quorate.store.StoreHarness;
 import io.quorate.store.cluster.following.Follower;
 import io.quorate.store.cluster.following.Following;
 import io.quorate.store.cluster.following.Following.Phase;
+import io.quorate.store.cluster.users.TenantUsers;
 import io.quorate.store.etcd.command.Command;
 import io.quorate.store.etcd.command.CommandType;
 import java.util.List;
@@ -155,6 +158,14 @@ final class FakeGroup implements FakeServer {
 
   private Object answerAboutUsers(Url url, Object request) {
     return switch (request) {
+      case TenantRequest _ ->
+          TenantResponse.newBuilder()
+              .setUsers(
+                  ByteString.copyFrom(
+                      TenantUsers.CODEC
+                          .encode(new TenantUsers("", null, List.of(), List.of()))
+                          .asByteBuffer()))
+              .build();
       case AuthStatusRequest _ -> AuthStatusResponse.newBuilder().setEnabled(hasAuth).build();
       case AuthUserListRequest _ -> AuthUserListResponse.newBuilder().addAllUsers(users).build();
       case AuthRoleListRequest _ -> AuthRoleListResponse.getDefaultInstance();

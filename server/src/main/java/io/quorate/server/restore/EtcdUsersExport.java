@@ -13,19 +13,22 @@ import java.util.List;
 import java.util.TreeMap;
 import java.util.function.Function;
 
-/// Writes the buckets that [EtcdUsers] reads. Roles keep only their permissions in `default`.
+/// Writes the buckets that [EtcdUsers] reads. Roles keep only their permissions in `default`. The
+/// users and roles of tenants are left out, because they belong to other groups.
 final class EtcdUsersExport {
   private EtcdUsersExport() {}
 
   /// @return the number of permissions that were left out
   static long write(StoreImport.Users all, BoltWriter buckets) throws IOException {
+    var users = all.users().stream().filter(user -> !user.isTenantUser()).toList();
+    var roles = all.roles().stream().filter(role -> role.home() == User.NO_HOME).toList();
     var settings = buckets.bucket(EtcdUsers.SETTINGS_BUCKET);
     settings.put(
         Bytes.utf8(EtcdUsers.ENABLED), Bytes.of(new byte[] {(byte) (all.isEnabled() ? 1 : 0)}));
     settings.put(Bytes.utf8(EtcdUsers.REVISION), EtcdExport.number(all.revision()));
-    fill(buckets.bucket(EtcdUsers.USER_BUCKET), all.users(), User::name, EtcdUsersExport::user);
-    fill(buckets.bucket(EtcdUsers.ROLE_BUCKET), all.roles(), Role::name, EtcdUsersExport::role);
-    return all.roles().stream()
+    fill(buckets.bucket(EtcdUsers.USER_BUCKET), users, User::name, EtcdUsersExport::user);
+    fill(buckets.bucket(EtcdUsers.ROLE_BUCKET), roles, Role::name, EtcdUsersExport::role);
+    return roles.stream()
         .flatMap(role -> role.permissions().stream())
         .filter(permission -> !isKept(permission))
         .count();

@@ -4,6 +4,8 @@ import io.quorate.base.Bytes;
 import io.quorate.base.MalformedException;
 import io.quorate.store.cluster.users.Permission;
 import io.quorate.store.cluster.users.Role;
+import io.quorate.store.cluster.users.Tenant;
+import io.quorate.store.cluster.users.TenantUsers;
 import io.quorate.store.cluster.users.User;
 import io.quorate.store.state.snapshot.StoreExport;
 import io.quorate.store.state.snapshot.StoreImport;
@@ -13,7 +15,8 @@ import java.nio.channels.Channels;
 import java.nio.channels.SeekableByteChannel;
 import java.util.ArrayList;
 import java.util.List;
-import org.jspecify.annotations.Nullable;
+import java.util.Map;
+import java.util.TreeMap;
 
 /// Reads the users and roles of a snapshot. They precede its keys, so its beginning suffices.
 public final class SnapshotUsers implements StoreImport.Sink {
@@ -49,41 +52,75 @@ public final class SnapshotUsers implements StoreImport.Sink {
   public StoreImport.Users ofGroup(String name) throws MalformedException {
     int group = export.numberOf(name);
     var all = export.users();
-    var roles = new ArrayList<Role>();
-    for (var role : all.roles()) {
-      var permissions =
-          role.permissions().stream()
-              .filter(each -> each.group() == group)
-              .map(each ->
-                  new Permission(
-                      Permission.DEFAULT_GROUP, each.type(), each.key(), each.rangeEnd()))
-              .toList();
-      if (!permissions.isEmpty()) {
-        roles.add(new Role(role.name(), permissions));
-      }
-    }
+    var tenant = TenantUsers.of(name, group, all.users(), all.roles());
+    boolean isHome = tenant.owner() != null || !tenant.users().isEmpty();
+    var roles =
+        all.roles().stream()
+            .filter(role -> role.home() == User.NO_HOME)
+            .map(role -> exported(role, role.name(), group))
+            .filter(role -> !role.permissions().isEmpty())
+            .toList();
     var names = roles.stream().map(Role::name).toList();
-    var owner = all.users().stream().filter(each -> each.home() == group).findAny();
     var users = new ArrayList<User>();
-    owner.ifPresent(each -> users.addAll(ofOwner(each.name(), each.password()).users()));
     for (var user : all.users()) {
-      if (user.isRoot() ? owner.isEmpty() : user.roles().stream().anyMatch(names::contains)) {
+      if (!user.hasHome()
+          && (user.isRoot() ? !isHome : user.roles().stream().anyMatch(names::contains))) {
         var kept =
             user.roles().stream().filter(role -> role.equals(Role.ROOT) || names.contains(role));
         users.add(new User(user.name(), 0, user.password(), 0, kept.toList()));
       }
     }
-    return new StoreImport.Users(all.isEnabled(), all.revision(), users, roles);
+    var ofCluster = new StoreImport.Users(all.isEnabled(), all.revision(), users, roles);
+    return isHome ? withTenant(ofCluster, tenant) : ofCluster;
   }
 
-  /// The users of an etcd that the owner of a home administers. Authentication needs a user `root`,
-  /// which gets no password.
-  ///
-  /// @param hash that of the owner's password; null if the owner logs in with a certificate
-  public static StoreImport.Users ofOwner(String name, @Nullable String hash) {
-    var roles = List.of(Role.ROOT);
-    var users = List.of(new User(name, 0, hash, 0, roles), new User(User.ROOT, 0, null, 0, roles));
-    return new StoreImport.Users(true, 1, users, List.of());
+  private static Role exported(Role role, String name, int group) {
+    var kept = role.permissions().stream().filter(each -> each.group() == group);
+    return new Role(name, kept.map(each -> each.in(Permission.DEFAULT_GROUP)).toList());
+  }
+
+  /// The users of an etcd that takes the place of a tenant.
+  public static StoreImport.Users ofTenant(TenantUsers tenant) {
+    return withTenant(new StoreImport.Users(true, 1, List.of(), List.of()), tenant);
+  }
+
+  /// The tenant's users and roles get their short names, unless those are taken. The owner becomes
+  /// an administrator. Authentication needs an administrator `root`, which is added without a
+  /// password if the tenant has none.
+  private static StoreImport.Users withTenant(StoreImport.Users others, TenantUsers tenant) {
+    var roles = new TreeMap<String, Role>();
+    others.roles().forEach(role -> roles.put(role.name(), role));
+    var roleNames = new TreeMap<>(Map.of(Tenant.fullName(Role.ROOT, tenant.group()), Role.ROOT));
+    for (var role : tenant.roles()) {
+      var name = roleNames.computeIfAbsent(role.name(), full -> freeName(full, tenant, roles));
+      roles.put(name, exported(role, name, role.home()));
+    }
+    var users = new TreeMap<String, User>();
+    others.users().forEach(user -> users.put(user.name(), user));
+    var owner = tenant.owner();
+    if (owner != null) {
+      users.put(owner.name(), new User(owner.name(), 0, owner.password(), 0, List.of(Role.ROOT)));
+    }
+    if (tenant.users().stream()
+        .noneMatch(user ->
+            user.isAdministrator()
+                && Tenant.shortName(user.name(), tenant.group()).equals(User.ROOT))) {
+      users.put(User.ROOT, new User(User.ROOT, 0, null, 0, List.of(Role.ROOT)));
+    }
+    for (var user : tenant.users()) {
+      var name = freeName(user.name(), tenant, users);
+      users.put(
+          name,
+          new User(
+              name, 0, user.password(), 0, user.roles().stream().map(roleNames::get).toList()));
+    }
+    return new StoreImport.Users(
+        true, others.revision(), List.copyOf(users.values()), List.copyOf(roles.values()));
+  }
+
+  private static String freeName(String full, TenantUsers tenant, Map<String, ?> taken) {
+    var name = Tenant.shortName(full, tenant.group());
+    return taken.containsKey(name) ? full : name;
   }
 
   @Override

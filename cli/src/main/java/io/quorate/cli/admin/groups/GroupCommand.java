@@ -112,6 +112,7 @@ public final class GroupCommand extends CommandGroup {
         client.groups().configure(name, options);
         print(output, name, "changed");
         settings.explain(client, name, output);
+        settings.listInherited(cluster, name, output);
         return 0;
       } catch (QuorateException e) {
         if (settings.takesTwoSteps()) {
@@ -144,7 +145,8 @@ public final class GroupCommand extends CommandGroup {
 
   @Command(
       name = "delete",
-      description = "Deletes a group with all its data.",
+      description =
+          "Deletes a group with all its data, and with the users and roles of its tenant.",
       exitCodeList = {"0:deleted", "1:failed, or there is no such group", "2:wrong usage"})
   static final class Delete extends ClusterCommand {
 

@@ -1,7 +1,9 @@
 package io.quorate.cli.admin.groups;
 
 import io.quorate.api.errors.Failure;
+import io.quorate.base.FeatureLevel;
 import io.quorate.base.Risk;
+import io.quorate.cli.admin.move.adapters.TenantCalls;
 import io.quorate.cli.admin.snapshots.RevisionOptions;
 import io.quorate.cli.admin.snapshots.SnapshotOptions;
 import io.quorate.cli.options.AcceptOption;
@@ -14,6 +16,8 @@ import io.quorate.client.ByteSequence;
 import io.quorate.client.GroupRestore;
 import io.quorate.client.QuorateClient;
 import io.quorate.client.QuorateException;
+import io.quorate.move.calls.TenantImport;
+import io.quorate.move.ports.MoveException;
 import io.quorate.server.config.UsageException;
 import io.quorate.server.restore.SnapshotFile;
 import io.quorate.server.restore.zookeeper.LargestZnode;
@@ -21,10 +25,12 @@ import io.quorate.server.restore.zookeeper.ZooKeeperData;
 import io.quorate.store.cluster.directory.GroupDirectory;
 import io.quorate.store.cluster.directory.GroupEntry;
 import io.quorate.store.cluster.restore.LoadPart;
+import io.quorate.store.cluster.users.TenantUsers;
 import io.quorate.store.state.snapshot.PartWriter;
 import io.quorate.store.state.snapshot.SnapshotReader;
 import io.quorate.store.storage.mvcc.RevisionFloor;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -39,7 +45,7 @@ import picocli.CommandLine.Parameters;
     description = {
       "Creates a group from a snapshot while the cluster runs.",
       "FILE is a snapshot of Quorate or of etcd 3.4 to 3.7. Keys, their history and leases are"
-          + " restored. Users and roles are not.",
+          + " restored. A tenant that is replaced keeps its current users and roles.",
       "FILE may also be the dataDir of a stopped ZooKeeper leader, or a snapshot of ZooKeeper, such"
           + " as the file of its backup command. The group then is a tree with its znodes and"
           + " ACLs, without sessions and ephemerals.",
@@ -74,9 +80,16 @@ final class GroupRestoreCommand extends ClusterCommand {
   @Option(
       names = "--keep-permissions",
       description =
-          "With --replace, grant the roles their permissions of the old group in the new one."
-              + " Otherwise they lose them.")
+          "With --replace, grant the cluster's roles their permissions of the old group in the new"
+              + " one. Otherwise they lose them.")
   boolean keepsPermissions;
+
+  @Option(
+      names = "--with-users",
+      description =
+          "Add the users, passwords and roles of a snapshot of etcd to the tenant, as NAME@GROUP."
+              + " The group needs an owner.")
+  boolean importsUsers;
 
   @Option(
       names = "--zookeeper-log-dir",
@@ -93,11 +106,13 @@ final class GroupRestoreCommand extends ClusterCommand {
   /// @param isImport whether they come from etcd or ZooKeeper, and are known to be complete
   /// @param reader passes them to a writer
   /// @param largest null unless they come from ZooKeeper
+  /// @param users null unless they are to be imported
   private record Content(
       SnapshotReader.Summary summary,
       boolean isImport,
       Consumer<PartWriter> reader,
-      @Nullable LargestZnode largest) {}
+      @Nullable LargestZnode largest,
+      @Nullable TenantImport users) {}
 
   @Override
   public Integer call() {
@@ -116,10 +131,15 @@ final class GroupRestoreCommand extends ClusterCommand {
     boolean isOfZooKeeper =
         ZooKeeperData.isIn(source.file) || ZooKeeperData.isSnapshot(source.file);
     var content = isOfZooKeeper ? ofZooKeeper() : ofSnapshot();
+    if (importsUsers && content.users == null) {
+      throw new UsageException(
+          "--with-users needs a snapshot of etcd, because the snapshot of a group has no users");
+    }
     SnapshotFile.requireRoom(content.summary.head(), revisions.bump(false).orElse(0));
     try (var client = cluster.connectToAllGroups()) {
       if (!isOfZooKeeper) {
-        source.checkProtection(content.summary.head(), cluster, client, accepted, output);
+        source.checkProtection(
+            content.summary.head(), importsUsers, cluster, client, accepted, output);
       }
       boolean exists = revisionOfOldGroup(client).isPresent();
       if (content.largest != null && !fits(content.largest, client)) {
@@ -136,18 +156,63 @@ final class GroupRestoreCommand extends ClusterCommand {
       } else if (exists && !replaces) {
         output.note("To replace the group %s with the snapshot, add --replace.".formatted(name));
       }
+      if (content.users != null) {
+        checkUsers(content.users, client, replaces && exists);
+      }
       var permissions = replaces && exists ? new RolePermissions(client, name) : null;
       long revision =
           upload(content, client, client.groups().beginRestore(name, chosen, options, replaces));
       output.result(
           Json.object("group", name, "revision", revision),
           "restored group %s at revision %s".formatted(name, revision));
-      if (permissions != null && !permissions.roles().isEmpty()) {
+      if (permissions != null && !permissions.lost().isEmpty()) {
         keepOrReport(permissions);
       }
       settings.explain(client, name, output);
+      if (replaces && exists) {
+        settings.listInherited(cluster, name, output);
+      }
+      return content.users == null ? 0 : addUsers(content.users);
+    }
+  }
+
+  /// Runs before the upload, so that a failure leaves nothing behind.
+  private void checkUsers(TenantImport users, QuorateClient client, boolean replacesGroup) {
+    var tenant = replacesGroup ? new TenantCalls(cluster, name).read() : null;
+    if (tenant == null) {
+      tenant = new TenantUsers(name, null, List.of(), List.of());
+    }
+    boolean keepsOwner =
+        replacesGroup
+            && client.groups().listUsage().stream()
+                .anyMatch(each -> each.status().name().equals(name) && !each.owner().isEmpty());
+    if (settings.owner == null ? !keepsOwner : settings.owner.isEmpty()) {
+      throw new UsageException(
+          "--with-users needs --owner, because only a tenant has users of its own");
+    }
+    users.check(tenant, true, client.auth().users(), client.auth().roles());
+  }
+
+  /// @return the exit code
+  private int addUsers(TenantImport users) {
+    List<String> refused;
+    try {
+      refused = new TenantCalls(cluster, name).add(users);
+    } catch (MoveException e) {
+      output.note(
+          "The group is restored, but lacks some users. Repeat the command with --replace.");
+      throw e;
+    }
+    output.note(
+        "Users imported: %s. Roles imported: %s. The users log in as NAME@%s."
+            .formatted(users.users().size(), users.roles().size(), name));
+    if (refused.isEmpty()) {
       return 0;
     }
+    output.note(
+        "quorate: the passwords of these users have too high a bcrypt cost, and were not imported: %s. Set them with quorate user passwd."
+            .formatted(Text.cell(ByteSequence.of(String.join(", ", refused)))));
+    return Failures.EXIT_CODE;
   }
 
   private void keepOrReport(RolePermissions permissions) {
@@ -180,7 +245,8 @@ final class GroupRestoreCommand extends ClusterCommand {
         checked.summary(),
         checked.isOfEtcd() && source.isVerified(),
         parts -> file.readInto(parts, checked),
-        null);
+        null,
+        importsUsers && checked.isOfEtcd() ? TenantImport.of(file.users(), name) : null);
   }
 
   private Content ofZooKeeper() {
@@ -194,7 +260,8 @@ final class GroupRestoreCommand extends ClusterCommand {
         new SnapshotReader.Summary(data.head(), 0, GroupDirectory.EMPTY),
         true,
         data::readInto,
-        data.largest());
+        data.largest(),
+        null);
   }
 
   /// A node does not tell its limit, so this tries a read of the same size.
@@ -213,6 +280,9 @@ final class GroupRestoreCommand extends ClusterCommand {
   /// @return the revision of the group
   private long upload(Content content, QuorateClient client, GroupRestore restore) {
     try {
+      if (importsUsers && !FeatureLevel.REVISION_FLOOR.isReachedAt(restore.featureLevel())) {
+        throw new UsageException(Failures.withoutProgram(Failure.TENANTS_NOT_READY.text()));
+      }
       var parts =
           new PartWriter(PartWriter.Size.DEFAULT, part -> restore.sendAhead(part.asByteBuffer()));
       content.reader.accept(parts);

@@ -1,8 +1,12 @@
 package io.quorate.cli.admin.groups;
 
 import io.quorate.api.errors.WriteLimits;
+import io.quorate.cli.admin.move.adapters.TenantCalls;
+import io.quorate.cli.options.ClusterOptions;
 import io.quorate.cli.output.Output;
 import io.quorate.cli.output.Table;
+import io.quorate.cli.output.Text;
+import io.quorate.client.ByteSequence;
 import io.quorate.client.Changes;
 import io.quorate.client.GroupOptions;
 import io.quorate.client.GroupUsage;
@@ -10,6 +14,7 @@ import io.quorate.client.GroupZones;
 import io.quorate.client.Placement;
 import io.quorate.client.QuorateClient;
 import io.quorate.client.QuorateException;
+import io.quorate.move.ports.MoveException;
 import io.quorate.server.config.AutoCompaction;
 import io.quorate.server.config.Quantities;
 import io.quorate.server.config.UsageException;
@@ -35,8 +40,8 @@ public final class GroupSettingOptions {
       names = "--owner",
       paramLabel = "USER",
       description =
-          "The tenant: a user without roles, who then sees this group as a separate etcd. \"\" for"
-              + " none.")
+          "The tenant: a user without roles, who then administers this group as a separate etcd."
+              + " \"\" for none.")
   @Nullable String owner;
 
   @Option(
@@ -142,6 +147,20 @@ public final class GroupSettingOptions {
     showLimits(client, name, output);
     showRates(client, name, output);
     localReads.delay().map(LocalReadsOption::describe).ifPresent(output::note);
+  }
+
+  /// A new owner must learn who else can use the group.
+  void listInherited(ClusterOptions cluster, String name, Output output) {
+    try {
+      var tenant = owner == null ? null : new TenantCalls(cluster, name).read();
+      if (tenant != null && !tenant.users().isEmpty()) {
+        output.note(
+            "The owner now manages these users, who keep their access: %s."
+                .formatted(Text.cell(ByteSequence.of(String.join(", ", tenant.userNames())))));
+      }
+    } catch (MoveException e) {
+      output.note("To see the users that the owner now manages, run quorate user list.");
+    }
   }
 
   /// A zone may get its nodes later, so a lack of nodes is only a warning.

@@ -24,7 +24,12 @@ final class RolePermissions {
     }
   }
 
-  /// The roles that have any.
+  /// The roles that have lost theirs. A tenant's own roles have moved to the new group.
+  Set<String> lost() {
+    byRole.keySet().removeIf(role -> !auth.permissionsOf(role).isEmpty());
+    return roles();
+  }
+
   Set<String> roles() {
     return byRole.keySet();
   }

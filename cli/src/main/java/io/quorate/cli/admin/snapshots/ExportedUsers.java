@@ -2,14 +2,18 @@ package io.quorate.cli.admin.snapshots;
 
 import io.quorate.base.Bytes;
 import io.quorate.base.MalformedException;
+import io.quorate.cli.admin.move.adapters.TenantCalls;
 import io.quorate.cli.options.ClusterOptions;
 import io.quorate.client.QuorateClient;
 import io.quorate.client.QuorateException;
 import io.quorate.server.auth.BcryptPasswords;
 import io.quorate.server.restore.SnapshotUsers;
 import io.quorate.store.cluster.directory.GroupEntry;
+import io.quorate.store.cluster.users.TenantUsers;
+import io.quorate.store.cluster.users.User;
 import io.quorate.store.state.snapshot.StoreImport;
 import java.io.IOException;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// Finds the users for the export of a group. Only the snapshot of `default` has any.
@@ -35,14 +39,9 @@ final class ExportedUsers {
   static StoreImport.@Nullable Users of(SnapshotSource source, ClusterOptions cluster)
       throws IOException {
     var client = source.client().inGroup(GroupEntry.DEFAULT);
-    if (isOwner(client)) {
-      // An owner cannot read the hash of its password, but has given the password itself.
-      var passwords = new BcryptPasswords(BCRYPT_COST);
-      var logins = cluster.access().logins();
-      return logins.isEmpty()
-          ? SnapshotUsers.ofOwner(client.groups().listUsage().getFirst().owner(), null)
-          : SnapshotUsers.ofOwner(
-              logins.getFirst().name(), passwords.hash(logins.getFirst().password()));
+    if (hasHome(client)) {
+      var tenant = new TenantCalls(cluster, cluster.groupName()).read();
+      return SnapshotUsers.ofTenant(tenant == null ? ownerAlone(client, cluster) : tenant);
     } else if (cluster.groupName().equals(GroupEntry.DEFAULT) || source.isUrlOfGroup()) {
       return null;
     }
@@ -53,8 +52,21 @@ final class ExportedUsers {
     }
   }
 
-  /// An owner sees only its home.
-  private static boolean isOwner(QuorateClient client) {
+  /// A node of 0.8.0 does not tell the hash of the owner's password, but the owner has given the
+  /// password itself.
+  private static TenantUsers ownerAlone(QuorateClient client, ClusterOptions cluster) {
+    var home = client.groups().listUsage().getFirst();
+    var logins = cluster.access().logins();
+    var hash =
+        logins.isEmpty()
+            ? null
+            : new BcryptPasswords(BCRYPT_COST).hash(logins.getFirst().password());
+    return new TenantUsers(
+        home.status().name(), new User(home.owner(), 0, hash, 0, List.of()), List.of(), List.of());
+  }
+
+  /// A tenant sees only its home.
+  private static boolean hasHome(QuorateClient client) {
     try {
       return client.groups().listSerializable().stream()
           .noneMatch(group -> group.name().equals(GroupEntry.DEFAULT));

@@ -53,8 +53,11 @@ public final class SnapshotOptions {
 
   /// Checks what it means that a restored group gets neither the users in the file nor the TLS
   /// settings of its old nodes. The users in a file of Quorate usually are the cluster's own.
+  ///
+  /// @param importsUsers whether the group gets the users of etcd after all
   public void checkProtection(
       SnapshotFormat.Head head,
+      boolean importsUsers,
       ClusterOptions cluster,
       QuorateClient client,
       AcceptOption accepted,
@@ -75,11 +78,11 @@ public final class SnapshotOptions {
           "clients needed a certificate where the snapshot was saved, but this cluster demands"
               + " neither a certificate nor a login, so every client can use all keys",
           output);
-    } else if (head.cluster() == 0 && !users.users().isEmpty()) {
+    } else if (head.cluster() == 0 && !users.users().isEmpty() && !importsUsers) {
       accepted.require(
           Risk.OTHER_USERS,
-          "the users and roles of etcd are not restored, because all groups share those of the"
-              + " cluster",
+          "the users and roles of etcd are not restored, unless the group has an owner and you add"
+              + " --with-users",
           output);
     }
   }

@@ -21,10 +21,13 @@ import io.quorate.api.errors.Failure;
 import io.quorate.move.ports.Clock;
 import io.quorate.move.ports.MoveException;
 import io.quorate.store.cluster.users.Role;
+import io.quorate.store.cluster.users.TenantUsers;
 import io.quorate.store.cluster.users.User;
 import io.quorate.store.state.snapshot.StoreImport;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.Base64;
+import java.util.List;
 import java.util.TreeSet;
 
 /// Changes the users and roles of Quorate, through etcd's API.
@@ -46,18 +49,50 @@ public record QuorateUsers(Members members, Clock clock) {
     if (!wanted.isEnabled() && isEnabled(members)) {
       change(AuthGrpc.getAuthDisableMethod(), AuthDisableRequest.getDefaultInstance());
     }
-    var surplusRoles = new TreeSet<>(present().roles());
-    wanted.roles().forEach(role -> set(role, surplusRoles.remove(role.name())));
-    var surplusUsers = new TreeSet<>(present().names());
-    wanted.users().forEach(user -> set(user, surplusUsers.remove(user.name())));
-    surplusUsers.forEach(this::delete);
-    surplusRoles.forEach(role ->
-        change(
-            AuthGrpc.getRoleDeleteMethod(),
-            AuthRoleDeleteRequest.newBuilder().setRole(role).build()));
+    var _ = set(wanted.users(), wanted.roles(), present().names(), present().roles(), false);
     if (wanted.isEnabled()) {
       change(AuthGrpc.getAuthEnableMethod(), AuthEnableRequest.getDefaultInstance());
     }
+  }
+
+  /// The same for one tenant. The calls must name its group.
+  ///
+  /// @param keepsOthers whether the tenant keeps the users and roles that etcd lacks
+  /// @return the users whose password hashes are too costly. They get everything else
+  public List<String> set(TenantImport wanted, TenantUsers tenant, boolean keepsOthers) {
+    wanted.check(tenant, keepsOthers, present().names(), present().roles());
+    return set(wanted.users(), wanted.roles(), tenant.userNames(), tenant.roleNames(), keepsOthers);
+  }
+
+  private List<String> set(
+      List<User> users,
+      List<Role> roles,
+      List<String> presentUsers,
+      List<String> presentRoles,
+      boolean keepsOthers) {
+    var surplusRoles = new TreeSet<>(presentRoles);
+    roles.forEach(role -> set(role, surplusRoles.remove(role.name())));
+    var surplusUsers = new TreeSet<>(presentUsers);
+    var refused = new ArrayList<String>();
+    for (var user : users) {
+      try {
+        setLogin(user, surplusUsers.remove(user.name()));
+      } catch (MoveException e) {
+        if (!e.is(Failure.PASSWORD_TOO_COSTLY)) {
+          throw e;
+        }
+        refused.add(user.name());
+      }
+      setRoles(user);
+    }
+    if (!keepsOthers) {
+      surplusUsers.forEach(this::delete);
+      surplusRoles.forEach(role ->
+          change(
+              AuthGrpc.getRoleDeleteMethod(),
+              AuthRoleDeleteRequest.newBuilder().setRole(role).build()));
+    }
+    return refused;
   }
 
   private void set(Role role, boolean exists) {
@@ -66,7 +101,7 @@ public record QuorateUsers(Members members, Clock clock) {
           AuthGrpc.getRoleAddMethod(),
           AuthRoleAddRequest.newBuilder().setName(role.name()).build());
     }
-    if (role.name().equals(User.ROOT)) {
+    if (role.isRoot()) {
       return; // it may do everything
     }
     var wanted =
@@ -102,7 +137,7 @@ public record QuorateUsers(Members members, Clock clock) {
 
   /// No call reports whether a user has a password, so one that should have none is added again. An
   /// administrator stays while authentication is on, because this command may be that user.
-  private void set(User user, boolean exists) {
+  private void setLogin(User user, boolean exists) {
     var name = user.name();
     var hash = user.password();
     if (hash == null) {
@@ -113,6 +148,10 @@ public record QuorateUsers(Members members, Clock clock) {
       addAgain(name, "%x%x".formatted(clock.random(), clock.random())); // this call takes no hash
       var _ = setPassword(name, hash);
     }
+  }
+
+  private void setRoles(User user) {
+    var name = user.name();
     present().rolesOf(name).stream()
         .filter(role -> !user.roles().contains(role))
         .forEach(role ->

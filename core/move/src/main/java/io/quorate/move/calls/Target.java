@@ -14,6 +14,7 @@ import io.quorate.api.quorate.MoveStateRequest;
 import io.quorate.api.quorate.MoveStateResponse;
 import io.quorate.api.quorate.MoveStepRequest;
 import io.quorate.api.quorate.MoveStepResponse;
+import io.quorate.api.quorate.TenantRequest;
 import io.quorate.base.Bytes;
 import io.quorate.base.MalformedException;
 import io.quorate.move.ports.Clock;
@@ -24,9 +25,12 @@ import io.quorate.store.cluster.following.Following;
 import io.quorate.store.cluster.following.Following.Phase;
 import io.quorate.store.cluster.following.PhaseChange;
 import io.quorate.store.cluster.restore.LoadPart;
+import io.quorate.store.cluster.users.TenantUsers;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
 /// The group of Quorate that gets the data. Its state is all that a move keeps, so any command can
 /// continue the work of one that was killed.
@@ -37,6 +41,7 @@ public final class Target implements AutoCloseable {
   private Following state = Following.NONE;
   private boolean isLoaded;
   private long cluster;
+  private @Nullable Boolean isTenant;
 
   public Target(String group, Side.Settings settings, Clock clock) {
     this.group = group;
@@ -54,6 +59,48 @@ public final class Target implements AutoCloseable {
 
   public boolean isDefault() {
     return group.equals(GroupEntry.DEFAULT);
+  }
+
+  /// Whether the group gets the users of etcd, as `default` and a tenant do.
+  public boolean getsUsers() {
+    if (isTenant == null && !isDefault()) {
+      var _ = readTenant();
+    }
+    return isDefault() || Boolean.TRUE.equals(isTenant);
+  }
+
+  /// Reads the group's owner, users and roles. It also renews the answer of [#getsUsers].
+  ///
+  /// @return null while some node is too old for the users of tenants
+  public @Nullable TenantUsers readTenant() {
+    var found = members.atOne(Target::tenantAt);
+    isTenant = found.map(TenantUsers::owner).isPresent();
+    return found.orElse(null);
+  }
+
+  private static Optional<TenantUsers> tenantAt(Connection member) {
+    try {
+      var response =
+          member.call(EtcdMoveGrpc.getTenantMethod(), TenantRequest.getDefaultInstance());
+      return Optional.of(TenantUsers.CODEC.decode(Bytes.of(response.getUsers().toByteArray())));
+    } catch (MoveException e) {
+      if (e.is(Failure.UNKNOWN_METHOD, Failure.TENANTS_NOT_READY)) {
+        return Optional.empty();
+      }
+      throw e;
+    } catch (MalformedException e) {
+      throw new MoveException(
+          "this command cannot read the users of the group: use the version of the nodes");
+    }
+  }
+
+  /// Fails unless the group has an owner, because its users would belong to the cluster otherwise.
+  public TenantUsers requireTenant() {
+    var tenant = readTenant();
+    if (tenant == null || tenant.owner() == null) {
+      throw new MoveException("the group %s has no owner, so it cannot get users".formatted(group));
+    }
+    return tenant;
   }
 
   public Members members() {

@@ -14,6 +14,8 @@ import io.quorate.move.copy.Feeder;
 import io.quorate.move.copy.Migration;
 import io.quorate.move.ports.ProgressLog;
 import io.quorate.move.ports.Url;
+import io.quorate.store.cluster.users.Tenant;
+import java.util.Collection;
 import java.util.List;
 import java.util.TreeSet;
 
@@ -41,10 +43,11 @@ public final class Checks {
   public Findings run(Roster roster, Feeder feeder) {
     roster.survey(findings);
     checkAlarms();
-    if (target.isDefault()) {
+    if (target.getsUsers()) {
       checkCopiedUsers();
-    } else {
-      checkOwnUsers();
+    }
+    if (!target.isDefault()) {
+      checkLogins();
     }
     var nodes = Node.askAll(target, findings);
     var side = etcd.members().side();
@@ -116,8 +119,8 @@ public final class Checks {
     }
   }
 
-  /// The users of a running cluster are shared by all groups, so those of etcd are not copied.
-  private void checkOwnUsers() {
+  /// A group without an owner has the users of the cluster, so those of etcd are not copied.
+  private void checkLogins() {
     boolean isOnInEtcd = etcd.atCurrentMember(EtcdUsers::isEnabled);
     boolean isOnInQuorate = QuorateUsers.isEnabled(target.members());
     if (isOnInEtcd && !isOnInQuorate) {
@@ -126,18 +129,43 @@ public final class Checks {
       findings.warn(
           "authentication is on in Quorate, but off in etcd: each client needs a certificate that"
               + " names a user");
+    } else if (isOnInEtcd && target.getsUsers()) {
+      checkFullNames();
     } else if (isOnInEtcd) {
       var missing = new TreeSet<>(new UserListing(etcd.members()::call).names());
       new UserListing(target.members()::call).names().forEach(missing::remove);
       if (!missing.isEmpty()) {
         findings.warn(
-            "these users of etcd cannot log in at Quorate until you add them: %s%s",
-            log.display(String.join(", ", missing.stream().limit(MAX_NAMES).toList())),
-            missing.size() > MAX_NAMES ? " and %s more".formatted(missing.size() - MAX_NAMES) : "");
+            "these users of etcd cannot log in at Quorate until you add them: %s", some(missing));
       }
       findings.risk(
           Risk.OTHER_USERS,
           "the passwords and permissions of etcd's users are not copied: check those in Quorate");
     }
+  }
+
+  /// A program keeps its login across the cut-over only if it uses the full name already.
+  private void checkFullNames() {
+    var names = new UserListing(etcd.members()::call).names();
+    var renamed =
+        names.stream()
+            .filter(name -> !names.contains(Tenant.fullName(name, target.group())))
+            .toList();
+    if (renamed.isEmpty()) {
+      findings.warn(
+          "after the cut-over, only logins that end with @%s reach the group", target.group());
+    } else {
+      findings.risk(
+          Risk.OTHER_USERS,
+          "after the cut-over, these users must log in as NAME@%s: %s. Add such users to etcd, and"
+              + " switch the programs to them first",
+          target.group(),
+          some(renamed));
+    }
+  }
+
+  private String some(Collection<String> names) {
+    return log.display(String.join(", ", names.stream().limit(MAX_NAMES).toList()))
+        + (names.size() > MAX_NAMES ? " and %s more".formatted(names.size() - MAX_NAMES) : "");
   }
 }

@@ -7,6 +7,7 @@ import io.quorate.move.calls.Pause;
 import io.quorate.move.calls.QuorateUsers;
 import io.quorate.move.calls.Serving;
 import io.quorate.move.calls.Target;
+import io.quorate.move.calls.TenantImport;
 import io.quorate.move.calls.UserListing;
 import io.quorate.move.ports.Clock;
 import io.quorate.move.ports.MoveException;
@@ -68,6 +69,12 @@ public final class Follow {
               + " with --group");
     } else if (!exists) {
       target.create();
+    } else if (!target.isDefault()) {
+      var tenant = target.readTenant();
+      if (tenant != null && !(tenant.users().isEmpty() && tenant.roles().isEmpty())) {
+        throw new MoveException(
+            "this tenant has users or roles, which those of etcd would replace: delete them first");
+      }
     }
   }
 
@@ -131,7 +138,7 @@ public final class Follow {
       clock.sleep(delay);
     }
     var source = new Following.Source(etcd.cluster(), etcd.members().urls(), List.of(), 0);
-    long users = target.isDefault() ? EtcdUsers.read(etcd, 0).hash() : 0;
+    long users = target.getsUsers() ? EtcdUsers.read(etcd, 0).hash() : 0;
     target.change(Phase.COPYING, source);
     verified = target.state().position().equals(Position.START) ? etcd.interruptions() : -1;
     log.say("Copying etcd into the group %s. etcd serves.".formatted(target.group()));
@@ -167,6 +174,15 @@ public final class Follow {
   private void copyUsers(StoreImport.Users users) {
     if (target.isDefault()) {
       new QuorateUsers(target.members(), clock).set(users);
+    } else if (target.getsUsers()) {
+      var refused =
+          new QuorateUsers(target.members(), clock)
+              .set(TenantImport.of(users, target.group()), target.requireTenant(), false);
+      if (!refused.isEmpty()) {
+        throw new MoveException(
+            "the passwords of these users have a bcrypt cost above both 12 and the nodes' --bcrypt-cost: %s. Raise that flag, or set the passwords again in etcd with a lower cost"
+                .formatted(log.display(String.join(", ", refused))));
+      }
     }
     hasCopiedUsers = true;
   }
@@ -218,7 +234,10 @@ public final class Follow {
           Phase.FOLLOWING,
           new Following.Source(was.cluster(), etcd.members().urls(), was.addresses(), was.users()));
     }
-    if (target.isDefault()) {
+    if (!target.isDefault()) {
+      var _ = target.readTenant(); // the group may have got or lost an owner
+    }
+    if (target.getsUsers()) {
       followUsers();
     }
   }

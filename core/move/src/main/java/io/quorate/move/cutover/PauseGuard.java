@@ -49,7 +49,7 @@ final class PauseGuard {
 
   /// Asks a member that knows all committed changes. Fails if there is none.
   Optional<String> checkWithQuorum() {
-    if (target.isDefault()) {
+    if (target.getsUsers()) {
       var users = EtcdUsers.read(etcd, copiedUsers());
       listsUsers = users.isListed();
       if (users.hash() != copiedUsers()) {
@@ -122,7 +122,7 @@ final class PauseGuard {
   }
 
   private Optional<String> checkUsers(Connection member) {
-    return target.isDefault()
+    return target.getsUsers()
             && EtcdUsers.haveChanged(member, new EtcdUsers.State(copiedUsers(), listsUsers))
         ? Optional.of(NEW_USERS)
         : Optional.empty();

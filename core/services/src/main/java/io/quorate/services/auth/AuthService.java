@@ -1,5 +1,7 @@
 package io.quorate.services.auth;
 
+import static java.util.Objects.requireNonNull;
+
 import com.google.protobuf.ByteString;
 import io.quorate.api.AuthEnableRequest;
 import io.quorate.api.AuthEnableResponse;
@@ -20,6 +22,9 @@ import io.quorate.api.AuthUserListRequest;
 import io.quorate.api.AuthUserListResponse;
 import io.quorate.api.ResponseHeader;
 import io.quorate.api.errors.Failure;
+import io.quorate.api.quorate.EtcdMoveGrpc;
+import io.quorate.api.quorate.TenantRequest;
+import io.quorate.api.quorate.TenantResponse;
 import io.quorate.base.Bytes;
 import io.quorate.base.FeatureLevel;
 import io.quorate.base.MalformedException;
@@ -38,6 +43,7 @@ import io.quorate.store.cluster.users.Permission;
 import io.quorate.store.cluster.users.Policy;
 import io.quorate.store.cluster.users.PolicyChange;
 import io.quorate.store.cluster.users.Tenant;
+import io.quorate.store.cluster.users.TenantUsers;
 import io.quorate.store.cluster.users.User;
 import io.quorate.store.etcd.request.Outcome;
 import java.nio.charset.StandardCharsets;
@@ -135,7 +141,9 @@ final class AuthService {
               .auditTarget((it, _) -> it.getRole())
               .unary(
                   afterBarrier((service, call) ->
-                      service.inGroup(call, call.request.getRole(), service::revoke))));
+                      service.inGroup(call, call.request.getRole(), service::revoke))),
+          ApiMethod.of(EtcdMoveGrpc.getTenantMethod(), Scope.ABOUT_GROUP, Right.OWNER_READS)
+              .unary(afterBarrier((service, call) -> service.inGroup(call, "", service::tenant))));
 
   /// bcrypt ignores further bytes.
   private static final int MAX_PASSWORD_BYTES = 72;
@@ -275,7 +283,7 @@ final class AuthService {
       return;
     }
     var response = AuthRoleGetResponse.newBuilder().setHeader(header());
-    if (role.isRoot()) {
+    if (role.isRoot() && (role.home() == User.NO_HOME || role.home() == group)) {
       response
           .addPermBuilder()
           .setPermTypeValue(Permission.Type.READWRITE.number())
@@ -292,6 +300,34 @@ final class AuthService {
       }
     }
     call.reply.complete(response);
+  }
+
+  private void tenant(Call<TenantRequest> call, int home) {
+    if (!hasTenants()) {
+      call.reply.fail(Failure.TENANTS_NOT_READY);
+      return;
+    }
+    var policy = minVersions.policy();
+    var tenant = policy.tenant(home);
+    var caller = call.metadata.caller().permit().user();
+    boolean hidesOwner = caller != null && caller.isTenantUser();
+    var all =
+        TenantUsers.of(
+            requireNonNull(served.store().groups().nameOf(home)),
+            home,
+            tenant.users().stream()
+                .map(name -> requireNonNull(policy.user(name)))
+                .map(user -> hidesOwner && user.isOwner() ? user.withPassword(null, 0) : user)
+                .toList(),
+            tenant.roles().stream().map(name -> requireNonNull(policy.roles().get(name))).toList());
+    call.reply.complete(
+        TenantResponse.newBuilder()
+            .setHeader(header())
+            .setUsers(ByteString.copyFrom(TenantUsers.CODEC.encode(all).asByteBuffer())));
+  }
+
+  private boolean hasTenants() {
+    return FeatureLevel.REVISION_FLOOR.isReachedAt(served.store().featureLevel());
   }
 
   // Changes
@@ -404,8 +440,7 @@ final class AuthService {
     var policy = minVersions.policy();
     int home = policy.homeOf(change, served.store().groups());
     boolean adds = change instanceof PolicyChange.AddUser || change instanceof PolicyChange.AddRole;
-    if ((call.view.isOfTenant() || (adds && home != User.NO_HOME))
-        && !FeatureLevel.REVISION_FLOOR.isReachedAt(served.store().featureLevel())) {
+    if ((call.view.isOfTenant() || (adds && home != User.NO_HOME)) && !hasTenants()) {
       call.reply.fail(Failure.TENANTS_NOT_READY);
       return;
     }

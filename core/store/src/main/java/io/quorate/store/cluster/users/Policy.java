@@ -278,15 +278,7 @@ public final class Policy {
     if (user == null) {
       return Failure.USER_NOT_FOUND;
     }
-    put(
-        new User(
-            name,
-            user.id(),
-            user.password() == null ? null : password,
-            version + 1,
-            user.roles(),
-            user.home(),
-            user.isTenantUser()));
+    put(user.withPassword(user.password() == null ? null : password, version + 1));
     tokens.endAllOf(name);
     return changed(home);
   }

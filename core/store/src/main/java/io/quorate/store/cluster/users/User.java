@@ -90,6 +90,10 @@ public record User(
     return isTenantUser && role.equals(Tenant.fullName(Role.ROOT, Tenant.groupOf(name)));
   }
 
+  public User withPassword(@Nullable String hash, long version) {
+    return new User(name, id, hash, version, roles, home, isTenantUser);
+  }
+
   public User withHome(int group) {
     return new User(name, id, password, passwordVersion, roles, group, isTenantUser);
   }
