@@ -161,6 +161,13 @@ groups:
           summary: The lease of a lock's holder has expired in {{ $labels.job }}.
           description: The holder crashed, paused or was cut off. Check whether its work was finished.
 
+      - alert: QuoratePasswordGuessing
+        expr: sum by (job) (increase(quorate_failed_logins_total{job=~".*quorate.*"}[10m])) > 15
+        labels: {severity: warning}
+        annotations:
+          summary: More than 15 logins have failed within 10 minutes in {{ $labels.job }}.
+          description: Somebody guesses passwords, or a program has an old one. The audit log has the users and addresses.
+
       # quorate backup run is a job of its own, which the chart also puts in place of this selector. The age does not
       # depend on the clock of its host. A process that has gone has no metrics.
       - alert: QuorateBackupStale

@@ -389,6 +389,26 @@ tests:
               description: The holder crashed, paused or was cut off. Check whether its work was finished.
       - {alertname: QuorateLockLost, eval_time: 14m}
 
+  - name: somebody guesses passwords at two nodes, and elsewhere a user mistypes one
+    interval: 1m
+    input_series:
+      - series: quorate_failed_logins_total{job="quorate", instance="n1"}
+        values: 0 0 0 10x20
+      - series: quorate_failed_logins_total{job="quorate", instance="n2"}
+        values: 0 0 0 10x20
+      - series: quorate_failed_logins_total{job="quorate-b", instance="n1"}
+        values: 0 0 0 3x20
+    alert_rule_test:
+      - {alertname: QuoratePasswordGuessing, eval_time: 2m}
+      - alertname: QuoratePasswordGuessing
+        eval_time: 3m
+        exp_alerts:
+          - exp_labels: {job: quorate, severity: warning}
+            exp_annotations:
+              summary: More than 15 logins have failed within 10 minutes in quorate.
+              description: Somebody guesses passwords, or a program has an old one. The audit log has the users and addresses.
+      - {alertname: QuoratePasswordGuessing, eval_time: 14m}
+
   - name: one backup has gone, and another one keeps up
     interval: 1m
     input_series:

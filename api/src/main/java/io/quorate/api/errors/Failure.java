@@ -267,6 +267,13 @@ public enum Failure {
       Code.FAILED_PRECONDITION,
       "quorate: users and roles of a tenant need version 0.9.0 on all nodes: finish the upgrade"
           + " first"),
+  LOGOUT_NOT_READY(
+      Code.FAILED_PRECONDITION,
+      "quorate: logging out needs version 0.9.0 on all nodes: finish the upgrade first"),
+  TOO_MANY_LOGOUTS(
+      Code.RESOURCE_EXHAUSTED,
+      "quorate: the cluster remembers 10,000 logouts of this user or tenant, so the token stays"
+          + " valid until it expires"),
   PASSWORD_TOO_COSTLY(
       Code.INVALID_ARGUMENT,
       "quorate: the bcrypt cost of this hash exceeds both 12 and the node's --bcrypt-cost, so it"

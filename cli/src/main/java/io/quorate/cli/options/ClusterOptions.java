@@ -225,6 +225,14 @@ public final class ClusterOptions {
     return client.build();
   }
 
+  /// Connects with a token, in place of the user of the options.
+  public QuorateClient connectWithToken(String token) {
+    requireNoGroup();
+    var client = builder(givenEndpoints()).token(token);
+    security.applyTlsTo(client, System.getenv());
+    return client.build();
+  }
+
   /// Whether an endpoint answers a client that shows no certificate. Call it only when the cluster
   /// has just answered, because a node that is down counts as one that refuses.
   public boolean admitsClientsWithoutCertificate() {

@@ -220,6 +220,7 @@ public final class ServiceWiring {
         new Authorizer(
             ofDefault.services(),
             minVersions,
+            forwarder,
             auth,
             slowCalls,
             accounts,

@@ -18,6 +18,9 @@ import io.quorate.api.AuthUserGrantRoleRequest;
 import io.quorate.api.AuthUserListRequest;
 import io.quorate.api.AuthUserRevokeRoleRequest;
 import io.quorate.api.auth.UserAddOptions;
+import io.quorate.api.quorate.LogOutRequest;
+import io.quorate.api.quorate.PermissionsRequest;
+import io.quorate.api.quorate.UsersGrpc;
 import io.quorate.client.core.View;
 import java.util.List;
 
@@ -50,6 +53,12 @@ public final class Auth {
     var response =
         calls.read(AuthGrpc.getAuthStatusMethod(), AuthStatusRequest.getDefaultInstance());
     return new AuthStatus(response.getEnabled(), response.getAuthRevision());
+  }
+
+  /// Ends the client's token on all nodes, and the watches that use it. A client with a password
+  /// logs in again at its next call.
+  public void logOut() {
+    calls.write(UsersGrpc.getLogOutMethod(), LogOutRequest.getDefaultInstance());
   }
 
   /// Adds a user without roles.
@@ -91,6 +100,19 @@ public final class Auth {
   public List<String> rolesOf(String user) {
     var request = AuthUserGetRequest.newBuilder().setName(user).build();
     return List.copyOf(calls.read(AuthGrpc.getUserGetMethod(), request).getRolesList());
+  }
+
+  /// Returns what the roles of a user allow in all groups, ordered by role, group and key.
+  public List<RolePermission> permissionsOfUser(String user) {
+    var request = PermissionsRequest.newBuilder().setName(user).build();
+    return calls.read(UsersGrpc.getPermissionsMethod(), request).getPermissionsList().stream()
+        .map(each -> {
+          var ofWriter = each.getMayRead() ? Permission.Access.READWRITE : Permission.Access.WRITE;
+          var keys = new KeyRange(Wire.bytes(each.getKey()), Wire.bytes(each.getRangeEnd()));
+          var access = each.getMayWrite() ? ofWriter : Permission.Access.READ;
+          return new RolePermission(each.getRole(), each.getGroup(), new Permission(access, keys));
+        })
+        .toList();
   }
 
   /// Gives a user a role. The role `root` allows everything, and need not be added first.

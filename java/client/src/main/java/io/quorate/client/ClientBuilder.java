@@ -30,7 +30,10 @@ public final class ClientBuilder {
   private @Nullable Path key;
   private boolean skipsVerification;
   private String user = "";
+
+  /// Without a user, this is a token.
   private String password = "";
+
   private Function<String, Optional<InProcessPort>> ports = address -> Optional.empty();
 
   ClientBuilder() {}
@@ -83,6 +86,17 @@ public final class ClientBuilder {
     }
     user = name;
     password = Objects.requireNonNull(secret);
+    return this;
+  }
+
+  /// The token that the client sends in place of a login, such as one that another service has
+  /// signed. The client cannot renew it, so its calls fail when the token has ended.
+  public ClientBuilder token(String token) {
+    if (!token.matches("[ -~]+")) {
+      throw new IllegalArgumentException("a token consists of printable ASCII characters");
+    }
+    user = "";
+    password = token;
     return this;
   }
 
@@ -190,7 +204,7 @@ public final class ClientBuilder {
     var tls = new TlsSettings(authorities, certificate, key, skipsVerification);
     var addresses = Addresses.parse(endpoints, tls.areGiven());
     var shell = new Shell(addresses, tls.load(addresses), sharesStreams, ports);
-    if (!user.isEmpty()) {
+    if (!user.isEmpty() || !password.isEmpty()) {
       shell.useCredentials(user, password);
     }
     if (followInterval != null) {

@@ -41,7 +41,7 @@ final class Releaser {
       properties.forEach(System::setProperty);
       var tls = new TlsSettings(path(authorities), path(certificate), path(key), skipsVerification);
       var shell = new Shell(addresses, tls.load(addresses), false, address -> Optional.empty());
-      if (!user.isEmpty()) {
+      if (!user.isEmpty() || !password.isEmpty()) {
         shell.useCredentials(user, password);
       }
       return shell;

@@ -8,34 +8,46 @@ import com.nimbusds.jose.JWSAlgorithm;
 import com.nimbusds.jose.JWSHeader;
 import com.nimbusds.jwt.JWTClaimsSet;
 import com.nimbusds.jwt.SignedJWT;
+import io.quorate.base.Bytes;
 import io.quorate.server.config.GoDuration;
 import io.quorate.server.config.UsageException;
 import io.quorate.services.auth.AuthPorts;
+import io.quorate.store.state.snapshot.SnapshotFormat;
 import java.nio.file.Path;
 import java.text.ParseException;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /// JSON Web Tokens with etcd's claims: `username`, `revision` and `exp` (etcd-A4).
+///
+/// If an issuer and an audience are set, each token must have them, and may then lack `revision`.
+/// Without them, any token that a shared key has signed for another purpose would be a login.
 final class JwtTokens implements AuthPorts.SignedTokens {
   private static final List<String> METHODS =
       List.of(
           "RS256", "RS384", "RS512", "PS256", "PS384", "PS512", "ES256", "ES384", "ES512", "HS256",
           "HS384", "HS512", "EdDSA");
-  private static final List<String> OPTIONS = List.of("sign-method", "priv-key", "pub-key", "ttl");
+  private static final List<String> OPTIONS =
+      List.of("sign-method", "priv-key", "pub-key", "ttl", "issuer", "audience", "user-claim");
   private static final Duration DEFAULT_TTL = Duration.ofMinutes(5);
 
   /// A verification takes up to half a millisecond, so its result is kept for this many tokens.
   private static final int MAX_VERIFIED = 4_096;
 
-  private record Verified(AuthPorts.Claims claims, long fromMillis, long untilMillis) {}
+  private record Verified(AuthPorts.Claims claims, long fromMillis) {}
 
   private final JWSAlgorithm method;
   private final JwtKeys keys;
   private final Duration ttl;
+  private final String userClaim;
+
+  // Both are null, or neither.
+  private final @Nullable String issuer;
+  private final @Nullable String audience;
 
   /// Only the loop uses it. The token that was unused for longest comes first.
   private final LinkedHashMap<String, Verified> verified = new LinkedHashMap<>(16, 0.75f, true);
@@ -57,6 +69,13 @@ final class JwtTokens implements AuthPorts.SignedTokens {
     } else if (!options.containsKey("priv-key") && !options.containsKey("pub-key")) {
       throw new UsageException(
           "--auth-token needs a key: add priv-key=FILE, or pub-key=FILE to verify only");
+    }
+    issuer = options.get("issuer");
+    audience = options.get("audience");
+    userClaim = options.getOrDefault("user-claim", "username");
+
+    if ((issuer == null) != (audience == null) || "".equals(issuer) || "".equals(audience)) {
+      throw new UsageException("--auth-token needs both issuer=NAME and audience=NAME, or neither");
     }
     method = JWSAlgorithm.parse(name);
     ttl = ttl(options.get("ttl"));
@@ -111,7 +130,11 @@ final class JwtTokens implements AuthPorts.SignedTokens {
   private String signed(String user, long revision, long nowMillis) throws JOSEException {
     var claims =
         new JWTClaimsSet.Builder()
-            .claim("username", user)
+            .issuer(issuer)
+            .audience(audience)
+            .jwtID(
+                UUID.randomUUID().toString()) // so that a logout ends no other login of that second
+            .claim(userClaim, user)
             .claim("revision", revision)
             .claim("exp", nowMillis / 1_000 + ttl.toSeconds());
     var token =
@@ -127,12 +150,15 @@ final class JwtTokens implements AuthPorts.SignedTokens {
     if (verified.size() > MAX_VERIFIED) {
       verified.pollFirstEntry();
     }
-    return known == null || nowMillis < known.fromMillis || nowMillis >= known.untilMillis
+    return known == null
+            || nowMillis < known.fromMillis
+            || nowMillis >= known.claims.expiresMillis()
         ? null
         : known.claims;
   }
 
-  /// Checks all but the time. As in etcd, a token without `exp` never expires.
+  /// Checks all but the time. As in etcd, a token without `exp` never expires, unless an issuer is
+  /// set.
   private @Nullable Verified check(String text) {
     try {
       var token = SignedJWT.parse(text);
@@ -140,17 +166,27 @@ final class JwtTokens implements AuthPorts.SignedTokens {
         return null;
       }
       var claims = token.getJWTClaimsSet();
-      var user = claims.getStringClaim("username");
+      var user = claims.getStringClaim(userClaim);
       var revision = claims.getLongClaim("revision");
       var from = claims.getNotBeforeTime();
       var until = claims.getExpirationTime();
-      if (user == null || revision == null) {
+      boolean isForCluster =
+          issuer == null
+              ? revision != null
+              : issuer.equals(claims.getIssuer())
+                  && claims.getAudience().contains(audience)
+                  && until != null;
+
+      if (user == null || !isForCluster) {
         return null;
       }
       return new Verified(
-          new AuthPorts.Claims(user, revision),
-          from == null ? Long.MIN_VALUE : from.toInstant().toEpochMilli(),
-          until == null ? Long.MAX_VALUE : until.toInstant().toEpochMilli());
+          new AuthPorts.Claims(
+              user,
+              revision == null ? Long.MAX_VALUE : revision,
+              Bytes.of(SnapshotFormat.digest().digest(token.getSigningInput())),
+              until == null ? Long.MAX_VALUE : until.toInstant().toEpochMilli()),
+          from == null ? Long.MIN_VALUE : from.toInstant().toEpochMilli());
     } catch (ParseException | JOSEException | RuntimeException e) {
       return null; // a client's token must not stop the node, whatever the library throws
     }

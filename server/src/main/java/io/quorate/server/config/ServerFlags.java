@@ -370,7 +370,9 @@ final class ServerFlags {
   static final Flag<String> AUTH_TOKEN =
       flag("auth-token", text("simple|jwt,OPTIONS"))
           .byDefault("simple")
-          .help("type of tokens; OPTIONS: sign-method=M,priv-key=FILE,pub-key=FILE,ttl=DURATION");
+          .help(
+              "type of tokens; OPTIONS:"
+                  + " sign-method=M,priv-key=FILE,pub-key=FILE,ttl=DURATION,issuer=NAME,audience=NAME,user-claim=NAME");
   static final Flag<Integer> AUTH_TOKEN_TTL =
       flag(
               "auth-token-ttl",

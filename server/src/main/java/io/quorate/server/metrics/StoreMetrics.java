@@ -286,6 +286,10 @@ final class StoreMetrics {
             "Number of connections and forwarded calls that this node has ended to make room.",
             () -> ofServed(served -> (double) served.accounts().evicted()))
         .counter(
+            "quorate_failed_logins_total",
+            "Number of logins with a wrong password or an unknown name.",
+            () -> ofServed(served -> (double) served.authorizer().failedLogins()))
+        .counter(
             "quorate_forwarded_calls_total",
             "Number of calls and streams that this node has passed to a node with a replica.",
             () -> ofServed(served -> (double) served.forwarder().forwarded()));

@@ -153,3 +153,12 @@ export async function logIn(name, password) {
   const { token } = await call('/v3/auth/authenticate', { name, password });
   Object.assign(session, { user: name, token, needsLogin: false });
 }
+
+/** Ends the token on all nodes. A token that is invalid already needs no logout. */
+export async function endLogin() {
+  try {
+    await call('/quorate/v1/Users/LogOut', {});
+  } catch (error) {
+    if (!session.needsLogin) throw error;
+  }
+}

@@ -1,10 +1,11 @@
 // The frame of the console: navigation, login, and the state of the connection.
 
 import { h, render } from './lib/preact.js';
-import { Code, hasCode, session } from './api.js';
+import { Code, endLogin, hasCode, session } from './api.js';
 import { visibleName } from './bytes.js';
 import { ClusterView } from './cluster.js';
 import { CoordinationView } from './coordination.js';
+import { confirm } from './dialog.js';
 import { forgetDrafts } from './editor.js';
 import { clock, sentence } from './format.js';
 import { KeysView } from './keys.js';
@@ -27,9 +28,19 @@ function closeDialog() {
   document.querySelector('dialog')?.close();
 }
 
-function logOut() {
+async function leave() {
   forgetPlace();
   location.reload();
+  return undefined;
+}
+
+function logOut() {
+  endLogin().then(leave, (error) => confirm({
+    title: 'The logout has failed',
+    effect: `${sentence(error)} If you leave now, your token may stay valid until it expires.`,
+    verb: 'Leave anyway',
+    run: leave,
+  }));
 }
 
 /** @extends {Live<{}>} */

@@ -18,7 +18,7 @@ import { commandBlock, submitting, valueOf } from './widgets.js';
  * @property {string} verb the text of the button
  * @property {Record<string, Field>} [fields]
  * @property {boolean} [isReadOnly] whether a failure certainly leaves the cluster as it was
- * @property {(values: Values) => string | undefined} command undefined if no command can do it
+ * @property {(values: Values) => string | undefined} [command] returns undefined if no command can do it
  * @property {(values: Values, closed: AbortSignal) => Promise<string | undefined>} run resolves to
  *   what has happened, or to undefined if the page shows that
  */
@@ -75,7 +75,7 @@ class Confirmation extends Component {
       h('h2', { id: 'dialog-title' }, action.title),
       h('p', null, action.effect),
       this.fields.map(([name, field]) => this.field(name, field)),
-      equivalent(action.command(this.values)),
+      action.command && equivalent(action.command(this.values)),
       h('p', { role: 'status', class: level }, this.outcome),
       h('div', { class: 'row end' },
         h('button', { type: 'button', class: 'close', onClick: close }, this.stage === 'asking' ? 'Cancel' : 'Close'),

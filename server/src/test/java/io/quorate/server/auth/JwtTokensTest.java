@@ -3,6 +3,11 @@ package io.quorate.server.auth;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.nimbusds.jose.JWSAlgorithm;
+import com.nimbusds.jose.JWSHeader;
+import com.nimbusds.jose.crypto.RSASSASigner;
+import com.nimbusds.jwt.JWTClaimsSet;
+import com.nimbusds.jwt.SignedJWT;
 import io.quorate.server.config.ServerConfig;
 import io.quorate.server.config.UsageException;
 import io.quorate.services.auth.AuthPorts;
@@ -85,7 +90,9 @@ class JwtTokensTest {
     var verifier = new JwtTokens(Map.of("sign-method", method, "pub-key", file(keys.getPublic())));
     var token = signer.sign("ann", 7, NOW);
     assertThat(verifier.canSign()).isFalse();
-    assertThat(verifier.verify(token, NOW + 59_000)).isEqualTo(new AuthPorts.Claims("ann", 7));
+    assertThat(verifier.verify(token, NOW + 59_000))
+        .extracting(AuthPorts.Claims::user, AuthPorts.Claims::revision)
+        .containsExactly("ann", 7L);
     assertThat(verifier.verify(token, NOW + 60_000)).isNull();
 
     var stranger =
@@ -109,6 +116,67 @@ class JwtTokensTest {
     }
   }
 
+  private static String signedElsewhere(String claims) throws Exception {
+    var token =
+        new SignedJWT(
+            new JWSHeader(JWSAlgorithm.RS256), JWTClaimsSet.parse(claims.replace('\'', '"')));
+    token.sign(new RSASSASigner(pair("RSA").getPrivate()));
+    return token.serialize();
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      quoteCharacter = '"',
+      textBlock =
+          """
+          true  | {'sub':'ann', 'exp':1900000000, 'iss':'sso', 'aud':'store'}
+          true  | {'sub':'ann', 'exp':1900000000, 'iss':'sso', 'aud':['mail', 'store']}
+          false | {'sub':'ann', 'exp':1900000000, 'iss':'sso', 'aud':'mail', 'revision':7}
+          false | {'sub':'ann', 'exp':1900000000, 'iss':'other', 'aud':'store'}
+          false | {'sub':'ann', 'exp':1900000000, 'iss':'sso'}
+          false | {'sub':'ann', 'exp':1900000000, 'aud':'store'}
+          false | {'sub':'ann', 'exp':1700000000, 'iss':'sso', 'aud':'store'}
+          false | {'sub':'ann', 'iss':'sso', 'aud':'store'}
+          false | {'username':'ann', 'exp':1900000000, 'iss':'sso', 'aud':'store'}
+          """)
+  void anotherServiceNeedsUserExpiryIssuerAndAudience(boolean isValid, String claims)
+      throws Exception {
+    var tokens =
+        new JwtTokens(
+            Map.of(
+                "sign-method",
+                "RS256",
+                "priv-key",
+                file(pair("RSA").getPrivate()),
+                "issuer",
+                "sso",
+                "audience",
+                "store",
+                "user-claim",
+                "sub"));
+
+    assertThat(tokens.verify(signedElsewhere(claims), NOW) != null).isEqualTo(isValid);
+    assertThat(tokens.verify(tokens.sign("ann", 7, NOW), NOW)).isNotNull();
+  }
+
+  @Test
+  void withoutAnIssuerATokenNeedsItsRevision() throws Exception {
+    var tokens =
+        new JwtTokens(Map.of("sign-method", "RS256", "pub-key", file(pair("RSA").getPublic())));
+
+    assertThat(tokens.verify(signedElsewhere("{'username':'ann', 'exp':1900000000}"), NOW))
+        .isNull();
+    assertThat(tokens.verify(signedElsewhere("{'username':'ann', 'revision':7}"), NOW)).isNotNull();
+  }
+
+  @Test
+  void twoLoginsOfOneSecondHaveDifferentTokens() throws Exception {
+    var tokens =
+        new JwtTokens(Map.of("sign-method", "RS256", "priv-key", file(pair("RSA").getPrivate())));
+    assertThat(tokens.sign("ann", 7, NOW)).isNotEqualTo(tokens.sign("ann", 7, NOW));
+  }
+
   @Test
   void keyMayBeInPkcs1() throws Exception {
     var text = new StringWriter();
@@ -129,6 +197,8 @@ class JwtTokensTest {
             Map.entry("fancy", "must begin with simple or jwt"),
             Map.entry("jwt", "needs sign-method"),
             Map.entry(jwt, "needs a key"),
+            Map.entry(
+                jwt + "priv-key=" + rsa + ",issuer=sso", "both issuer=NAME and audience=NAME"),
             Map.entry(jwt + "key=x", "has no option \"key\""),
             Map.entry(jwt + "priv-key", "NAME=VALUE"),
             Map.entry(jwt + "priv-key=" + folder.resolve("missing"), "does not exist"),

@@ -66,6 +66,16 @@ class UserCommandsIT {
           {user: ann, roles: [app], permissions:
             [{role: app, group: orders, key: 'app/', rangeEnd: app0, access: readwrite}]}
           """);
+      assertJson(
+          ann(cluster, "user get ann --detail -o=json").success(),
+          """
+          {user: ann, roles: [app], permissions:
+            [{role: app, group: default, key: a, rangeEnd: c, access: read},
+             {role: app, group: orders, key: 'app/', rangeEnd: app0, access: readwrite}]}
+          """);
+      assertThat(root(cluster, "user get root --detail"))
+          .containsPattern("root +\\* +readwrite +all keys");
+      assertThat(ann(cluster, "user get root --detail").err()).contains("permission denied");
       assertThat(ann(cluster, "role get app").success()).contains("keys from a to before c");
       for (var command : List.of("status", "endpoint health", "group list", "alarm list")) {
         assertThat(ann(cluster, command).exit()).as(command).isZero();

@@ -107,7 +107,7 @@ class HostileClientIT {
           Sessions/Settle Sessions/Acknowledge Members/Replace Members/Changes Members/Drain
           Members/Retire Dev/List Dev/Stop Dev/Start Backups/Save Transactions/Commit
           Transactions/Reserve Transactions/List Transactions/Resolve Queues/Enter Queues/Await
-          EtcdMove/Tenant Groups/Top Health/Check Health/Watch
+          EtcdMove/Tenant Groups/Top Users/LogOut Users/Permissions Health/Check Health/Watch
           """
               .strip()
               .split("\\s+"));

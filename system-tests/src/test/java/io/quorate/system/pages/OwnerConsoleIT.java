@@ -1,7 +1,9 @@
 package io.quorate.system.pages;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.quorate.client.QuorateClient;
 import io.quorate.system.Cluster;
 import io.quorate.system.Homes;
 import java.util.List;
@@ -23,8 +25,14 @@ class OwnerConsoleIT {
         manageOwners(page);
 
         openPayroll(browser);
-        browser.click("header button", "Log out root");
-        logIn(browser, "ann");
+        var token = browser.eval("import('./api.js').then(api => api.session.token)").getAsString();
+        try (var copy =
+            QuorateClient.builder().endpoints(cluster.endpoint(1)).token(token).build()) {
+          copy.get("payroll");
+          browser.click("header button", "Log out root");
+          logIn(browser, "ann");
+          assertThatThrownBy(() -> copy.get("payroll")).hasMessageContaining("invalid auth token");
+        }
         seeOnlyTheHome(page);
 
         // Another user logs in after a login has ended.

@@ -109,6 +109,9 @@ class RoutesDeniedIT {
           boolean isOpen = OPEN.contains(name);
           boolean isForAnyUser = isOpen || FOR_ANY_USER.contains(name);
           expect(certified.outcomes(method, null), name, isOpen, "user name is empty");
+          if (name.equals("Users/LogOut")) {
+            continue; // any user may call it, and it would end the tokens
+          }
           expect(
               certified.outcomes(method, tokens.get(1)), name, isForAnyUser, "permission denied");
           expect(

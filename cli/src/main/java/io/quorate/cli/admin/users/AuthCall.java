@@ -29,7 +29,7 @@ abstract class AuthCall extends ClusterCommand {
   }
 
   /// Users and roles belong to all groups. The commands for permissions override this.
-  QuorateClient connect() {
+  QuorateClient connect() throws IOException {
     return cluster.connectToAllGroups();
   }
 

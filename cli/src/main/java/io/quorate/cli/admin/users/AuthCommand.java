@@ -5,14 +5,24 @@ import io.quorate.api.errors.Failure;
 import io.quorate.cli.options.CommandGroup;
 import io.quorate.cli.output.Failures;
 import io.quorate.cli.output.Json;
+import io.quorate.cli.output.Terminal;
 import io.quorate.client.Auth;
+import io.quorate.client.QuorateClient;
 import io.quorate.client.QuorateException;
+import io.quorate.server.config.UsageException;
+import java.io.IOException;
 import picocli.CommandLine.Command;
 
 @Command(
     name = "auth",
-    description = "Turns authentication and role-based access control (RBAC) on or off.",
-    subcommands = {AuthCommand.Enable.class, AuthCommand.Disable.class, AuthCommand.Status.class})
+    description =
+        "Turns authentication and role-based access control (RBAC) on or off, and ends tokens.",
+    subcommands = {
+      AuthCommand.Enable.class,
+      AuthCommand.Disable.class,
+      AuthCommand.Status.class,
+      AuthCommand.LogOut.class
+    })
 public final class AuthCommand extends CommandGroup {
   static final String ROOT = "root";
 
@@ -65,6 +75,33 @@ public final class AuthCommand extends CommandGroup {
           "authentication is %s, at auth revision %s"
               .formatted(status.enabled() ? "on" : "off", status.revision()),
           object);
+    }
+  }
+
+  @Command(
+      name = "logout",
+      description = {
+        "Ends a token on all nodes, and the streams that use it.",
+        "Reads the token from the first line of stdin, or asks for it. It needs no --user."
+      })
+  static final class LogOut extends AuthCall {
+    @Override
+    QuorateClient connect() throws IOException {
+      var token =
+          Terminal.isInteractive()
+              ? Terminal.password("Token").orElse(null)
+              : NewPassword.firstLine();
+
+      if (token == null || !token.strip().matches("[ -~]+")) {
+        throw new UsageException("this is no token: type one, or pipe it in");
+      }
+      return cluster.connectWithToken(token.strip());
+    }
+
+    @Override
+    void run(Auth auth) {
+      auth.logOut();
+      print("the token has ended", Json.object("loggedOut", true));
     }
   }
 }

@@ -38,13 +38,13 @@ final class NewPassword {
     return typed;
   }
 
-  private static @Nullable String firstLine() throws IOException {
+  static @Nullable String firstLine() throws IOException {
     var decoder = StandardCharsets.UTF_8.newDecoder();
     try {
       var line = new BufferedReader(new InputStreamReader(System.in, decoder)).readLine();
       return line != null && line.startsWith(BYTE_ORDER_MARK) ? line.substring(1) : line;
     } catch (CharacterCodingException e) {
-      throw new UsageException("the new password is not UTF-8");
+      throw new UsageException("the line on stdin is not UTF-8");
     }
   }
 

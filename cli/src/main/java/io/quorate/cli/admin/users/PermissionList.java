@@ -12,22 +12,17 @@ import io.quorate.client.Permission;
 import java.util.List;
 import java.util.Locale;
 
-/// Prints the permissions of roles in one group.
+/// Prints the permissions of roles.
 final class PermissionList {
   private static final KeyRange ALL = KeyRange.prefix(ByteSequence.EMPTY);
 
   /// The role `root` allows everything, even if it was never added.
   static final List<Permission> OF_ROOT = List.of(new Permission(Permission.Access.READWRITE, ALL));
 
-  private final String group;
   private final Table table = new Table("ROLE", "GROUP", "ACCESS", "KEYS");
   private final JsonArray array = new JsonArray();
 
-  PermissionList(String group) {
-    this.group = group;
-  }
-
-  void add(String role, List<Permission> permissions) {
+  void add(String role, String group, List<Permission> permissions) {
     var name = Text.cell(ByteSequence.of(role));
     if (permissions.isEmpty()) {
       table.row(name, group, "none", "");

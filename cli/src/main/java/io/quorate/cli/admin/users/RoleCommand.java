@@ -73,8 +73,8 @@ public final class RoleCommand extends CommandGroup {
   static final class Get extends InGroup {
     @Override
     void run(Auth auth) {
-      var permissions = new PermissionList(cluster.groupName());
-      permissions.add(role, auth.permissionsOf(role));
+      var permissions = new PermissionList();
+      permissions.add(role, cluster.groupName(), auth.permissionsOf(role));
       permissions.print(output, Json.object("role", role));
     }
   }

@@ -9,6 +9,7 @@ import io.quorate.client.QuorateClient;
 import io.quorate.client.QuorateException;
 import io.quorate.server.config.UsageException;
 import java.io.IOException;
+import java.util.List;
 import java.util.Optional;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -79,12 +80,35 @@ public final class UserCommand extends CommandGroup {
     @Parameters(index = "0", paramLabel = "NAME")
     String name = "";
 
-    @Option(names = "--detail", description = "Also show their permissions in the group.")
+    @Option(
+        names = "--detail",
+        description = "Also show their permissions in all groups, or in that of --group.")
     boolean isDetailed;
 
     @Override
     QuorateClient connect() {
       return cluster.connect();
+    }
+
+    private PermissionList inAllGroups(Auth auth, List<String> roles) {
+      var all = auth.permissionsOfUser(name);
+      var list = new PermissionList();
+      all.forEach(each -> list.add(each.role(), each.group(), List.of(each.permission())));
+      roles.stream()
+          .filter(role -> all.stream().noneMatch(each -> each.role().equals(role)))
+          .forEach(role -> list.add(role, "*", List.of()));
+      return list;
+    }
+
+    private PermissionList inOneGroup(Auth auth, List<String> roles) {
+      var list = new PermissionList();
+      for (var role : roles) {
+        list.add(
+            role,
+            cluster.groupName(),
+            role.equals(AuthCommand.ROOT) ? PermissionList.OF_ROOT : auth.permissionsOf(role));
+      }
+      return list;
     }
 
     /// An owner has no roles.
@@ -112,13 +136,8 @@ public final class UserCommand extends CommandGroup {
       if (home.isPresent() && !(isDetailed && output.isJson())) {
         print("%s is the owner of %s".formatted(name, home.get()), object);
       } else if (isDetailed) {
-        var permissions = new PermissionList(cluster.groupName());
-        for (var role : roles) {
-          permissions.add(
-              role,
-              role.equals(AuthCommand.ROOT) ? PermissionList.OF_ROOT : auth.permissionsOf(role));
-        }
-        permissions.print(output, object);
+        (cluster.coversAll() ? inAllGroups(auth, roles) : inOneGroup(auth, roles))
+            .print(output, object);
       } else {
         print(
             "%s has %s"

@@ -18,7 +18,8 @@ final class AuditedCall implements CallAudit {
       List.of(
           ("Range RangeStream Watch LeaseTimeToLive LeaseLeases LeaseKeepAlive Acknowledge Leader"
                   + " Observe Await Status Hash HashKV MemberList AuthStatus UserGet UserList"
-                  + " RoleGet RoleList List Overview Activity Changes Takeovers State Prefixes Top")
+                  + " RoleGet RoleList List Overview Activity Changes Takeovers State Prefixes Top"
+                  + " Permissions")
               .split(" "));
 
   /// These methods count as reads if their request names no key to write.

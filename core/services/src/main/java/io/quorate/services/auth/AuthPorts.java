@@ -1,5 +1,6 @@
 package io.quorate.services.auth;
 
+import io.quorate.base.Bytes;
 import io.quorate.replica.ports.Worker;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -49,8 +50,11 @@ public record AuthPorts(
 
   /// What a signed token says.
   ///
-  /// @param revision the revision of the policy at the time of the login
-  public record Claims(String user, long revision) {}
+  /// @param revision the revision of the policy at the time of the login. It is [Long#MAX_VALUE] if
+  ///   another service has left it out, so no change of the policy ends that token
+  /// @param hash identifies the token. It leaves out the signature, because a client can give a
+  ///   signature another valid form
+  public record Claims(String user, long revision, Bytes hash, long expiresMillis) {}
 
   /// One line of the audit log. It has no value, password or token.
   ///

@@ -170,7 +170,7 @@ final class AuthService {
     this.queue = queue;
   }
 
-  private static Demand toGetUser(String name) {
+  static Demand toGetUser(String name) {
     return Demand.ofUser(user -> user.isAdministrator() || user.name().equals(fullName(name, user)))
         .checked();
   }
@@ -249,13 +249,7 @@ final class AuthService {
   }
 
   private void user(Call<AuthUserGetRequest> call) {
-    var caller = call.metadata.caller().permit().user();
-    // A tenant's user who asks for itself must not get an owner with the same short name.
-    var user =
-        call.view.user(
-            caller != null && caller.isTenantUser() && !caller.isAdministrator()
-                ? caller.name()
-                : call.request.getName());
+    var user = call.view.userFor(call.metadata.caller().permit().user(), call.request.getName());
     if (user == null) {
       call.reply.fail(Failure.USER_NOT_FOUND);
     } else {

@@ -144,6 +144,13 @@ final class AuthorizedCall implements Rpc.Reply, Authorizer.Lasting {
     }
   }
 
+  @Override
+  public void onLogout() {
+    if (caller.isLoggedOut()) {
+      onPolicyChange();
+    }
+  }
+
   // The service's answer
 
   @Override

@@ -304,6 +304,13 @@ final class AuthorizedStream implements StreamRpc.Requests, Authorizer.Lasting {
     }
   }
 
+  @Override
+  public void onLogout() {
+    if (caller.isLoggedOut()) {
+      deny(Failure.INVALID_TOKEN);
+    }
+  }
+
   /// Begins in a later turn, because a failure would close watchers while their hub goes through
   /// them.
   private void catchUp() {

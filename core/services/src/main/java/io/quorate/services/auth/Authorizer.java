@@ -7,6 +7,7 @@ import io.quorate.base.accounts.AccountTree;
 import io.quorate.base.accounts.Charge;
 import io.quorate.base.accounts.Prices;
 import io.quorate.node.Node;
+import io.quorate.services.forwarding.Forwarder;
 import io.quorate.services.groups.ServedGroup;
 import io.quorate.services.rpc.ApiMethod;
 import io.quorate.services.rpc.CallTimer;
@@ -33,7 +34,7 @@ import org.jspecify.annotations.Nullable;
 /// rights, and of their account. They then take turns at the [Gate].
 public final class Authorizer {
   public static final List<MethodTable<?>> TABLES =
-      List.of(AuthService.METHODS, LoginService.METHODS);
+      List.of(AuthService.METHODS, LoginService.METHODS, PermissionService.METHODS);
 
   private final Node<Outcome> node;
   private final ServedGroup served;
@@ -41,6 +42,7 @@ public final class Authorizer {
   private final int maxTxnOps;
   private final LargeRequests large;
   private final Logins logins;
+  private final LoginDelays delays;
   private final AccountTree accounts;
   private final Gate gate;
   private final RateLimits rates;
@@ -55,6 +57,9 @@ public final class Authorizer {
   /// A call that may outlast its right.
   interface Lasting {
     void onPolicyChange();
+
+    /// Some token has been logged out.
+    void onLogout();
   }
 
   /// Also offers etcd's `Auth`.
@@ -63,6 +68,7 @@ public final class Authorizer {
   public Authorizer(
       ServedGroup served,
       MinPolicyVersions minVersions,
+      Forwarder forwarder,
       AuthPorts ports,
       SlowCalls slowCalls,
       AccountTree accounts,
@@ -83,7 +89,12 @@ public final class Authorizer {
     var passwords = new PasswordQueue(ports.worker());
     served.offer(
         AuthService.METHODS, new AuthService(served, minVersions, ports.passwords(), passwords));
-    served.offer(LoginService.METHODS, new LoginService(served, logins, ports, passwords));
+    this.delays = new LoginDelays(node, node::log);
+    served.offer(
+        LoginService.METHODS,
+        new LoginService(served, logins, ports, passwords, delays, forwarder));
+    served.offer(PermissionService.METHODS, new PermissionService(served));
+    logins.onLogout(() -> List.copyOf(lasting).forEach(Lasting::onLogout));
     this.audit = ports.audit();
     minVersions.onPolicyChange(() -> List.copyOf(lasting).forEach(Lasting::onPolicyChange));
   }
@@ -102,6 +113,11 @@ public final class Authorizer {
         (method, rpc) ->
             (metadata, responses) ->
                 new AuthorizedStream(this, method, rpc, metadata, responses, isMetered).begin());
+  }
+
+  /// The logins that had a wrong password or an unknown name.
+  public long failedLogins() {
+    return delays.failures();
   }
 
   MinPolicyVersions minVersions() {

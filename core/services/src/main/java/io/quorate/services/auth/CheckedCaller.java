@@ -23,6 +23,7 @@ import io.quorate.store.cluster.directory.GroupEntry;
 import io.quorate.store.cluster.users.Permit;
 import io.quorate.store.cluster.users.Policy;
 import io.quorate.store.cluster.users.Rights;
+import io.quorate.store.cluster.users.Token;
 import io.quorate.store.cluster.users.User;
 import io.quorate.store.etcd.command.Authority;
 import io.quorate.store.etcd.command.Command;
@@ -48,6 +49,8 @@ final class CheckedCaller implements Caller {
 
   /// The user of the token when it was first accepted. Its expiry ends no call.
   private @Nullable User loggedIn;
+
+  private @Nullable Token acceptedToken;
 
   /// The home of the user, as of the last check that has found the user.
   private int home = User.NO_HOME;
@@ -160,6 +163,11 @@ final class CheckedCaller implements Caller {
 
   String name() {
     return name;
+  }
+
+  /// Whether the token that was accepted earlier has been logged out since.
+  boolean isLoggedOut() {
+    return acceptedToken != null && logins.isLoggedOut(acceptedToken);
   }
 
   /// Whether a token was accepted earlier.
@@ -336,7 +344,9 @@ final class CheckedCaller implements Caller {
   private @Nullable Failure checkToken(Policy policy, String token, Demand demand) {
     if (loggedIn != null) {
       var present = policy.user(loggedIn.name());
-      return present != null && present.continues(loggedIn) ? null : Failure.INVALID_TOKEN;
+      return present != null && present.continues(loggedIn) && !isLoggedOut()
+          ? null
+          : Failure.INVALID_TOKEN;
     }
     var login = logins.find(token);
     if (login == null) {
@@ -347,6 +357,7 @@ final class CheckedCaller implements Caller {
       return Failure.OLD_TOKEN;
     }
     loggedIn = login.user();
+    acceptedToken = login.token();
     return null;
   }
 

@@ -4,31 +4,58 @@ import io.quorate.api.AuthGrpc;
 import io.quorate.api.AuthenticateRequest;
 import io.quorate.api.AuthenticateResponse;
 import io.quorate.api.errors.Failure;
+import io.quorate.api.quorate.LogOutRequest;
+import io.quorate.api.quorate.LogOutResponse;
+import io.quorate.api.quorate.UsersGrpc;
+import io.quorate.base.Bytes;
+import io.quorate.base.FeatureLevel;
+import io.quorate.node.Node;
+import io.quorate.node.requests.Countdown;
+import io.quorate.services.forwarding.Forwarder;
 import io.quorate.services.groups.ServedGroup;
 import io.quorate.services.rpc.ApiMethod;
+import io.quorate.services.rpc.Caller;
+import io.quorate.services.rpc.Demand;
 import io.quorate.services.rpc.MethodTable;
 import io.quorate.services.rpc.Right;
 import io.quorate.services.rpc.Rpc;
 import io.quorate.services.rpc.Scope;
 import io.quorate.store.cluster.users.Policy;
+import io.quorate.store.cluster.users.Token;
 import io.quorate.store.cluster.users.User;
+import io.quorate.store.cluster.users.UserCommands;
+import io.quorate.store.etcd.command.Command;
+import io.quorate.store.etcd.request.Outcome;
+import org.jspecify.annotations.Nullable;
 
-/// etcd's `Authenticate`: checks a password, and answers with a token (etcd-A16).
+/// etcd's `Authenticate`: checks a password, and answers with a token (etcd-A16). Also ends tokens.
 final class LoginService {
   static final MethodTable<LoginService> METHODS =
       MethodTable.of(
           ApiMethod.of(AuthGrpc.getAuthenticateMethod(), Scope.CLUSTER, Right.OPEN)
               .at("auth/authenticate")
               .auditTarget(LoginService::knownName)
-              .unary(LoginService::authenticate));
+              .unary(LoginService::authenticate),
+          ApiMethod.of(UsersGrpc.getLogOutMethod(), Scope.CLUSTER, _ -> Demand.ANY_USER)
+              .unary(LoginService::logOut));
 
   private final ServedGroup served;
   private final Logins logins;
   private final AuthPorts ports;
   private final PasswordQueue queue;
+  private final LoginDelays delays;
+  private final Forwarder forwarder;
 
   /// @param served the group `default`
-  LoginService(ServedGroup served, Logins logins, AuthPorts ports, PasswordQueue queue) {
+  LoginService(
+      ServedGroup served,
+      Logins logins,
+      AuthPorts ports,
+      PasswordQueue queue,
+      LoginDelays delays,
+      Forwarder forwarder) {
+    this.delays = delays;
+    this.forwarder = forwarder;
     this.served = served;
     this.logins = logins;
     this.ports = ports;
@@ -42,36 +69,53 @@ final class LoginService {
 
   private void authenticate(Rpc.Metadata metadata, AuthenticateRequest request, Rpc.Reply reply) {
     served.afterBarrier(
-        reply, () -> check(metadata, request.getName(), request.getPassword(), reply));
+        reply,
+        () -> {
+          var policy = served.store().policy();
+          var user = policy.user(request.getName());
+
+          if (!policy.isEnabled()) {
+            reply.fail(Failure.AUTH_NOT_ENABLED);
+          } else if (user != null && user.password() == null) {
+            reply.fail(Failure.USER_WITHOUT_PASSWORD);
+          } else {
+            var source = LoginDelays.Source.of(request.getName(), metadata.credentials());
+            delays.admit(source, reply, () -> check(source, user, request.getPassword(), reply));
+          }
+        });
   }
 
-  private void check(Rpc.Metadata metadata, String name, String password, Rpc.Reply reply) {
-    var policy = served.store().policy();
-    var user = policy.user(name);
+  /// An unknown name takes as long as a wrong password, so that the time does not reveal which
+  /// users exist.
+  private void check(
+      LoginDelays.Source source, @Nullable User user, String password, Rpc.Reply reply) {
     var hash = user == null ? null : user.password();
-    if (!policy.isEnabled()) {
-      reply.fail(Failure.AUTH_NOT_ENABLED);
-    } else if (user == null) {
-      // Takes as long as a wrong password, so that the time does not reveal which users exist.
-      queue.submit(
-          metadata, reply, () -> ports.passwords().hash(""), _ -> reply.fail(Failure.AUTH_FAILED));
-    } else if (hash == null) {
-      reply.fail(Failure.USER_WITHOUT_PASSWORD);
-    } else {
-      queue.submitFor(
-          user,
-          metadata,
-          reply,
-          () -> ports.passwords().matches(password, hash),
-          matches -> onChecked(user, matches, reply));
-    }
+    queue.submit(
+        user,
+        source.address(),
+        reply,
+        () -> {
+          if (hash == null) {
+            ports.passwords().hash("");
+          }
+          return hash != null && ports.passwords().matches(password, hash);
+        },
+        matches -> {
+          if (user != null && matches) {
+            onChecked(user, reply);
+            delays.onSuccess(source);
+          } else {
+            delays.onFailure(source);
+            reply.fail(Failure.AUTH_FAILED);
+          }
+        });
   }
 
-  private void onChecked(User user, boolean matches, Rpc.Reply reply) {
+  private void onChecked(User user, Rpc.Reply reply) {
     var policy = served.store().policy();
     var present = policy.user(user.name());
     var signed = ports.signedTokens();
-    if (!matches || present == null || !present.continues(user)) {
+    if (present == null || !present.continues(user)) {
       reply.fail(Failure.AUTH_FAILED);
     } else if (signed == null) {
       logins.issue(user, served.replyTo(reply), token -> answer(user, token, reply));
@@ -92,5 +136,55 @@ final class LoginService {
       header.clearRaftTerm();
     }
     reply.complete(AuthenticateResponse.newBuilder().setHeader(header).setToken(token));
+  }
+
+  private void logOut(Rpc.Metadata metadata, LogOutRequest request, Rpc.Reply reply) {
+    var token = metadata.credentials().token();
+    var login = token == null ? null : logins.find(token);
+
+    if (!served.store().policy().isEnabled()) {
+      reply.fail(Failure.AUTH_NOT_ENABLED);
+    } else if (token == null) {
+      reply.fail(
+          Failure.INVALID_REQUEST, "quorate: this call has no token that a logout could end");
+    } else if (login == null) {
+      reply.fail(Failure.INVALID_TOKEN);
+    } else if (!FeatureLevel.REVISION_FLOOR.isReachedAt(served.store().featureLevel())) {
+      reply.fail(Failure.LOGOUT_NOT_READY);
+    } else {
+      var logout = new Token.Logout(login.token(), served.node().wallMillis());
+      served.propose(
+          Caller.NODE,
+          Command.of(UserCommands.LOG_OUT, Token.Logout.CODEC.encode(logout)),
+          ServedGroup.replyTo(
+              reply,
+              outcome -> {
+                if (outcome instanceof Outcome.Done) {
+                  awaitOtherNodes(() -> reply.complete(LogOutResponse.newBuilder()));
+                } else {
+                  served.answer(outcome, reply);
+                }
+              }));
+    }
+  }
+
+  /// Continues when the reachable nodes have caught up with `default`, as they do before they
+  /// answer `AuthStatus`. A logout is no change of the policy, because any user could then hold up
+  /// all calls.
+  private void awaitOtherNodes(Runnable then) {
+    var node = served.node();
+    var others =
+        node.members().nodes().keySet().stream()
+            .filter(id -> id != node.id() && node.isReachable(id))
+            .toList();
+    Countdown.forAll(
+        others,
+        (id, done) ->
+            forwarder
+                .only(id)
+                .unary(AuthGrpc.getAuthStatusMethod().getFullMethodName(), Node.DEFAULT_GROUP)
+                .call(
+                    Rpc.Metadata.NONE, Bytes.EMPTY, Rpc.Reply.of(_ -> done.run(), _ -> done.run())),
+        then);
   }
 }

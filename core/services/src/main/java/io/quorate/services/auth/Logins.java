@@ -10,6 +10,7 @@ import io.quorate.services.rpc.Caller;
 import io.quorate.services.rpc.Credentials;
 import io.quorate.store.cluster.users.Policy;
 import io.quorate.store.cluster.users.Token;
+import io.quorate.store.cluster.users.Tokens;
 import io.quorate.store.cluster.users.User;
 import io.quorate.store.cluster.users.UserCommands;
 import io.quorate.store.etcd.command.Command;
@@ -29,8 +30,9 @@ final class Logins {
 
   /// The user of a token.
   ///
-  /// @param isOld whether it is a signed token from before the last change of the policy
-  record Login(User user, boolean isOld) {}
+  /// @param isOld whether it is a signed token from before the last change of the policy. That does
+  ///   not count for a user with a home, so that tenants cannot end each other's tokens
+  record Login(User user, Token token, boolean isOld) {}
 
   private final Node<Outcome> node;
   private final ServedGroup served;
@@ -40,11 +42,15 @@ final class Logins {
   /// The hashes of the tokens that this node is extending.
   private final Set<Bytes> extending = new TreeSet<>();
 
+  private Tokens seenLogouts;
+  private long seenAdditions;
+
   /// @param served the group `default`
   Logins(ServedGroup served, AuthPorts ports) {
     this.node = served.node();
     this.served = served;
     this.ports = ports;
+    this.seenLogouts = served.store().policy().loggedOut();
   }
 
   private Policy policy() {
@@ -103,7 +109,29 @@ final class Logins {
     if (claims == null || user == null || claims.revision() <= user.passwordVersion()) {
       return null;
     }
-    return new Login(user, claims.revision() < policy().revision());
+    var token = new Token(claims.hash(), user.name(), claims.expiresMillis());
+    boolean isOld = !user.hasHome() && claims.revision() < policy().revision();
+    return isLoggedOut(token) ? null : new Login(user, token, isOld);
+  }
+
+  boolean isLoggedOut(Token token) {
+    return policy().loggedOut().find(token.hash()) != null;
+  }
+
+  /// Sets the action that runs after this node has learned of a logout.
+  void onLogout(Runnable action) {
+    served
+        .group()
+        .onProgress(() -> {
+          var present = policy().loggedOut();
+
+          // An image replaces the whole list.
+          if (!present.equals(seenLogouts) || present.additions() != seenAdditions) {
+            seenLogouts = present;
+            seenAdditions = present.additions();
+            node.after(0, action);
+          }
+        });
   }
 
   private @Nullable Login stored(String text) {
@@ -115,7 +143,7 @@ final class Logins {
     if (left < ports.tokenTtlMillis() / 2) {
       extend(token);
     }
-    return new Login(requireNonNull(policy().user(token.user())), false);
+    return new Login(requireNonNull(policy().user(token.user())), token, false);
   }
 
   /// The call does not wait for the outcome. After a failure, the next use tries again.

@@ -4,25 +4,32 @@ import static io.quorate.base.InvariantException.require;
 import static java.util.Objects.requireNonNull;
 
 import io.quorate.api.errors.Failure;
+import io.quorate.base.accounts.AccountTree;
+import io.quorate.base.accounts.Charge;
+import io.quorate.base.accounts.FairQueue;
 import io.quorate.node.requests.CallFailure;
 import io.quorate.replica.ports.Worker;
 import io.quorate.services.rpc.Rpc;
 import io.quorate.store.cluster.users.User;
 import java.util.ArrayDeque;
 import java.util.LinkedHashMap;
+import java.util.Map;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// Runs slow hashes off the loop, one at a time. The addresses of the callers take turns, so a
-/// flood of logins from one address delays others by only one hash each. The logins of a group's
-/// owner count as the logins of another address, because owners often share a host or a gateway.
+/// Runs slow hashes off the loop, one at a time. Tenants take turns, within a tenant its addresses,
+/// and at an address its users. So a flood of logins delays others by only one hash each. All users
+/// without a home count as one tenant.
 ///
-/// If many jobs of an address wait, the newest runs first. The callers of the oldest are about to
-/// give up, so nobody would get an answer in time.
+/// The queue has accounts of its own, because the caller of a login only claims to be its user, and
+/// must not use up the memory of that user's account.
+///
+/// If many jobs of a user and address wait, the newest runs first. The callers of the oldest are
+/// about to give up, so nobody would get an answer in time.
 final class PasswordQueue {
-  private static final int MAX_PER_ADDRESS = 256;
-  private static final int MAX_WAITING = 4_096;
+  /// A further job of the same user and address displaces the oldest.
+  private static final int MAX_IN_LINE = 256;
 
   /// About half a second of work.
   private static final int MAX_IN_ORDER = 8;
@@ -30,9 +37,11 @@ final class PasswordQueue {
   private static final class Job<T> {
     final Supplier<T> work;
     final Consumer<T> then;
+    final Consumer<Failure> refused;
     @Nullable T result;
 
-    Job(Supplier<T> work, Consumer<T> then) {
+    Job(Supplier<T> work, Consumer<T> then, Consumer<Failure> refused) {
+      this.refused = refused;
       this.work = work;
       this.then = then;
     }
@@ -46,73 +55,79 @@ final class PasswordQueue {
     }
   }
 
+  private record Sender(int home, String address, String user) {}
+
+  /// The jobs of one sender. A line has one place among the turns, even if its jobs are cancelled.
+  private record Line(Sender sender, Charge charge, ArrayDeque<Job<?>> jobs) {}
+
   private final Worker worker;
-
-  /// The address whose turn is next comes first.
-  private final LinkedHashMap<String, ArrayDeque<Job<?>>> waiting = new LinkedHashMap<>();
-
-  private int count;
+  private final AccountTree accounts = AccountTree.unlimited();
+  private final FairQueue<Line> turns = new FairQueue<>();
+  private final Map<Sender, Line> lines = new LinkedHashMap<>();
   private boolean isRunning;
 
   PasswordQueue(Worker worker) {
     this.worker = worker;
   }
 
-  /// @param reply fails if too many jobs wait, or if the call is cancelled before its turn
+  /// Adds a job of a caller who has logged in.
   <T> void submit(Rpc.Metadata metadata, Rpc.Reply reply, Supplier<T> work, Consumer<T> then) {
-    submit(metadata.credentials().address(), reply, work, then);
+    submit(metadata.caller().permit().user(), metadata.credentials().address(), reply, work, then);
   }
 
-  /// The same for the login of a user who exists.
-  <T> void submitFor(
-      User user, Rpc.Metadata metadata, Rpc.Reply reply, Supplier<T> work, Consumer<T> then) {
-    var address = metadata.credentials().address();
-    submit(user.hasHome() ? address + " " + user.home() : address, reply, work, then);
-  }
+  /// @param user null if no such user exists
+  /// @param reply fails if too many jobs wait, or if the call is cancelled before its turn
+  <T> void submit(
+      @Nullable User user, String address, Rpc.Reply reply, Supplier<T> work, Consumer<T> then) {
+    var sender =
+        user == null
+            ? new Sender(User.NO_HOME, address, "")
+            : new Sender(user.home(), address, user.name());
+    var jobs = lines.computeIfAbsent(sender, this::open).jobs;
+    var job = new Job<>(work, then, reply::fail);
+    jobs.addLast(job);
 
-  private <T> void submit(String address, Rpc.Reply reply, Supplier<T> work, Consumer<T> then) {
-    var own = waiting.getOrDefault(address, new ArrayDeque<>());
-    if (count >= MAX_WAITING || own.size() >= MAX_PER_ADDRESS) {
-      reply.fail(Failure.TOO_MANY_REQUESTS);
-      return;
+    if (jobs.size() > MAX_IN_LINE) {
+      jobs.removeFirst().refused.accept(Failure.TOO_MANY_REQUESTS);
     }
-    var job = new Job<>(work, then);
-    own.addLast(job);
-    count++;
-    waiting.putIfAbsent(address, own);
-    reply.whenCancelled(() -> drop(address, job, reply));
+    reply.whenCancelled(() -> {
+      if (jobs.remove(job)) {
+        reply.fail(CallFailure.STOPPED);
+      }
+    });
     runNext();
+  }
+
+  /// The address takes the second level of the accounts, and the user the third.
+  private Line open(Sender sender) {
+    var charge = accounts.openAlone(sender.user, () -> {}, 0);
+    charge.chargeTo(String.valueOf(sender.home), sender.address);
+    var line = new Line(sender, charge, new ArrayDeque<>());
+    turns.add(charge, 1, line);
+    return line;
   }
 
   /// Runs the second job of a call before all that wait. Call it when the first job has ended.
   <T> void continueWith(Supplier<T> work, Consumer<T> then) {
     require(!isRunning, "a job of the password queue is still running");
-    run(new Job<>(work, then));
-  }
-
-  private void drop(String address, Job<?> job, Rpc.Reply reply) {
-    var own = waiting.get(address);
-    if (own != null && own.remove(job)) {
-      count--;
-      if (own.isEmpty()) {
-        waiting.remove(address);
-      }
-      reply.fail(CallFailure.STOPPED);
-    }
+    run(new Job<>(work, then, _ -> {}));
   }
 
   private void runNext() {
-    if (isRunning || waiting.isEmpty()) {
-      return;
+    while (!isRunning && !turns.isEmpty()) {
+      var line = turns.take().work();
+      var job = line.jobs.size() > MAX_IN_ORDER ? line.jobs.pollLast() : line.jobs.pollFirst();
+
+      if (line.jobs.isEmpty()) {
+        lines.remove(line.sender);
+        line.charge.release();
+      } else {
+        turns.add(line.charge, 1, line);
+      }
+      if (job != null) {
+        run(job);
+      }
     }
-    var next = waiting.pollFirstEntry();
-    var own = next.getValue();
-    var job = own.size() > MAX_IN_ORDER ? own.removeLast() : own.removeFirst();
-    count--;
-    if (!own.isEmpty()) {
-      waiting.put(next.getKey(), own);
-    }
-    run(job);
   }
 
   private void run(Job<?> job) {

@@ -36,6 +36,14 @@ record PolicyView(Policy policy, int home, String group) {
     return user != null && sees(user.home()) ? user : null;
   }
 
+  /// A tenant's user who asks for itself must not get an owner with the same short name.
+  @Nullable User userFor(@Nullable User caller, String given) {
+    return user(
+        caller != null && caller.isTenantUser() && !caller.isAdministrator()
+            ? caller.name()
+            : given);
+  }
+
   @Nullable Role role(String given) {
     var role = policy.roles().get(roleName(given));
     return role != null && sees(role.home()) ? role : null;

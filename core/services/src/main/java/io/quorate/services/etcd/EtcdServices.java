@@ -19,6 +19,7 @@ import io.quorate.api.quorate.MembersGrpc;
 import io.quorate.api.quorate.QueuesGrpc;
 import io.quorate.api.quorate.SessionsGrpc;
 import io.quorate.api.quorate.TransactionsGrpc;
+import io.quorate.api.quorate.UsersGrpc;
 import io.quorate.node.Group;
 import io.quorate.node.Node;
 import io.quorate.services.contention.LockWaits;
@@ -92,6 +93,7 @@ public final class EtcdServices {
           BackupsGrpc.getServiceDescriptor(),
           EtcdMoveGrpc.getServiceDescriptor(),
           DevGrpc.getServiceDescriptor(),
+          UsersGrpc.getServiceDescriptor(),
           TransactionsGrpc.getServiceDescriptor());
 
   /// The methods of the services in this package.

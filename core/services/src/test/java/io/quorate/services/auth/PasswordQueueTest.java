@@ -49,15 +49,27 @@ class PasswordQueueTest implements Rpc.Reply {
     assertThat(done).hasSize(200).doesNotHaveDuplicates();
   }
 
-  @Test
-  void anOwnerDoesNotWaitForAnotherAtItsAddress() {
-    var flooder = new User("flooder", 1, null, 1, List.of(), 2, false);
-    var neighbour = new User("neighbour", 2, null, 2, List.of(), 3, false);
-    IntStream.range(0, 257)
-        .forEach(
-            number -> queue.submitFor(flooder, Rpc.Metadata.NONE, this, () -> number, done::add));
-    queue.submitFor(neighbour, Rpc.Metadata.NONE, this, () -> -1, done::add);
+  private static User user(String name, int home) {
+    return new User(name, 1, null, 1, List.of(), home, true);
+  }
 
+  @Test
+  void tenantGetsOneTurnForAllItsUsersAndAddresses() {
+    IntStream.range(0, 100)
+        .forEach(number ->
+            queue.submit(user("u" + number, 2), "10.0.0." + number, this, () -> number, done::add));
+    queue.submit(user("neighbour", 3), "10.0.0.1", this, () -> -1, done::add);
+    run(3);
+    assertThat(done).contains(-1);
+  }
+
+  @Test
+  void userDoesNotWaitForAnotherAtItsAddress() {
+    IntStream.range(0, 100)
+        .forEach(number -> queue.submit(user("flooder", 2), "", this, () -> number, done::add));
+    queue.submit(user("neighbour", 2), "", this, () -> -1, done::add);
+    IntStream.range(0, 100)
+        .forEach(number -> queue.submit(user("flooder", 2), "", this, () -> number, done::add));
     run(3);
     assertThat(done).contains(-1);
   }

@@ -61,7 +61,7 @@ public final class ClientCore {
     this.slow = new SlowEndpoint(this, endpoints);
   }
 
-  /// Makes calls as this user from now on, as [Login] describes.
+  /// Makes calls as this user from now on, as [Login#use] describes.
   public void useCredentials(String user, String password) {
     login.use(user, password);
   }

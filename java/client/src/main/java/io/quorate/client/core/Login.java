@@ -42,7 +42,12 @@ final class Login {
     this.core = core;
   }
 
+  /// @param password without a user, a token that the client cannot renew
   void use(String user, String password) {
+    if (user.isEmpty()) {
+      pass = new Pass(pass.number + 1, password);
+      return;
+    }
     credentials = AuthenticateRequest.newBuilder().setName(user).setPassword(password).build();
     isDue = true;
   }

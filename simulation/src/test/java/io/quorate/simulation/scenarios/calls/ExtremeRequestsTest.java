@@ -78,6 +78,8 @@ class ExtremeRequestsTest {
       Set.of(
           "AuthEnable",
           "Authenticate",
+          "LogOut",
+          "Permissions",
           "MoveLeader",
           "Downgrade",
           "Delete",

@@ -37,7 +37,7 @@ class DenialTest extends AuthFixture {
 
   /// They need no permission in a group.
   private static final Set<String> FOR_ANY_USER =
-      Set.of("Groups/List", "Groups/Overview", "Groups/Activity");
+      Set.of("Groups/List", "Groups/Overview", "Groups/Activity", "Users/LogOut");
 
   /// They need some permission in the group, but none for a key.
   private static final Set<String> FOR_USERS_OF_THE_GROUP =
@@ -72,6 +72,7 @@ class DenialTest extends AuthFixture {
           "Transactions/Reserve",
           "Transactions/Resolve",
           "Auth/UserGet",
+          "Users/Permissions",
           "Auth/RoleGet");
 
   private static final Set<String> DENIALS =

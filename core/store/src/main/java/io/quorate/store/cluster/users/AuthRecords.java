@@ -23,6 +23,7 @@ import org.jspecify.annotations.Nullable;
 /// | 04 | the minimum version |
 /// | 05, session id | the id of the session's owner |
 /// | 06, group | the version of the last change of a [Tenant] |
+/// | 07, hash | a [Token] that was logged out, and has not expired |
 public final class AuthRecords {
   public static final RecordType<Bytes> RECORDS =
       RecordType.of(
@@ -35,6 +36,7 @@ public final class AuthRecords {
   static final int MIN_VERSION = 4;
   static final int OWNER = 5;
   static final int TENANT = 6;
+  static final int LOGOUT = 7;
 
   /// Takes a changed record.
   interface Writer {

@@ -22,6 +22,7 @@ import io.quorate.store.etcd.command.Authority;
 import io.quorate.store.storage.engine.EngineView;
 import io.quorate.store.storage.memtable.Memtable;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
 import java.util.SortedMap;
@@ -46,6 +47,7 @@ public final class Policy {
   private final TreeMap<String, User> users = new TreeMap<>();
   private final TreeMap<String, Role> roles = new TreeMap<>();
   private final Tokens tokens;
+  private final Tokens loggedOut;
 
   private final Tenant cluster = new Tenant();
 
@@ -60,7 +62,8 @@ public final class Policy {
   /// @param memtable gives the memtable that receives the changes
   public Policy(EngineView stored, Supplier<Memtable> memtable) {
     this.records = (key, value) -> AuthRecords.put(memtable.get(), key, value);
-    this.tokens = new Tokens(stored, records);
+    this.tokens = new Tokens(stored, records, AuthRecords.TOKEN);
+    this.loggedOut = new Tokens(stored, records, AuthRecords.LOGOUT);
     AuthRecords.read(
         stored,
         AuthRecords.STATE,
@@ -118,6 +121,12 @@ public final class Policy {
 
   public Tokens tokens() {
     return tokens;
+  }
+
+  /// The tokens that were logged out. Only their expiry deletes them, because a token of another
+  /// service outlasts a change of the password.
+  public Tokens loggedOut() {
+    return loggedOut;
   }
 
   /// The rights of a current user.
@@ -470,11 +479,30 @@ public final class Policy {
     } else if (user == null || user.passwordVersion() != issue.passwordVersion()) {
       return Failure.AUTH_FAILED;
     }
-    tokens.issue(
-        issue.token(),
-        issue.nowMillis(),
-        user.home() > User.NO_HOME ? tenant(user.home()).users : List.of(user.name()));
+    tokens.issue(issue.token(), issue.nowMillis(), sharingTokens(user.name()));
     return null;
+  }
+
+  /// Ends a token. A random one is remembered too, so that each node ends its streams.
+  ///
+  /// @return the failure; null if the token is invalid now
+  @Nullable Failure logOut(Token.Logout logout) {
+    var token = logout.token();
+    var random = tokens.find(token.hash());
+
+    if (random != null) {
+      tokens.remove(random);
+    }
+    return loggedOut.addIfRoom(token, logout.nowMillis(), sharingTokens(token.user()))
+            || random != null
+        ? null
+        : Failure.TOO_MANY_LOGOUTS;
+  }
+
+  /// The users whose tokens count for the same limit as those of this user.
+  private Collection<String> sharingTokens(String name) {
+    var user = users.get(name);
+    return user != null && user.home() > User.NO_HOME ? tenant(user.home()).users : List.of(name);
   }
 
   // Records
@@ -617,6 +645,7 @@ public final class Policy {
     users.values().forEach(user -> User.CODEC.write(user, out));
     roles.values().forEach(role -> Role.CODEC.write(role, out));
     tokens.write(out);
+    loggedOut.write(out);
     if (cluster.version != version) {
       out.varint(cluster.version);
     }

@@ -17,6 +17,19 @@ public record Token(Bytes hash, String user, long expiresMillis) {
           },
           in -> new Token(in.bytes().compact(), in.string(), in.varint()));
 
+  /// The request of [UserCommands#LOG_OUT].
+  ///
+  /// @param nowMillis earlier logouts are forgotten if their tokens have expired by this time
+  public record Logout(Token token, long nowMillis) {
+    public static final Codec<Logout> CODEC =
+        Codec.of(
+            (logout, out) -> {
+              Token.CODEC.write(logout.token, out);
+              out.varint(logout.nowMillis);
+            },
+            in -> new Logout(Token.CODEC.read(in), in.varint()));
+  }
+
   /// The request of [UserCommands#ISSUE_TOKEN].
   ///
   /// @param passwordVersion the version of the password which the node has checked

@@ -10,11 +10,13 @@ import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableSet;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
-/// The tokens of all users.
+/// Tokens of all users: either the valid random ones, or those that were logged out.
 public final class Tokens {
   /// The limit for a user without a home, and for all users of a home together.
   static final int MAX_PER_USER = 10_000;
@@ -26,13 +28,17 @@ public final class Tokens {
       Comparator.comparingLong(Token::expiresMillis).thenComparing(Token::hash);
 
   private final AuthRecords.Writer records;
+  private final int kind;
   private final Map<Bytes, Token> byHash = new TreeMap<>();
   private final TreeSet<Token> byExpiry = new TreeSet<>(BY_EXPIRY);
   private final Map<String, TreeSet<Token>> byUser = new TreeMap<>();
+  private long additions;
 
-  Tokens(EngineView stored, AuthRecords.Writer records) {
+  /// @param kind the kind of their records
+  Tokens(EngineView stored, AuthRecords.Writer records, int kind) {
+    this.kind = kind;
     this.records = records;
-    AuthRecords.read(stored, AuthRecords.TOKEN, (_, value) -> index(Token.CODEC.read(value)));
+    AuthRecords.read(stored, kind, (_, value) -> index(Token.CODEC.read(value)));
   }
 
   /// The token with a hash, even if it has expired; null if there is none.
@@ -40,20 +46,39 @@ public final class Tokens {
     return byHash.get(hash);
   }
 
+  /// Rises with each token that is added.
+  public long additions() {
+    return additions;
+  }
+
   /// At the limit, the user with the most tokens loses the one that expires first.
   ///
   /// @param sharing the users who share the limit
   void issue(Token token, long nowMillis, Collection<String> sharing) {
+    if (!addIfRoom(token, nowMillis, sharing)) {
+      remove(Collections.max(tokensOf(sharing), Comparator.comparingInt(Set::size)).first());
+      put(token);
+    }
+  }
+
+  /// Deletes some expired tokens first.
+  ///
+  /// @return false if the users have reached their limit
+  boolean addIfRoom(Token token, long nowMillis, Collection<String> sharing) {
     for (int i = 0;
         i < MAX_PURGED && !byExpiry.isEmpty() && byExpiry.first().expiresMillis() <= nowMillis;
         i++) {
       remove(byExpiry.first());
     }
-    var held = sharing.stream().filter(byUser::containsKey).map(byUser::get).toList();
-    if (held.stream().mapToInt(TreeSet::size).sum() >= MAX_PER_USER) {
-      remove(Collections.max(held, Comparator.comparingInt(TreeSet::size)).first());
+    boolean hasRoom = tokensOf(sharing).stream().mapToInt(Set::size).sum() < MAX_PER_USER;
+    if (hasRoom) {
+      put(token);
     }
-    put(token);
+    return hasRoom;
+  }
+
+  private List<? extends NavigableSet<Token>> tokensOf(Collection<String> users) {
+    return users.stream().filter(byUser::containsKey).map(byUser::get).toList();
   }
 
   /// Does nothing if the token has ended meanwhile.
@@ -81,7 +106,8 @@ public final class Tokens {
       remove(before);
     }
     index(token);
-    records.put(AuthRecords.key(AuthRecords.TOKEN, token.hash()), Token.CODEC.encode(token));
+    additions++;
+    records.put(AuthRecords.key(kind, token.hash()), Token.CODEC.encode(token));
   }
 
   private void index(Token token) {
@@ -90,7 +116,7 @@ public final class Tokens {
     byUser.computeIfAbsent(token.user(), _ -> new TreeSet<>(BY_EXPIRY)).add(token);
   }
 
-  private void remove(Token token) {
+  void remove(Token token) {
     byHash.remove(token.hash());
     byExpiry.remove(token);
     var own = requireNonNull(byUser.get(token.user()));
@@ -98,7 +124,7 @@ public final class Tokens {
     if (own.isEmpty()) {
       byUser.remove(token.user());
     }
-    records.put(AuthRecords.key(AuthRecords.TOKEN, token.hash()), null);
+    records.put(AuthRecords.key(kind, token.hash()), null);
   }
 
   void write(WireWriter out) {

@@ -25,5 +25,11 @@ public final class UserCommands {
           .ofNodes(35, "ExtendToken", Token.CODEC::decode)
           .runs((users, token) -> users.policy().tokens().extend(token));
 
+  /// Needs [io.quorate.base.FeatureLevel#REVISION_FLOOR].
+  public static final CommandType LOG_OUT =
+      SUBJECT
+          .ofNodes(47, "LogOut", Token.Logout.CODEC::decode)
+          .changes((users, logout) -> users.policy().logOut(logout));
+
   private UserCommands() {}
 }

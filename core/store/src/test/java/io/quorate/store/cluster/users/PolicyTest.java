@@ -183,4 +183,25 @@ class PolicyTest {
     change(new PolicyChange.DeleteRole(0 + name));
     assertThat(change(new PolicyChange.AddRole(name))).isNull();
   }
+
+  private @Nullable Failure logOut(int number, long expiresMillis, long nowMillis) {
+    var token = new Token(Bytes.utf8("hash" + number), "ann", expiresMillis);
+    return apply(
+        Command.of(
+                UserCommands.LOG_OUT, Token.Logout.CODEC.encode(new Token.Logout(token, nowMillis)))
+            .by(Authority.NODE));
+  }
+
+  @Test
+  void onlyItsExpiryForgetsALogout() {
+    for (int number = 0; number < Tokens.MAX_PER_USER; number++) {
+      assertThat(logOut(number, 1_000, 0)).isNull();
+    }
+    change(new PolicyChange.ChangePassword("ann", "another"));
+    assertThat(logOut(-1, 2_000, 999)).isEqualTo(Failure.TOO_MANY_LOGOUTS);
+    assertThat(policy().loggedOut().find(Bytes.utf8("hash0"))).isNotNull();
+
+    assertThat(logOut(-1, 2_000, 1_000)).isNull();
+    assertThat(policy().loggedOut().find(Bytes.utf8("hash0"))).isNull();
+  }
 }
