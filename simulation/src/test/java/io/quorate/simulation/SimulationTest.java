@@ -305,8 +305,9 @@ class SimulationTest {
   @Tag("slow")
   @Test
   void lostRightsStayLost() {
-    assertThat(runWith(FURTHER, Part.USERS).coverage.get("right lost"))
-        .isGreaterThan(5 * (int) FURTHER);
+    var coverage = runWith(FURTHER, Part.USERS).coverage;
+    assertThat(coverage.get("right lost")).isGreaterThan(5 * (int) FURTHER);
+    assertThat(coverage).containsKeys("right lost in a tenant", "call of a tenant's administrator");
   }
 
   @Tag("slow")

@@ -4,8 +4,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
+import io.quorate.api.AuthDisableRequest;
+import io.quorate.api.AuthEnableRequest;
+import io.quorate.api.AuthRoleDeleteRequest;
 import io.quorate.api.AuthStatusRequest;
+import io.quorate.api.AuthUserAddRequest;
 import io.quorate.api.AuthUserChangePasswordRequest;
+import io.quorate.api.AuthUserDeleteRequest;
+import io.quorate.api.AuthUserGrantRoleRequest;
+import io.quorate.api.AuthUserRevokeRoleRequest;
 import io.quorate.api.AuthenticateRequest;
 import io.quorate.api.TxnRequest;
 import io.quorate.api.election.ProclaimRequest;
@@ -14,6 +21,7 @@ import io.quorate.api.errors.Failure;
 import io.quorate.system.Cluster;
 import io.quorate.system.Etcd;
 import io.quorate.system.EtcdTools;
+import io.quorate.system.Homes;
 import io.quorate.system.Suite;
 import java.util.ArrayList;
 import java.util.List;
@@ -39,6 +47,8 @@ class AuthDifferentialIT {
   /// The answers to the users other than root, while they had a token.
   private final List<String> answersToUsers = new ArrayList<>();
 
+  private boolean isTenant;
+
   @Test
   void rightsMatchEtcds() throws Exception {
     EtcdTools.requireCurrent(); // earlier versions have other rules
@@ -47,9 +57,45 @@ class AuthDifferentialIT {
             Cluster.of(1, "differential-auth", QUICK_HASHES, Suite.CLIENT_LOOPS).startAll();
         var theirs = new Contestant(etcd.endpoint());
         var ours = new Contestant(cluster.endpoint(1))) {
-      for (int number = 1; number <= REQUESTS; number++) {
-        ask(number, theirs, ours);
+      compare(theirs, ours);
+    }
+  }
+
+  /// The tenant has no owner any more, so that both sides have the same users.
+  @Test
+  void rightsInATenantMatchEtcds() throws Exception {
+    EtcdTools.requireCurrent();
+    isTenant = true;
+    try (var etcd = new Etcd("differential-tenant-etcd", QUICK_HASHES);
+        var cluster =
+            Cluster.of(1, "differential-tenant", QUICK_HASHES, Suite.CLIENT_LOOPS).startAll();
+        var theirs = new Contestant(etcd.endpoint());
+        var ours = new Contestant(cluster.endpoint(1))) {
+      // The cluster has users with the same names as the tenant.
+      Homes.create(cluster, "ann", "bob", "owner");
+      ours.actAs("owner", Homes.PASSWORD);
+      var root = DrawnAuthCalls.ROOT;
+      for (var side : List.of(theirs, ours)) {
+        for (var request :
+            List.of(
+                AuthUserAddRequest.newBuilder().setName(root).setPassword("one").build(),
+                AuthUserGrantRoleRequest.newBuilder().setUser(root).setRole(root).build(),
+                AuthEnableRequest.getDefaultInstance())) {
+          side.ask(request, Contestant.NOBODY, false);
+        }
       }
+      try (var ofCluster = Homes.connect(cluster, root)) {
+        ofCluster.auth().deleteUser("owner");
+      }
+      ours.enter("home-owner");
+
+      compare(theirs, ours);
+    }
+  }
+
+  private void compare(Contestant theirs, Contestant ours) throws Exception {
+    for (int number = 1; number <= REQUESTS; number++) {
+      ask(number, theirs, ours);
     }
     assertThat(answersToUsers)
         .anyMatch(answer -> answer.contains("kvs {"))
@@ -75,7 +121,7 @@ class AuthDifferentialIT {
     }
     boolean hasToken = theirs.hasToken(caller);
     var request = changesRights ? authCalls.next() : calls.next();
-    if (!changesRights && isKnownToDiffer(request)) {
+    if ((!changesRights && isKnownToDiffer(request)) || (isTenant && differsInATenant(request))) {
       return;
     }
     var answer = askSame(number, request, caller, theirs, ours);
@@ -83,6 +129,19 @@ class AuthDifferentialIT {
     if (isUser && hasToken && !caller.equals(DrawnAuthCalls.ROOT)) {
       answersToUsers.add(answer);
     }
+  }
+
+  /// A tenant cannot turn authentication off. It may remove its `root`, because it has an owner.
+  private static boolean differsInATenant(Message request) {
+    var root = DrawnAuthCalls.ROOT;
+    return switch (request) {
+      case AuthDisableRequest _ -> true;
+      case AuthUserDeleteRequest delete -> delete.getName().equals(root);
+      case AuthRoleDeleteRequest delete -> delete.getRole().equals(root);
+      case AuthUserRevokeRoleRequest revoke ->
+          revoke.getName().equals(root) && revoke.getRole().equals(root);
+      default -> false;
+    };
   }
 
   /// Requests that can have no effect, and for which the servers check rights differently.
@@ -132,6 +191,11 @@ class AuthDifferentialIT {
           .as("etcd has ignored the new password")
           .containsAnyOf(Failure.USER_WITHOUT_PASSWORD.text(), Failure.AUTH_NOT_ENABLED.text());
       return expected;
+    }
+    if (isTenant && request.getDescriptorForType().getName().startsWith("Auth")) {
+      // The group `default` answers these calls, with its own revision.
+      expected = expected.replaceFirst("revision: \\d+", "");
+      actual = actual.replaceFirst("revision: \\d+", "");
     }
     assertThat(actual)
         .as(

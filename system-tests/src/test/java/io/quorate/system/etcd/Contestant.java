@@ -44,6 +44,7 @@ final class Contestant implements AutoCloseable {
   private final Node node;
   private final JsonClient json;
   private final Map<String, String> tokens = new HashMap<>();
+  private String suffix = "";
 
   Contestant(String endpoint) {
     node = Node.at(endpoint);
@@ -84,6 +85,12 @@ final class Contestant implements AutoCloseable {
     return headers;
   }
 
+  /// From now on, users log in with their full names in a tenant. Earlier tokens are forgotten.
+  void enter(String group) {
+    tokens.clear();
+    suffix = "@" + group;
+  }
+
   /// Whether a user has logged in, and its token has not been refused since.
   boolean hasToken(String user) {
     return tokens.containsKey(user);
@@ -94,7 +101,11 @@ final class Contestant implements AutoCloseable {
     var method = methodOf(request);
     var token = caller.equals(FORGER) ? "forged.1" : tokens.get(caller);
     try {
-      var answer = asJson ? overJson(method, request, token) : overGrpc(method, request, token);
+      var sent =
+          request instanceof AuthenticateRequest login
+              ? login.toBuilder().setName(login.getName() + suffix).build()
+              : request;
+      var answer = asJson ? overJson(method, sent, token) : overGrpc(method, sent, token);
       if (request instanceof AuthenticateRequest login) {
         tokens.put(login.getName(), ((AuthenticateResponse) answer).getToken());
       }

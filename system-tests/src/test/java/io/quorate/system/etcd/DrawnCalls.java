@@ -89,6 +89,9 @@ final class DrawnCalls {
       if (request instanceof CompactionRequest compaction) {
         compacted = Math.max(compacted, compaction.getRevision());
       }
+    } else if (request instanceof UnlockRequest unlock) {
+      // A denied call leaves the key.
+      locked.add(Long.parseLong(unlock.getKey().toStringUtf8().replaceFirst(".*/", ""), 16));
     }
   }
 

@@ -21,6 +21,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import org.awaitility.Awaitility;
 
 /// Checks the data that `compat/released/PlacedData.java` has written.
 final class RecordedPlacement {
@@ -110,6 +111,10 @@ final class RecordedPlacement {
     assertThat(root.inGroup("shop").get("size")).isPresent();
     assertThatThrownBy(() -> ann.inGroup("files").get("last"))
         .hasMessageContaining("permission denied");
+    // The cluster raises its feature level soon after its start.
+    Awaitility.await().ignoreExceptions().untilAsserted(() -> ann.auth().addRole("app"));
+    assertThat(root.auth().roles()).contains("app@shop");
+    assertThat(ann.auth().roles()).containsExactly("app");
     assertThat(root.groups().listUsage())
         .filteredOn(group -> group.status().name().equals("shop"))
         .extracting(GroupUsage::owner, GroupUsage::quotaBytes, GroupUsage::retention)

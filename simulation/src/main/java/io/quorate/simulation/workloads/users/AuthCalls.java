@@ -116,7 +116,7 @@ public final class AuthCalls {
   }
 
   /// The same without a late answer.
-  private void once(
+  void once(
       String method, Rpc.Metadata metadata, MessageLite.Builder request, Consumer<Answer> then) {
     var answers = new ArrayList<Answer>();
     attempt(

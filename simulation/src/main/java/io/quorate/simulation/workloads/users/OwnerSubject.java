@@ -23,6 +23,7 @@ import io.quorate.simulation.world.Draw;
 import io.quorate.simulation.world.SimulatedCluster;
 import io.quorate.simulation.world.SimulatedHost;
 import io.quorate.store.cluster.directory.GroupEntry;
+import java.util.List;
 import java.util.function.Consumer;
 
 /// A user with a home, who calls as an unchanged etcd client does. Sometimes it names a group of
@@ -34,19 +35,27 @@ final class OwnerSubject {
   static final ByteString SECRET = ByteString.copyFromUtf8("owned/secret");
 
   private static final long MILLISECOND = 1_000_000;
-  private static final ByteString FROM = ByteString.copyFromUtf8("owned/");
-  private static final ByteString TO = ByteString.copyFromUtf8("owned0");
+  static final ByteString FROM = ByteString.copyFromUtf8("owned/");
+  static final ByteString TO = ByteString.copyFromUtf8("owned0");
 
   private final String name;
   private final Credentials credentials;
+  private final List<String> otherGroups;
   private final SimulatedCluster cluster;
   private final AuthCalls calls;
   private final Draw draw;
 
+  /// @param name that of the home's owner, also for another user of that tenant
   OwnerSubject(
-      String name, Credentials credentials, SimulatedCluster cluster, AuthCalls calls, Draw draw) {
+      String name,
+      Credentials credentials,
+      List<String> otherGroups,
+      SimulatedCluster cluster,
+      AuthCalls calls,
+      Draw draw) {
     this.name = name;
     this.credentials = credentials;
+    this.otherGroups = otherGroups;
     this.cluster = cluster;
     this.calls = calls;
     this.draw = draw;
@@ -69,7 +78,7 @@ final class OwnerSubject {
   }
 
   private void act(SimulatedHost host) {
-    var group = draw.chance(0.8) ? null : draw.pick(SimulatedCluster.GROUPS);
+    var group = draw.chance(0.8) ? null : draw.pick(otherGroups);
     var metadata = Rpc.Metadata.NONE.in(group).with(credentials);
     // A node that has not heard of authentication serves its old data to anybody.
     var directory = cluster.machines.all(host).get(Node.DEFAULT_GROUP);
@@ -165,7 +174,10 @@ final class OwnerSubject {
 
   private void see(KeyValue kv) {
     check(
-        !kv.getKey().equals(SECRET), "U2", "%s sees a write from after the loss of its home", name);
+        !kv.getKey().equals(SECRET),
+        "U2",
+        "%s sees a write from after the loss of its right",
+        name);
     check(
         kv.getValue().toStringUtf8().equals(name),
         "U5",

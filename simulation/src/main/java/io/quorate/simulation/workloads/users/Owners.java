@@ -73,7 +73,7 @@ final class Owners {
         1,
         next,
         () -> {
-          new OwnerSubject(name, credentials, cluster, calls, draw.split())
+          new OwnerSubject(name, credentials, SimulatedCluster.GROUPS, cluster, calls, draw.split())
               .begin(timeline.now() + ACTIVITY);
           timeline.in(draw.below(ACTIVITY / 2), () -> evict(name, next));
         });

@@ -28,7 +28,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /// Root turns authentication on, and then gives users rights in three groups and takes them away.
-/// Each user is an [AuthSubject]. Beside them, [Owners] get groups of their own.
+/// Each user is an [AuthSubject]. Beside them, [Owners] get groups of their own, and two tenants
+/// manage their users ([TenantSubject]).
 public final class UserWorkload implements Workload {
   private static final long MILLISECOND = 1_000_000;
   private static final long SECOND = 1_000 * MILLISECOND;
@@ -59,6 +60,7 @@ public final class UserWorkload implements Workload {
   private final SimulatedCluster cluster;
   private final AuthCalls calls;
   private final Owners owners;
+  private final List<TenantSubject> tenants;
   private final List<AuthSubject> subjects = new ArrayList<>();
   private final Queue<String> ready = new ArrayDeque<>();
   private long until;
@@ -72,6 +74,10 @@ public final class UserWorkload implements Workload {
     this.lanes = lanes;
     calls = new AuthCalls(cluster, draw.split());
     owners = new Owners(cluster, calls, draw.split());
+    tenants =
+        List.of(
+            new TenantSubject("shop", "blog", cluster, calls, draw.split()),
+            new TenantSubject("blog", "shop", cluster, calls, draw.split()));
   }
 
   @Override
@@ -104,6 +110,7 @@ public final class UserWorkload implements Workload {
         List.of(enable),
         () -> {
           owners.begin(until);
+          tenants.forEach(tenant -> tenant.begin(until));
           for (int i = lanes; i > 0; i--) {
             nextUser();
           }
@@ -120,6 +127,7 @@ public final class UserWorkload implements Workload {
     var content = cluster.content(SimulatedCluster.GROUPS);
     subjects.forEach(subject -> subject.verify(content));
     owners.verify(content);
+    tenants.forEach(TenantSubject::verify);
   }
 
   private void nextUser() {

@@ -6,6 +6,7 @@ import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
+import io.quorate.api.AuthRoleDeleteRequest;
 import io.quorate.api.CompactionRequest;
 import io.quorate.api.DeleteRangeRequest;
 import io.quorate.api.LeaseGrantRequest;
@@ -371,6 +372,22 @@ class GroupRestoreTest extends AuthFixture {
     assertThat(groups().getLast().getSettings()).isEqualTo(before.getSettings());
     assertThat(groups().getLast().getProtocol()).isEqualTo("paxos");
     assertNoRemains(Scenario.FIRST_GROUP);
+  }
+
+  @Test
+  void aReplacementKeepsTheCurrentUsersOfATenant() throws Exception {
+    enable();
+    var ann = settle("ann", OTHER);
+    var kept = tenantUser(ann, OTHER, "kept");
+    var revoked = tenantUser(ann, OTHER, "revoked");
+    var parts = saveHistory();
+    ann.does(AUTH + "RoleDelete", AuthRoleDeleteRequest.newBuilder().setRole("revoked"));
+
+    restore(restoreOf(OTHER).setReplace(true), parts);
+
+    assertThat(List.of(kept.puts("kept/key"), kept.puts("a"), revoked.puts("revoked/key")))
+        .containsExactly(ALLOWED, DENIED, DENIED);
+    assertThat(keys(ann)).containsExactly("a", "d", "e", "kept/key");
   }
 
   private static long termOf(Client client) {

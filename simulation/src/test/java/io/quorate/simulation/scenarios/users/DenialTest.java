@@ -3,13 +3,20 @@ package io.quorate.simulation.scenarios.users;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.protobuf.Descriptors.FieldDescriptor.JavaType;
 import com.google.protobuf.Descriptors.MethodDescriptor;
+import com.google.protobuf.DynamicMessage;
+import com.google.protobuf.InvalidProtocolBufferException;
 import io.grpc.protobuf.ProtoMethodDescriptorSupplier;
+import io.quorate.api.AuthUserGrantRoleRequest;
+import io.quorate.api.LeaseGrantRequest;
+import io.quorate.api.LeaseGrantResponse;
 import io.quorate.api.LeaseLeasesRequest;
 import io.quorate.api.LeaseLeasesResponse;
 import io.quorate.api.PutResponse;
 import io.quorate.api.auth.Permission;
 import io.quorate.api.quorate.CreateGroupRequest;
+import io.quorate.base.Bytes;
 import io.quorate.consensus.raft.Raft;
 import io.quorate.services.ClientApi;
 import io.quorate.services.etcd.EtcdServices;
@@ -22,6 +29,7 @@ import io.quorate.simulation.scenarios.fixtures.Scenario;
 import io.quorate.simulation.world.SimulatedStores;
 import io.quorate.simulation.world.World;
 import java.util.Arrays;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
@@ -74,6 +82,38 @@ class DenialTest extends AuthFixture {
           "Auth/UserGet",
           "Users/Permissions",
           "Auth/RoleGet");
+
+  /// A tenant's administrator may call them whatever group it names, because they concern no group.
+  private static final Set<String> FOR_ADMINISTRATORS =
+      Set.of(
+          "Auth/AuthEnable",
+          "Auth/UserAdd",
+          "Auth/UserGet",
+          "Auth/UserList",
+          "Auth/UserDelete",
+          "Auth/UserChangePassword",
+          "Auth/UserGrantRole",
+          "Auth/UserRevokeRole",
+          "Auth/RoleAdd",
+          "Auth/RoleList",
+          "Auth/RoleDelete");
+
+  /// An administrator may call them in its home, and other users may not.
+  private static final Set<String> IN_THE_HOME =
+      Set.of(
+          "Auth/RoleGrantPermission",
+          "Auth/RoleRevokePermission",
+          "EtcdMove/Tenant",
+          "KV/Compact",
+          "Maintenance/Alarm",
+          "Maintenance/Hash",
+          "Maintenance/HashKV",
+          "Maintenance/Snapshot",
+          "Inspect/Prefixes",
+          "Groups/Top");
+
+  private static final List<String> NAMES_OF_OTHERS =
+      List.of(OTHER, DEFAULT, "victim", "insider@other", "insider", "outsider");
 
   private static final Set<String> DENIALS =
       Set.of(
@@ -162,15 +202,25 @@ class DenialTest extends AuthFixture {
     assertThat(isAllowed(root.metadata.credentials(), method, request)).as("root").isTrue();
   }
 
-  /// An owner names the group of another owner. The request has that one's lease and session.
+  /// The owner and another administrator of a tenant make a call in each group, and with each name
+  /// of others. The request has the lease and the session of another tenant.
   @ParameterizedTest
   @MethodSource("methods")
-  void anOwnerReachesNoOtherGroup(MethodDescriptor method) {
+  void noAdministratorReachesBeyondItsTenant(MethodDescriptor method) throws Exception {
     enable();
+    owner("outsider");
     var victim = settle("victim", OTHER);
+    tenantUser(victim, OTHER, "insider");
     create(root, "third");
     var intruder = settle("intruder", "third");
-    long lease = victim.lease();
+    tenantUser(intruder, "third", "boss");
+    intruder.does(
+        AUTH + "UserGrantRole",
+        AuthUserGrantRoleRequest.newBuilder().setUser("boss").setRole("root"));
+    // A group records the time that a longer lease has used, which would change its digest.
+    var grant = LeaseGrantRequest.newBuilder().setTTL(30);
+    long lease =
+        victim.get("etcdserverpb.Lease/LeaseGrant", grant, LeaseGrantResponse.parser()).getID();
     var session = victim.session(lease);
     victim.does("etcdserverpb.KV/Put", put(ExtremeRequest.KEY).setLease(lease));
     var request =
@@ -178,28 +228,69 @@ class DenialTest extends AuthFixture {
             method.getInputType(), new ExtremeRequest.Context(OTHER, lease, session, 2));
     var name = method.getService().getName() + "/" + method.getName();
     var fullName = method.getService().getFullName() + "/" + method.getName();
-    var metadata = request.metadata().orElseThrow().with(intruder.metadata.credentials());
-    var before = digests();
+    var before = stateBeyond("third");
 
-    assertThat(isAllowed(intruder.metadata.credentials(), method, request))
-        .isEqualTo(OPEN.contains(name) || FOR_ANY_USER.contains(name));
-    for (var group : Arrays.asList(OTHER, DEFAULT, null)) {
-      var call = new Client(0, metadata.in(group)).open(fullName, request.encode());
-      assertThat(call.responses)
-          .noneMatch(each ->
-              each.toUtf8().contains(OTHER)
-                  || each.toUtf8().contains("victim")
-                  || each.toUtf8().contains(DEFAULT));
+    for (var administrator : List.of("intruder", "boss@third")) {
+      var credentials = new Credentials(null, administrator, "");
+      if (!FOR_ADMINISTRATORS.contains(name)) {
+        assertThat(isAllowed(credentials, method, request))
+            .as("%s in the group of another tenant", administrator)
+            .isEqualTo(OPEN.contains(name) || FOR_ANY_USER.contains(name));
+      }
+      var metadata = request.metadata().orElseThrow().with(credentials);
+      for (var group : Arrays.asList(OTHER, DEFAULT, null)) {
+        for (var variant : withNamesOfOthers(method, request)) {
+          var call = new Client(0, metadata.in(group)).open(fullName, variant);
+          assertThat(call.responses)
+              .map(Bytes::toUtf8)
+              .noneMatch(each -> NAMES_OF_OTHERS.stream().anyMatch(each::contains));
+          if (Stream.of(
+                  OPEN,
+                  FOR_ANY_USER,
+                  FOR_ADMINISTRATORS,
+                  FOR_USERS_OF_THE_GROUP,
+                  FOR_THE_OWNER,
+                  IN_THE_HOME)
+              .noneMatch(allowed -> allowed.contains(name))) {
+            assertThat(call.outcome()).isEqualTo(DENIED);
+          }
+        }
+      }
     }
-    assertThat(digests()).isEqualTo(before);
+    assertThat(stateBeyond("third")).isEqualTo(before);
   }
 
-  /// The state of `other`, and the keys and leases of `default`.
-  private List<Object> digests() {
+  /// The request itself, and copies that name a foreign user, role or group in its place.
+  private static Set<Bytes> withNamesOfOthers(MethodDescriptor method, ExtremeRequest request)
+      throws InvalidProtocolBufferException {
+    var valid = DynamicMessage.parseFrom(method.getInputType(), request.encode().toArray());
+    var variants = new LinkedHashSet<Bytes>();
+    for (var name : NAMES_OF_OTHERS) {
+      var variant = valid.toBuilder();
+      method.getInputType().getFields().stream()
+          .filter(field -> field.getJavaType() == JavaType.STRING && !field.isRepeated())
+          .filter(field -> field.getName().matches("name|user|role|group"))
+          .forEach(field -> variant.setField(field, name));
+      variants.add(Bytes.of(variant.build().toByteArray()));
+    }
+    variants.add(request.encode());
+    return variants;
+  }
+
+  /// The state of `other`, the keys and leases of `default`, the nodes and groups, and the users
+  /// and roles outside a tenant.
+  private List<Object> stateBeyond(String tenant) {
     var ofDefault = scenario.store(world.host(0));
+    int home = ofDefault.groups().numberOf(tenant).orElseThrow();
+    var policy = ofDefault.policy();
     return List.of(
         scenario.store(world.host(0), 2).digest(),
         ofDefault.revision(),
+        ofDefault.directory(),
+        ofDefault.groups(),
+        policy.versionOf(2),
+        policy.users().values().stream().filter(user -> user.home() != home).toList(),
+        policy.roles().values().stream().filter(role -> role.home() != home).toList(),
         root.get(
                 "etcdserverpb.Lease/LeaseLeases",
                 LeaseLeasesRequest.newBuilder(),

@@ -25,6 +25,7 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
+import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.IntPredicate;
@@ -205,9 +206,14 @@ public final class Policy {
     var author = authorOf(authority);
     var name = change.changedUser();
     var changed = name == null ? null : users.get(name);
+    // An empty name belongs to no tenant. Such a change fails with the error that etcd gives.
+    boolean namesNothing =
+        name == null
+            ? Objects.equals(change.changedRole(), "") && !roles.containsKey("")
+            : name.isEmpty() && changed == null;
     return author != null
         && author.isAdministrator()
-        && author.home() == home
+        && (author.home() == home || namesNothing)
         && (changed == null
             || changed.isTenantUser()
             || (changed.equals(author) && change instanceof ChangePassword));
