@@ -38,6 +38,7 @@ groupPorts: []
 
 # Ports for ZooKeeper's clients, such as [{port: 2181, group: solr}]. Create each group with quorate group create.
 # tls: true uses the certificates below. With authentication, user: NAME is the user of clients without a certificate.
+# All tenants can share a port without a group, as in {port: 2281, tls: true}. It needs tls.clientSecret.
 zookeeper: []
 # Lets the clients of these ports log in with SASL. Further settings, such as zookeeper-require-sasl, belong in flags.
 zookeeperSasl:

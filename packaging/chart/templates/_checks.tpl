@@ -37,6 +37,9 @@
 {{- if and .tls (not $.Values.tls.serverSecret) }}
 {{- fail "a port in zookeeper has tls: true, which needs tls.serverSecret" }}
 {{- end }}
+{{- if and (not .group) (or .user (not .tls) (not $.Values.tls.clientSecret)) }}
+{{- fail "a port in zookeeper without a group serves the home of each certificate's user: it needs tls: true and tls.clientSecret, and takes no user" }}
+{{- end }}
 {{- $ports = append $ports (int .port) }}
 {{- end }}
 {{- range .Values.groupPorts }}

@@ -68,7 +68,7 @@ app.kubernetes.io/component: node
 {{- define "quorate.zookeeperUrls" -}}
 {{- range $index, $each := .Values.zookeeper }}
 {{- if $index }},{{ end }}
-{{- if .tls }}tls{{ else }}tcp{{ end }}://0.0.0.0:{{ int .port }}/{{ .group }}
+{{- if .tls }}tls{{ else }}tcp{{ end }}://0.0.0.0:{{ int .port }}{{ with .group }}/{{ . }}{{ end }}
 {{- with .user }}?user={{ urlquery . | replace "+" "%20" }}{{ end }}
 {{- end }}
 {{- end }}

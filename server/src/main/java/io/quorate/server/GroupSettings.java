@@ -58,7 +58,11 @@ final class GroupSettings {
     var trees = config.zooKeeper();
     boolean needsSasl = trees.sasl().filter(SaslConfig::isRequired).isPresent();
     boolean checksCertificates = config.tls().client().trusted().isPresent();
-    var served = trees.listen().stream().map(ZooKeeperConfig.Url::group).collect(toSet());
+    var served =
+        trees.listen().stream()
+            .filter(url -> !url.isShared())
+            .map(ZooKeeperConfig.Url::group)
+            .collect(toSet());
     var withLogin = new TreeSet<>(served);
     trees.listen().stream()
         .filter(url -> !needsSasl && !(checksCertificates && url.endpoint().isTls()))

@@ -38,10 +38,16 @@ public record ZooKeeperConfig(
   private static final String USER = "user=";
   private static final Duration LONGEST_TIMEOUT = Duration.ofDays(1);
 
-  /// A listen URL. It names one group, because a client never sends its chroot.
+  /// A listen URL. It names at most one group, because a client never sends its chroot.
   ///
+  /// @param group `default` if it names none, which stands for the home of each client's user
   /// @param user the user of clients without a certificate
-  public record Url(Endpoint endpoint, String group, Optional<String> user) {}
+  public record Url(Endpoint endpoint, String group, Optional<String> user) {
+    /// Whether all tenants share it.
+    public boolean isShared() {
+      return group.equals(GroupEntry.DEFAULT);
+    }
+  }
 
   static ZooKeeperConfig of(Flags flags) {
     int maxRequestBytes = flags.get(ServerFlags.ZOOKEEPER_MAX_REQUEST_BYTES);
@@ -49,6 +55,13 @@ public record ZooKeeperConfig(
       throw new UsageException(
           "--zookeeper-max-request-bytes is above --max-request-bytes: raise that flag to %s too"
               .formatted(maxRequestBytes));
+    }
+    if (flags.get(ServerFlags.LISTEN_ZOOKEEPER_URLS).stream().anyMatch(Url::isShared)
+        && !flags.get(ServerFlags.CLIENT_CERT_AUTH)) {
+      throw new UsageException(
+          "--listen-zookeeper-urls: a URL without a group serves the home of each certificate's"
+              + " user: set --client-cert-auth, or name a group, as in "
+              + EXAMPLE);
     }
     return new ZooKeeperConfig(
         flags.get(ServerFlags.LISTEN_ZOOKEEPER_URLS),
@@ -94,7 +107,9 @@ public record ZooKeeperConfig(
       throw invalid(flag, text, "must begin with tcp:// or tls://");
     }
     var group = Objects.requireNonNullElse(parts.group(3), "").replaceFirst("/$", "");
-    if (group.isEmpty() || group.equals(GroupEntry.DEFAULT)) {
+    if (group.isEmpty() && parts.group(1).equals("tls") && parts.group(4) == null) {
+      group = GroupEntry.DEFAULT;
+    } else if (group.isEmpty() || group.equals(GroupEntry.DEFAULT)) {
       throw invalid(flag, text, "must end with the name of a group other than default");
     } else if (!GroupEntry.isName(group)) {
       throw invalid(flag, text, "must end with one valid name of a group, without a chroot");

@@ -78,7 +78,7 @@ public final class Gateway implements HttpApi, AutoCloseable {
     } else if (turnsAway.getAsBoolean() && isOfEtcdClient(exchange)) {
       exchange.abort();
     } else if (exchange.isWebSocket() || exchange.request().method().equals(HttpMethod.POST)) {
-      return new JsonCall(exchange, route, parser).start();
+      return new JsonCall(exchange, route, parser, services.certificatesNameUsers()).start();
     } else {
       JsonErrors.respond(exchange, NO_POST);
     }

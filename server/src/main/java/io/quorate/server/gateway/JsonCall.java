@@ -44,6 +44,7 @@ final class JsonCall extends ImitatedCall
 
   private final Exchange exchange;
   private final Route route;
+  private final boolean certificatesNameUsers;
   private final JsonRequests requests;
   private final JsonResponses responses;
 
@@ -52,10 +53,11 @@ final class JsonCall extends ImitatedCall
   private int readyThreshold = Integer.MAX_VALUE;
   private boolean wasBehind;
 
-  JsonCall(Exchange exchange, Route route, ParserThread parser) {
+  JsonCall(Exchange exchange, Route route, ParserThread parser, boolean certificatesNameUsers) {
     super(route.served().getMethodDescriptor());
     this.exchange = exchange;
     this.route = route;
+    this.certificatesNameUsers = certificatesNameUsers;
     this.requests = new JsonRequests(exchange, route, parser, this);
     this.responses = new JsonResponses(exchange, route, this);
   }
@@ -232,6 +234,8 @@ final class JsonCall extends ImitatedCall
 
   @Override
   public Attributes getAttributes() {
-    return Caller.on(exchange.channel());
+    // A browser shows its certificate for any page, but sends Origin with each POST and WebSocket.
+    boolean isFromPage = exchange.request().headers().contains(HttpHeaderNames.ORIGIN);
+    return Caller.on(exchange.channel(), certificatesNameUsers && !isFromPage);
   }
 }

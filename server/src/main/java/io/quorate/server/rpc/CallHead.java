@@ -84,6 +84,9 @@ record CallHead(
       if (caller.isVouchedFor()) {
         metadata = metadata.with(metadata.credentials().vouchedFor());
       }
+      if (caller.tenantUser() != null) {
+        metadata = metadata.with(metadata.credentials().orTenantUser(caller.tenantUser()));
+      }
       return StatusOr.fromValue(
           caller.group() == null ? metadata : metadata.atUrlOf(caller.group()));
     } catch (IllegalArgumentException e) {

@@ -17,6 +17,7 @@ import org.jspecify.annotations.Nullable;
 /// @param address the IP address; empty if it is unknown
 /// @param commonName the CN of the verified certificate, which may be empty; null if no certificate
 ///   may name a user
+/// @param tenantUser the same for a certificate that may name only a tenant's user
 /// @param isDirect whether Quorate's client has made the HTTP/2 connection itself, and no proxy
 /// @param group the group that the listen URL names; null if it names none
 /// @param isVouchedFor whether the client has a verified certificate, or the node's own address
@@ -24,15 +25,19 @@ import org.jspecify.annotations.Nullable;
 public record Caller(
     String address,
     @Nullable String commonName,
+    @Nullable String tenantUser,
     boolean isDirect,
     @Nullable String group,
     boolean isVouchedFor,
     @Nullable ClientConnection connection) {
   private static final Attributes.Key<Caller> KEY = Attributes.Key.create("quorate-caller");
-  private static final Caller UNKNOWN = new Caller("", null, false, null, false, null);
+  private static final Caller UNKNOWN = new Caller("", null, null, false, null, false, null);
 
-  /// The attributes of a call whose certificate must not name a user (etcd-A18).
-  public static Attributes on(Channel connection) {
+  /// The attributes of a call over HTTP. Its certificate names no user of the cluster, because it
+  /// may be that of a proxy (etcd-A18).
+  ///
+  /// @param namesTenantUser whether its certificate may name a tenant's user
+  public static Attributes on(Channel connection, boolean namesTenantUser) {
     // Each stream of HTTP/2 is a channel of its own.
     var tls = connection.pipeline().get(SslHandler.class);
     if (tls == null && connection.parent() != null) {
@@ -46,6 +51,7 @@ public record Caller(
         new Caller(
             addressOf(remote),
             null,
+            namesTenantUser && tls != null ? commonNameOf(tls.engine().getSession()) : null,
             false,
             UrlGroup.of(connection),
             isVouchedFor,
@@ -66,6 +72,7 @@ public record Caller(
             new Caller(
                 addressOf(connection.remoteAddress()),
                 user,
+                null,
                 false,
                 null,
                 false,
@@ -90,6 +97,7 @@ public record Caller(
             new Caller(
                 addressOf(attributes.get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR)),
                 certificatesNameUsers && session != null ? commonNameOf(session) : null,
+                null,
                 FirstBytes.isMarked(attributes),
                 attributes.get(UrlGroup.OF_TRANSPORT),
                 vouchesFor(

@@ -310,4 +310,9 @@ public final class RpcServices {
     counter.countStarted();
     counters.countClient(counter.isUnary(), head.clientVersion());
   }
+
+  /// Whether `--client-cert-auth` is set.
+  public boolean certificatesNameUsers() {
+    return certificatesNameUsers;
+  }
 }

@@ -232,7 +232,11 @@ final class ClientChannel extends ChannelInboundHandlerAdapter implements Authen
   }
 
   /// Replaces the texts that are meant for etcd's clients.
-  private static String adviceFor(@Nullable Failure reason, String text) {
+  private String adviceFor(@Nullable Failure reason, String text) {
+    if (url.isShared() && (reason == Failure.PERMISSION_DENIED || reason == Failure.NOT_A_TREE)) {
+      return "the user of the certificate \"%s\" needs a home that is a tree or was never written, with readwrite on all its keys"
+          .formatted(String.valueOf(subject()).replaceAll("\\p{Cntrl}", "?"));
+    }
     return switch (reason) {
       case USER_EMPTY ->
           "authentication is on, so the client needs a certificate, or the URL needs ?user=NAME";

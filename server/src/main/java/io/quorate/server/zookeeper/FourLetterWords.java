@@ -92,6 +92,12 @@ public final class FourLetterWords {
   }
 
   private Optional<String> refusal(GroupRegistry registry, ZooKeeperConfig.Url url) {
+    if (url.isShared()) {
+      return registry.ofDefault().store().policy().isEnabled()
+          ? Optional.empty()
+          : Optional.of(
+              "its URL names no group, and no user has a home while authentication is off");
+    }
     var number = registry.numberOf(url.group());
     var here = registry.named(url.group());
     if (number.isEmpty()) {
@@ -124,7 +130,8 @@ public final class FourLetterWords {
     return Optional.ofNullable(registry.named(url.group()))
         .filter(here -> here.group().leadership().leader() != null)
         .filter(here -> here.group().fitness().refusal() == null)
-        .map(FourLetterWords::treeOf);
+        // A command has no user, so a shared port shows only the node, with its role in `default`.
+        .map(here -> url.isShared() ? new Tree(Optional.of(here), 0, 0, 0) : treeOf(here));
   }
 
   private static Tree treeOf(ServedGroup here) {

@@ -36,6 +36,15 @@ class ZooKeeperConfigTest {
         .containsExactly(Optional.empty(), Optional.of("a,b+c"));
   }
 
+  @Test
+  void sharedPortTakesItsUsersOnlyFromCertificates() {
+    var flag = "--listen-zookeeper-urls=tls://0.0.0.0:2281";
+    assertThatThrownBy(() -> parse("--auto-tls", flag))
+        .hasMessageContaining("set --client-cert-auth");
+    assertThatThrownBy(() -> parse("--auto-tls", flag + "?user=a"))
+        .hasMessageContaining("name of a group");
+  }
+
   @ParameterizedTest
   @CsvSource(
       delimiter = '|',

@@ -115,6 +115,10 @@ class ChartIT {
             "containerPort: 2281");
     assertThat(render(values, "services.yaml")).contains("{name: zookeeper-2181, port: 2181,");
     assertThat(render(values, "network-policy.yaml")).contains("{port: 2181}, {port: 2281}");
+    var shared =
+        "tls.serverSecret=s,tls.clientSecret=c,zookeeper[0].port=2281,zookeeper[0].tls=true";
+    assertThat(render(shared, "statefulset.yaml"))
+        .contains("\"--listen-zookeeper-urls=tls://0.0.0.0:2281\"");
     assertThat(helm("template", "shop", CHART, "--set=zookeeper=null").success())
         .doesNotContain("zookeeper");
   }
@@ -272,6 +276,7 @@ class ChartIT {
           backup.keep=0              | /backup/keep
           zookeeper[0].port=2379,zookeeper[0].group=a | /zookeeper/0/port
           zookeeper[0].port=2181,zookeeper[0].group=a,zookeeper[0].tls=true | needs tls.serverSecret
+          zookeeper[0].port=2181     | without a group
           zookeeperSasl.secret=s     | set zookeeper too
           zookeeperSasl.kerberos=true | set zookeeperSasl.secret too
           zookeeperSasl.keytab=k     | keytab

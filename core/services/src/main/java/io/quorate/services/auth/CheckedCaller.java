@@ -137,7 +137,10 @@ final class CheckedCaller implements Caller {
   /// Whether the caller may have a home of which this node has not heard. Such a call must not go
   /// to `default` before the node has caught up.
   boolean mayHaveUnknownHome(Rpc.Metadata metadata) {
-    boolean hasCredentials = credentials.token() != null || credentials.commonName() != null;
+    boolean hasCredentials =
+        credentials.token() != null
+            || credentials.commonName() != null
+            || credentials.tenantUser() != null;
     if (!minVersions.policy().isEnabled()
         || isRouted
         || home != User.NO_HOME
@@ -327,7 +330,7 @@ final class CheckedCaller implements Caller {
 
   /// Sets the name. The errors follow etcd-A7.
   private @Nullable Failure checkCertificate(Policy policy, Demand demand) {
-    var commonName = credentials.commonName();
+    var commonName = credentials.certifiedName(policy);
     if (commonName == null) {
       return Failure.USER_EMPTY;
     }

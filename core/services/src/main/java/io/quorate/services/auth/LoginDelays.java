@@ -1,7 +1,5 @@
 package io.quorate.services.auth;
 
-import static java.util.Objects.requireNonNullElse;
-
 import io.quorate.api.errors.Failure;
 import io.quorate.node.Scheduler;
 import io.quorate.node.requests.CallFailure;
@@ -10,6 +8,7 @@ import io.quorate.services.rpc.Rpc;
 import java.util.ArrayDeque;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
+import java.util.Objects;
 import java.util.function.Consumer;
 
 /// Slows down the guessing of passwords, without locking a user out.
@@ -42,7 +41,7 @@ final class LoginDelays {
       return new Source(
           name.substring(0, Math.min(name.length(), MAX_NAME_LENGTH)) + name.hashCode(),
           credentials.address(),
-          requireNonNullElse(credentials.commonName(), "").hashCode());
+          Objects.hash(credentials.commonName(), credentials.tenantUser()));
     }
   }
 

@@ -91,7 +91,8 @@ final class Logins {
       var login = find(credentials.token());
       return login == null ? null : login.user();
     }
-    return credentials.commonName() == null ? null : policy().user(credentials.commonName());
+    var name = credentials.certifiedName(policy());
+    return name == null ? null : policy().user(name);
   }
 
   /// The login of a token; null if this node knows none. Random tokens also work at a node that

@@ -19,6 +19,9 @@ final class MetadataCodec {
   /// Follows the address, because the encoding has no place for a new field.
   private static final String VOUCHED = " (trusted)";
 
+  /// Comes last. In the field of the common name, a node of 0.8.0 would take it for any user.
+  private static final String TENANT_USER = " CN=";
+
   private MetadataCodec() {}
 
   private static void write(Rpc.Metadata metadata, WireWriter out) {
@@ -28,8 +31,11 @@ final class MetadataCodec {
     writeText(metadata.group(), out);
     writeText(metadata.credentials().token(), out);
     writeText(metadata.credentials().commonName(), out);
+    var tenantUser = metadata.credentials().tenantUser();
     out.string(
-        metadata.credentials().address() + (metadata.credentials().isVouchedFor() ? VOUCHED : ""));
+        metadata.credentials().address()
+            + (metadata.credentials().isVouchedFor() ? VOUCHED : "")
+            + (tenantUser == null ? "" : TENANT_USER + tenantUser));
   }
 
   private static Rpc.Metadata read(WireReader in) throws MalformedException {
@@ -46,9 +52,14 @@ final class MetadataCodec {
   private static Credentials readCredentials(WireReader in) throws MalformedException {
     var token = readText(in);
     var commonName = readText(in);
-    var address = in.string();
+    var parts = in.string().split(TENANT_USER, 2);
+    var address = parts[0];
     return new Credentials(
-        token, commonName, address.replace(VOUCHED, ""), address.endsWith(VOUCHED));
+        token,
+        commonName,
+        address.replace(VOUCHED, ""),
+        address.endsWith(VOUCHED),
+        parts.length > 1 ? parts[1] : null);
   }
 
   private static <T> void writeOptional(

@@ -1,6 +1,7 @@
 package io.quorate.services.rpc;
 
 import io.quorate.api.connection.Headers;
+import io.quorate.store.cluster.users.Policy;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -11,14 +12,19 @@ import org.jspecify.annotations.Nullable;
 /// @param address the client's IP address; empty if it is unknown
 /// @param isVouchedFor whether the connection shows a reason for trust that these fields lack: it
 ///   comes from the node's own address, or has a verified certificate that names no user
+/// @param tenantUser the CN of a verified certificate that counts only if it names a tenant's user
 public record Credentials(
-    @Nullable String token, @Nullable String commonName, String address, boolean isVouchedFor) {
+    @Nullable String token,
+    @Nullable String commonName,
+    String address,
+    boolean isVouchedFor,
+    @Nullable String tenantUser) {
   public static final Credentials NONE = new Credentials(null, null, "");
 
   private static final String BEARER = "Bearer ";
 
   public Credentials(@Nullable String token, @Nullable String commonName, String address) {
-    this(token, commonName, address, false);
+    this(token, commonName, address, false, null);
   }
 
   /// Whether the client is on the host of the node that it has called, or has a verified
@@ -34,7 +40,18 @@ public record Credentials(
 
   /// See [#isVouchedFor].
   public Credentials vouchedFor() {
-    return isTrusted() ? this : new Credentials(token, null, address, true);
+    return isTrusted() ? this : new Credentials(token, null, address, true, tenantUser);
+  }
+
+  /// See [#tenantUser]. It has no use beside a token.
+  public Credentials orTenantUser(String name) {
+    return token != null ? this : new Credentials(null, commonName, address, isVouchedFor, name);
+  }
+
+  /// The name that the certificate gives the client under this policy; null if it gives none.
+  public @Nullable String certifiedName(Policy policy) {
+    var user = tenantUser == null ? null : policy.user(tenantUser);
+    return user != null && user.isTenantUser() ? tenantUser : commonName;
   }
 
   /// Finds the token in the headers of a request (etcd-A2).
