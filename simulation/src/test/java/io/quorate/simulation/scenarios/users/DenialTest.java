@@ -96,7 +96,8 @@ class DenialTest extends AuthFixture {
           "Auth/UserRevokeRole",
           "Auth/RoleAdd",
           "Auth/RoleList",
-          "Auth/RoleDelete");
+          "Auth/RoleDelete",
+          "Users/Permissions");
 
   /// An administrator may call them in its home, and other users may not.
   private static final Set<String> IN_THE_HOME =
