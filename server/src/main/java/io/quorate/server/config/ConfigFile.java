@@ -27,6 +27,9 @@ import org.snakeyaml.engine.v2.schema.CoreSchema;
 final class ConfigFile {
   private static final int MOST_BYTES = 1 << 20;
 
+  /// etcd nests sections this deep. An alias could make them endless.
+  private static final int MAX_DEPTH = 3;
+
   private static final char NO_BREAK_SPACE = '\u00a0';
   private static final Pattern VARIABLE = Pattern.compile("(export )?[A-Z][A-Z0-9_]*=.*");
 
@@ -153,7 +156,8 @@ final class ConfigFile {
         throw wrong(keyNode, "\"%s\" is set in line %s already".formatted(key, before));
       }
       switch (pair.getValueNode()) {
-        case MappingNode inner when section.isEmpty() -> read(key + ".", inner);
+        case MappingNode inner when section.chars().filter(c -> c == '.').count() < MAX_DEPTH ->
+            read(key + ".", inner);
         case SequenceNode list -> {
           var all = joined(list);
           settings.add(new Setting(key, all, all, Form.LIST, line));

@@ -19,9 +19,20 @@ final class EtcdFlags {
       Set.of("", "false", "f", "no", "n", "off", "*", "simple", "0");
 
   private static final Set<String> SECTIONS =
-      Set.of("client-transport-security", "discovery-config", "peer-transport-security");
+      Set.of(
+          "client-transport-security",
+          "discovery-config",
+          "peer-transport-security",
+          "socket-options");
 
   private static final String DISCOVERY = "discovery; list the nodes in --initial-cluster";
+
+  /// The other keys of that section have no effect without these.
+  private static final Set<String> DISCOVERY_KEYS =
+      Set.of(
+          "discovery-config.token",
+          "discovery-config.endpoints",
+          "discovery-config.client.endpoints");
 
   private static final Map<String, String> NOT_OFFERED =
       Map.of(
@@ -98,6 +109,7 @@ final class EtcdFlags {
           "downgrade-check-time",
           "experimental-enable-v2v3",
           "feature-gates",
+          "grpc-additional-server-options",
           "log-output",
           "log-outputs",
           "log-package-levels",
@@ -175,7 +187,7 @@ final class EtcdFlags {
     }
     var section = key.substring(0, dot);
     return isSection(section)
-        && (section.equals("discovery-config") || TLS_KEYS.containsKey(key.substring(dot + 1)));
+        && (section.equals("discovery-config") || keysOf(section).contains(key.substring(dot + 1)));
   }
 
   private static boolean isSection(String name) {
@@ -189,6 +201,9 @@ final class EtcdFlags {
 
   /// The valid keys of a section.
   static Set<String> keysOf(String section) {
+    if (section.equals("socket-options")) {
+      return Set.of("reuse-address", "reuse-port");
+    }
     return section.endsWith("transport-security") ? TLS_KEYS.keySet() : Set.of();
   }
 
@@ -214,7 +229,7 @@ final class EtcdFlags {
     if (name.endsWith("ca-file")) {
       return Optional.of("the CA file of etcd 2; write trusted-ca-file instead of ca-file");
     }
-    if (name.startsWith("discovery-config.")) {
+    if (DISCOVERY_KEYS.contains(name)) {
       return Optional.of(DISCOVERY);
     }
     return Optional.ofNullable(NOT_OFFERED.get(name));

@@ -291,7 +291,7 @@ final class Flags {
     if (setting.form() == Form.NOTHING) {
       return;
     }
-    if (key.contains(".")) {
+    if (key.contains(".") && !key.startsWith("socket-options.")) {
       EtcdFlags.unsupported(key, setting.text())
           .ifPresent(lacking -> {
             throw new UsageException(

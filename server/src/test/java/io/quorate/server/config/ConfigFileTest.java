@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.IOException;
 import java.nio.charset.Charset;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -164,6 +165,36 @@ class ConfigFileTest {
       })
   void errorNamesItsLine(String line, String sentence) {
     refused("name: n1\n" + line, sentence);
+  }
+
+  /// The keys are those of `embed.Config` in etcd 3.7.4, with the types that it includes.
+  @Test
+  void eachKeyOfEtcdIsKnown() throws IOException {
+    try (var keys = ConfigFileTest.class.getResourceAsStream("etcd-3.7-keys.yml")) {
+      var content = new String(keys.readAllBytes(), StandardCharsets.UTF_8);
+      assertThat(parse(content).name()).isEqualTo("n1");
+    }
+  }
+
+  @Test
+  void socketOptionsAreIgnoredWithAWarning() {
+    assertThat(parse("socket-options: {reuse-address: true, reuse-port: true}").warnings())
+        .hasSize(2)
+        .allMatch(warning -> warning.endsWith("is an etcd key that has no effect here"));
+    refused(
+        "socket-options: {reuse-prot: true}",
+        "FILE, line 1: unknown key \"socket-options.reuse-prot\" (did you mean \"reuse-port\"?)");
+  }
+
+  @Test
+  void nestedSectionOfDiscoveryIsRefusedOnlyIfItTurnsDiscoveryOn() {
+    parse(
+        "discovery-config: {client: {dial-timeout: 2000000000, secure: {insecure-transport:"
+            + " true}}}");
+    refused(
+        "discovery-config: {client: {endpoints: [a]}}",
+        "FILE, line 1: \"discovery-config.client.endpoints\" requests a feature that is not"
+            + " supported yet: discovery; list the nodes in --initial-cluster");
   }
 
   @Test

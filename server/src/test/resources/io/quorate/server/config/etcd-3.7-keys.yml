@@ -1,0 +1,120 @@
+advertise-client-urls:
+auth-token:
+auth-token-ttl:
+auto-compaction-mode:
+auto-compaction-retention:
+backend-batch-interval:
+backend-batch-limit:
+backend-bbolt-freelist-type:
+bcrypt-cost:
+bootstrap-defrag-threshold-megabytes:
+cipher-suites:
+client-transport-security:
+  allowed-cn:
+  allowed-hostname:
+  auto-tls:
+  cert-file:
+  client-cert-auth:
+  client-cert-file:
+  client-key-file:
+  key-file:
+  skip-client-san-verification:
+  trusted-ca-file:
+compact-hash-check-time:
+compaction-batch-limit:
+compaction-sleep-interval:
+corrupt-check-time:
+cors:
+data-dir:
+discovery-config:
+  client:
+    auth:
+      password:
+      token:
+      username:
+    dial-timeout:
+    endpoints:
+    keepalive-time:
+    keepalive-timeout:
+    max-recv-bytes:
+    max-request-bytes:
+    request-timeout:
+    secure:
+      cacert:
+      cert:
+      insecure-skip-tls-verify:
+      insecure-transport:
+      key:
+      server-name:
+  token:
+discovery-srv:
+discovery-srv-name:
+distributed-tracing-address:
+distributed-tracing-instance-id:
+distributed-tracing-sampling-rate:
+distributed-tracing-service-name:
+downgrade-check-time:
+election-timeout:
+enable-distributed-tracing:
+enable-grpc-gateway:
+enable-log-rotation:
+enable-pprof:
+feature-gates:
+force-new-cluster:
+grpc-additional-server-options:
+grpc-keepalive-interval:
+grpc-keepalive-min-time:
+grpc-keepalive-timeout:
+heartbeat-interval:
+host-whitelist:
+initial-advertise-peer-urls:
+initial-cluster:
+initial-cluster-state:
+initial-cluster-token:
+initial-election-tick-advance:
+listen-client-http-urls:
+listen-client-urls:
+listen-metrics-urls:
+listen-peer-urls:
+log-format:
+log-level:
+log-outputs:
+log-rotation-config-json:
+logger:
+max-concurrent-streams:
+max-learners:
+max-request-bytes:
+max-snapshots:
+max-txn-ops:
+max-wals:
+memory-mlock:
+metrics:
+name: n1
+peer-transport-security:
+  allowed-cn:
+  allowed-hostname:
+  auto-tls:
+  cert-file:
+  client-cert-auth:
+  client-cert-file:
+  client-key-file:
+  key-file:
+  skip-client-san-verification:
+  trusted-ca-file:
+pre-vote:
+quota-backend-bytes:
+self-signed-cert-validity:
+snapshot-catchup-entries:
+snapshot-count:
+socket-options:
+  reuse-address:
+  reuse-port:
+strict-reconfig-check:
+tls-max-version:
+tls-min-version:
+unsafe-no-fsync:
+v2-deprecation:
+wal-dir:
+warning-apply-duration:
+warning-unary-request-duration:
+watch-progress-notify-interval:
