@@ -71,7 +71,8 @@ public final class ProcessFacts {
     return ManagementFactory.getMemoryMXBean().getHeapMemoryUsage();
   }
 
-  private static long openFiles() {
+  /// The number of open file descriptors, or 0 if unknown.
+  public static long openFiles() {
     return ManagementFactory.getOperatingSystemMXBean() instanceof UnixOperatingSystemMXBean system
         ? system.getOpenFileDescriptorCount()
         : 0;

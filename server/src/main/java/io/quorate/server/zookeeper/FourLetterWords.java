@@ -3,6 +3,7 @@ package io.quorate.server.zookeeper;
 import io.quorate.api.quorate.GroupStatus;
 import io.quorate.server.config.Version;
 import io.quorate.server.config.ZooKeeperConfig;
+import io.quorate.server.metrics.ProcessFacts;
 import io.quorate.server.rpc.RpcCounters;
 import io.quorate.server.rpc.TreeTraffic;
 import io.quorate.services.ServiceWiring;
@@ -32,7 +33,8 @@ public final class FourLetterWords {
   /// A tree that takes clients.
   ///
   /// @param here empty if this node forwards the connections
-  private record Tree(Optional<ServedGroup> here, long zxid, long sessions, long znodes) {}
+  private record Tree(
+      Optional<ServedGroup> here, long zxid, long sessions, long znodes, long bytes) {}
 
   private final ZooKeeperConfig config;
   private final boolean certificatesNameUsers;
@@ -131,7 +133,7 @@ public final class FourLetterWords {
         .filter(here -> here.group().leadership().leader() != null)
         .filter(here -> here.group().fitness().refusal() == null)
         // A command has no user, so a shared port shows only the node, with its role in `default`.
-        .map(here -> url.isShared() ? new Tree(Optional.of(here), 0, 0, 0) : treeOf(here));
+        .map(here -> url.isShared() ? new Tree(Optional.of(here), 0, 0, 0, 0) : treeOf(here));
   }
 
   private static Tree treeOf(ServedGroup here) {
@@ -140,13 +142,18 @@ public final class FourLetterWords {
         Optional.of(here),
         store.revision(),
         store.leases().ttls().size(),
-        here.treeCounts().znodes());
+        here.treeCounts().znodes(),
+        store.disk().bytesInUse());
   }
 
   private static Tree treeOf(GroupStatus elsewhere) {
     var counts = elsewhere.getTree();
     return new Tree(
-        Optional.empty(), elsewhere.getRevision(), counts.getSessions(), counts.getZnodes());
+        Optional.empty(),
+        elsewhere.getRevision(),
+        counts.getSessions(),
+        counts.getZnodes(),
+        elsewhere.getSizeInUse());
   }
 
   private static String mode(Optional<ServedGroup> here) {
@@ -194,6 +201,9 @@ public final class FourLetterWords {
                 "zk_num_alive_connections\t" + traffic.connections(),
                 "zk_global_sessions\t" + tree.sessions,
                 "zk_znode_count\t" + tree.znodes,
+                "zk_approximate_data_size\t" + tree.bytes,
+                "zk_open_file_descriptor_count\t" + ProcessFacts.openFiles(),
+                "zk_max_file_descriptor_count\t" + ProcessFacts.maxOpenFiles(),
                 "zk_min_latency\t" + latency.minNanos() / NANOS_PER_MILLI,
                 "zk_avg_latency\t" + meanMillis(latency),
                 "zk_max_latency\t" + Math.ceilDiv(latency.maxNanos(), NANOS_PER_MILLI),
@@ -201,6 +211,7 @@ public final class FourLetterWords {
                 "zk_packets_sent\t" + traffic.sent(),
                 "zk_outstanding_requests\t" + traffic.outstanding()));
     tree.here.ifPresent(here -> {
+      lines.add("zk_ephemerals_count\t" + here.treeCounts().ephemerals());
       lines.add("zk_watch_count\t" + here.treeCounts().watches());
       if (mode(tree.here).equals("leader")) {
         var replica = here.group().replica();

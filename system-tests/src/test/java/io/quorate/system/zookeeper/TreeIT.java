@@ -124,6 +124,35 @@ class TreeIT {
   }
 
   @Test
+  void ephemeralsAreCountedAfterARestartAndAtTheEndOfTheirSession() throws Exception {
+    try (var cluster = TreeCluster.withGroup(1, "ephemerals")) {
+      try (var client = TreeCluster.connect(cluster.addresses(), 40_000, _ -> {})) {
+        create(client, "/lasting", CreateMode.PERSISTENT);
+        for (var path : List.of("/a", "/b", "/c")) {
+          create(client, path, CreateMode.EPHEMERAL);
+        }
+        client.delete("/c", -1);
+        awaitEphemerals(cluster, 2);
+        cluster.nodes.kill(1);
+        cluster.nodes.start(1);
+        cluster.nodes.awaitReady(1);
+        awaitEphemerals(cluster, 2);
+        Awaitility.await()
+            .atMost(PATIENCE)
+            .ignoreExceptions()
+            .until(() -> client.exists("/a", false) != null);
+      }
+      awaitEphemerals(cluster, 0);
+    }
+  }
+
+  private static void awaitEphemerals(TreeCluster cluster, int count) {
+    Awaitility.await()
+        .atMost(PATIENCE)
+        .until(() -> cluster.ask(1, "mntr").contains("zk_ephemerals_count\t%s\n".formatted(count)));
+  }
+
+  @Test
   void treeIsShownBackedUpAndRestored(@TempDir Path directory) throws Exception {
     int metrics = FreePorts.next();
     try (var cluster =
@@ -146,8 +175,11 @@ class TreeIT {
           .contains("tree tree: 1 session, 7 znodes");
       assertThat(cluster.nodes.command("group", "list").success()).containsPattern("tree .* 10s");
       assertThat(cluster.ask(1, "mntr"))
-          .contains(
-              "zk_znode_count\t7", "zk_global_sessions\t1", "zk_watch_count\t1", "standalone");
+          .contains("zk_znode_count\t7", "zk_global_sessions\t1", "zk_watch_count\t1", "standalone")
+          .contains("zk_ephemerals_count\t1\n")
+          .containsPattern("zk_approximate_data_size\t[1-9]")
+          .containsPattern("zk_open_file_descriptor_count\t[1-9]")
+          .containsPattern("zk_max_file_descriptor_count\t[1-9]");
       var lines =
           """
           Latency min/avg/max: \\d+/\\d+\\.\\d+/[1-9]\\d*

@@ -3,12 +3,18 @@ package io.quorate.services.groups;
 /// The figures of a group that is a tree. Connections and watches are counted for this replica.
 public final class TreeCounts {
   private long znodes;
+  private long ephemerals;
   private long connections;
   private long watches;
 
   /// 0 until they are counted, shortly after the start.
   public long znodes() {
     return znodes;
+  }
+
+  /// The ephemeral ones among the [#znodes].
+  public long ephemerals() {
+    return ephemerals;
   }
 
   public long connections() {
@@ -19,8 +25,9 @@ public final class TreeCounts {
     return watches;
   }
 
-  public void setZnodes(long count) {
-    znodes = count;
+  public void setZnodes(long all, long ephemeral) {
+    znodes = all;
+    ephemerals = ephemeral;
   }
 
   public void addConnections(int count) {

@@ -122,7 +122,12 @@ final class WatchTable {
             + (long) ACL_ENTRY_BYTES * event.acl().entries().size();
     var kept =
         new TreeChange.Event(
-            event.zxid(), event.type(), event.path().compact(), event.acl(), event.dataBytes());
+            event.zxid(),
+            event.type(),
+            event.path().compact(),
+            event.acl(),
+            event.dataBytes(),
+            event.isEphemeral());
     last.next = new Link(kept, last.totalBytes + bytes);
     last = last.next;
     while (!paused.isEmpty() && last.totalBytes - paused.firstEntry().getValue() > MAX_KEPT_BYTES) {

@@ -11,12 +11,18 @@ import org.jspecify.annotations.Nullable;
 
 /// Counts the znodes of a tree once, and then follows their creates and deletes.
 final class ZnodeCounter {
+  private record Change(long znodes, long ephemerals) {
+    Change plus(Change other) {
+      return new Change(znodes + other.znodes, ephemerals + other.ephemerals);
+    }
+  }
+
   private final KeyView store;
   private final TreeCounts counts;
   private boolean isCounted;
 
-  /// While a worker counts: how each revision has changed the number. Otherwise null.
-  private @Nullable TreeMap<Long, Long> meanwhile;
+  /// While a worker counts: how each revision has changed the numbers. Otherwise null.
+  private @Nullable TreeMap<Long, Change> meanwhile;
 
   ZnodeCounter(KeyView store, TreeCounts counts) {
     this.store = store;
@@ -41,8 +47,8 @@ final class ZnodeCounter {
             () -> false,
             result -> {
               if (result != null && meanwhile != null) {
-                var later = meanwhile.tailMap(result.revision(), false).values();
-                counts.setZnodes(result.znodes() + later.stream().mapToLong(Long::longValue).sum());
+                counts.setZnodes(result.znodes(), result.ephemerals());
+                meanwhile.tailMap(result.revision(), false).values().forEach(this::add);
                 isCounted = true;
               }
               meanwhile = null;
@@ -51,16 +57,21 @@ final class ZnodeCounter {
   }
 
   void onEvent(TreeChange.Event event) {
-    long change =
+    long znodes =
         switch (event.type()) {
           case CREATED -> 1;
           case DELETED -> -1;
           case DATA_CHANGED, CHILDREN_CHANGED -> 0;
         };
+    var change = new Change(znodes, event.isEphemeral() ? znodes : 0);
     if (isCounted) {
-      counts.setZnodes(counts.znodes() + change);
-    } else if (meanwhile != null && change != 0) {
-      meanwhile.merge(event.zxid(), change, Long::sum);
+      add(change);
+    } else if (meanwhile != null && znodes != 0) {
+      meanwhile.merge(event.zxid(), change, Change::plus);
     }
+  }
+
+  private void add(Change change) {
+    counts.setZnodes(counts.znodes() + change.znodes, counts.ephemerals() + change.ephemerals);
   }
 }

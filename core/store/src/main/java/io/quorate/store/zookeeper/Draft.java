@@ -122,7 +122,9 @@ final class Draft extends TreeView {
   }
 
   void report(EventType type, Bytes path, Znode znode) {
-    report(new TreeChange.Event(zxid(), type, path, znode.acl(), znode.content().length()));
+    report(
+        new TreeChange.Event(
+            zxid(), type, path, znode.acl(), znode.content().length(), znode.owner() != 0));
   }
 
   void report(TreeChange change) {

@@ -11,7 +11,7 @@ import java.util.function.Consumer;
 public sealed interface TreeChange {
   /// @param acl the ACL of the znode. A watcher needs its permission to read
   /// @param dataBytes the size of the znode's data
-  record Event(long zxid, EventType type, Bytes path, Acl acl, int dataBytes)
+  record Event(long zxid, EventType type, Bytes path, Acl acl, int dataBytes, boolean isEphemeral)
       implements TreeChange {}
 
   /// All changes of one revision to the children of a znode.

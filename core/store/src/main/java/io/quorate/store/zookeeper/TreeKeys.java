@@ -23,6 +23,8 @@ public final class TreeKeys {
   /// The data keys of all znodes.
   static final KeyRange DATA = withPrefix(ZnodePaths.ROOT);
 
+  static final KeyRange SESSIONS = withPrefix(Bytes.utf8("session/"));
+
   private static final Bytes STAT = Bytes.utf8("stat");
   private static final Bytes SWEEP = Bytes.utf8("sweep");
 

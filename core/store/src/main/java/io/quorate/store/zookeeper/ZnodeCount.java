@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
 
 /// Counts the znodes of a tree.
 public record ZnodeCount() implements Query<ZnodeCount.Result> {
-  public record Result(long revision, long znodes) {}
+  public record Result(long revision, long znodes, long ephemerals) {}
 
   @Override
   public @Nullable List<Bytes> keys() {
@@ -17,6 +17,16 @@ public record ZnodeCount() implements Query<ZnodeCount.Result> {
 
   @Override
   public Result answer(Keys state, long revision) {
-    return new Result(revision, state.count(TreeKeys.DATA, Keys.NEWEST));
+    long ephemerals = 0;
+    try (var sessions = state.walk(TreeKeys.SESSIONS, Keys.NEWEST)) {
+      while (sessions.next()) {
+        try (var keys = state.attached(sessions.version().lease())) {
+          while (keys.next()) {
+            ephemerals += TreeKeys.DATA.contains(keys.key()) ? 1 : 0;
+          }
+        }
+      }
+    }
+    return new Result(revision, state.count(TreeKeys.DATA, Keys.NEWEST), ephemerals);
   }
 }
