@@ -9,6 +9,7 @@ import java.util.regex.Pattern;
 /// A page of the manual, whose commands the tests run.
 public enum Page {
   CONTINUOUS_BACKUP("docs/operations/continuous-backup.md"),
+  ERASURE("docs/operations/data-at-rest.md"),
   SECURITY("docs/operations/security.md"),
   KUBERNETES("docs/operations/kubernetes.md"),
   PYTHON_AND_GO("docs/guides/python-and-go.md"),

@@ -8,6 +8,7 @@ import io.quorate.base.WireWriter;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
@@ -91,6 +92,10 @@ public final class Journal {
   private long durable;
   private long proofDue = NEVER;
   private boolean isFrugal;
+
+  /// An erasure has ended the retention of the frames before this one.
+  private long retainedFrom;
+
   private long marks;
   private boolean marking;
   private long markDue = NEVER;
@@ -224,7 +229,7 @@ public final class Journal {
   }
 
   private void write(boolean mayBlock) {
-    if (isSegmentFull() && segments.roll(nextFrame)) {
+    if ((isSegmentFull() || segments.wantsRoll()) && segments.roll(nextFrame)) {
       checkpoint();
     }
     boolean full = pendingBytes() > 0;
@@ -328,7 +333,34 @@ public final class Journal {
   /// Records from this frame on are kept for followers that lag a little, and for a continuous
   /// backup: the current segment, the one before it, and more to reach [Options#retentionBytes].
   public long recentStart() {
-    return (isFrugal ? segments.current() : segments.oldestRecent(retentionBytes)).firstFrame();
+    var oldest = isFrugal ? segments.current() : segments.oldestRecent(retentionBytes);
+    return Math.max(oldest.firstFrame(), retainedFrom);
+  }
+
+  /// Begins to remove all present records from the files. One of the next frames begins a new
+  /// segment, and the earlier ones are deleted when they are released.
+  public void beginErasure() {
+    segments.beginErasure();
+  }
+
+  /// Whether the new segment of an erasure has begun.
+  public boolean hasCleanSegment() {
+    return segments.oldestClean() != null;
+  }
+
+  /// The records before that segment are no longer recent. The groups have to [#release] them.
+  public void endRetention() {
+    retainedFrom = Objects.requireNonNull(segments.oldestClean()).firstFrame();
+  }
+
+  /// Whether all segments from before the erasure are deleted.
+  public boolean isErased() {
+    return segments.isErased();
+  }
+
+  /// Makes the deletion of segments durable. Any thread may call it.
+  public void forceDeletions() {
+    disk.forceDirectory(Segments.DIRECTORY);
   }
 
   /// A *frugal* journal keeps no segment for followers or for reuse, because its disk needs the

@@ -16,6 +16,8 @@ final class Segments {
   /// Less free space than this counts as none.
   private static final long SPARE_BYTES = 512 << 10;
 
+  private static final long UNKNOWN = Long.MAX_VALUE;
+
   private final Disk disk;
   private final Bytes diskId;
   private final long capacityBytes;
@@ -28,6 +30,10 @@ final class Segments {
   /// Whether the next segment is prepared only when the current one is full and the next one fits,
   /// for lack of space.
   private boolean isDeferring;
+
+  /// The files of earlier segments may hold erased records, and are not reused. It is [#UNKNOWN]
+  /// until a segment without old content is being prepared.
+  private long firstClean;
 
   Segments(Disk disk, Bytes diskId, long capacityBytes) {
     this.disk = disk;
@@ -160,19 +166,50 @@ final class Segments {
 
   /// Creates the next segment in the background, unless it exists.
   void prepareNext() {
-    if (preparing || prepared || isDeferring) {
+    if (preparing || (prepared && firstClean != UNKNOWN) || isDeferring) {
       return;
     }
+    boolean exists = prepared;
+    prepared = false;
     preparing = true;
     long number = current().number + 1;
+    firstClean = firstClean == UNKNOWN ? number : firstClean;
     var recycled = retired;
     retired = null;
     disk.inBackground(
-        () -> make(disk, diskId, number, capacityBytes, recycled),
+        exists ? () -> wipe(number) : () -> make(disk, diskId, number, capacityBytes, recycled),
         () -> {
           preparing = false;
           prepared = true;
         });
+  }
+
+  /// A prepared segment may be a reused file, which still has its old records.
+  private void wipe(long number) {
+    try (var file = disk.open(Segment.name(number))) {
+      file.zeroFill(Frame.SECTOR, file.length(), true);
+    }
+  }
+
+  /// Prepares a segment without old content, and reuses no earlier one.
+  void beginErasure() {
+    firstClean = UNKNOWN;
+    deleteRetired();
+    prepareNext();
+  }
+
+  /// Whether an erasure waits for a [#roll], which also ends the deferring of the next segment.
+  boolean wantsRoll() {
+    return firstClean == UNKNOWN ? isDeferring : current().number < firstClean;
+  }
+
+  /// The oldest segment that was begun after the last [#beginErasure]; null if there is none yet.
+  @Nullable Segment oldestClean() {
+    return inUse.stream().filter(each -> each.number >= firstClean).findFirst().orElse(null);
+  }
+
+  boolean isErased() {
+    return inUse.getFirst().number >= firstClean;
   }
 
   /// Switches to the prepared segment.
@@ -196,7 +233,8 @@ final class Segments {
   void retireBefore(long frame) {
     while (inUse.size() > 1 && inUse.getFirst().lastFrame() < frame) {
       var segment = inUse.removeFirst();
-      boolean reusable = retired == null && segment.file.length() == capacityBytes;
+      boolean reusable =
+          retired == null && segment.number >= firstClean && segment.file.length() == capacityBytes;
       segment.file.close();
       if (reusable) {
         retired = segment.name;

@@ -9,7 +9,7 @@
 ///   Otherwise it is damage: the node names file and offset, and takes part in no quorum.
 /// - [EndMark] records the length of the journal, so that a missing end is detected.
 /// - Each segment begins with a checkpoint of all groups. A segment is deleted when no group needs
-///   it.
+///   it. Its file is reused with its old content, except after [Journal#beginErasure].
 ///
 /// `docs/decisions/0003-one-frame-per-flush.md` gives the reasons.
 @NullMarked

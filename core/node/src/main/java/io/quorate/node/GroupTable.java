@@ -254,6 +254,17 @@ public final class GroupTable<R> {
     }
   }
 
+  /// Whether a replica of a deleted group is still open, or waits for its deletion.
+  boolean hasDeletedReplica(KnownGroups by) {
+    return byNumber.keySet().stream().anyMatch(by::isDeleted)
+        || retired.keySet().stream().anyMatch(by::isDeleted);
+  }
+
+  /// See [Node.StateMachines#erase].
+  void erase(int from, int to, Consumer<Boolean> done) {
+    ports.storage().run(() -> stateMachines.erase(from, to, done), () -> {});
+  }
+
   FormerLogs formerLogs() {
     return requireNonNull(formerLogs);
   }

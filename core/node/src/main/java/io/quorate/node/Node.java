@@ -108,6 +108,11 @@ public final class Node<R> implements Scheduler {
     /// Deletes what a crash has left of the groups with numbers from `from` to `to`, which is
     /// exclusive. Called by the storage worker.
     void deleteRemains(int from, int to);
+
+    /// Removes the dead data of such groups from all files. Called by the storage worker.
+    ///
+    /// @param done is told on any thread whether it has succeeded
+    void erase(int from, int to, Consumer<Boolean> done);
   }
 
   private final NodeSettings settings;
@@ -124,6 +129,7 @@ public final class Node<R> implements Scheduler {
   private final Startup startup;
   private final DiskStates diskStates;
   private final FullDisks fullDisks;
+  private final Eraser eraser;
   private @Nullable Journal journal;
   private @Nullable Service reportedService;
 
@@ -135,6 +141,7 @@ public final class Node<R> implements Scheduler {
     this.diskStates = new DiskStates(this, space, message -> group().sendToOthers(message));
     this.fullDisks = new FullDisks(this, diskStates);
     this.groups = new GroupTable<>(connections.forGroups(), settings, ports, stateMachines, space);
+    this.eraser = new Eraser(this, ports.disk());
     this.startup =
         new Startup(
             settings,
@@ -181,6 +188,7 @@ public final class Node<R> implements Scheduler {
               }
             });
     journal = opened;
+    eraser.open();
     connections.peerDiskIds.begin(identity, opened, ports.random().nextLong());
     var accepted = connections.enrolment.accepted();
     if (accepted == null) {
@@ -278,6 +286,10 @@ public final class Node<R> implements Scheduler {
   /// Opens and deletes the replicas of other groups.
   public GroupTable<R> table() {
     return groups;
+  }
+
+  public Eraser eraser() {
+    return eraser;
   }
 
   /// Which disks are full or slow.

@@ -431,6 +431,13 @@ public final class Replica<R> {
     }
   }
 
+  /// The same, and flushes the state machine if only that keeps old entries.
+  public void trimLogOrFlush() {
+    if (hasBegun()) {
+      parts.log.trimOrFlush();
+    }
+  }
+
   /// Whether the group has no checkpoint in the present segment, or still keeps older ones.
   public boolean needsCheckpoint() {
     return parts.log.needsCheckpoint();

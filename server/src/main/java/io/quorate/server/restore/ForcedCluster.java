@@ -8,6 +8,7 @@ import io.quorate.journal.DamageException;
 import io.quorate.journal.DiskException;
 import io.quorate.journal.Identity;
 import io.quorate.journal.Journal;
+import io.quorate.node.Eraser;
 import io.quorate.node.peers.FoundingGuard;
 import io.quorate.node.peers.Members;
 import io.quorate.node.peers.Retirement;
@@ -128,6 +129,7 @@ public final class ForcedCluster {
       var complete = place.resolve(COMPLETE);
       if (Files.exists(complete)) {
         Files.deleteIfExists(place.resolve(JOIN));
+        Files.deleteIfExists(place.resolve(Eraser.FILE.name()));
         Files.deleteIfExists(place.resolve(Restore.RESTORED));
         Files.deleteIfExists(place.resolve(FoundingGuard.FILE));
         Files.deleteIfExists(place.resolve(Retirement.RETIRED));

@@ -60,6 +60,9 @@ final class RocksEngine implements Engine {
   /// Size of RocksDB's own files, such as MANIFEST and OPTIONS, in an empty database.
   private static final long OWN_FILES = 20 << 10;
 
+  /// A block has at most about this many entries.
+  private static final int BLOCK_ENTRIES = 256;
+
   /// The end of the names of sorted files that are being written.
   private static final String LOADING = ".loading";
 
@@ -130,6 +133,9 @@ final class RocksEngine implements Engine {
   /// The spans that were rewritten while an older snapshot kept their dead data, each with the
   /// sequence number of its request.
   private final Map<Span, Long> held = new ConcurrentHashMap<>();
+
+  /// The erasures that wait for the end of older snapshots.
+  private final Map<Span, Request> heldErasures = new ConcurrentHashMap<>();
 
   RocksEngine(Path path, RocksSettings settings, StorageTimes times, boolean isReadOnly)
       throws IOException, RocksDBException {
@@ -330,6 +336,35 @@ final class RocksEngine implements Engine {
     rewriteSoon(new Span(from, to), done);
   }
 
+  @Override
+  public void erase(Bytes from, Bytes to, Consumer<Optional<String>> done) {
+    sync();
+    Consumer<Optional<String>> last =
+        failure -> done.accept(failure.or(() -> renewManifest(from, to)));
+    heldErasures.put(new Span(from, to), new Request(database.getLatestSequenceNumber(), last));
+    onSnapshotClosed();
+  }
+
+  /// The manifest keeps the first and the last key of deleted files. RocksDB replaces it only when
+  /// it adds a change to a manifest that is too large, so this removes the empty range once more.
+  ///
+  /// @return the error message, if there was a failure
+  private Optional<String> renewManifest(Bytes from, Bytes to) {
+    try {
+      database.setDBOptions(RocksSettings.manifestLimit(false));
+      try {
+        database.deleteRange(meta, unlogged, from.toArray(), to.toArray());
+        database.compactRange(meta, from.toArray(), to.toArray(), compaction);
+      } finally {
+        database.setDBOptions(RocksSettings.manifestLimit(true));
+      }
+      return Optional.empty();
+    } catch (RocksDBException e) {
+      LOG.warn("the manifest of {} could not be replaced: {}", path, e.getMessage());
+      return Optional.of(String.valueOf(e.getMessage()));
+    }
+  }
+
   private void rewriteSoon(Span span, Consumer<Optional<String>> done) {
     synchronized (waiting) {
       waiting
@@ -374,7 +409,12 @@ final class RocksEngine implements Engine {
 
   /// Rewrites the spans again that no snapshot holds any longer. RocksDB would wait a day for that.
   void onSnapshotClosed() {
-    if (!held.isEmpty() && !isClosed()) {
+    if ((!held.isEmpty() || !heldErasures.isEmpty()) && !isClosed()) {
+      heldErasures.forEach((span, request) -> {
+        if (!hasSnapshotBefore(request.sequence) && heldErasures.remove(span, request)) {
+          rewriteSoon(span, request.done);
+        }
+      });
       held.forEach((span, sequence) -> {
         if (!hasSnapshotBefore(sequence) && held.remove(span, sequence)) {
           rewriteSoon(span, _ -> {});
@@ -476,10 +516,23 @@ final class RocksEngine implements Engine {
           bytes += size;
         }
       }
-      return bytes;
+      return bytes > 0 ? bytes : firstEntryBytes(from, to);
     } finally {
       leave();
     }
+  }
+
+  /// RocksDB estimates in whole blocks, so a range within one block seems to be empty.
+  private long firstEntryBytes(Bytes from, Bytes to) {
+    long bytes = 0;
+    for (var family : Family.values()) {
+      try (var entries = cursor(family, from, to)) {
+        for (int left = BLOCK_ENTRIES; left > 0 && entries.isValid(); left--, entries.next()) {
+          bytes += entries.key().length() + entries.value().length();
+        }
+      }
+    }
+    return bytes;
   }
 
   private long property(String name) {

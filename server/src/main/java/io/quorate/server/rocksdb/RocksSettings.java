@@ -17,6 +17,7 @@ import org.rocksdb.Env;
 import org.rocksdb.IndexType;
 import org.rocksdb.InfoLogLevel;
 import org.rocksdb.LRUCache;
+import org.rocksdb.MutableDBOptions;
 import org.rocksdb.Priority;
 import org.rocksdb.WriteBufferManager;
 
@@ -81,6 +82,9 @@ final class RocksSettings implements AutoCloseable {
 
   /// The manifest gets the first and the last key of each new file. By default, it grows to 1 GiB.
   private static final long MAX_MANIFEST = 4L << 20;
+
+  /// RocksDB's default for the percentage by which a larger manifest may grow.
+  private static final String MANIFEST_GROWTH = "500";
 
   private final long longKeyBytes;
   private final int openValueFiles;
@@ -178,6 +182,21 @@ final class RocksSettings implements AutoCloseable {
         .setTargetFileSizeBase(2 * memtableBytes)
         .setMaxCompactionBytes(rewriteBytes / 2)
         .setCompressionType(CompressionType.LZ4_COMPRESSION);
+  }
+
+  /// The Java API has no setters for changing these options of an open database.
+  ///
+  /// @param isUsual if not, each change of files replaces the manifest
+  static MutableDBOptions manifestLimit(boolean isUsual) {
+    try {
+      var options = MutableDBOptions.class.getDeclaredConstructor(String[].class, String[].class);
+      options.setAccessible(true);
+      return options.newInstance(
+          new String[] {"max_manifest_file_size", "max_manifest_space_amp_pct"},
+          isUsual ? new String[] {"" + MAX_MANIFEST, MANIFEST_GROWTH} : new String[] {"0", "0"});
+    } catch (ReflectiveOperationException e) {
+      throw new LinkageError("RocksDB's options have another constructor", e);
+    }
   }
 
   boolean hasRoomForCompactions(long freeBytes) {

@@ -258,6 +258,14 @@ public final class ReplicaLog {
     return true;
   }
 
+  /// Releases all frames that are not recent, after a flush if their entries need one.
+  public void trimOrFlush() {
+    trim();
+    if (!isFlushing && index.oldestFrame() < journal.recentStart()) {
+      flushState();
+    }
+  }
+
   public void flushStateIfDue() {
     if (!isFlushing && bytesSinceFlush >= flushBytes) {
       flushState();

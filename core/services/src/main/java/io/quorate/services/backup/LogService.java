@@ -78,6 +78,7 @@ public final class LogService {
   }
 
   private void begin(Group<Outcome> group, KvStore store, ReadLogRequest request, Rpc.Reply reply) {
+    ofDefault.node().eraser().onBackupRead();
     var call = new LogRead(ofDefault, group, store, older, request, reply);
     if (call.refuseIfUnfit()) {
       return;

@@ -193,6 +193,7 @@ public final class GroupRegistry {
     }
     existing.add(Node.DEFAULT_GROUP);
     node.table().learn(new KnownGroups(directory.lastNumber(), existing));
+    node.eraser().check();
   }
 
   private void index(GroupDirectory now) {

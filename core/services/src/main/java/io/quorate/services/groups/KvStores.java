@@ -13,6 +13,7 @@ import io.quorate.store.storage.groups.GroupEngines;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 
 /// Opens the key-value stores of a node's groups, during one life of the node.
 public final class KvStores implements Node.StateMachines<Outcome> {
@@ -78,6 +79,11 @@ public final class KvStores implements Node.StateMachines<Outcome> {
   @Override
   public void deleteRemains(int from, int to) {
     ofOthers.deleteRemains(from, to);
+  }
+
+  @Override
+  public void erase(int from, int to, Consumer<Boolean> done) {
+    ofOthers.erase(from, to, done);
   }
 
   /// Hands the store of a group over to its services.

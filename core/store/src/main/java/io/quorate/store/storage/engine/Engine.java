@@ -80,6 +80,12 @@ public interface Engine extends EngineView, AutoCloseable {
     defragment(done);
   }
 
+  /// Like [#defragment(Bytes, Bytes, Consumer)] for keys that are all removed and never return. It
+  /// ends only when no file has their keys or values, so it waits for older snapshots.
+  default void erase(Bytes from, Bytes to, Consumer<Optional<String>> done) {
+    defragment(from, to, done);
+  }
+
   /// Starts to rewrite data of earlier formats, which may grow. A following [#defragment] waits for
   /// that.
   ///

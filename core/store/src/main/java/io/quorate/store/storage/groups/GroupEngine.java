@@ -26,6 +26,7 @@ final class GroupEngine implements Engine {
   private final Part part;
   private final SeparateEngines separate;
   private final DiskRoom disk;
+  private final List<Location> inUse;
 
   /// The engine that has the entries: `part` or a separate one.
   private volatile Engine entries;
@@ -44,8 +45,16 @@ final class GroupEngine implements Engine {
   private long measuredBytes;
   private long unmeasuredBytes;
 
+  /// @param inUse has the location until this engine is closed
   GroupEngine(
-      Location location, Part part, Engine entries, SeparateEngines separate, DiskRoom disk) {
+      Location location,
+      Part part,
+      Engine entries,
+      SeparateEngines separate,
+      DiskRoom disk,
+      List<Location> inUse) {
+    this.inUse = inUse;
+    inUse.add(location);
     this.location = location;
     this.part = part;
     this.entries = entries;
@@ -297,5 +306,6 @@ final class GroupEngine implements Engine {
   public void close() {
     abandonMigration();
     entries.close();
+    inUse.remove(location);
   }
 }

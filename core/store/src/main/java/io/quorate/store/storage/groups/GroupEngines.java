@@ -8,6 +8,7 @@ import io.quorate.store.storage.engine.Engines;
 import io.quorate.store.storage.engine.Folder;
 import io.quorate.store.storage.engine.HeapEngines;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.function.BiPredicate;
 import java.util.function.Consumer;
@@ -42,6 +43,9 @@ public final class GroupEngines {
   private boolean exists = true;
 
   private final DirtyFlag dirty = new DirtyFlag();
+
+  /// Where the open stores are.
+  private final List<Location> inUse = Collections.synchronizedList(new ArrayList<>());
 
   /// Engines whose groups stay where they are.
   public GroupEngines(Engines engines) {
@@ -106,6 +110,20 @@ public final class GroupEngines {
     }
   }
 
+  /// The same, and then removes their dead entries from the files of the shared engine.
+  ///
+  /// @param done is told false if that fails, or if a reader still keeps one of their stores open
+  public void erase(int from, int to, Consumer<Boolean> done) {
+    var start = Location.prefixOf(from);
+    var end = Location.prefixOf(to);
+    if (List.copyOf(inUse).stream().anyMatch(each -> each.group() >= from && each.group() < to)) {
+      done.accept(false);
+      return;
+    }
+    deleteRemains(from, to);
+    shared().erase(start, end, failure -> done.accept(failure.isEmpty()));
+  }
+
   /// The directories in a range of prefixes.
   private List<Location> between(Bytes from, Bytes to) {
     var all = new ArrayList<Location>();
@@ -168,11 +186,11 @@ public final class GroupEngines {
       var marker = shared().get(Family.META, location.marker());
       if (isSeparate(marker)) {
         var entries = separate.open(location, Engines::open);
-        return new GroupEngine(location, part, entries, separate, disk);
+        return new GroupEngine(location, part, entries, separate, disk, inUse);
       } else if (marker != null && separate.exists(location)) {
         separate.delete(location); // a crash has interrupted its migration
       }
-      return new GroupEngine(location, part, part, separate, disk);
+      return new GroupEngine(location, part, part, separate, disk, inUse);
     }
 
     @Override
@@ -182,7 +200,7 @@ public final class GroupEngines {
       var marker = shared().get(Family.META, location.marker());
       if (isSeparate(marker)) {
         var entries = separate.open(location, Engines::openToRead);
-        return new GroupEngine(location, part, entries, separate, disk);
+        return new GroupEngine(location, part, entries, separate, disk, inUse);
       }
       return marker == null ? null : part;
     }
