@@ -73,7 +73,7 @@ public enum FeatureLevel {
   /// A restored store continues at a revision from the clock, and knows which revisions are lost. A
   /// group suspends its transactions before a restore replaces it. A tree remembers that it has had
   /// a restricting ACL. A session has a random id, and may come with a lease of its own. A tenant
-  /// has users and roles of its own. A user may log out.
+  /// has users and roles of its own. A user may log out. A tenant may restore its group.
   REVISION_FLOOR(26);
 
   /// The number of the highest level that this version supports. A node does not join an era, nor

@@ -20,6 +20,7 @@ import io.quorate.services.backup.LogService;
 import io.quorate.services.backup.OlderEntries;
 import io.quorate.services.backup.RestoreService;
 import io.quorate.services.backup.RestoreTimeout;
+import io.quorate.services.backup.TenantRestores;
 import io.quorate.services.commit.Participants;
 import io.quorate.services.commit.TransactionLatencies;
 import io.quorate.services.commit.TransactionResolver;
@@ -242,7 +243,13 @@ public final class ServiceWiring {
     served.offer(GroupService.METHODS, new GroupService(served, registry, minVersions));
     var lists = new GroupListService(served, registry, forwarder, settings.limits());
     served.offer(GroupListService.METHODS, lists);
-    served.offer(RestoreService.METHODS, new RestoreService(served, registry, participants));
+    served.offer(
+        RestoreService.METHODS,
+        new RestoreService(
+            served,
+            registry,
+            participants,
+            new TenantRestores(served, settings.limits(), accounts)));
     var recoveries = new RecoveryService(served, registry, participants, forwarder, this::rpcs);
     served.offer(RecoveryService.METHODS, recoveries);
     var work = new RecentWork(node, registry::all, members.placer().history());

@@ -42,28 +42,31 @@ import java.util.function.Consumer;
 public final class RestoreService {
   public static final MethodTable<RestoreService> METHODS =
       MethodTable.of(
-          ApiMethod.of(GroupsGrpc.getBeginRestoreMethod(), Scope.CLUSTER, Right.ROOT)
+          ApiMethod.of(GroupsGrpc.getBeginRestoreMethod(), Scope.CLUSTER, TenantRestores.TO_BEGIN)
               .auditGroups((request, _) -> List.of(request.getGroup().getName()))
               .auditTarget((request, _) -> request.getGroup().getSettings().getOwner())
               .unary(RestoreService::begin),
-          ApiMethod.of(GroupsGrpc.getContinueRestoreMethod(), Scope.CLUSTER, Right.ROOT)
+          ApiMethod.of(GroupsGrpc.getContinueRestoreMethod(), Scope.CLUSTER, Right.ADMINISTRATOR)
               .auditGroups((request, directory) -> nameOf(request.getId(), directory))
               .needsReplica((request, _) -> OptionalInt.of(request.getId()))
               .unary(RestoreService::load),
-          ApiMethod.of(GroupsGrpc.getFinishRestoreMethod(), Scope.CLUSTER, Right.ROOT)
+          ApiMethod.of(GroupsGrpc.getFinishRestoreMethod(), Scope.CLUSTER, Right.ADMINISTRATOR)
               .auditGroups((request, directory) -> nameOf(request.getId(), directory))
               .needsReplica((request, _) -> OptionalInt.of(request.getId()))
               .unary(RestoreService::finish),
-          ApiMethod.of(GroupsGrpc.getCancelRestoreMethod(), Scope.CLUSTER, Right.ROOT)
+          ApiMethod.of(GroupsGrpc.getCancelRestoreMethod(), Scope.CLUSTER, Right.ADMINISTRATOR)
               .auditGroups((request, directory) -> nameOf(request.getId(), directory))
               .unary(RestoreService::cancel));
 
   private final ServedGroup served;
   private final GroupRegistry groups;
   private final Participants participants;
+  private final TenantRestores tenants;
 
   /// @param served the group `default`
-  public RestoreService(ServedGroup served, GroupRegistry groups, Participants participants) {
+  public RestoreService(
+      ServedGroup served, GroupRegistry groups, Participants participants, TenantRestores tenants) {
+    this.tenants = tenants;
     this.participants = participants;
     this.served = served;
     this.groups = groups;
@@ -78,6 +81,10 @@ public final class RestoreService {
     served.afterBarrier(
         reply,
         () -> {
+          var caller = metadata.caller();
+          if (TenantRestores.isOfTenant(caller) && !tenants.admitsBegin(request, reply)) {
+            return;
+          }
           var creation =
               new NewGroups(served, zonesOfRecovered(request)).of(inheriting(request), reply);
           if (creation != null) {
@@ -86,8 +93,9 @@ public final class RestoreService {
                     creation.group(),
                     creation.setup(),
                     request.getReplace(),
-                    request.getRecoveredGroup());
-            begin(metadata.caller(), step, reply);
+                    request.getRecoveredGroup(),
+                    TenantRestores.isOfTenant(caller) ? caller.home() : 0);
+            begin(caller, step, reply);
           }
         });
   }
@@ -147,6 +155,7 @@ public final class RestoreService {
     var part = Bytes.of(request.getPart().toByteArray());
     var command = Command.of(GroupLoader.LOAD_PART, part).encode();
     findReplica(
+        metadata.caller(),
         request.getId(),
         reply,
         replica -> {
@@ -154,9 +163,12 @@ public final class RestoreService {
             reply.fail(Failure.NO_SPACE);
           } else {
             var call = whenDone(reply, _ -> answer(reply));
-            replica
-                .parts()
-                .add(LoadPart.indexOf(part), () -> replica.group().propose(command, call));
+            Runnable propose = () -> replica.group().propose(command, call);
+            if (TenantRestores.isOfTenant(metadata.caller())) {
+              tenants.admitPart(metadata.caller().home(), replica, part, reply, propose);
+            } else {
+              replica.parts().add(LoadPart.indexOf(part), propose);
+            }
           }
         });
   }
@@ -166,6 +178,7 @@ public final class RestoreService {
   private void finish(Rpc.Metadata metadata, EndRestoreRequest request, Rpc.Reply reply) {
     var step = new RestoreStep.Finish(request.getId());
     findReplica(
+        metadata.caller(),
         request.getId(),
         reply,
         replica ->
@@ -202,7 +215,21 @@ public final class RestoreService {
   }
 
   private void cancel(Rpc.Metadata metadata, EndRestoreRequest request, Rpc.Reply reply) {
-    end(metadata.caller(), new RestoreStep.Cancel(request.getId()), reply);
+    var caller = metadata.caller();
+    Runnable cancel = () -> end(caller, new RestoreStep.Cancel(request.getId()), reply);
+    if (tenants.mayUse(caller, request.getId())) {
+      cancel.run();
+    } else {
+      served.afterBarrier(reply, () -> whenOwn(caller, request.getId(), reply, cancel));
+    }
+  }
+
+  private void whenOwn(Caller caller, int number, Rpc.Reply reply, Runnable then) {
+    if (tenants.mayUse(caller, number)) {
+      then.run();
+    } else {
+      reply.fail(tenants.denial(number));
+    }
   }
 
   private void end(Caller caller, RestoreStep step, Rpc.Reply reply) {
@@ -211,8 +238,10 @@ public final class RestoreService {
 
   /// Finds the replica of a restore that this node may not have heard of yet. If the restore is
   /// finished, the call is a repetition, and succeeds.
-  private void findReplica(int number, Rpc.Reply reply, Consumer<LoadingReplica> then) {
-    if (groups.locate(number) instanceof GroupLocation.Loading(var known)) {
+  private void findReplica(
+      Caller caller, int number, Rpc.Reply reply, Consumer<LoadingReplica> then) {
+    if (tenants.mayUse(caller, number)
+        && groups.locate(number) instanceof GroupLocation.Loading(var known)) {
       then.accept(known);
       return;
     }
@@ -221,7 +250,9 @@ public final class RestoreService {
         () ->
             groups.whenCurrent(() -> {
               var restores = served.store().groups().restores();
-              if (groups.locate(number) instanceof GroupLocation.Loading(var found)) {
+              if (!tenants.mayUse(caller, number)) {
+                reply.fail(tenants.denial(number));
+              } else if (groups.locate(number) instanceof GroupLocation.Loading(var found)) {
                 then.accept(found);
               } else if (restores.finished().contains(number)) {
                 answer(reply);

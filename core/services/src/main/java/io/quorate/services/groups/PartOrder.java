@@ -19,10 +19,16 @@ public final class PartOrder {
   private final TreeMap<Long, Runnable> waiting = new TreeMap<>();
 
   private long proposedParts;
+  private boolean mayOverlap = true;
 
   public PartOrder(Scheduler node, LongSupplier appliedParts) {
     this.node = node;
     this.appliedParts = appliedParts;
+  }
+
+  /// From now on, a part waits until its predecessor is applied.
+  public void forbidOverlap() {
+    mayOverlap = false;
   }
 
   /// Runs an action when it is the turn of a part.
@@ -46,7 +52,8 @@ public final class PartOrder {
   /// Proposes the parts whose predecessors were proposed here, or are applied.
   void release() {
     while (!waiting.isEmpty()
-        && waiting.firstKey() <= Math.max(proposedParts, appliedParts.getAsLong())) {
+        && waiting.firstKey()
+            <= Math.max(mayOverlap ? proposedParts : 0, appliedParts.getAsLong())) {
       var first = waiting.pollFirstEntry();
       proposedParts = Math.max(proposedParts, first.getKey() + 1);
       first.getValue().run();

@@ -113,6 +113,10 @@ public final class GroupChanges {
 
   /// The response is the number of the newest group (8 bytes).
   private Outcome restore(RestoreStep step) {
+    var authority = context.command().authority();
+    if (authority.isRestricted() && !policy.stillAllowsChanges(authority)) {
+      return new Outcome.Failed(Failure.POLICY_CHANGED);
+    }
     var failure =
         switch (step) {
           case RestoreStep.Begin asked -> beginRestore(asked);
@@ -124,9 +128,18 @@ public final class GroupChanges {
         : new Outcome.Failed(failure);
   }
 
+  /// A tenant has one restore at a time, because each takes the space of a group.
   private @Nullable Failure beginRestore(RestoreStep.Begin asked) {
+    var name = asked.group().name();
     var failure = refusalToCreate(asked.group(), asked.setup(), asked.replaces());
-    if (failure == null) {
+    if (asked.tenant() != 0 && cluster.groups().numberOf(name).orElse(0) != asked.tenant()) {
+      return Failure.REPLACED_MEANWHILE;
+    } else if (failure == null) {
+      for (var earlier : cluster.groups().restores().pending().values()) {
+        if (earlier.tenant() != 0 && earlier.group().name().equals(name)) {
+          cluster.delete(earlier.group());
+        }
+      }
       cluster.beginRestore(asked);
     }
     return failure;
@@ -142,7 +155,8 @@ public final class GroupChanges {
     var name = begun.group().name();
     var replaced = cluster.groups().named(name);
     boolean isRecovery = begun.recovered() != 0;
-    if (isRecovery && (replaced == null || replaced.number() != begun.recovered())) {
+    int only = isRecovery ? begun.recovered() : begun.tenant();
+    if (only != 0 && (replaced == null || replaced.number() != only)) {
       return Failure.REPLACED_MEANWHILE;
     }
     var failure =
@@ -153,9 +167,9 @@ public final class GroupChanges {
       return failure;
     }
     var setup = replaced == null ? begun.setup() : inherited(replaced.number(), begun.setup());
-    if (isRecovery) {
-      policy.movePermissions(begun.recovered(), group);
-      cluster.copyTarget(begun.recovered(), group);
+    if (only != 0) {
+      policy.movePermissions(only, group);
+      cluster.copyTarget(only, group);
     }
     boolean continuesTerms = context.hasLevel(FeatureLevel.CONTINUED_TERMS);
     int erasBefore = replaced != null && continuesTerms ? erasUpTo(replaced) : 0;

@@ -160,7 +160,9 @@ public record GroupDirectory(
   /// Adds a group with the next number, but without a name.
   public GroupDirectory withPending(RestoreStep.Begin asked) {
     var entry = new GroupEntry(lastNumber + 1, asked.group().name(), asked.group().firstEra());
-    var begun = new RestoreStep.Begin(entry, asked.setup(), asked.replaces(), asked.recovered());
+    var begun =
+        new RestoreStep.Begin(
+            entry, asked.setup(), asked.replaces(), asked.recovered(), asked.tenant());
     return new GroupDirectory(lastNumber + 1, groups, limits, restores.withPending(begun));
   }
 

@@ -13,7 +13,10 @@ public sealed interface RestoreStep {
   /// @param replaces whether a group that has this name by then is deleted
   /// @param recovered in a recovery, the number of the only group that may be replaced; otherwise
   ///   0. A recovery needs [io.quorate.base.FeatureLevel#PLACEMENT]
-  record Begin(GroupEntry group, GroupSetup setup, boolean replaces, int recovered)
+  /// @param tenant if the administrator of a tenant restores it, the number of its group, which is
+  ///   the only one that may be replaced; otherwise 0. It is stored negated in place of
+  ///   `recovered`, and needs [io.quorate.base.FeatureLevel#REVISION_FLOOR]
+  record Begin(GroupEntry group, GroupSetup setup, boolean replaces, int recovered, int tenant)
       implements RestoreStep {
     static final Codec<Begin> CODEC =
         Codec.of(
@@ -21,14 +24,15 @@ public sealed interface RestoreStep {
               GroupEntry.CODEC.write(begin.group, out);
               out.bytes(GroupSetup.CODEC.encode(begin.setup));
               out.bool(begin.replaces);
-              out.u32(begin.recovered);
+              out.u32(begin.recovered - begin.tenant);
             },
-            in ->
-                new Begin(
-                    GroupEntry.CODEC.read(in),
-                    GroupSetup.CODEC.decode(in.bytes()),
-                    in.bool(),
-                    in.u32()));
+            in -> {
+              var group = GroupEntry.CODEC.read(in);
+              var setup = GroupSetup.CODEC.decode(in.bytes());
+              boolean replaces = in.bool();
+              int only = in.u32();
+              return new Begin(group, setup, replaces, Math.max(only, 0), Math.max(-only, 0));
+            });
   }
 
   /// Gives a group its name. The group's last `LoadPart` must be decided.

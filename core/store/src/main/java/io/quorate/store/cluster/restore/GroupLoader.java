@@ -97,7 +97,7 @@ public final class GroupLoader {
   }
 
   /// Whether a part is a repetition.
-  private boolean has(LoadPart part) {
+  public boolean has(LoadPart part) {
     return progress.isComplete() || part.index() < progress.parts();
   }
 

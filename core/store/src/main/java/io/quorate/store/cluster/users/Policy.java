@@ -161,7 +161,7 @@ public final class Policy {
 
   /// Whether a change that an earlier version has allowed is still allowed. So concurrent changes
   /// by the same administrator do not hold each other up.
-  boolean stillAllowsChanges(Authority authority) {
+  public boolean stillAllowsChanges(Authority authority) {
     var user = authorOf(authority);
     return !isEnabled
         || (user != null

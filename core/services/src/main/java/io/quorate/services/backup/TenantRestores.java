@@ -1,0 +1,183 @@
+package io.quorate.services.backup;
+
+import io.quorate.api.errors.Failure;
+import io.quorate.api.quorate.BeginRestoreRequest;
+import io.quorate.base.Bytes;
+import io.quorate.base.FeatureLevel;
+import io.quorate.base.MalformedException;
+import io.quorate.base.accounts.AccountTree;
+import io.quorate.base.accounts.Prices;
+import io.quorate.node.Node;
+import io.quorate.node.requests.Callback;
+import io.quorate.services.groups.LoadingReplica;
+import io.quorate.services.groups.ServedGroup;
+import io.quorate.services.rpc.Caller;
+import io.quorate.services.rpc.Demand;
+import io.quorate.services.rpc.Right;
+import io.quorate.services.rpc.Rpc;
+import io.quorate.services.rpc.RpcError;
+import io.quorate.store.KvStore;
+import io.quorate.store.cluster.directory.GroupLimits;
+import io.quorate.store.cluster.restore.GroupLoader;
+import io.quorate.store.cluster.restore.HistoryCheck;
+import io.quorate.store.cluster.restore.LoadPart;
+import io.quorate.store.etcd.command.GroupKind;
+import io.quorate.store.state.snapshot.PartWriter;
+import java.util.Set;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+
+/// Keeps a restore by the administrator of a tenant within that tenant. Its snapshot is untrusted
+/// input, and must not store what the tenant's ordinary calls could not.
+public final class TenantRestores {
+  /// A tenant may only ask to replace its own group. All settings are the business of `root`.
+  static final Right<BeginRestoreRequest> TO_BEGIN =
+      call -> {
+        var name = call.request().getGroup().getName();
+        var plain = BeginRestoreRequest.newBuilder().setReplace(true);
+        plain.getGroupBuilder().setName(name).getSettingsBuilder();
+        var asked = call.request().toBuilder();
+        asked.getGroupBuilder().getSettingsBuilder(); // empty settings equal missing ones
+        return asked.build().equals(plain.build()) ? Demand.toMaintain(name) : Demand.ROOT;
+      };
+
+  /// Each restore changes the directory of all nodes, and makes them erase a group.
+  private static final long PAUSE_SECONDS = 10;
+
+  /// A full group may exceed its quota by this part, and must still be able to restore itself.
+  private static final int SLACK_PART = 8;
+
+  private final ServedGroup served;
+  private final GroupLimits ofNode;
+  private final AccountTree accounts;
+
+  /// The names of the tenants that have begun a restore at this node within the pause.
+  private final Set<String> recent = new TreeSet<>();
+
+  /// @param served the group `default`
+  /// @param ofNode the limits of groups that have none of their own
+  public TenantRestores(ServedGroup served, GroupLimits ofNode, AccountTree accounts) {
+    this.served = served;
+    this.ofNode = ofNode;
+    this.accounts = accounts;
+  }
+
+  static boolean isOfTenant(Caller caller) {
+    return !caller.permit().rights().isRoot();
+  }
+
+  /// Whether a caller may continue or end a restore. Once its restore is finished, that group is
+  /// the tenant's home.
+  boolean mayUse(Caller caller, int restore) {
+    var begun = served.store().groups().restores().pending().get(restore);
+    return !isOfTenant(caller)
+        || restore == caller.home()
+        || (begun != null && begun.tenant() != 0 && begun.tenant() == caller.home());
+  }
+
+  /// Why a tenant cannot use a restore. A deleted group may be its own restore that was cancelled.
+  Failure denial(int restore) {
+    var directory = served.store().groups();
+    boolean isDeleted =
+        restore > Node.DEFAULT_GROUP
+            && restore <= directory.lastNumber()
+            && directory.withReplicas(restore) == null;
+    return isDeleted ? Failure.RESTORE_NOT_FOUND : Failure.PERMISSION_DENIED;
+  }
+
+  /// Returns false after it has failed the call.
+  boolean admitsBegin(BeginRestoreRequest request, Rpc.Reply reply) {
+    var name = request.getGroup().getName();
+    if (!FeatureLevel.REVISION_FLOOR.isReachedAt(served.store().featureLevel())) {
+      reply.fail(Failure.TENANTS_NOT_READY);
+      return false;
+    } else if (!recent.add(name)) {
+      reply.fail(
+          Failure.TOO_MANY_REQUESTS,
+          "quorate: a tenant may begin one restore in %s seconds: try again"
+              .formatted(PAUSE_SECONDS));
+      return false;
+    }
+    served.node().after(PAUSE_SECONDS * 1_000_000_000, () -> recent.remove(name));
+    return true;
+  }
+
+  /// Proposes a part if it fits. It is checked against the state to which it will be applied, so
+  /// parts that are sent together, or to several nodes, cannot exceed a limit.
+  void admitPart(
+      int home, LoadingReplica replica, Bytes encoded, Rpc.Reply reply, Runnable propose) {
+    LoadPart part;
+    try {
+      part = LoadPart.CODEC.decode(encoded);
+    } catch (MalformedException e) {
+      reply.fail(Failure.MALFORMED_REQUEST);
+      return;
+    }
+    if (part.leases().size() + part.changes().size() > PartWriter.Size.DEFAULT.items()) {
+      reply.fail(Failure.MALFORMED_REQUEST); // applying it would hold up other groups
+      return;
+    }
+    Runnable check = () -> check(home, replica, part, reply, propose);
+    replica.parts().forbidOverlap();
+    replica
+        .parts()
+        .add(
+            part.index(),
+            () -> replica.group().barrier(Callback.of(_ -> check.run(), reply::fail)));
+  }
+
+  private void check(
+      int home, LoadingReplica replica, LoadPart part, Rpc.Reply reply, Runnable propose) {
+    var store = replica.store();
+    var refusal = store.subject(GroupLoader.class).has(part) ? null : refusal(home, store, part);
+    if (refusal != null) {
+      reply.fail(refusal);
+      return;
+    }
+    store
+        .reads()
+        .query(
+            new HistoryCheck(part),
+            () -> false,
+            follows -> {
+              if (follows == null) {
+                reply.fail(Failure.RESTORE_NOT_FOUND);
+              } else if (follows || store.subject(GroupLoader.class).has(part)) {
+                propose.run();
+              } else {
+                reply.fail(
+                    Failure.MALFORMED_REQUEST, "quorate: the snapshot has an inconsistent history");
+              }
+            });
+  }
+
+  private @Nullable RpcError refusal(int home, KvStore store, LoadPart part) {
+    if (part.index() > store.subject(GroupLoader.class).progress().parts()) {
+      return RpcError.of(Failure.PART_OUT_OF_ORDER);
+    }
+    long bytes =
+        part.changes().stream()
+            .mapToLong(each -> each.key().length() + (long) each.value().length())
+            .sum();
+    var directory = served.store().groups();
+    long quota = directory.limitsOf(home).effective(false, ofNode).quotaBytes();
+    long leases = store.leases().ttls().size() + part.leases().size();
+    long leaseShare = accounts.limit() / 2 / Math.max(1, directory.withReplicas().size());
+    int longestKey = part.changes().stream().mapToInt(each -> each.key().length()).max().orElse(0);
+    if (quota >= 0 && store.disk().bytesInUse() + bytes - quota / SLACK_PART > quota) {
+      return needsRoot(Failure.NO_SPACE, "exceeds the quota of the group");
+    } else if (!part.leases().isEmpty() && leases * Prices.LEASE_BYTES > leaseShare) {
+      return needsRoot(
+          Failure.NO_SPACE, "has more leases than fit into the group's share of memory");
+    } else if (part.changes().stream().anyMatch(each -> each.key().equals(GroupKind.TREE_MARK))) {
+      // The nodes rely on the consistency of a tree's keys, and stop if it is broken.
+      return needsRoot(Failure.PERMISSION_DENIED, "is a tree of znodes");
+    }
+    return store.admitsKey(longestKey) ? null : RpcError.of(Failure.TOO_MANY_LONG_KEYS);
+  }
+
+  private static RpcError needsRoot(Failure failure, String why) {
+    return RpcError.of(
+        failure, "quorate: the snapshot %s, so only root can restore it".formatted(why));
+  }
+}
