@@ -7,6 +7,7 @@ import io.quorate.node.peers.SmallFile;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import java.util.stream.IntStream;
 
 /// Removes what is left of deleted groups from the files of a node: their records in the journal,
@@ -35,6 +36,7 @@ public final class Eraser {
   private final Node<?> node;
   private final Disk disk;
   private KnownGroups erased = KnownGroups.NONE;
+  private Consumer<String> info = _ -> {};
   private boolean isBusy;
   private boolean hasBackup;
   private long graceEnd;
@@ -52,6 +54,11 @@ public final class Eraser {
       node.log(
           "the file %s is damaged, so all deleted groups are erased again".formatted(FILE.name()));
     }
+  }
+
+  /// Sets who logs the end of an erasure.
+  public void logTo(Consumer<String> log) {
+    info = log;
   }
 
   /// A continuous backup reads this node's journal.
@@ -124,7 +131,7 @@ public final class Eraser {
         },
         () -> {
           erased = known;
-          node.log(
+          info.accept(
               "the deleted groups %s are erased from the files of this node".formatted(numbers));
           node.after(
               REST,

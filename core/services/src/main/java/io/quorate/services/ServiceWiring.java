@@ -202,6 +202,7 @@ public final class ServiceWiring {
             settings.services(),
             settings.placement(),
             reports.info());
+    node.eraser().logTo(reports.info());
     this.space = new SpaceReport(node, registry, reports.info());
     space.addTo(ofDefault.services().tasks());
     this.setbacks = new SetbackReport(node, registry, reports.info());

@@ -64,6 +64,18 @@ class RocksDefragmentTest {
     assertThat(engine.times().defragmentations().sumNanos()).isPositive();
   }
 
+  @Test
+  void rangeWithinOneBlockHasASize() {
+    var batch = new Batch();
+    for (var key : new String[] {"a", "b", "c"}) {
+      batch.put(Family.REV, Bytes.utf8(key), KEY);
+    }
+    engine.write(batch);
+    engine.sync();
+    assertThat(engine.bytesOnDisk(Bytes.utf8("b"), Bytes.utf8("c"))).isPositive();
+    assertThat(engine.bytesOnDisk(Bytes.utf8("b1"), Bytes.utf8("b2"))).isZero();
+  }
+
   /// Nodes with equal data report about the same size, flushed or not.
   @Test
   void flushBarelyChangesTheSizeOfASmallStore() {

@@ -57,7 +57,6 @@ class TenantRestoreIT {
       var restore = as("ann", cluster, "group", "restore", "home-ann", file, "--replace");
 
       assertThat(restore.success()).contains("restored group home-ann");
-      System.out.println(restore);
       assertThat(restore.err()).doesNotContain("lost their permissions");
       assertThat(as("ann", cluster, "get", "color").success()).contains("red");
       assertThat(as("ann", cluster, "role", "get", "reader").success()).contains("color");

@@ -161,7 +161,7 @@ public final class TenantRestores {
             .sum();
     var directory = served.store().groups();
     long quota = directory.limitsOf(home).effective(false, ofNode).quotaBytes();
-    long leases = store.leases().ttls().size() + part.leases().size();
+    long leases = (long) store.leases().ttls().size() + part.leases().size();
     long leaseShare = accounts.limit() / 2 / Math.max(1, directory.withReplicas().size());
     int longestKey = part.changes().stream().mapToInt(each -> each.key().length()).max().orElse(0);
     if (quota >= 0 && store.disk().bytesInUse() + bytes - quota / SLACK_PART > quota) {
