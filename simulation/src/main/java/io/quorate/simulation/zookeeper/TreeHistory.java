@@ -13,6 +13,8 @@ import io.quorate.store.etcd.lease.LeaseExpiry;
 import io.quorate.store.etcd.request.Outcome;
 import io.quorate.store.state.apply.CommandTable;
 import io.quorate.store.zookeeper.TreeCommand;
+import io.quorate.store.zookeeper.wire.Frames;
+import io.quorate.store.zookeeper.wire.Operation;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -79,11 +81,12 @@ public final class TreeHistory {
 
           @Override
           public void onCommandEnd(Outcome outcome) {
-            if (!isOver && outcome instanceof Outcome.Done) {
+            if (!isOver && outcome instanceof Outcome.Done done) {
               boolean isFull =
                   store.alarms().raised().stream()
                       .anyMatch(alarm -> alarm.type() == Alarm.NO_SPACE);
-              onApplied(CommandTable.actionOf(command), before, store.revision(), isFull);
+              onApplied(
+                  CommandTable.actionOf(command), done.body(), before, store.revision(), isFull);
             }
           }
 
@@ -98,13 +101,17 @@ public final class TreeHistory {
   }
 
   /// @param isFull whether the alarm `NOSPACE` is raised. It may have overtaken the command
-  private void onApplied(Action action, long before, long after, boolean isFull) {
+  private void onApplied(Action action, Bytes answer, long before, long after, boolean isFull) {
     var tree = at(before);
     switch (action) {
       case TreeCommand.Open _, TreeCommand.Reconnect _ -> tree = keep(tree.next());
       case TreeCommand.Writes writes -> {
-        for (var packet : writes.packets()) {
-          tree = onWrite(tree, writes, packet.xid(), writes.hasSpace() && !isFull);
+        for (var packet : writes.packets().subList(0, Frames.count(answer))) {
+          if (packet.operation() instanceof Operation.Write) {
+            tree = onWrite(tree, writes, packet.xid(), writes.hasSpace() && !isFull);
+          } else {
+            coverage.record("read between writes of a tree"); // its client checks the reply
+          }
         }
       }
       case TreeCommand.Close close -> tree = onEnd(tree, close.session(), false);

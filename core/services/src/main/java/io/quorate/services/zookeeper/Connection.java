@@ -2,6 +2,7 @@ package io.quorate.services.zookeeper;
 
 import io.quorate.api.errors.Failure;
 import io.quorate.base.Bytes;
+import io.quorate.base.FeatureLevel;
 import io.quorate.base.MalformedException;
 import io.quorate.base.WireWriter;
 import io.quorate.base.accounts.Requester;
@@ -37,7 +38,8 @@ import org.jspecify.annotations.Nullable;
 /// One connection of a ZooKeeper client.
 ///
 /// It has one *step* under way: consecutive writes as one command, consecutive reads of one state,
-/// or one other request. Two commands in flight could change places, because batches do.
+/// or one other request. Small reads between writes are part of their command. Two commands in
+/// flight could change places, because batches do.
 final class Connection implements StreamRpc.Requests, Watches.Client {
   /// What a write counts for the quota, without its bytes.
   private static final int WRITE_COST = 256;
@@ -49,6 +51,8 @@ final class Connection implements StreamRpc.Requests, Watches.Client {
   /// client may have given up this connection, and have written elsewhere since. Its host then
   /// answers the reply with a reset, which ends the connection before the write begins.
   private static final long EARLY_WRITE_NANOS = 250_000_000;
+
+  private static final int MAX_READS_BETWEEN = 128;
 
   /// Well below the shortest timeout of a session.
   private static final long KEEP_ALIVE_NANOS = 500_000_000;
@@ -93,8 +97,12 @@ final class Connection implements StreamRpc.Requests, Watches.Client {
   private long writesWaitUntil = Long.MIN_VALUE;
   private boolean hasOpenedSession;
 
-  /// The size of the writes of the present step.
+  /// The size of the writes of the present step, and of the replies that its reads may get.
   private long writtenBytes;
+
+  /// How many reads the next command may have. It shrinks if their replies are large, because the
+  /// rest of a command that ends early is proposed again.
+  private int readsBetween = MAX_READS_BETWEEN;
 
   /// The client has asked to end its session, and has left. Its requests still take effect.
   private boolean hasLeft;
@@ -217,7 +225,11 @@ final class Connection implements StreamRpc.Requests, Watches.Client {
     }
     try {
       var limit = tree.rateLimit();
-      var packets = inbox.takeStep(limit == null ? Rates.NONE : limit.rates());
+      boolean mayMix =
+          FeatureLevel.REVISION_FLOOR.isReachedAt(served.store().featureLevel())
+              && caller.charge().hasRoom(TreeCommand.Writes.READ_BYTES);
+      var packets =
+          inbox.takeStep(limit == null ? Rates.NONE : limit.rates(), mayMix ? readsBetween : 0);
       if (limit != null && !isWithin(limit, packets)) {
         inbox.putBack(packets);
         isThrottled = true;
@@ -244,9 +256,10 @@ final class Connection implements StreamRpc.Requests, Watches.Client {
     var first = packets.getFirst().operation();
     var unpaid = packets.subList(inbox.repeated(), packets.size());
     long bytes =
-        first instanceof Operation.Write
-            ? unpaid.stream().mapToLong(packet -> packet.frame().length()).sum()
-            : 0;
+        unpaid.stream()
+            .filter(packet -> packet.operation() instanceof Operation.Write)
+            .mapToLong(packet -> packet.frame().length())
+            .sum();
     return first instanceof Operation.Other
         || limit.admits(caller.charge(), unpaid.size(), bytes, this::endStep, null);
   }
@@ -401,8 +414,9 @@ final class Connection implements StreamRpc.Requests, Watches.Client {
         longestPath = Math.max(longestPath, write.longestPath());
       }
     }
+    writtenBytes += readsAmong(packets) > 0 ? TreeCommand.Writes.READ_BYTES : 0;
     caller.charge().add(writtenBytes);
-    var written = whenDone(this::onWritten);
+    var written = whenDone(done -> onWritten(packets, done));
     var admitted =
         commands.orClose(outcome -> {
           if (outcome instanceof Outcome.Failed(var why) && why == Failure.NO_SPACE) {
@@ -426,7 +440,18 @@ final class Connection implements StreamRpc.Requests, Watches.Client {
         audit.ofWrites(packets, call));
   }
 
-  private void onWritten(Outcome.Done done) {
+  private static int readsAmong(List<Packet> packets) {
+    return (int)
+        packets.stream().filter(each -> each.operation() instanceof Operation.Read).count();
+  }
+
+  private void onWritten(List<Packet> packets, Outcome.Done done) {
+    int answered = Frames.count(done.body());
+    inbox.putBack(packets.subList(answered, packets.size()));
+    readsBetween =
+        answered < packets.size()
+            ? readsAmong(packets.subList(0, answered))
+            : Math.min(MAX_READS_BETWEEN, readsBetween + 1);
     caller.charge().add(-writtenBytes);
     writtenBytes = 0;
     timer.stop(done.body().length(), null);

@@ -4,6 +4,7 @@ import io.quorate.base.Bytes;
 import io.quorate.base.MalformedException;
 import io.quorate.base.accounts.Charge;
 import io.quorate.store.cluster.directory.Rates;
+import io.quorate.store.zookeeper.TreeCommand;
 import io.quorate.store.zookeeper.wire.OpCode;
 import io.quorate.store.zookeeper.wire.Operation;
 import io.quorate.store.zookeeper.wire.Packet;
@@ -61,23 +62,31 @@ final class Inbox {
   /// Takes the next step: consecutive writes, consecutive reads, or one other request.
   ///
   /// @param rates a step takes only a small part of them, so that other clients do not wait long
-  List<Packet> takeStep(Rates rates) throws MalformedException {
+  /// @param readsBetween how many small reads may stand between the writes
+  List<Packet> takeStep(Rates rates, int readsBetween) throws MalformedException {
     long maxRequests = partOf(rates.calls(), STEP_REQUESTS);
     long maxBytes = partOf(rates.writeBytes(), STEP_BYTES);
     var step = new ArrayList<Packet>();
     long stepBytes = 0;
-    while (!frames.isEmpty() && step.size() < maxRequests) {
-      stepBytes += frames.getFirst().length();
-      if (!step.isEmpty() && stepBytes > maxBytes) {
+    int length = 0;
+    int reads = 0;
+    for (var frame : frames) {
+      stepBytes += frame.length();
+      if (step.size() == maxRequests || (!step.isEmpty() && stepBytes > maxBytes)) {
         break;
       }
-      var next = Packet.decode(frames.getFirst());
-      if (!step.isEmpty() && !shareStep(step.getFirst().operation(), next.operation())) {
+      var next = Packet.decode(frame);
+      if (step.isEmpty() || shareStep(step.getFirst().operation(), next.operation())) {
+        length = step.size() + 1;
+      } else if (!(step.getFirst().operation() instanceof Operation.Write)
+          || !TreeCommand.Writes.mayInclude(next.operation())
+          || ++reads > readsBetween) {
         break;
       }
       step.add(next);
-      count(-(REQUEST_OVERHEAD + frames.removeFirst().length()));
     }
+    step.subList(length, step.size()).clear(); // reads after the last write need no log
+    step.forEach(_ -> count(-(REQUEST_OVERHEAD + frames.removeFirst().length())));
     repeated = Math.min(putBack, step.size());
     putBack -= repeated;
     return step;

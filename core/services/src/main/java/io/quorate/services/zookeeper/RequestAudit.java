@@ -6,6 +6,7 @@ import io.quorate.services.rpc.CallAudit;
 import io.quorate.services.rpc.RpcError;
 import io.quorate.store.etcd.request.Outcome;
 import io.quorate.store.zookeeper.wire.ErrorCode;
+import io.quorate.store.zookeeper.wire.Frames;
 import io.quorate.store.zookeeper.wire.Operation;
 import io.quorate.store.zookeeper.wire.Packet;
 import io.quorate.store.zookeeper.wire.Replies;
@@ -29,9 +30,8 @@ record RequestAudit(CallAudit log, Identities identities) {
     return reporting(
         done -> {
           long before = done.revision() - done.newRevisions();
-          var replies = Replies.headers(packets, done.body());
-
-          for (int i = 0; i < packets.size(); i++) {
+          var replies = Replies.headers(packets.subList(0, Frames.count(done.body())), done.body());
+          for (int i = 0; i < replies.size(); i++) {
             var reply = replies.get(i);
             report(packets.get(i), reply.error().name(), reply.zxid() > before ? reply.zxid() : 0);
             before = reply.zxid();

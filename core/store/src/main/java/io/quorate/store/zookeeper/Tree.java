@@ -127,8 +127,7 @@ public final class Tree implements Subject.Digested {
       case TreeCommand.Reconnect reconnect -> reads.valueOf(TreeKeys.session(reconnect.session()));
       case TreeCommand.Writes all -> {
         reads.valueOf(TreeKeys.session(all.session()));
-        all.packets()
-            .forEach(each -> ZnodeWrites.declareReads((Operation.Write) each.operation(), reads));
+        all.packets().forEach(each -> ZnodeWrites.declareReads(each.operation(), reads));
       }
       case TreeCommand.Close close -> {
         reads.valueOf(TreeKeys.session(close.session()));

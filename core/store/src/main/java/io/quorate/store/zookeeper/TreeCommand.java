@@ -78,11 +78,13 @@ public sealed interface TreeCommand extends Action.Writing {
     }
   }
 
-  /// Consecutive writes of a connection.
+  /// Consecutive writes of a connection. From [io.quorate.base.FeatureLevel#REVISION_FLOOR] on,
+  /// small reads may stand between them, so that each write need not wait for a commit of its own.
+  /// The command ends before a read that would make its replies too large.
   ///
   /// @param timeMillis the wall clock of the node that proposes them
   /// @param hasSpace false if that node has found the group or a disk full
-  /// @param packets each has an [Operation.Write]
+  /// @param packets each has an [Operation.Write], or a read that [#mayInclude] allows
   record Writes(
       long session,
       long connection,
@@ -91,6 +93,16 @@ public sealed interface TreeCommand extends Action.Writing {
       List<Identity> identities,
       List<Packet> packets)
       implements OfConnection {
+    /// The most bytes of data that the reads of a command return.
+    public static final int READ_BYTES = 256 << 10;
+
+    /// Whether a read may stand between writes. One that sets a watch may not, because its node
+    /// would have to order the events of the later writes behind its reply.
+    public static boolean mayInclude(Operation read) {
+      return (read instanceof Operation.GetData get && !get.watches())
+          || (read instanceof Operation.Exists exists && !exists.watches());
+    }
+
     static Writes read(Bytes request) throws MalformedException {
       var in = new WireReader(request);
       return new Writes(
@@ -104,7 +116,7 @@ public sealed interface TreeCommand extends Action.Writing {
 
     private static Packet packet(WireReader in) throws MalformedException {
       var packet = Packet.decode(in.bytes());
-      if (!(packet.operation() instanceof Operation.Write)) {
+      if (!(packet.operation() instanceof Operation.Write) && !mayInclude(packet.operation())) {
         throw new MalformedException("not a write: " + packet.frame());
       }
       return packet;

@@ -7,6 +7,7 @@ import io.quorate.base.Bytes;
 import io.quorate.base.WireWriter;
 import io.quorate.store.etcd.command.Action;
 import io.quorate.store.etcd.keys.KvWrites;
+import io.quorate.store.storage.mvcc.Keys;
 import io.quorate.store.zookeeper.wire.Acl;
 import io.quorate.store.zookeeper.wire.ErrorCode;
 import io.quorate.store.zookeeper.wire.EventType;
@@ -14,9 +15,11 @@ import io.quorate.store.zookeeper.wire.Frames;
 import io.quorate.store.zookeeper.wire.Jute;
 import io.quorate.store.zookeeper.wire.OpCode;
 import io.quorate.store.zookeeper.wire.Operation;
+import io.quorate.store.zookeeper.wire.Packet;
 import io.quorate.store.zookeeper.wire.Replies;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.function.Consumer;
 
 /// Applies the writes of one connection, each at a revision of its own. The checks have ZooKeeper's
@@ -43,9 +46,15 @@ final class ZnodeWrites {
     this.observer = observer;
   }
 
-  /// Reports the keys that a write reads. The name of a sequential znode is not known yet.
-  static void declareReads(Operation.Write write, Action.Reads reads) {
-    switch (write) {
+  /// Reports the keys that a request reads. The name of a sequential znode is not known yet.
+  static void declareReads(Operation request, Action.Reads reads) {
+    switch (request) {
+      case Operation.SingleRead read when ZnodePaths.isValid(read.path()) -> {
+        reads.valueOf(TreeKeys.stat(read.path()));
+        if (read instanceof Operation.GetData) {
+          reads.valueOf(read.path());
+        }
+      }
       case Operation.Multi(var parts) -> parts.forEach(part -> declareReads(part, reads));
       case Operation.SingleWrite single -> {
         var path = single.path();
@@ -58,13 +67,23 @@ final class ZnodeWrites {
           reads.versionOf(path);
         }
       }
+      default -> {}
     }
   }
 
   /// @return the frames of the replies
   Bytes applyAll() {
     var replies = new WireWriter(96 * command.packets().size());
+    long readBytes = 0;
     for (var packet : command.packets()) {
+      if (packet.operation() instanceof Operation.SingleRead read) {
+        readBytes += dataBytes(read);
+        if (readBytes > TreeCommand.Writes.READ_BYTES) {
+          break;
+        }
+        replies.raw(reply(packet));
+        continue;
+      }
       body.clear();
       var error = apply((Operation.Write) packet.operation());
       int frame = Replies.begin(packet.xid(), writes.revision(), error, replies);
@@ -72,6 +91,22 @@ final class ZnodeWrites {
       Frames.end(replies, frame);
     }
     return Bytes.of(replies.array(), 0, replies.length());
+  }
+
+  private long dataBytes(Operation.SingleRead read) {
+    var version =
+        read instanceof Operation.GetData && ZnodePaths.isValid(read.path())
+            ? writes.keys().live(read.path(), Keys.NEWEST)
+            : null;
+    return version == null ? 0 : version.size();
+  }
+
+  private Bytes reply(Packet read) {
+    long revision = writes.revision();
+    return new TreeRead(
+            command.session(), access, revision, List.of(read), Map.of(), 1, Long.MAX_VALUE)
+        .answer(writes.keys(), revision)
+        .frames();
   }
 
   private ErrorCode apply(Operation.Write write) {

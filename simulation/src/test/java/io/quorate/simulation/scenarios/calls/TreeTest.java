@@ -22,8 +22,12 @@ import io.quorate.simulation.zookeeper.TreeClient;
 import io.quorate.simulation.zookeeper.TreeHistory;
 import io.quorate.simulation.zookeeper.TreeRequest;
 import io.quorate.simulation.zookeeper.TreeWorkload;
+import io.quorate.store.CommandObserver;
 import io.quorate.store.KvStore;
 import io.quorate.store.cluster.directory.GroupEntry;
+import io.quorate.store.etcd.request.Outcome;
+import io.quorate.store.state.apply.CommandTable;
+import io.quorate.store.zookeeper.TreeCommand;
 import io.quorate.store.zookeeper.wire.Acl;
 import io.quorate.store.zookeeper.wire.ConnectRequest;
 import io.quorate.store.zookeeper.wire.ErrorCode;
@@ -35,6 +39,7 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 
 /// Clients of ZooKeeper in scripted situations. [TreeHistory] checks each of their replies and
@@ -483,5 +488,47 @@ class TreeTest {
       exchange(request.frame(1));
       return replies.isEmpty() ? CLOSED : ByteBuffer.wrap(replies.getFirst().toArray()).getInt(16);
     }
+  }
+
+  /// @return the number of commands that 50 writes and reads in turns have taken
+  private long commandsOfWritesAndReadsInTurns(int bytesRead) {
+    start();
+    var client = clientAt(follower);
+    call(client, create("/a"));
+    call(client, create("/b"));
+    call(client, set("/b", bytesRead));
+    var commands = new AtomicInteger();
+    store()
+        .observeCommands(
+            new CommandObserver() {
+              @Override
+              public void onCommandStart(Bytes command) {
+                commands.addAndGet(CommandTable.actionOf(command) instanceof TreeCommand ? 1 : 0);
+              }
+
+              @Override
+              public void onCommandEnd(Outcome outcome) {}
+
+              @Override
+              public void onDelete() {}
+            });
+    int before = client.answered();
+    for (int i = 0; i < 50; i++) {
+      client.send(set("/a", i));
+      client.send(new TreeRequest.Read(OpCode.GET_DATA, i % 2 == 0 ? "/a" : "/b", false));
+    }
+    scenario.until("all are answered", client::isIdle);
+    assertThat(client.answered() - before).isEqualTo(100);
+    return commands.get();
+  }
+
+  @Test
+  void readsBetweenWritesShareTheirCommand() {
+    assertThat(commandsOfWritesAndReadsInTurns(10)).isLessThan(5);
+  }
+
+  @Test
+  void commandEndsBeforeItsReadsReturnTooMuch() {
+    assertThat(commandsOfWritesAndReadsInTurns(100_000)).isBetween(9L, 30L);
   }
 }

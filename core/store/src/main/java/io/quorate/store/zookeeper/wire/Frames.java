@@ -32,4 +32,14 @@ public final class Frames {
   public static void end(WireWriter out, int position) {
     out.u32At(position, out.length() - position - Integer.BYTES);
   }
+
+  /// The number of frames that this node has written.
+  public static int count(Bytes frames) {
+    int count = 0;
+    for (var in = frames.asByteBuffer(); in.hasRemaining(); count++) {
+      int length = in.getInt();
+      in.position(in.position() + length);
+    }
+    return count;
+  }
 }
