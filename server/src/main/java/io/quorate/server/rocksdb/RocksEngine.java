@@ -249,6 +249,24 @@ final class RocksEngine implements Engine {
     } catch (RocksDBException e) {
       throw RocksErrors.of("the store cannot be written", e);
     }
+    settings.writeBuffers().afterWrite(this);
+  }
+
+  long activeMemtableBytes() {
+    return property("rocksdb.cur-size-active-mem-table");
+  }
+
+  /// Does not wait for the flush. The next write or sync reports its failure.
+  void beginFlush() {
+    synchronized (checks) {
+      try (var options = new FlushOptions().setWaitForFlush(false).setAllowWriteStall(true)) {
+        if (!isClosed) {
+          database.flush(options, handles);
+        }
+      } catch (RocksDBException e) {
+        LOG.debug("an idle store could not begin a flush", e);
+      }
+    }
   }
 
   @Override

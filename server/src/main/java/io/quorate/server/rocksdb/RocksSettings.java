@@ -66,7 +66,10 @@ final class RocksSettings implements AutoCloseable {
   /// files of a load have no such entries.
   private static final Duration LAST_LEVEL_DELAY = Duration.ofDays(1);
 
-  private static final double MEMTABLE_BLOOM = 0.05;
+  /// An almost empty memtable takes its filter and one block, and ten databases have thirty.
+  private static final double MEMTABLE_BLOOM = 0.02;
+
+  private static final long MEMTABLE_BLOCK = 128 << 10;
   private static final int BLOOM_BITS = 10;
   private static final long SYNC_STEP = 1 << 20;
 
@@ -94,6 +97,7 @@ final class RocksSettings implements AutoCloseable {
   private final boolean defersCompactions;
   private final LRUCache cache;
   private final WriteBufferManager memtables;
+  private final WriteBuffers writeBuffers;
   private final BloomFilter bloom = new BloomFilter(BLOOM_BITS);
   private final DBOptions database;
   private final ColumnFamilyOptions records;
@@ -112,8 +116,9 @@ final class RocksSettings implements AutoCloseable {
     int shards = Math.clamp(cacheBytes / CACHE_SHARD, 1, MAX_CACHE_SHARDS);
     int shardBits = Integer.numberOfTrailingZeros(Integer.highestOneBit(shards));
     cache = new LRUCache(cacheBytes, shardBits, /* strictCapacityLimit= */ false, PROTECTED);
-    memtables =
-        new WriteBufferManager(Math.min(MEMTABLES * MAX_MEMTABLE, cacheBytes * 2 / 3), cache);
+    long bufferBytes = Math.min(MEMTABLES * MAX_MEMTABLE, cacheBytes * 2 / 3);
+    memtables = new WriteBufferManager(bufferBytes, cache);
+    writeBuffers = new WriteBuffers(bufferBytes);
     int compactions =
         Math.clamp(Runtime.getRuntime().availableProcessors() / 4, 1, MAX_COMPACTIONS);
     var env = Env.getDefault();
@@ -178,6 +183,7 @@ final class RocksSettings implements AutoCloseable {
         .setDisableAutoCompactions(defersCompactions)
         .setTableFormatConfig(table)
         .setWriteBufferSize(memtableBytes)
+        .setArenaBlockSize(MEMTABLE_BLOCK)
         .setMaxWriteBufferNumber(MEMTABLES)
         .setTargetFileSizeBase(2 * memtableBytes)
         .setMaxCompactionBytes(rewriteBytes / 2)
@@ -212,6 +218,10 @@ final class RocksSettings implements AutoCloseable {
 
   long longKeyBytes() {
     return longKeyBytes;
+  }
+
+  WriteBuffers writeBuffers() {
+    return writeBuffers;
   }
 
   int openValueFiles() {

@@ -7,6 +7,8 @@ import io.quorate.store.storage.engine.Batch;
 import io.quorate.store.storage.engine.Engine;
 import io.quorate.store.storage.engine.Engine.Family;
 import io.quorate.store.storage.groups.GroupEngines;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
 import java.util.Random;
@@ -14,6 +16,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.IntFunction;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.rocksdb.PerfLevel;
 
 /// Tests stores that are larger than their cache.
@@ -145,5 +149,37 @@ class RocksCacheTest {
         assertThat(counts.getBlockReadByte()).isBetween(1L, 20_000L);
       }
     }
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {100, 4_000})
+  void idleDatabasesDoNotMakeABusyOneFlushEachWrite(int keysOfEach, @TempDir Path root)
+      throws IOException {
+    try (var engines = new RocksEngines(root)) {
+      for (int idle = 2; idle <= 10; idle++) {
+        var engine = engines.open(String.valueOf(idle));
+        for (int i = 0; i < keysOfEach; i += 10) {
+          engine.write(tenKeys(i));
+        }
+      }
+      var busy = engines.open("1");
+      for (int i = 0; i < 150; i++) {
+        busy.write(tenKeys(10 * i));
+      }
+      assertThat(busy.get(Family.REV, key(0))).isNotNull();
+    }
+    try (var files = Files.list(root.resolve("1"))) {
+      assertThat(files.filter(file -> file.toString().endsWith(".sst"))).hasSizeLessThan(10);
+    }
+  }
+
+  private static Batch tenKeys(int first) {
+    var batch = new Batch();
+    for (int i = first; i < first + 10; i++) {
+      for (var family : Family.values()) {
+        batch.put(family, key(i), Bytes.of(new byte[250]));
+      }
+    }
+    return batch;
   }
 }

@@ -1,0 +1,33 @@
+package io.quorate.server.rocksdb;
+
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.Map;
+
+/// Frees the memtables of idle databases before they fill the memory that all databases share.
+///
+/// When that memory is full, RocksDB flushes only the database that is being written. If idle ones
+/// held most of it, each write would cause a flush.
+final class WriteBuffers {
+  private final long limitBytes;
+
+  /// The size of each database's active memtables after its last write.
+  private final Map<RocksEngine, Long> sizes = new HashMap<>();
+
+  WriteBuffers(long limitBytes) {
+    this.limitBytes = limitBytes;
+  }
+
+  /// RocksDB begins its own flushes at seven eighths of the limit.
+  synchronized void afterWrite(RocksEngine writer) {
+    sizes.keySet().removeIf(RocksEngine::isClosed);
+    sizes.put(writer, writer.activeMemtableBytes());
+    if (sizes.values().stream().mapToLong(Long::longValue).sum() > limitBytes * 5 / 8) {
+      var largest = Collections.max(sizes.entrySet(), Map.Entry.comparingByValue()).getKey();
+      if (!largest.equals(writer)) {
+        sizes.remove(largest);
+        largest.beginFlush();
+      }
+    }
+  }
+}
