@@ -12,6 +12,7 @@ import io.quorate.services.rpc.Rpc;
 import io.quorate.services.rpc.RpcError;
 import io.quorate.services.rpc.StreamRpc;
 import java.io.InputStream;
+import java.util.ArrayDeque;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -33,6 +34,10 @@ final class StreamCall extends ServerCall.Listener<InputStream> implements Strea
   /// After this many events in a row, one is postponed. One read from a socket can bring tens of
   /// thousands of requests, and the loop serves other sockets only between tasks.
   private static final int MAX_IMMEDIATE = 8;
+
+  /// One task handles up to this many postponed events, so that their responses share a system
+  /// call.
+  private static final int MAX_POSTPONED_AT_ONCE = 64;
 
   /// A client keeps up while less than this waits for it.
   private static final int WINDOW_BYTES = 256 << 10;
@@ -61,7 +66,7 @@ final class StreamCall extends ServerCall.Listener<InputStream> implements Strea
   private boolean isAsking;
 
   /// The events that wait for a later task. Further events have to follow them.
-  private int postponed;
+  private final ArrayDeque<Runnable> postponed = new ArrayDeque<>(1);
 
   /// The events that were handled at once since the last postponed one.
   private int immediate;
@@ -113,18 +118,28 @@ final class StreamCall extends ServerCall.Listener<InputStream> implements Strea
     var receiver = requests;
     if (over || receiver == null) {
       return;
-    } else if (!isAsking && postponed == 0 && ++immediate <= MAX_IMMEDIATE) {
+    } else if (!isAsking && postponed.isEmpty() && ++immediate <= MAX_IMMEDIATE) {
       node.execute(() -> event.accept(receiver));
       return;
     }
     immediate = 0;
-    postponed++;
-    loop.execute(() -> {
-      postponed--;
-      if (!over) {
-        node.execute(() -> event.accept(receiver));
-      }
-    });
+    postponed.addLast(() -> event.accept(receiver));
+    if (postponed.size() == 1) {
+      loop.execute(this::tellPostponed);
+    }
+  }
+
+  /// An event stays in the queue while it is handled, so the events that it causes need no task.
+  private void tellPostponed() {
+    for (int i = 0; i < MAX_POSTPONED_AT_ONCE && !over && !postponed.isEmpty(); i++) {
+      node.execute(postponed.getFirst());
+      postponed.removeFirst();
+    }
+    if (over) {
+      postponed.clear();
+    } else if (!postponed.isEmpty()) {
+      loop.execute(this::tellPostponed);
+    }
   }
 
   /// The postponed events are dropped, because the call is over before their task runs.

@@ -3,6 +3,7 @@ package io.quorate.server.rpc;
 import static io.quorate.test.Patience.PATIENCE_SECONDS;
 import static java.util.concurrent.TimeUnit.SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.grpc.CallOptions;
 import io.grpc.ClientCall;
@@ -57,6 +58,7 @@ class GrpcProtocolTest {
   private static final String WATCH = "etcdserverpb.Watch/Watch";
 
   private final TestLoops loops;
+  private final boolean hasClientLoops;
   private final LinkedBlockingQueue<Rpc.Metadata> served = new LinkedBlockingQueue<>();
   private final CompressorRegistry compressors = CompressorRegistry.newEmptyInstance();
   private final Metadata headers = new Metadata();
@@ -156,7 +158,30 @@ class GrpcProtocolTest {
     assertThat(lateEvents).containsExactly("request of 1", "request of 2", "end");
   }
 
+  /// gRPC writes to the socket in a task of its own, so each task of a stream costs a system call.
+  @Test
+  void bufferedRequestsShareTheirTasks() throws Exception {
+    assumeTrue(!hasClientLoops, "a client loop passes the requests on one by one");
+    var stream = new Call(KEEP_ALIVE, new int[640]);
+    stream.call.halfClose();
+    var reader = lateReader.get(PATIENCE_SECONDS, SECONDS);
+    new Call(PUT, 1).finish();
+    loops.node().execute(reader::ask);
+    loops.node().execute(this::noteOtherTasks);
+    assertThat(stream.end.get(PATIENCE_SECONDS, SECONDS).getCode()).isEqualTo(Status.Code.OK);
+    assertThat(lateEvents).filteredOn("request of 0"::equals).hasSize(640);
+    assertThat(lateEvents).filteredOn("other task"::equals).hasSizeBetween(5, 20);
+  }
+
+  private void noteOtherTasks() {
+    if (!lateEvents.contains("end")) {
+      lateEvents.add("other task");
+      loops.node().execute(this::noteOtherTasks);
+    }
+  }
+
   GrpcProtocolTest(int clientLoops) {
+    hasClientLoops = clientLoops > 0;
     loops = TestLoops.withClientLoops(clientLoops);
   }
 
