@@ -2,6 +2,7 @@ package io.quorate.bench;
 
 import static java.util.Objects.requireNonNull;
 
+import io.quorate.bench.features.Features;
 import io.quorate.bench.network.DistantLinks;
 import io.quorate.bench.network.Hosts;
 import io.quorate.bench.report.CompileTime;
@@ -10,6 +11,8 @@ import io.quorate.bench.report.PublishedPage;
 import io.quorate.bench.report.Report;
 import io.quorate.bench.report.Sample;
 import io.quorate.bench.report.Table;
+import io.quorate.bench.systems.Contender;
+import io.quorate.bench.systems.Contender.Product;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.nio.file.Files;
@@ -103,14 +106,43 @@ public final class Main implements Callable<Integer> {
         elections += turn.elections();
       }
     }
-    var report = new Report(table);
-    var summary = compileTime.summary();
+    var ranking = options.scenes.contains(Scene.FEATURES) ? features(table) : "";
+    var report = new Report(table.filter(each -> !each.row().startsWith(Features.ROW)));
+    var summary = ranking + compileTime.summary();
     System.out.print(report + summary);
     if (options.scenes.contains(Scene.LOAD)) {
       System.out.printf("%nelections during the load, all rounds: Quorate %s%n", elections);
     }
     Files.createDirectories(options.markdown.toAbsolutePath().getParent());
     Files.writeString(options.markdown, report.markdown() + summary);
+  }
+
+  /// With `--baseline`, that build is the peer, and ZooKeeper's protocol is left out.
+  private String features(Table table) throws Exception {
+    var scene = new Features(table, options.rows, options.warmUp());
+    var peer = options.baseline == null ? Product.ETCD : Product.BASELINE;
+    var commands =
+        List.of(
+            options.program(Product.QUORATE).getFirst(),
+            peer.isEtcd() ? "etcdctl" : options.program(peer).getFirst());
+    try {
+      if (options.systems().contains(peer)) {
+        scene.measureKeys(
+            new Contender(Product.QUORATE, options.withoutQuota(Product.QUORATE), Options.DATA),
+            new Contender(peer, options.withoutQuota(peer), Options.DATA),
+            commands,
+            options.featureKeys());
+      }
+      if (options.systems().contains(Product.ZOOKEEPER)) {
+        scene.measureTrees(
+            options.newEnsemble(Product.QUORATE),
+            options.newEnsemble(Product.ZOOKEEPER),
+            options.featureKeys() / 10);
+      }
+    } finally {
+      Sample.write(table.samples(), options.dataFile);
+    }
+    return scene.ranking().markdown();
   }
 
   /// The order alternates, because the speed of a machine drifts.

@@ -44,8 +44,8 @@ final class Options {
       split = ",",
       description =
           "Comma-separated scenes, of ${COMPLETION-CANDIDATES} (default: all but light, small,"
-              + " neighbours, overload, owners, bulk, size, backup, move, znodes, regions, sick and"
-              + " calm).")
+              + " neighbours, overload, features, owners, bulk, size, backup, move, znodes,"
+              + " regions, sick and calm).")
   Set<Scene> scenes =
       EnumSet.complementOf(
           EnumSet.of(
@@ -53,6 +53,7 @@ final class Options {
               Scene.SMALL,
               Scene.NEIGHBOURS,
               Scene.OVERLOAD,
+              Scene.FEATURES,
               Scene.OWNERS,
               Scene.BULK,
               Scene.SIZE,
@@ -97,7 +98,7 @@ final class Options {
       description =
           "Measure only the rows whose names match, such as 'random keys', in the scenes objects,"
               + " clients, small, load, members, bulk, size, backup, move, regions, sick, calm and"
-              + " neighbours.")
+              + " neighbours, and in features.")
   Pattern rows = Pattern.compile("");
 
   @Option(
@@ -116,9 +117,9 @@ final class Options {
       names = "--keys",
       paramLabel = "N",
       description =
-          "Number of keys in the scenes objects (default: 50000), bulk and znodes (default:"
-              + " 10000000). The deletes of bulk have a tenth of them, and the small keys of"
-              + " members half.")
+          "Number of keys in the scenes objects (default: 50000), features (default: 200000), bulk"
+              + " and znodes (default: 10000000). The deletes of bulk have a tenth of them, and the"
+              + " small keys of members half.")
   @Nullable Integer keys;
 
   @Option(
@@ -218,6 +219,10 @@ final class Options {
     return requireNonNullElse(keys, OBJECT_KEYS);
   }
 
+  int featureKeys() {
+    return requireNonNullElse(keys, 200_000);
+  }
+
   int bulkKeys() {
     return requireNonNullElse(keys, BULK_KEYS);
   }
@@ -250,7 +255,13 @@ final class Options {
         baseline == null ? List.of(Product.ETCD, Product.ETCD_MLOCK) : List.of(Product.BASELINE));
     if (baseline == null
         && Stream.of(
-                Scene.CLIENTS, Scene.TREES, Scene.ZNODES, Scene.LOCKS, Scene.REGIONS, Scene.SICK)
+                Scene.CLIENTS,
+                Scene.TREES,
+                Scene.FEATURES,
+                Scene.ZNODES,
+                Scene.LOCKS,
+                Scene.REGIONS,
+                Scene.SICK)
             .anyMatch(scenes::contains)) {
       systems.add(Product.ZOOKEEPER);
     }

@@ -37,6 +37,8 @@ enum Scene {
   SECURITY,
   /// The latency of one owner while another floods the cluster. In etcd they have two prefixes.
   NEIGHBOURS,
+  /// Each feature through each interface, ranked from the worst ratio down.
+  FEATURES,
   /// Large lists at five and ten times the capacity of a node.
   OVERLOAD,
   /// The memory and CPU time of a hundred owners, beside many clusters of etcd.

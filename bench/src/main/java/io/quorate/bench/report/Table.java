@@ -45,7 +45,7 @@ public final class Table {
   }
 
   /// A copy with only some measurements.
-  Table filter(Predicate<Sample> isKept) {
+  public Table filter(Predicate<Sample> isKept) {
     return of(samples.stream().filter(isKept).toList());
   }
 

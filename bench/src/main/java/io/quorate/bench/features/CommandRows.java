@@ -1,0 +1,60 @@
+package io.quorate.bench.features;
+
+import io.quorate.bench.features.Row.Kind;
+import io.quorate.bench.load.Dataset;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+
+/// The rows of `quorate` and `etcdctl`. Each call includes the start of the program.
+///
+/// @param program with the option for its endpoint
+record CommandRows(List<String> program, Path directory) {
+  static final String FACE = "command";
+
+  List<Row> of(Data data) {
+    var key = KeyContestant.key(data.randomKey());
+    var value = data.randomValue();
+    var all = KeyContestant.PREFIX;
+    var file = directory.resolve("snapshot.db");
+    return List.of(
+        new Row(FACE, "put", Kind.CONSTANT, () -> run("put", "--", "command", value)),
+        new Row(FACE, "get", Kind.CONSTANT, () -> expectValues(data, 1, "get", key)),
+        new Row(FACE, "lock and run", Kind.CONSTANT, () -> run("lock", "command-lock", "true")),
+        new Row(
+            FACE,
+            "list all",
+            Kind.SCAN,
+            () -> expectValues(data, data.keys(), "get", "--prefix", all)),
+        new Row(
+            FACE,
+            "snapshot",
+            Kind.SCAN,
+            () -> {
+              run("snapshot", "save", file.toString());
+              KeyContestant.checkSnapshot(data, Files.size(file));
+              Files.delete(file);
+            }));
+  }
+
+  private void expectValues(Data data, long values, String... arguments) throws Exception {
+    var printed = run(arguments).stream().filter(line -> line.length() >= data.valueBytes());
+    Dataset.expect("printed values", values, printed.count());
+  }
+
+  /// @return the lines that it has printed
+  private List<String> run(String... arguments) throws IOException, InterruptedException {
+    var command = new ArrayList<>(program);
+    command.addAll(List.of(arguments));
+    var errors = directory.resolve("command.log");
+    var process = new ProcessBuilder(command).redirectError(errors.toFile()).start();
+    var lines = process.inputReader().readAllLines();
+    if (process.waitFor() != 0) {
+      throw new IllegalStateException(
+          "%s %s has failed: %s".formatted(program, arguments[0], Files.readString(errors)));
+    }
+    return lines;
+  }
+}

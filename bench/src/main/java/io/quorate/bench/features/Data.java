@@ -1,0 +1,36 @@
+package io.quorate.bench.features;
+
+import java.util.Base64;
+import java.util.concurrent.ThreadLocalRandom;
+
+/// What a store holds while its rows are timed.
+///
+/// @param isChurned whether each key was rewritten twice, with a compaction in between
+record Data(int keys, int valueBytes, boolean isChurned) {
+  private static final long STRIDE = 7_919;
+
+  Data churned() {
+    return new Data(keys, valueBytes, true);
+  }
+
+  /// The number of the key that is written at this place of a pass. The order is scattered.
+  int scattered(int place) {
+    return (int) (place * STRIDE % keys);
+  }
+
+  /// Text that hardly compresses.
+  String randomValue() {
+    var bytes = new byte[valueBytes];
+    ThreadLocalRandom.current().nextBytes(bytes);
+    return Base64.getEncoder().encodeToString(bytes).substring(0, valueBytes);
+  }
+
+  int randomKey() {
+    return ThreadLocalRandom.current().nextInt(keys);
+  }
+
+  /// Without the number of keys.
+  String title() {
+    return "%,d B, %s".formatted(valueBytes, isChurned ? "after churn" : "fresh");
+  }
+}
