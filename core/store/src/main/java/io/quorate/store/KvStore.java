@@ -436,6 +436,11 @@ public final class KvStore implements StateMachine<Outcome>, KeyView, LeaseView,
     return state.digest();
   }
 
+  /// The heap use of the keys that are cached for scans.
+  public long cachedSpanBytes() {
+    return state.storage().layers().spans().cachedBytes();
+  }
+
   /// See [Engines#admitsKey].
   public boolean admitsKey(int length) {
     return ports.engines().admitsKey(length, (_, _) -> true);

@@ -73,6 +73,8 @@ class AbandonedReadsTest {
 
   @Test
   void runningReadStops() {
+    store.store.reads().range(all, () -> false, _ -> {}); // so both reads find the same cache
+    store.settle();
     store.store.reads().range(all, () -> steps.incrementAndGet() < 0, answers::add);
     store.settle();
     assertThat(answers.removeFirst()).isInstanceOf(Outcome.Done.class);

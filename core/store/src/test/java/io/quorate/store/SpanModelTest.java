@@ -7,6 +7,7 @@ import io.quorate.api.RangeRequest.SortOrder;
 import io.quorate.api.RangeRequest.SortTarget;
 import io.quorate.api.RequestOp;
 import io.quorate.api.TxnRequest;
+import io.quorate.base.FeatureLevel;
 import io.quorate.store.etcd.request.Outcome;
 import io.quorate.store.storage.StoreLimits;
 import io.quorate.store.storage.engine.HeapEngines;
@@ -39,6 +40,9 @@ class SpanModelTest {
     int loopKeys = 8 << random.nextInt(3);
     var limits = new StoreLimits(1 << 20, 4_000, 4_000, 20, 1 << 20, 1 << 20, loopKeys);
     store = new StoreHarness(new HeapEngines(), limits);
+    if (seed % 2 == 1) { // large deletes become pending
+      store.entry(StoreHarness.raiseLevel(FeatureLevel.UNDERSTOOD));
+    }
     for (int step = 0; step < STEPS; step++) {
       int choice = random.nextInt(200);
       if (choice == 0) {

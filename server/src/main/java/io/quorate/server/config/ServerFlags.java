@@ -237,7 +237,7 @@ final class ServerFlags {
       flag("cache-size", CacheSizes.BUDGET)
           .byDefault("auto")
           .help(
-              "memory for all caches of this node, at least 32MiB; auto: a 64th of the machine's or"
+              "memory for the caches of this node, at least 32MiB; auto: a 64th of the machine's or"
                   + " container's memory, from 96MiB to 2GiB");
   static final Flag<AutoCompaction.Mode> AUTO_COMPACTION_MODE =
       flag("auto-compaction-mode", text("periodic|revision").map(AutoCompaction.Mode::parse))

@@ -227,6 +227,12 @@ final class StoreMetrics {
     metrics
         .gauge("quorate_groups", "Number of groups.", () -> ofGroups(GroupRegistry::count))
         .gauge(
+            "quorate_scan_cache_used_bytes",
+            "Memory used by the cache for lists, in bytes.",
+            () ->
+                ofGroups(groups ->
+                    groups.all().stream().mapToLong(each -> each.store().cachedSpanBytes()).sum()))
+        .gauge(
             "quorate_groups_with_alarm",
             "Number of groups in which an alarm is raised.",
             () -> ofGroups(GroupRegistry::withAlarm))

@@ -113,8 +113,11 @@ class RocksView implements EngineView {
     private final RocksIterator iterator;
     private boolean isClosed;
 
+    /// The buffer grows up to this size, if the values need it.
+    private static final int MAX_BUFFER = 4 << 10;
+
     /// Copying through this buffer is cheaper than letting native code allocate a short array.
-    private final byte[] buffer = new byte[SHORT];
+    private byte[] buffer = new byte[SHORT];
 
     // What is known about the position, so that a repeated question needs no native call.
     private boolean isKnownValid;
@@ -152,7 +155,7 @@ class RocksView implements EngineView {
     public Bytes key() {
       if (key == null) {
         int length = iterator.key(buffer);
-        key = Bytes.of(length <= SHORT ? Arrays.copyOf(buffer, length) : iterator.key());
+        key = Bytes.of(length <= buffer.length ? Arrays.copyOf(buffer, length) : iterator.key());
       }
       return key;
     }
@@ -160,7 +163,12 @@ class RocksView implements EngineView {
     @Override
     public Bytes value() {
       int length = iterator.value(buffer);
-      return Bytes.of(length <= SHORT ? Arrays.copyOf(buffer, length) : iterator.value());
+      if (length <= buffer.length) {
+        return Bytes.of(Arrays.copyOf(buffer, length));
+      } else if (length <= MAX_BUFFER) {
+        buffer = new byte[2 * Integer.highestOneBit(length - 1)];
+      }
+      return Bytes.of(iterator.value());
     }
 
     @Override

@@ -59,7 +59,7 @@ public final class KvState {
     context.provide(WriteCounts.class, shared.counts);
     this.dispatcher = new Dispatcher(context);
     var reader = shared.ports.readers().lookups().getLast();
-    var fetcher = new Fetcher(engine, reader, storage.layers().cache(), limits.loopKeys());
+    var fetcher = new Fetcher(storage.layers(), reader, limits.loopKeys());
     this.gate = new ApplyGate(context, fetcher);
     this.reads = new KvReads(context, fetcher, shared.deletion);
     storage.start(isCatchingUp);

@@ -3,13 +3,17 @@ package io.quorate.store.storage;
 import io.quorate.replica.ports.SharedBudget;
 import io.quorate.store.storage.cache.CacheBudget;
 import io.quorate.store.storage.cache.CacheShares;
+import io.quorate.store.storage.spans.SpanBudget;
 import org.jspecify.annotations.Nullable;
 
 /// The memory that the stores of many groups share, in addition to the limits of each.
 ///
 /// @param memtables null for the group `default`, whose memtables have only their own limit
 public record SharedMemory(
-    CacheBudget caches, CacheShares largeCaches, @Nullable SharedBudget memtables) {
+    CacheBudget caches,
+    CacheShares largeCaches,
+    SpanBudget spans,
+    @Nullable SharedBudget memtables) {
   /// As much memory for memtables and for large caches as one store with these limits may take.
   ///
   /// @param cacheBytes the limit of all small caches together
@@ -17,11 +21,12 @@ public record SharedMemory(
     return new SharedMemory(
         new CacheBudget(cacheBytes),
         new CacheShares(limits.caches(), limits.ofOneGroup().caches()),
+        new SpanBudget(limits.spanCacheBytes()),
         new SharedBudget(limits.memtableBytes()));
   }
 
   /// The part of this memory that the group `default` shares.
   public SharedMemory ofDefault() {
-    return new SharedMemory(caches, largeCaches, null);
+    return new SharedMemory(caches, largeCaches, spans, null);
   }
 }

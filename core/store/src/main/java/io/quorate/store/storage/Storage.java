@@ -23,7 +23,9 @@ import io.quorate.store.storage.mvcc.Meta.Revisions;
 import io.quorate.store.storage.space.Recount;
 import io.quorate.store.storage.space.RemovalPacer;
 import io.quorate.store.storage.space.SpaceAccount;
+import io.quorate.store.storage.spans.SpanBudget;
 import io.quorate.store.storage.spans.SpanCopy;
+import io.quorate.store.storage.spans.SpanLoader;
 import io.quorate.store.storage.spans.SpanScanner;
 import io.quorate.store.storage.spans.Spans;
 import java.util.List;
@@ -51,6 +53,7 @@ public final class Storage {
   private final CompactionPurger purger;
   private final VersionCacheLoader cacheLoader;
   private final SpanScanner spanScanner;
+  private final SpanLoader spanLoader;
   private final RemovalPacer pacer;
   private final List<BackgroundJob> jobs;
   private final StoreDisk disk;
@@ -91,12 +94,14 @@ public final class Storage {
     this.cacheLoader = new VersionCacheLoader(engine, ports.readers().background(), layers.cache());
     this.spanScanner =
         new SpanScanner(engine, worker, layers.spans(), limits.spanKeys(), purger::purged);
+    this.spanLoader = new SpanLoader(engine, worker, layers.spans());
     var recount = new Recount(engine, worker, account);
     var tidier = new Tidier(engine, worker);
-    this.jobs = List.of(deletes, recount, purger, cacheLoader, spanScanner, tidier);
+    this.jobs = List.of(deletes, recount, purger, cacheLoader, spanScanner, spanLoader, tidier);
     Runnable onTick =
         () -> {
           cacheLoader.tick();
+          spanLoader.tick();
           tidier.startIfNeeded(); // it may have waited for room, or for another group's migration
         };
     this.disk = new StoreDisk(layers, worker, limits, space, deletes, purger, onTick);
@@ -104,6 +109,7 @@ public final class Storage {
 
   private Layers layersOf(SpaceAccount account, Spans spans) {
     var shared = ports.shared();
+    spans.useBudget(shared == null ? new SpanBudget(limits.spanCacheBytes()) : shared.spans());
     var memtableBudget = shared == null ? null : shared.memtables();
     var memtables = memtableBudget == null ? new Memtables() : new Memtables(memtableBudget);
     var cache =
@@ -187,6 +193,7 @@ public final class Storage {
   /// Is called after reads and flushes, because both may find spans that need a scan.
   public void scanSpansIfNeeded() {
     spanScanner.startIfNeeded();
+    spanLoader.startIfNeeded();
   }
 
   public void onEntryApplied(Point point, Supplier<Bytes> kept) {

@@ -71,6 +71,11 @@ public record StoreLimits(
     return Math.max(1, loopKeys / 8);
   }
 
+  /// The memory for the cached spans of all groups: by default, 1/32 of the heap.
+  long spanCacheBytes() {
+    return responseBytes / 4;
+  }
+
   /// The work of a short read, in steps of a cursor. By default, it takes less than a millisecond.
   public long shortReadSteps() {
     return 64L + loopKeys;

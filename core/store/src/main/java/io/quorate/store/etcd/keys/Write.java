@@ -206,7 +206,7 @@ public final class Write {
   ///
   /// @return whether the changes of this write still fit into a slice
   private boolean collect(Keys.Walk walk, List<Found> found) {
-    found.add(new Found(walk.key(), walk.version()));
+    found.add(walk.found());
     foundBytes += walk.key().length();
     budget.noteHeld(foundBytes + CHANGE_OVERHEAD * (changes + found.size()));
     return rules.slice().holds(size + found.size(), foundBytes);
@@ -220,7 +220,7 @@ public final class Write {
     var previous = ResponseRecords.whole(keys, Responses.DELETE_RECORDS, budget);
     if (responseNeeded && delete.prevKv()) {
       try (var walk = keys.walk(range, Keys.NEWEST)) {
-        while (walk.next() && previous.add(new Found(walk.key(), walk.version()))) {
+        while (walk.next() && previous.add(walk.found())) {
           // Adds records until all are in or the budget is exceeded.
         }
       }

@@ -4,7 +4,6 @@ import io.quorate.base.Bytes;
 import io.quorate.store.etcd.request.Request;
 import io.quorate.store.storage.mvcc.KeyRange;
 import io.quorate.store.storage.mvcc.Keys;
-import io.quorate.store.storage.mvcc.Keys.Found;
 import io.quorate.store.storage.mvcc.StoreView;
 import org.jspecify.annotations.Nullable;
 
@@ -55,7 +54,7 @@ public record RangePart(Bytes body, @Nullable Place place, long revision) implem
         } else if (isFull) {
           return part(records, start, walk.key());
         }
-        records.add(new Found(walk.key(), walk.version()));
+        records.add(walk.found());
       }
     }
     return last(records, start, 0);

@@ -87,7 +87,7 @@ public final class RangeQuery {
         }
         count++;
         if (passes(walk.version())) {
-          var found = new Found(walk.key(), walk.version());
+          var found = walk.found();
           if (isSorted() ? !hold(found) : !add(found)) {
             return false;
           }
@@ -110,7 +110,7 @@ public final class RangeQuery {
     try (var walk = spanned.search(request.keys(), revision, search)) {
       while (!more && walk.next()) {
         if (passes(walk.version())) {
-          var found = new Found(walk.key(), walk.version());
+          var found = walk.found();
           if (isSorted() ? !hold(found, search) : !add(found)) {
             return false;
           }
@@ -221,11 +221,21 @@ public final class RangeQuery {
 
   private List<Found> sortedByValue() {
     var keyValues = keys.keyValues(toSort);
-    var valued = new ArrayList<Valued>(toSort.size());
+    var order = directed(Comparator.comparing(Valued::value));
+    var valued = new ArrayList<Valued>();
+    Valued worstNeeded = null;
     for (int i = 0; i < toSort.size(); i++) {
-      valued.add(new Valued(toSort.get(i), KeyValues.value(keyValues.get(i))));
+      var next = new Valued(toSort.get(i), KeyValues.value(keyValues.get(i)));
+      if (worstNeeded == null || order.compare(next, worstNeeded) < 0) {
+        valued.add(next);
+      }
+      if (valued.size() / 2 > limit) {
+        valued.sort(order);
+        valued.subList((int) limit, valued.size()).clear();
+        worstNeeded = valued.getLast();
+      }
     }
-    valued.sort(directed(Comparator.comparing(Valued::value)));
+    valued.sort(order);
     return valued.stream().map(Valued::found).toList();
   }
 }

@@ -118,6 +118,8 @@ public final class ResponseRecords {
       done.add(deferPart());
       deferredCount += part.size();
       deferredSize += partSize;
+    } else if (withValues && part.stream().allMatch(found -> found.keyValue() != null)) {
+      done.add(readPart()); // a cache holds these bytes anyway
     } else {
       var encoder = new ProtoWriter((int) partSize);
       readPart().accept(encoder);

@@ -3,12 +3,14 @@ package io.quorate.store.state.apply;
 import io.quorate.base.Bytes;
 import io.quorate.replica.ports.Worker;
 import io.quorate.store.etcd.query.ResponseBudget;
+import io.quorate.store.storage.Layers;
 import io.quorate.store.storage.cache.LiveKeyCache;
 import io.quorate.store.storage.engine.Engine;
 import io.quorate.store.storage.engine.SharedEngine;
 import io.quorate.store.storage.mvcc.EngineKeys;
 import io.quorate.store.storage.mvcc.Keys.Found;
 import io.quorate.store.storage.mvcc.Version;
+import io.quorate.store.storage.spans.Spans;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -40,6 +42,7 @@ public final class Fetcher {
   private final SharedEngine engine;
   private final Worker reader;
   private final LiveKeyCache cache;
+  private final Spans spans;
   private final int readAheadKeys;
   private final ArrayDeque<Fetch> waiting = new ArrayDeque<>();
 
@@ -48,10 +51,11 @@ public final class Fetcher {
 
   /// @param readAheadKeys how many keys of a range or lease are read ahead, counted as in
   ///   [ScanBudget]. The cache does not hold ranges; this only warms the engine's own cache
-  public Fetcher(SharedEngine engine, Worker reader, LiveKeyCache cache, int readAheadKeys) {
-    this.engine = engine;
+  public Fetcher(Layers layers, Worker reader, int readAheadKeys) {
+    this.engine = layers.engine();
     this.reader = reader;
-    this.cache = cache;
+    this.cache = layers.cache();
+    this.spans = layers.spans();
     this.readAheadKeys = readAheadKeys;
   }
 
@@ -127,13 +131,16 @@ public final class Fetcher {
 
   /// @return the number of keys that the work counts as
   private long readAhead(EngineKeys from, ReadSet.Range range) {
+    if (spans.hasMoreKeys(range.keys(), readAheadKeys)) {
+      return 1; // its command will be prepared on a worker
+    }
     var found = new ArrayList<Found>();
     long work = 1;
     try (var walk = from.walkWithDeleted(range.keys())) {
       while (work <= readAheadKeys && walk.next()) {
         work += ScanBudget.cost(walk, range.withValues());
         if (range.withValues() && !walk.version().isDelete()) {
-          found.add(new Found(walk.key(), walk.version()));
+          found.add(walk.found());
         }
       }
     }

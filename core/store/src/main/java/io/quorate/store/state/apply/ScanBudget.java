@@ -35,6 +35,10 @@ final class ScanBudget {
     if (keysLeft <= 0) {
       return;
     }
+    if (layers.spans().hasMoreKeys(range.keys(), keysLeft)) {
+      keysLeft = 0;
+      return;
+    }
     keysLeft--;
     keysLeft -= layers.memtables().count(range.keys(), (int) Math.max(0, keysLeft));
     try (var walk = new EngineKeys(layers.engine().engine()).walkWithDeleted(range.keys())) {

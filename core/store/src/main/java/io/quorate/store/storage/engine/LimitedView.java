@@ -78,7 +78,8 @@ public final class LimitedView implements EngineView {
     }
   }
 
-  private void take(long steps) {
+  /// Counts work, which may also have been done without the engine.
+  public void take(long steps) {
     stepsLeft -= steps;
     if (stepsLeft < 0 || isAbandoned.getAsBoolean()) {
       throw new ExceededException();

@@ -69,10 +69,10 @@ public final class LayeredKeys implements Keys {
   @Override
   public Walk walk(KeyRange range, long revision) {
     if (range.isEmpty()) {
-      return new Single(range.from(), null);
+      return new Listed(range.from(), null);
     }
     return range.isSingle()
-        ? new Single(range.from(), live(range.from(), revision))
+        ? new Listed(range.from(), live(range.from(), revision))
         : memtables.pending().hideIn(new Merged(range, revision), revision);
   }
 
@@ -114,21 +114,25 @@ public final class LayeredKeys implements Keys {
 
   @Override
   public Bytes keyValue(Bytes key, Version version) {
+    var known = inMemory(key, version);
+    return known != null ? known : engine.keyValue(key, version);
+  }
+
+  private @Nullable Bytes inMemory(Bytes key, Version version) {
     var change = memtables.of(key, version);
-    if (change != null) {
-      return change.keyValue();
-    }
-    var cached = cache.keyValue(key, version);
-    return cached != null ? cached : engine.keyValue(key, version);
+    return change != null ? change.keyValue() : cache.keyValue(key, version);
   }
 
   @Override
   public List<Bytes> keyValues(List<Found> found) {
-    var keyValues = new ArrayList<Bytes>(found.size());
+    var completed = new ArrayList<Found>(found.size());
     for (var each : found) {
-      keyValues.add(keyValue(each.key(), each.version()));
+      completed.add(
+          each.keyValue() != null
+              ? each
+              : new Found(each.key(), each.version(), inMemory(each.key(), each.version())));
     }
-    return keyValues;
+    return engine.keyValues(completed);
   }
 
   @Override
@@ -179,7 +183,7 @@ public final class LayeredKeys implements Keys {
           }
         }
         if (belowKey != null && moveBelow) {
-          return found(belowKey, below.version());
+          return found(below.found());
         }
       }
     }

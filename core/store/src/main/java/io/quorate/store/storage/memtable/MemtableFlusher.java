@@ -254,7 +254,8 @@ public final class MemtableFlusher {
         storage,
         to -> {
           memtable.addTo(batch);
-          spans.beforeWrite(HiddenVersions.replace(memtable, to, batch), now.newest());
+          var changes = HiddenVersions.replace(memtable, to, batch);
+          spans.beforeFlush(changes, memtable.pendingDeletes(), now.newest());
           sealedBytes = 0;
           account.write(batch, memtable.countedBytes());
           return takers.stream().map(_ -> to.snapshot()).toList();

@@ -68,18 +68,20 @@ public final class RecordType<V> {
   public final class Scan implements AutoCloseable {
     private final EngineView.Cursor cursor;
     private boolean hasBegun;
+    private boolean hasEnded;
 
     private Scan(EngineView.Cursor cursor) {
       this.cursor = cursor;
     }
 
-    /// @return false at the end, also when called again
+    /// @return false at the end. Calling it again then costs nothing
     public boolean next() {
-      if (hasBegun && cursor.isValid()) {
+      if (hasBegun && !hasEnded) {
         cursor.next();
       }
       hasBegun = true;
-      return cursor.isValid();
+      hasEnded = hasEnded || !cursor.isValid();
+      return !hasEnded;
     }
 
     public Bytes key() {

@@ -6,6 +6,7 @@ import io.quorate.store.storage.engine.EngineException;
 import io.quorate.store.storage.engine.EngineView;
 import io.quorate.store.storage.engine.LimitedView;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.function.IntFunction;
 import org.jspecify.annotations.Nullable;
@@ -108,10 +109,10 @@ public class EngineKeys implements Keys {
   @Override
   public Walk walk(KeyRange range, long revision) {
     if (range.isEmpty()) {
-      return new Single(range.from(), null);
+      return new Listed(range.from(), null);
     }
     return range.isSingle()
-        ? new Single(range.from(), live(range.from(), revision))
+        ? new Listed(range.from(), live(range.from(), revision))
         : pending.hideIn(new IndexWalk(range, revision, false, view), revision);
   }
 
@@ -119,6 +120,40 @@ public class EngineKeys implements Keys {
   /// yet. Other walks have to skip those entries, so this one shows the cost of a scan.
   public Walk walkWithDeleted(KeyRange range) {
     return pending.markIn(new IndexWalk(range, NEWEST, true, view));
+  }
+
+  /// The stored versions and deletes in a range: in key order, and the newest of each key first.
+  ///
+  /// @param ofEachKey how many at most
+  /// @return null if their keys exceed `maxBytes`
+  public @Nullable List<Found> versions(KeyRange range, int ofEachKey, long maxBytes) {
+    var versions = new ArrayList<Found>();
+    long bytes = 0;
+    int ofThisKey = 0;
+    try (var cursor = cursorOver(range, view)) {
+      while (cursor.isValid()) {
+        var escaped = Layout.escapedKeyOf(cursor.key());
+        var key = Layout.unescaped(escaped);
+        ofThisKey = !versions.isEmpty() && versions.getLast().key().equals(key) ? ofThisKey + 1 : 1;
+        versions.add(new Found(key, Version.ofStored(cursor.value())));
+        bytes += key.length();
+        if (bytes > maxBytes) {
+          return null;
+        } else if (ofThisKey == ofEachKey) {
+          cursor.seek(Layout.endOf(escaped));
+        } else {
+          cursor.next();
+        }
+      }
+    }
+    return versions;
+  }
+
+  private static EngineView.Cursor cursorOver(KeyRange range, EngineView view) {
+    return view.cursor(
+        Family.IDX,
+        Layout.newest(Layout.escaped(range.from())),
+        range.to() == null ? null : Layout.newest(Layout.escaped(range.to())));
   }
 
   @Override
@@ -173,10 +208,22 @@ public class EngineKeys implements Keys {
 
   @Override
   public List<Bytes> keyValues(List<Found> found, IntFunction<Bytes> places) {
+    var revisions = new ArrayList<Bytes>();
+    var indexes = new int[found.size()];
+    for (int i = 0; i < found.size(); i++) {
+      if (found.get(i).keyValue() == null) {
+        indexes[revisions.size()] = i;
+        revisions.add(revisionOf(found.get(i)));
+      }
+    }
+    var stored =
+        revisions.isEmpty()
+            ? Collections.<@Nullable Bytes>emptyIterator()
+            : view.getAll(Family.REV, revisions, i -> places.apply(indexes[i])).iterator();
     var keyValues = new ArrayList<Bytes>(found.size());
-    for (var value : view.getAll(Family.REV, revisionsOf(found), places)) {
-      var each = found.get(keyValues.size());
-      keyValues.add(required(value, each.key(), each.version()));
+    for (var each : found) {
+      var known = each.keyValue();
+      keyValues.add(known != null ? known : required(stored.next(), each.key(), each.version()));
     }
     return keyValues;
   }
@@ -190,15 +237,11 @@ public class EngineKeys implements Keys {
 
   /// Like [#keyValues], but null stands for a version that a compaction has discarded.
   public List<@Nullable Bytes> retainedKeyValues(List<Found> found) {
-    return view.getAll(Family.REV, revisionsOf(found));
+    return view.getAll(Family.REV, found.stream().map(EngineKeys::revisionOf).toList());
   }
 
-  private static List<Bytes> revisionsOf(List<Found> found) {
-    var revisions = new ArrayList<Bytes>(found.size());
-    for (var each : found) {
-      revisions.add(Layout.revision(each.version().mod(), each.version().sub()));
-    }
-    return revisions;
+  private static Bytes revisionOf(Found found) {
+    return Layout.revision(found.version().mod(), found.version().sub());
   }
 
   @Override
@@ -231,11 +274,7 @@ public class EngineKeys implements Keys {
     IndexWalk(KeyRange range, long revision, boolean withDeleted, EngineView view) {
       this.revision = revision;
       this.withDeleted = withDeleted;
-      this.cursor =
-          view.cursor(
-              Family.IDX,
-              Layout.newest(Layout.escaped(range.from())),
-              range.to() == null ? null : Layout.newest(Layout.escaped(range.to())));
+      this.cursor = cursorOver(range, view);
     }
 
     @Override
@@ -265,7 +304,14 @@ public class EngineKeys implements Keys {
       } else if (Layout.historyMod(entry, escaped) <= revision) {
         return Version.ofStored(cursor.value());
       }
-      cursor.seek(Layout.historyUpTo(escaped, revision));
+      var sought = Layout.historyUpTo(escaped, revision);
+      for (int left = nexts; cursor.isValid() && cursor.key().compareTo(sought) < 0; left--) {
+        if (left > 0) {
+          cursor.next();
+        } else {
+          cursor.seek(sought);
+        }
+      }
       return cursor.isValid() && Layout.escapedKeyOf(cursor.key()).equals(escaped)
           ? Version.ofStored(cursor.value())
           : null;

@@ -3,6 +3,7 @@ package io.quorate.store.storage.mvcc;
 import io.quorate.base.Bytes;
 import io.quorate.store.storage.engine.Engine;
 import io.quorate.store.storage.engine.EngineView;
+import java.util.Iterator;
 import java.util.List;
 import java.util.function.IntFunction;
 import org.jspecify.annotations.Nullable;
@@ -12,8 +13,14 @@ public interface Keys {
   /// Stands for the newest revision.
   long NEWEST = Long.MAX_VALUE;
 
-  /// An existing key with its version.
-  record Found(Bytes key, Version version) {}
+  /// A key with a version.
+  ///
+  /// @param keyValue the encoded `mvccpb.KeyValue`, if a cache had it at hand; otherwise null
+  record Found(Bytes key, Version version, @Nullable Bytes keyValue) {
+    public Found(Bytes key, Version version) {
+      this(key, version, null);
+    }
+  }
 
   /// The version of a key at a revision; null if the key did not exist.
   @Nullable Version live(Bytes key, long revision);
@@ -80,6 +87,10 @@ public interface Keys {
     Bytes key();
 
     Version version();
+
+    default Found found() {
+      return new Found(key(), version());
+    }
   }
 
   /// Iterates over changes.
@@ -98,45 +109,54 @@ public interface Keys {
 
   /// A walk that stores the current key and version.
   abstract class AbstractWalk implements Walk {
-    private Bytes key = Bytes.EMPTY;
-    private @Nullable Version version;
+    private @Nullable Found current;
 
     /// @return true, so that [#next()] can return it
     public final boolean found(Bytes here, Version as) {
-      key = here;
-      version = as;
+      return found(new Found(here, as));
+    }
+
+    /// @return true, so that [#next()] can return it
+    public final boolean found(Found here) {
+      current = here;
       return true;
     }
 
     @Override
+    public final Found found() {
+      if (current == null) {
+        throw new IllegalStateException("no key");
+      }
+      return current;
+    }
+
+    @Override
     public final Bytes key() {
-      return key;
+      return found().key();
     }
 
     @Override
     public final Version version() {
-      if (version == null) {
-        throw new IllegalStateException("no key");
-      }
-      return version;
+      return found().version();
     }
   }
 
-  /// A walk over at most one key.
-  final class Single extends AbstractWalk {
-    private final Bytes only;
-    private @Nullable Version left;
+  /// A walk over keys that are known already.
+  final class Listed extends AbstractWalk {
+    private final Iterator<Found> keys;
 
-    public Single(Bytes key, @Nullable Version version) {
-      this.only = key;
-      this.left = version;
+    public Listed(List<Found> keys) {
+      this.keys = keys.iterator();
+    }
+
+    /// A walk over at most one key.
+    public Listed(Bytes key, @Nullable Version version) {
+      this(version == null ? List.of() : List.of(new Found(key, version)));
     }
 
     @Override
     public boolean next() {
-      var version = left;
-      left = null;
-      return version != null && found(only, version);
+      return keys.hasNext() && found(keys.next());
     }
 
     @Override

@@ -92,6 +92,7 @@ public final class SpanScanner extends BackgroundJob {
   /// Merges pairs only. A scan still passes the engine's tombstones of purged keys for a while, so
   /// spans must not grow at once.
   private void merge(long compaction) {
+    spans.onCompaction(compaction);
     var result = new ArrayList<Span>();
     boolean isLastSingle = false;
     for (var span : spans.tree().spans()) {
@@ -105,7 +106,7 @@ public final class SpanScanner extends BackgroundJob {
         result.add(new Span(keys, last.summary().plus(summary)));
         isLastSingle = false;
       } else {
-        result.add(new Span(span.keys(), summary));
+        result.add(new Span(span.keys(), summary, span.cached()));
         isLastSingle = summary.isKnown();
       }
     }
@@ -185,7 +186,8 @@ public final class SpanScanner extends BackgroundJob {
           "a span should have %s live keys, but has %s",
           rest.live(),
           summary.live());
-      parts.add(new Span(new KeyRange(from, span.keys().to(), false), summary));
+      var cached = parts.isEmpty() ? span.cached() : null;
+      parts.add(new Span(new KeyRange(from, span.keys().to(), false), summary, cached));
       spans.replace(spans.tree().split(parts));
       return span.keys().to();
     }

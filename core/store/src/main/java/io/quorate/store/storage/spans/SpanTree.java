@@ -5,6 +5,7 @@ import io.quorate.store.storage.mvcc.Change;
 import io.quorate.store.storage.mvcc.KeyRange;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.BiFunction;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -17,8 +18,26 @@ sealed interface SpanTree {
   /// The number of spans.
   int size();
 
+  /// The heap use of the cached spans.
+  long cachedBytes();
+
   /// One span.
-  record Span(KeyRange keys, Summary summary) implements SpanTree {
+  ///
+  /// @param cached null unless its keys are on the heap
+  record Span(KeyRange keys, Summary summary, @Nullable CachedSpan cached) implements SpanTree {
+    Span(KeyRange keys, Summary summary) {
+      this(keys, summary, null);
+    }
+
+    Span with(@Nullable CachedSpan other) {
+      return new Span(keys, summary, other);
+    }
+
+    @Override
+    public long cachedBytes() {
+      return cached == null ? 0 : cached.bytes();
+    }
+
     @Override
     public int size() {
       return 1;
@@ -26,7 +45,8 @@ sealed interface SpanTree {
   }
 
   /// The spans of two trees.
-  record Fork(SpanTree left, SpanTree right, KeyRange keys, Summary summary, int size)
+  record Fork(
+      SpanTree left, SpanTree right, KeyRange keys, Summary summary, int size, long cachedBytes)
       implements SpanTree {
     Fork(SpanTree left, SpanTree right) {
       this(
@@ -34,7 +54,8 @@ sealed interface SpanTree {
           right,
           new KeyRange(left.keys().from(), right.keys().to(), false),
           left.summary().beside(right.summary()),
-          left.size() + right.size());
+          left.size() + right.size(),
+          left.cachedBytes() + right.cachedBytes());
     }
   }
 
@@ -63,6 +84,18 @@ sealed interface SpanTree {
     }
   }
 
+  /// The live keys of those known spans that lie within a range.
+  default long liveWithin(KeyRange range) {
+    if (!keys().overlaps(range)) {
+      return 0;
+    } else if (summary().isKnown() && keys().intersect(range).equals(keys())) {
+      return summary().live();
+    }
+    return this instanceof Fork fork
+        ? fork.left.liveWithin(range) + fork.right.liveWithin(range)
+        : 0;
+  }
+
   /// The first span that overlaps a range and passes a test; null if there is none.
   ///
   /// @param test must pass for each tree that has such a span
@@ -82,7 +115,9 @@ sealed interface SpanTree {
   /// The tree after changes.
   ///
   /// @param changes the last change of each changed key, in key order
-  default SpanTree after(List<Change> changes) {
+  /// @param update changes a cached span, or returns null to drop it
+  default SpanTree after(
+      List<Change> changes, BiFunction<CachedSpan, List<Change>, @Nullable CachedSpan> update) {
     if (changes.isEmpty() || (size() == 1 && !summary().isKnown())) {
       return this;
     }
@@ -92,14 +127,27 @@ sealed interface SpanTree {
         for (var change : changes) {
           summary = summary.after(change.versionBefore(0), change.version());
         }
-        yield new Span(span.keys, summary);
+        yield new Span(
+            span.keys, summary, span.cached == null ? null : update.apply(span.cached, changes));
       }
       case Fork fork -> {
         int cut = countBefore(changes, fork.right.keys().from());
         yield new Fork(
-            fork.left.after(changes.subList(0, cut)),
-            fork.right.after(changes.subList(cut, changes.size())));
+            fork.left.after(changes.subList(0, cut), update),
+            fork.right.after(changes.subList(cut, changes.size()), update));
       }
+    };
+  }
+
+  /// The tree in which some cached spans that overlap a range are no longer cached.
+  default SpanTree uncached(KeyRange range, Predicate<CachedSpan> isDropped) {
+    if (cachedBytes() == 0 || !keys().overlaps(range)) {
+      return this;
+    }
+    return switch (this) {
+      case Span span -> span.cached != null && isDropped.test(span.cached) ? span.with(null) : span;
+      case Fork fork ->
+          new Fork(fork.left.uncached(range, isDropped), fork.right.uncached(range, isDropped));
     };
   }
 

@@ -9,13 +9,15 @@ import io.quorate.store.storage.mvcc.PendingDelete;
 import io.quorate.store.storage.mvcc.PendingDeletes;
 import java.util.Comparator;
 import java.util.PriorityQueue;
-import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /// Reads keys from a snapshot of the engine, and skips the spans that need no scan.
 public final class SpannedKeys extends EngineKeys {
   /// Scanning this many spans is cheaper than remembering a count or tightening bounds.
   private static final int FEW_SPANS = 3;
+
+  /// This many cached keys take as long as a step of a cursor.
+  private static final int CACHED_KEYS_PER_STEP = 4;
 
   /// Guides a walk to the keys that a read needs.
   public interface Search {
@@ -51,7 +53,7 @@ public final class SpannedKeys extends EngineKeys {
   private final long newest;
   private final SpanTree tree;
   private final RecentCounts counts;
-  private final Consumer<KeyRange> onLoose;
+  private final Spans spans;
 
   /// How many spans were scanned for the current count because they had changed.
   private int changedSpans;
@@ -61,20 +63,20 @@ public final class SpannedKeys extends EngineKeys {
 
   /// @param newest the revision of the snapshot
   /// @param tree knows all changes up to that revision
-  /// @param onLoose takes a range in which loose bounds have slowed a search
+  /// @param spans learns which spans have slowed a read
   SpannedKeys(
       EngineView snapshot,
       PendingDeletes pending,
       long newest,
       SpanTree tree,
       RecentCounts counts,
-      Consumer<KeyRange> onLoose) {
+      Spans spans) {
     super(snapshot, pending);
     this.snapshot = snapshot;
     this.newest = newest;
     this.tree = tree;
     this.counts = counts;
-    this.onLoose = onLoose;
+    this.spans = spans;
   }
 
   /// The tree may know slices of the delete that the snapshot lacks. So it tells nothing about
@@ -83,7 +85,7 @@ public final class SpannedKeys extends EngineKeys {
   protected EngineKeys before(PendingDelete delete) {
     var earlier =
         new SpannedKeys(
-            snapshot, pending().before(delete), newest, tree, new RecentCounts(), onLoose);
+            snapshot, pending().before(delete), newest, tree, new RecentCounts(), spans);
     earlier.lastExact = delete.revision() - 1;
     return earlier;
   }
@@ -132,7 +134,7 @@ public final class SpannedKeys extends EngineKeys {
     if (!isExact) {
       changedSpans += part.summary().isKnown() ? 1 : FEW_SPANS + 1;
     }
-    return Keys.count(scan(common, revision));
+    return Keys.count(scan((SpanTree.Span) part, common, revision));
   }
 
   /// The keys of a range are about to be read. A short read ends here if they are too many.
@@ -157,8 +159,47 @@ public final class SpannedKeys extends EngineKeys {
         : 0;
   }
 
-  private Walk scan(KeyRange range, long revision) {
-    return super.walk(range, revision);
+  /// @param range within the span
+  private Walk scan(SpanTree.Span span, KeyRange range, long revision) {
+    var cached = span.cached();
+    if (cached == null) {
+      return new Scan(span, super.walk(range, revision));
+    } else if (!cached.covers(revision)
+        || !spans.mayReadCached(newest)
+        || lastExact != Long.MAX_VALUE
+        || pending().mayHide(span.keys(), NEWEST)) {
+      return super.walk(range, revision);
+    }
+    var live = cached.live(range.equals(span.keys()) ? KeyRange.ALL : range, revision);
+    if (snapshot instanceof LimitedView limited) {
+      limited.take(1 + span.summary().weight() / CACHED_KEYS_PER_STEP);
+    }
+    return new Listed(live);
+  }
+
+  /// A scan of the engine. If it passes a quarter of a span, the span should be cached.
+  private final class Scan extends AbstractWalk {
+    private final SpanTree.Span span;
+    private final Walk stored;
+    private long passed;
+
+    Scan(SpanTree.Span span, Walk stored) {
+      this.span = span;
+      this.stored = stored;
+    }
+
+    @Override
+    public boolean next() {
+      if (++passed == 2 + span.summary().live() / 4) {
+        spans.want(span);
+      }
+      return stored.next() && found(stored.found());
+    }
+
+    @Override
+    public void close() {
+      stored.close();
+    }
   }
 
   /// Whether the summary counts the live keys at a revision. It knows no pending delete.
@@ -213,7 +254,7 @@ public final class SpannedKeys extends EngineKeys {
           return false;
         }
       }
-      return found(current.key(), current.version());
+      return found(current.found());
     }
 
     private @Nullable Walk nextSpan() {
@@ -226,9 +267,9 @@ public final class SpannedKeys extends EngineKeys {
           offer(fork.right());
         } else {
           if (search.usesBounds() && best.part.summary().isLoose() && ++looseSpans == FEW_SPANS) {
-            onLoose.accept(range);
+            spans.onLoose(range);
           }
-          return scan(best.bounds.keys(), revision);
+          return scan((SpanTree.Span) best.part, best.bounds.keys(), revision);
         }
       }
       return null;

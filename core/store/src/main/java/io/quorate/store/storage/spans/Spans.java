@@ -1,13 +1,18 @@
 package io.quorate.store.storage.spans;
 
+import io.quorate.base.Bytes;
 import io.quorate.store.storage.engine.EngineView;
 import io.quorate.store.storage.mvcc.Change;
 import io.quorate.store.storage.mvcc.KeyRange;
 import io.quorate.store.storage.mvcc.Meta;
+import io.quorate.store.storage.mvcc.PendingDelete;
 import io.quorate.store.storage.mvcc.PendingDeletes;
 import io.quorate.store.storage.mvcc.StoreView;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
+import java.util.TreeSet;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /// The spans of a store. Only the storage worker changes them, and any thread may read them.
@@ -26,6 +31,19 @@ public final class Spans {
   private volatile State state;
   private volatile @Nullable KeyRange loose;
 
+  /// The last revision whose changes came in several flushes, as while a group follows an etcd. A
+  /// cached span may have changes of that revision that a snapshot lacks.
+  private volatile long lastSplit;
+
+  /// The last compaction, as far as the spans know it.
+  private long compacted;
+
+  /// The first keys of the spans that should be cached.
+  private final TreeSet<Bytes> wanted = new TreeSet<>();
+
+  private SpanBudget budget = new SpanBudget(0);
+  private long budgetedBytes;
+
   /// @param revision the newest revision in the engine
   public Spans(long revision) {
     // The first write has revision 2.
@@ -40,13 +58,20 @@ public final class Spans {
     var tree = revisions.newest() <= now.revisionBefore ? now.before : now.tree;
     var keys =
         new SpannedKeys(
-            snapshot,
-            PendingDeletes.of(snapshot),
-            revisions.newest(),
-            tree,
-            counts,
-            range -> loose = range);
+            snapshot, PendingDeletes.of(snapshot), revisions.newest(), tree, counts, this);
     return new StoreView(snapshot, keys, revisions);
+  }
+
+  /// A memtable is about to be written to the engine.
+  ///
+  /// @param deletes its pending deletes. Their keys change without a flush, so they are not cached
+  public void beforeFlush(Collection<Change> changes, List<PendingDelete> deletes, long revision) {
+    deletes.forEach(delete -> uncache(delete.range(), _ -> true));
+    long stored = state.revision;
+    if (changes.stream().anyMatch(change -> change.upTo(stored) != null)) {
+      lastSplit = stored;
+    }
+    beforeWrite(changes, revision);
   }
 
   /// Changes are about to be written to the engine.
@@ -55,11 +80,25 @@ public final class Spans {
   /// @param revision the engine's newest revision after the write
   public void beforeWrite(Collection<Change> changes, long revision) {
     var now = state;
-    var tree = now.tree.after(List.copyOf(changes));
-    state =
+    boolean isFull = isOverBudget();
+    var tree =
+        now.tree.after(
+            List.copyOf(changes), (cached, own) -> isFull ? null : cached.after(own, compacted));
+    set(
         revision == now.revision
             ? new State(tree, revision, tree, revision)
-            : new State(tree, revision, now.tree, now.revision);
+            : new State(tree, revision, now.tree, now.revision));
+  }
+
+  private synchronized void set(State next) {
+    state = next;
+    budget.add(next.tree.cachedBytes() - budgetedBytes);
+    budgetedBytes = next.tree.cachedBytes();
+  }
+
+  /// Whether the engine is known to store more than this many keys in a range. It needs no read.
+  public boolean hasMoreKeys(KeyRange range, long keys) {
+    return state.tree.liveWithin(range) > keys;
   }
 
   /// Is called when a revision may have got further changes since it was read.
@@ -74,7 +113,75 @@ public final class Spans {
   /// @param tree describes the same keys as the present one
   void replace(SpanTree tree) {
     long revision = state.revision;
-    state = new State(tree, revision, tree, revision);
+    set(new State(tree, revision, tree, revision));
+  }
+
+  void onCompaction(long revision) {
+    compacted = revision;
+  }
+
+  // Cached spans
+
+  /// No span is cached without a budget.
+  public synchronized void useBudget(SpanBudget other) {
+    budget.add(-budgetedBytes);
+    budget = other;
+    budget.add(budgetedBytes);
+  }
+
+  void leaveBudget() {
+    useBudget(new SpanBudget(0));
+  }
+
+  private synchronized boolean isOverBudget() {
+    return budget.isExceeded();
+  }
+
+  public long cachedBytes() {
+    return state.tree.cachedBytes();
+  }
+
+  /// Whether a snapshot with this newest revision may read cached spans.
+  boolean mayReadCached(long newest) {
+    return newest > lastSplit;
+  }
+
+  /// A read has scanned a span that is worth caching.
+  synchronized void want(SpanTree.Span span) {
+    if (budget.admitsMore(budgetedBytes)) {
+      wanted.add(span.keys().from());
+    }
+  }
+
+  synchronized boolean hasWanted() {
+    return !wanted.isEmpty();
+  }
+
+  /// A key of each of the next spans to cache.
+  synchronized List<Bytes> takeWanted(int most) {
+    if (!budget.admitsMore(budgetedBytes)) {
+      wanted.clear();
+    }
+    var keys = new ArrayList<Bytes>();
+    while (keys.size() < most && !wanted.isEmpty()) {
+      keys.add(wanted.removeFirst());
+    }
+    return keys;
+  }
+
+  /// @param span replaces the span with the same keys
+  void cache(SpanTree.Span span) {
+    replace(tree().split(List.of(span)));
+  }
+
+  void uncache(KeyRange range, Predicate<CachedSpan> isDropped) {
+    replace(tree().uncached(range, isDropped));
+  }
+
+  // Loose bounds
+
+  void onLoose(KeyRange range) {
+    loose = range;
   }
 
   /// The last range in which loose bounds have slowed a read; null if there is none.

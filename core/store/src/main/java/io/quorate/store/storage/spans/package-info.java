@@ -10,6 +10,9 @@
 /// A read at an older revision scans the spans in which keys were created or deleted since then.
 /// [RecentCounts] spares the later pages of a list that work.
 ///
+/// A span that a read has scanned becomes a [CachedSpan], if the node's [SpanBudget] has room.
+/// [SpanLoader] reads it once, and each flush then adds its changes.
+///
 /// The tree is derived from the engine and never stored. It changes only the cost of a read, so
 /// replicas need not agree on it. [Spans] keeps it current, and [SpanScanner] builds it in the
 /// background after a start. An image brings the tree of its sender: see [SpanCopy].

@@ -3,11 +3,15 @@ package io.quorate.store.storage.spans;
 import static io.quorate.store.StoreHarness.rangeOf;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.base.Bytes;
 import io.quorate.store.StoreHarness;
 import io.quorate.store.storage.StoreLimits;
 import io.quorate.store.storage.engine.HeapEngines;
 import io.quorate.store.storage.engine.SharedEngine;
+import io.quorate.store.storage.mvcc.Change;
 import io.quorate.store.storage.mvcc.Keys;
+import io.quorate.store.storage.mvcc.Version;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /// A reader is slow between taking a snapshot and taking the spans, so the spans are ahead of it.
@@ -38,5 +42,30 @@ class LateViewTest {
     var all = StoreHarness.parsed(rangeOf("k", "l")).keys();
     assertThat(spans.view(engine.engine()).keys().count(all, Keys.NEWEST)).isEqualTo(KEYS - 80);
     assertThat(spans.view(before).keys().count(all, Keys.NEWEST)).isEqualTo(KEYS);
+  }
+
+  /// A group that follows an etcd gets a large revision in several flushes.
+  @Test
+  void cachedSpanDoesNotShowTheRestOfARevision() {
+    store.fill("k", KEYS);
+    store.flush();
+    var engine = new SharedEngine(engines, store.storage, "1", engines.open("1"));
+    long revision = store.store.revision();
+    var spans = new Spans(revision);
+    spans.useBudget(new SpanBudget(1 << 20));
+    new SpanScanner(engine, store.storage, spans, 4, () -> 0).startIfNeeded();
+    store.settle();
+    var all = StoreHarness.parsed(rangeOf("k", "l")).keys();
+    var before = engine.engine().snapshot();
+    Keys.count(spans.view(before).keys().walk(all, Keys.NEWEST));
+    new SpanLoader(engine, store.storage, spans).startIfNeeded();
+    store.settle();
+    assertThat(spans.cachedBytes()).isPositive();
+
+    var version = new Version(revision, KEYS, revision, 1, 0);
+    var rest = new Change(Bytes.utf8("k000050x"), version, Bytes.EMPTY, null, null);
+    spans.beforeFlush(List.of(rest), List.of(), revision);
+
+    assertThat(Keys.count(spans.view(before).keys().walk(all, Keys.NEWEST))).isEqualTo(KEYS);
   }
 }

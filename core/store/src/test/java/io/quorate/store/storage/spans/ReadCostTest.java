@@ -160,6 +160,21 @@ class ReadCostTest {
   }
 
   @Test
+  void transactionThatListsManyKeysScansThemOnlyOnce() throws Exception {
+    var counted = new Counted(FEW, true);
+    var list = RequestOp.newBuilder().setRequestRange(all());
+    var put = RequestOp.newBuilder().setRequestPut(putOf("other", "value"));
+    counted.cost(all()); // fills the cache
+    counted.store.settle();
+    long before = counted.steps;
+
+    var written = counted.store.txn(TxnRequest.newBuilder().addSuccess(list).addSuccess(put)).txn();
+
+    assertThat(written.getResponses(0).getResponseRange().getKvsCount()).isEqualTo(FEW);
+    assertThat(counted.steps - before).isLessThan(LIMITS.loopKeys() / 2);
+  }
+
+  @Test
   void compareAndSwapReadsTheValueOnlyIfItFails() throws Exception {
     var counted = new Counted(10, false);
     counted.store.flush();

@@ -1,0 +1,28 @@
+package io.quorate.store.storage.spans;
+
+/// The memory for the cached spans of all stores of a node. Any thread may use it.
+///
+/// A full cache admits nothing, and evicts only spans that nobody reads. Otherwise a repeated list
+/// that exceeds the cache would evict each span before it reads that span again.
+public final class SpanBudget {
+  private final long capacityBytes;
+  private long usedBytes;
+
+  public SpanBudget(long capacityBytes) {
+    this.capacityBytes = capacityBytes;
+  }
+
+  synchronized void add(long bytes) {
+    usedBytes += bytes;
+  }
+
+  /// Whether a store may cache further spans. It leaves a part to other groups, and to the changes
+  /// of its own spans.
+  synchronized boolean admitsMore(long ownBytes) {
+    return ownBytes < 3 * (capacityBytes - usedBytes);
+  }
+
+  synchronized boolean isExceeded() {
+    return usedBytes > capacityBytes;
+  }
+}
