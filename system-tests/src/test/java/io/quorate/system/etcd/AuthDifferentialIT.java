@@ -117,7 +117,12 @@ class AuthDifferentialIT {
     var caller = caller(changesRights);
     boolean isUser = DrawnAuthCalls.USERS.contains(caller);
     if (isUser && !theirs.hasToken(caller)) {
-      askSame(number, authCalls.login(caller), caller, theirs, ours);
+      var login = authCalls.login(caller);
+      // Quorate delays wrong passwords by up to a second, so it gets only a sample of them.
+      if (number % 25 == 0
+          || !theirs.ask(login, Contestant.NOBODY, false).contains(Failure.AUTH_FAILED.text())) {
+        askSame(number, login, caller, theirs, ours);
+      }
     }
     boolean hasToken = theirs.hasToken(caller);
     var request = changesRights ? authCalls.next() : calls.next();

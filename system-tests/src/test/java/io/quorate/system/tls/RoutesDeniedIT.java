@@ -61,6 +61,10 @@ class RoutesDeniedIT {
   private static final Set<String> FOR_ANY_USER =
       Set.of("Groups/List", "Groups/Overview", "Groups/Activity", "Transactions/Resolve");
 
+  /// They concern the caller's own tenant, whichever group the call names.
+  private static final String FOR_ADMINISTRATORS =
+      "Auth/(AuthEnable|User.*|RoleAdd|RoleList|RoleDelete)|Users/Permissions";
+
   private static final Set<String> FOR_USERS_OF_THE_GROUP =
       Set.of(
           "Cluster/MemberList",
@@ -117,7 +121,10 @@ class RoutesDeniedIT {
           expect(
               certified.outcomes(method, tokens.get(2)), name, isForAnyUser, "permission denied");
           expect(
-              certified.outcomes(method, tokens.get(4)), name, isForAnyUser, "permission denied");
+              certified.outcomes(method, tokens.get(4)),
+              name,
+              isForAnyUser || name.matches(FOR_ADMINISTRATORS),
+              "permission denied");
           expect(
               certified.outcomes(method, tokens.get(3)),
               name,
