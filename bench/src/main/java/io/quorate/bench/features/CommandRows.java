@@ -15,9 +15,9 @@ record CommandRows(List<String> program, Path directory) {
   static final String FACE = "command";
 
   List<Row> of(Data data) {
-    var key = KeyContestant.key(data.randomKey());
+    var key = KeySide.key(data.randomKey());
     var value = data.randomValue();
-    var all = KeyContestant.PREFIX;
+    var all = KeySide.PREFIX;
     var file = directory.resolve("snapshot.db");
     return List.of(
         new Row(FACE, "put", Kind.CONSTANT, () -> run("put", "--", "command", value)),
@@ -34,7 +34,7 @@ record CommandRows(List<String> program, Path directory) {
             Kind.SCAN,
             () -> {
               run("snapshot", "save", file.toString());
-              KeyContestant.checkSnapshot(data, Files.size(file));
+              KeySide.checkSnapshot(data, Files.size(file));
               Files.delete(file);
             }));
   }

@@ -1,6 +1,7 @@
 package io.quorate.bench.features;
 
 import java.util.Base64;
+import java.util.Locale;
 import java.util.concurrent.ThreadLocalRandom;
 
 /// What a store holds while its rows are timed.
@@ -29,8 +30,11 @@ record Data(int keys, int valueBytes, boolean isChurned) {
     return ThreadLocalRandom.current().nextInt(keys);
   }
 
-  /// Without the number of keys.
+  String titleWithoutKeys() {
+    return String.format(Locale.ROOT, "%,d B, %s", valueBytes, isChurned ? "after churn" : "fresh");
+  }
+
   String title() {
-    return "%,d B, %s".formatted(valueBytes, isChurned ? "after churn" : "fresh");
+    return String.format(Locale.ROOT, "%,d keys of %s", keys, titleWithoutKeys());
   }
 }

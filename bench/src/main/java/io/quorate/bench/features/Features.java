@@ -8,6 +8,7 @@ import io.quorate.bench.systems.Ensemble;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.regex.Pattern;
 
 /// Times each row at two sizes that differ tenfold, with small and large values, fresh and after
@@ -42,16 +43,16 @@ public final class Features {
   /// @param keys the larger number of keys with small values
   public void measureKeys(Contender ours, Contender peer, List<String> commands, int keys)
       throws Exception {
-    try (var one = new KeyContestant(ours, commands.getFirst());
-        var other = new KeyContestant(peer, commands.getLast())) {
+    try (var one = new KeySide(ours, commands.getFirst());
+        var other = new KeySide(peer, commands.getLast())) {
       measure(List.of(one, other), keys, keys / 10);
     }
   }
 
   /// The same for ZooKeeper's protocol.
   public void measureTrees(Ensemble ours, Ensemble peer, int znodes) throws Exception {
-    try (var one = new TreeContestant(Product.QUORATE, ours);
-        var other = new TreeContestant(Product.ZOOKEEPER, peer)) {
+    try (var one = new TreeSide(Product.QUORATE, ours);
+        var other = new TreeSide(Product.ZOOKEEPER, peer)) {
       measure(List.of(one, other), znodes, znodes);
     }
   }
@@ -60,9 +61,9 @@ public final class Features {
     return ranking;
   }
 
-  private void measure(List<Contestant> both, int smallValues, int largeValues) throws Exception {
-    for (var contestant : both) {
-      warmUp(contestant, new Data(smallValues / 100, SMALL_VALUE, false));
+  private void measure(List<Side> both, int smallValues, int largeValues) throws Exception {
+    for (var side : both) {
+      warmUp(side, new Data(smallValues / 100, SMALL_VALUE, false));
     }
     for (var fresh :
         List.of(
@@ -74,13 +75,13 @@ public final class Features {
         if (rowsOf(both.getFirst(), data).isEmpty()) {
           continue;
         }
-        System.err.printf("%,d keys of %s%n", data.keys(), data.title());
-        for (var contestant : both) {
-          if (!data.isChurned() || rowsOf(contestant, fresh).isEmpty()) {
-            contestant.fill(fresh);
+        System.err.println(data.title());
+        for (var side : both) {
+          if (!data.isChurned() || rowsOf(side, fresh).isEmpty()) {
+            side.fill(fresh);
           }
           if (data.isChurned()) {
-            contestant.churn(data);
+            side.churn(data);
           }
         }
         timeRows(both, data);
@@ -88,24 +89,24 @@ public final class Features {
     }
   }
 
-  private List<Row> rowsOf(Contestant contestant, Data data) {
-    return contestant.rows(data).stream()
+  private List<Row> rowsOf(Side side, Data data) {
+    return side.rows(data).stream()
         .filter(row -> selected.matcher(nameOf(row, data)).find())
         .toList();
   }
 
   private static String nameOf(Row row, Data data) {
-    return "%s; %,d keys of %s".formatted(row.name(), data.keys(), data.title());
+    return row.name() + "; " + data.title();
   }
 
   /// Each row gets the same time. etcd compiles nothing, so its turn only warms the clients.
-  private void warmUp(Contestant contestant, Data data) throws Exception {
-    System.err.println("warm-up of " + contestant.system().title);
-    contestant.fill(data);
-    var goesOn = Generator.during(contestant.system().isEtcd() ? warmUp.dividedBy(6) : warmUp);
+  private void warmUp(Side side, Data data) throws Exception {
+    System.err.println("warm-up of " + side.system().title);
+    side.fill(data);
+    var goesOn = Generator.during(side.system().isEtcd() ? warmUp.dividedBy(6) : warmUp);
     while (goesOn.test(0)) {
-      contestant.churn(data);
-      for (var row : contestant.rows(data.churned())) {
+      side.churn(data);
+      for (var row : side.rows(data.churned())) {
         if (!row.face().equals(CommandRows.FACE)) {
           millis(row);
         }
@@ -113,7 +114,7 @@ public final class Features {
     }
   }
 
-  private void timeRows(List<Contestant> both, Data data) throws Exception {
+  private void timeRows(List<Side> both, Data data) throws Exception {
     var ours = rowsOf(both.getFirst(), data);
     var theirs = rowsOf(both.getLast(), data);
     for (int i = 0; i < ours.size(); i++) {
@@ -122,7 +123,8 @@ public final class Features {
       var name = ROW + nameOf(ours.get(i), data) + ": ms";
       table.add(name, both.getFirst().system(), our);
       table.add(name, both.getLast().system(), their);
-      System.err.printf("  %-44s %9.2f %9.2f %6.2f%n", ours.get(i).name(), our, their, their / our);
+      System.err.printf(
+          Locale.ROOT, "  %-44s %9.2f %9.2f %6.2f%n", ours.get(i).name(), our, their, their / our);
       ranking.add(ours.get(i), data, our, their);
     }
   }

@@ -47,7 +47,7 @@ public final class Ranking {
   void add(Row row, Data data, double ours, double theirs) {
     lines
         .computeIfAbsent(
-            "%s (%s)".formatted(row.name(), data.title()),
+            "%s (%s)".formatted(row.name(), data.titleWithoutKeys()),
             title -> new Line(row, title, new ArrayList<>()))
         .times
         .add(new Time(data.keys(), ours, theirs));

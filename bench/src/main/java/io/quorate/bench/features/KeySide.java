@@ -32,7 +32,7 @@ import java.util.Map;
 
 /// Quorate or etcd, with the rows of etcd's API. All calls go to the leader. Beside Quorate's Java
 /// client, etcd gets jetcd.
-final class KeyContestant implements Contestant {
+final class KeySide implements Side {
   static final String PREFIX = "service.";
   private static final String GRPC = "gRPC";
   private static final int PUTS_PER_TRANSACTION = 100;
@@ -53,7 +53,7 @@ final class KeyContestant implements Contestant {
   private long replayedRevision;
 
   /// @param client the system's command
-  KeyContestant(Contender nodes, String client) throws IOException, InterruptedException {
+  KeySide(Contender nodes, String client) throws IOException, InterruptedException {
     this.nodes = nodes;
     this.address = nodes.addresses().get(nodes.awaitLeader());
     this.channel = nodes.leaderChannel();
@@ -67,7 +67,7 @@ final class KeyContestant implements Contestant {
   }
 
   static String key(int number) {
-    return "%sinstances/%07d".formatted(PREFIX, number);
+    return PREFIX + "instances/" + (10_000_000 + number);
   }
 
   @Override

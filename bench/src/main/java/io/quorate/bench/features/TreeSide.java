@@ -22,7 +22,7 @@ import org.apache.zookeeper.ZooDefs.Ids;
 import org.apache.zookeeper.ZooKeeper;
 
 /// A tree of Quorate or ZooKeeper, with ZooKeeper's own client at the leader.
-final class TreeContestant implements Contestant {
+final class TreeSide implements Side {
   private static final String FACE = "ZooKeeper";
   private static final int SESSION_MILLIS = 30_000;
   private static final int PER_MULTI = 100;
@@ -36,7 +36,7 @@ final class TreeContestant implements Contestant {
   private String parent = "";
   private int fills;
 
-  TreeContestant(Product system, Ensemble nodes) throws IOException, InterruptedException {
+  TreeSide(Product system, Ensemble nodes) throws IOException, InterruptedException {
     this.system = system;
     this.nodes = nodes;
     this.address = nodes.addresses().get(nodes.awaitLeader());
@@ -49,7 +49,7 @@ final class TreeContestant implements Contestant {
   }
 
   private String path(int number) {
-    return "%s/n%07d".formatted(parent, number);
+    return parent + "/n" + (10_000_000 + number);
   }
 
   private static byte[] value(Data data) {

@@ -4,7 +4,7 @@ import io.quorate.bench.systems.Contender.Product;
 import java.util.List;
 
 /// Three running nodes of one system.
-interface Contestant extends AutoCloseable {
+interface Side extends AutoCloseable {
   Product system();
 
   /// Replaces all keys by these.
