@@ -79,7 +79,7 @@ public final class Overload {
                             }));
     if (sent.perSecond() < 0.75 * perSecond) {
       throw new IllegalStateException(
-          "the generator could not send %.0f lists per second".formatted(perSecond));
+          "the generator could not send %s lists per second".formatted((long) perSecond));
     }
     long ended = System.nanoTime();
     client.list(Tenant.OBJECTS).join();
