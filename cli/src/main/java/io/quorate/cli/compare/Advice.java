@@ -59,10 +59,6 @@ public final class Advice {
 
   private Sentence sentence(Measure measure, List<String> best, List<Metric> metrics) {
     var shown = metrics.getFirst();
-    var list =
-        shown.ranking().stream()
-            .map(entry -> entry.getKey() + " " + ResultFormatter.spread(entry.getValue()))
-            .collect(Collectors.joining(", "));
     var text = new StringBuilder();
     if (!isAll(best)) {
       text.append("choose ").append(either(best)).append(", ").append(shown.lead());
@@ -73,12 +69,18 @@ public final class Advice {
     if (shown.nodes() > 0) {
       text.append(", ").append(ResultFormatter.nodes(List.of(shown.nodes())));
     }
-    text.append(": ").append(list);
-    if (metrics.size() > 1) {
-      var others = metrics.stream().skip(1).map(Metric::nodes).toList();
-      text.append("; likewise with ").append(ResultFormatter.nodes(others));
+    text.append(": ").append(listed(shown));
+    for (var other : metrics.subList(1, metrics.size())) {
+      var result = isAll(best) ? whyNone(other) : other.lead();
+      text.append(". With %s nodes, %s: %s".formatted(other.nodes(), result, listed(other)));
     }
     return new Sentence(measure.concern(), best, text.append('.').toString());
+  }
+
+  private static String listed(Metric metric) {
+    return metric.ranking().stream()
+        .map(entry -> entry.getKey() + " " + ResultFormatter.spread(entry.getValue()))
+        .collect(Collectors.joining(", "));
   }
 
   private static String either(List<String> protocols) {

@@ -7,7 +7,6 @@ import io.quorate.cli.output.Table;
 import io.quorate.cli.output.Terminal;
 import io.quorate.cli.output.TextFiles;
 import io.quorate.node.settings.Protocols;
-import io.quorate.simulation.world.Regions;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Files;
@@ -19,6 +18,7 @@ import java.util.List;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /// `quorate compare`: runs the protocols with the same workload, in the simulator and as real
@@ -27,6 +27,8 @@ import picocli.CommandLine.Option;
     name = "compare",
     description = {
       "Compares all protocols with the same workload, and recommends one for each purpose.",
+      "With --round-trips, it recommends a whole configuration for your regions: protocol, voters,"
+          + " leader and read option, with the command that creates such a group.",
       "The simulator counts the messages, bytes, fsyncs and delays of a write and the delays of a"
           + " read at each consistency level, and plays failovers and partitions. Three real"
           + " processes per protocol run on this machine: puts, gets and SIGKILL of the"
@@ -40,9 +42,6 @@ public final class CompareCommand extends BaseCommand {
   private static final List<Integer> DEFAULT_NODES = List.of(3, 5, 7);
   private static final List<Integer> QUICK_NODES = List.of(3, 5);
   private static final int WIDTH = 100;
-
-  /// Half of the simulated election timeout.
-  private static final int MAX_ROUND_TRIP_MILLIS = 500;
 
   /// From this time on, a quick run simulates only what it needs. So it takes about a minute on a
   /// busy machine, too.
@@ -81,17 +80,11 @@ public final class CompareCommand extends BaseCommand {
       description = "Sizes of simulated clusters, 3 to 9 (default: 3,5,7, with --quick 3,5).")
   @Nullable List<Integer> nodes;
 
-  @Option(
-      names = "--round-trips",
-      paramLabel = "MS",
-      split = ",",
-      description =
-          "Also simulate your regions, with these round trips in milliseconds: a-b for two regions;"
-              + " a-b,a-c,b-c for three; then a-d,b-d,c-d and so on. The leader is in a. The"
-              + " verdict then uses these figures.")
-  @Nullable List<String> roundTrips;
+  @Mixin DemandOptions demand = new DemandOptions();
 
-  @Option(names = "--quick", description = "Fewer and shorter runs, in about a minute.")
+  @Option(
+      names = "--quick",
+      description = "Fewer and shorter runs, in about a minute, or two with --round-trips.")
   boolean quick;
 
   @Option(names = "--simulated-only", description = "Start no real processes.")
@@ -148,7 +141,7 @@ public final class CompareCommand extends BaseCommand {
     if (sizes().stream().distinct().count() < sizes().size()) {
       throw new IllegalArgumentException("--nodes contains a size twice");
     }
-    if (regions() != null && realOnly) {
+    if (demand.parse() != null && realOnly) {
       throw new IllegalArgumentException("--round-trips are simulated, so leave out --real-only");
     }
     requireWritable("--output", output);
@@ -191,23 +184,6 @@ public final class CompareCommand extends BaseCommand {
     return nodes != null ? nodes : quick ? QUICK_NODES : DEFAULT_NODES;
   }
 
-  private @Nullable Regions regions() {
-    if (roundTrips == null) {
-      return null;
-    }
-    return new Regions(roundTrips.stream().map(CompareCommand::nanosOf).toList());
-  }
-
-  private static long nanosOf(String roundTrip) {
-    var number = roundTrip.replaceFirst("ms\\s*$", "").strip();
-    if (!number.matches("\\d+(\\.\\d+)?") || Double.parseDouble(number) > MAX_ROUND_TRIP_MILLIS) {
-      throw new IllegalArgumentException(
-          "--round-trips must be milliseconds from 0 to %s, such as 30,80,100, and not \"%s\""
-              .formatted(MAX_ROUND_TRIP_MILLIS, roundTrip));
-    }
-    return Math.round(Double.parseDouble(number) * 1e6);
-  }
-
   private int seeds() {
     return seeds > 0 ? seeds : quick ? QUICK_SEEDS : DEFAULT_SEEDS;
   }
@@ -225,16 +201,18 @@ public final class CompareCommand extends BaseCommand {
       metrics.addAll(real.metrics());
     }
     var partitions = new ArrayList<PartitionFigure>();
+    Recommendation recommendation = null;
     boolean isShortened = false;
     if (!realOnly) {
       var limit =
           quick && seeds == 0
               ? QUICK_LIMIT.minusNanos(System.nanoTime() - start)
               : Duration.ofDays(1);
-      var simulated = new SimulatedPart(sizes(), regions(), seed, seeds(), limit, progress());
+      var simulated = new SimulatedPart(sizes(), demand.parse(), seed, seeds(), limit, progress());
       simulated.run(Runtime.getRuntime().availableProcessors());
       metrics.addAll(0, simulated.metrics());
       partitions.addAll(simulated.partitions());
+      recommendation = simulated.recommendation();
       isShortened = simulated.isShortened();
     }
     metrics.addAll(CodePart.metrics());
@@ -246,7 +224,7 @@ public final class CompareCommand extends BaseCommand {
             seed,
             simulatedOnly ? 0 : effort.rounds(),
             machine(isShortened));
-    return new Figures(setting, Protocols.names(), metrics, partitions);
+    return new Figures(setting, Protocols.names(), metrics, partitions, recommendation);
   }
 
   private String commandLine() {
@@ -310,13 +288,7 @@ public final class CompareCommand extends BaseCommand {
 
   private void print(Figures figures, double seconds) {
     var out = spec.commandLine().getOut();
-    for (var sheet : Sheet.of(figures)) {
-      out.println(sheet.title());
-      var table = new Table(sheet.heads().toArray(String[]::new));
-      sheet.rows().forEach(row -> table.row(row.toArray()));
-      table.lines().forEach(out::println);
-      out.println();
-    }
+    Sheet.of(figures).forEach(sheet -> print(out, sheet));
     out.println("Recommendations");
     for (var sentence : Advice.of(figures)) {
       printWrapped(out, "- %s: %s".formatted(sentence.concern(), sentence.because()));
@@ -328,9 +300,32 @@ public final class CompareCommand extends BaseCommand {
         paragraph.reasons().forEach(reason -> out.println("  " + reason));
       }
     }
-    out.println(ShortAnswer.OTHERWISE);
+    ShortAnswer.remarks(figures).forEach(remark -> printWrapped(out, remark));
+    if (figures.recommendation() != null) {
+      print(out, figures.recommendation());
+    }
     out.printf(Locale.ROOT, "%nmeasured in %.0f s; page: %s%n", seconds, output.toAbsolutePath());
     out.flush();
+  }
+
+  private static void print(PrintWriter out, Sheet sheet) {
+    out.println(sheet.title());
+    var table = new Table(sheet.heads().toArray(String[]::new));
+    sheet.rows().forEach(row -> table.row(row.toArray()));
+    table.lines().forEach(out::println);
+    out.println();
+  }
+
+  private static void print(PrintWriter out, Recommendation recommendation) {
+    out.printf("%nRecommended configuration%n");
+    printWrapped(out, recommendation.lead());
+    out.println();
+    recommendation.best().commands().forEach(command -> out.println("  " + command));
+    out.println();
+    print(out, recommendation.times());
+    recommendation.notes().forEach(note -> printWrapped(out, "- " + note));
+    out.printf("%nWhat other choices would change%n");
+    recommendation.alternatives().forEach(other -> printWrapped(out, "- " + other));
   }
 
   private static void printWrapped(PrintWriter out, String text) {

@@ -1,15 +1,18 @@
 package io.quorate.cli.compare;
 
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /// All results of one run of `compare`.
 ///
 /// @param protocols in display order
+/// @param recommendation null if the user has given no regions
 public record Figures(
     Setting setting,
     List<String> protocols,
     List<Metric> metrics,
-    List<PartitionFigure> partitions) {
+    List<PartitionFigure> partitions,
+    @Nullable Recommendation recommendation) {
   /// The parameters and the environment of the run.
   ///
   /// @param command the command line that repeats the run

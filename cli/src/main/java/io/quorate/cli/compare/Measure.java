@@ -96,13 +96,13 @@ public enum Measure {
       "Hosts and links that fail silently"),
   TAKEOVER_APART(
       Part.TAKEOVER,
-      "the same with round trips of 100 ms",
+      "time without writes when the leader's process ends, round trips of 100 ms",
       "ms",
       Better.LESS,
       "Nodes on two continents, leaders that are restarted"),
   TAKEOVER_FAR(
       Part.TAKEOVER,
-      "the same with round trips of 500 ms",
+      "time without writes when the leader's process ends, round trips of 500 ms",
       "ms",
       Better.LESS,
       "Nodes connected by slow links, leaders that are restarted"),
@@ -113,38 +113,6 @@ public enum Measure {
       Better.LESS,
       "Nodes far apart, leaders that change often"),
   // In the simulator, with the round trips of the command line.
-  REGION_PUT(
-      Part.REGIONS, "put, mean of all nodes", "ms", Better.LESS, "Writes from all your regions"),
-  REGION_PUT_SLOWEST(
-      Part.REGIONS,
-      "put at the slowest node",
-      "ms",
-      Better.LESS,
-      "Writes from your farthest region"),
-  REGION_GET(
-      Part.REGIONS,
-      "linearizable get, mean of all nodes",
-      "ms",
-      Better.LESS,
-      "Linearizable reads from all your regions"),
-  REGION_GET_SLOWEST(
-      Part.REGIONS,
-      "linearizable get at the slowest node",
-      "ms",
-      Better.LESS,
-      "Linearizable reads from your farthest region"),
-  REGION_DELAYED_PUT(
-      Part.REGIONS,
-      "with local reads: put, mean of all nodes",
-      "ms",
-      Better.LESS,
-      "Writes to a group with local reads"),
-  REGION_LOCAL_GET(
-      Part.REGIONS,
-      "with local reads: linearizable get, mean of all nodes",
-      "ms",
-      Better.LESS,
-      "Local reads in all your regions"),
   REGION_TAKEOVER_PROCESS(
       Part.REGIONS,
       "time without writes when the leader's process ends",
@@ -215,12 +183,10 @@ public enum Measure {
             + " election timeout is a second. When a process ends, the other nodes see its"
             + " connections close. A host that is cut off is only silent."),
     REGIONS(
-        "In your regions, simulated",
-        "The nodes are dealt to the regions in turn, and the leader is in the first region. Eight"
-            + " clients call one node at a time, and disks take no time. Local reads have the"
-            + " delay that quorate status suggests, and their gets run beside one put per second."
-            + " The verdict uses these"
-            + " figures instead of those for other distances."),
+        "Loss of the leader in your regions, simulated",
+        "The groups have no read option. Their voters and leaders are where the table of"
+            + " configurations shows them. The verdict uses these figures instead of those for"
+            + " other distances."),
     REAL(
         "Real processes on this machine",
         "Three nodes, and one client process that is connected to the leader over loopback;"

@@ -29,7 +29,7 @@ public final class Page {
     return page.html.toString();
   }
 
-  /// The figures without recommendations.
+  /// The figures and the ranked configurations, without the sentences.
   public static String json(Figures figures) {
     return new Gson().toJson(figures);
   }
@@ -88,6 +88,9 @@ public final class Page {
 
   private void head() {
     var setting = figures.setting();
+    if (figures.recommendation() != null) {
+      recommendation(figures.recommendation());
+    }
     line("<h1>Which consensus protocol: %s?</h1>", ResultFormatter.list(figures.protocols()));
     line(
         "<p>Store, clients and faults are the same for all; only the protocol differs. All figures"
@@ -107,6 +110,30 @@ public final class Page {
 
   // Advice
 
+  private void recommendation(Recommendation recommendation) {
+    int start = html.length();
+    line("<section id=\"recommendation\"><h1>Recommended configuration</h1>");
+    line("<p class=\"lead\">%s</p>", recommendation.lead());
+    recommendation.best().commands().forEach(each -> line("<pre><code>%s</code></pre>", each));
+    line("<h3>%s</h3>", recommendation.times().title());
+    table(recommendation.times());
+    bullets(recommendation.notes());
+    line("<h3>What other choices would change</h3>");
+    bullets(recommendation.alternatives());
+    line("<p class=\"soft\">%s</p>", Recommendation.RULE);
+    line("</section>");
+    // A browser would break a line within an option's name.
+    var section =
+        html.substring(start).replaceAll(" (--[a-z-]+)", " <span class=\"flag\">$1</span>");
+    html.replace(start, html.length(), section);
+  }
+
+  private void bullets(List<String> sentences) {
+    line("<ul>");
+    sentences.forEach(sentence -> line("<li>%s</li>", sentence));
+    line("</ul>");
+  }
+
   private void verdict() {
     line("<h2>In short</h2>");
     line("<div class=\"cards\">");
@@ -119,7 +146,7 @@ public final class Page {
       line("</div>");
     }
     line("</div>");
-    line("<p><strong>%s</strong></p>", ShortAnswer.OTHERWISE);
+    ShortAnswer.remarks(figures).forEach(remark -> line("<p><strong>%s</strong></p>", remark));
   }
 
   private void paragraph(ShortAnswer.Paragraph paragraph) {
@@ -127,9 +154,8 @@ public final class Page {
       line("<p class=\"soft\">%s</p>", paragraph.lead());
       return;
     }
-    line("<h4>%s</h4><ul>", paragraph.lead());
-    paragraph.reasons().forEach(reason -> line("<li>%s</li>", reason));
-    line("</ul>");
+    line("<h4>%s</h4>", paragraph.lead());
+    bullets(paragraph.reasons());
   }
 
   private void advice() {
@@ -140,8 +166,8 @@ public final class Page {
     line("<h2>Recommendations</h2>");
     line(
         "<p>This run compared the protocols for %s purposes. For %s of them there is a clear"
-            + " winner; for the other %s there is no clear difference. Choose by the purposes that"
-            + " matter to you.</p>",
+            + " winner; for the other %s there is no clear difference, or too few samples. Choose"
+            + " by the purposes that matter to you.</p>",
         sentences.size(), telling.size(), silent.size());
     list(telling);
     if (!silent.isEmpty()) {
@@ -261,16 +287,22 @@ public final class Page {
   private void tables() {
     line("<h2>All figures</h2>");
     for (var sheet : Sheet.of(figures)) {
-      line("<details><summary>%s</summary><div class=\"wide\"><table><thead><tr>", sheet.title());
-      sheet.heads().forEach(head -> line("<th>%s</th>", head.toLowerCase(Locale.ROOT)));
-      line("</tr></thead><tbody>");
-      for (var row : sheet.rows()) {
-        html.append("<tr>");
-        row.forEach(cell -> line("<td>%s</td>", cell));
-        html.append("</tr>\n");
-      }
-      line("</tbody></table></div></details>");
+      line("<details><summary>%s</summary>", sheet.title());
+      table(sheet);
+      line("</details>");
     }
+  }
+
+  private void table(Sheet sheet) {
+    line("<div class=\"wide\"><table><thead><tr>");
+    sheet.heads().forEach(head -> line("<th>%s</th>", head.toLowerCase(Locale.ROOT)));
+    line("</tr></thead><tbody>");
+    for (var row : sheet.rows()) {
+      html.append("<tr>");
+      row.forEach(cell -> line("<td>%s</td>", cell));
+      html.append("</tr>\n");
+    }
+    line("</tbody></table></div>");
   }
 
   private void method() {

@@ -17,6 +17,16 @@ final class ResultFormatter {
     return String.format(Locale.ROOT, form, value);
   }
 
+  /// Such as `31 ms`.
+  static String millis(double milliseconds) {
+    return milliseconds < 1 ? "under 1 ms" : number(Math.rint(milliseconds)) + " ms";
+  }
+
+  /// A remark to put behind a figure that has too few samples. Otherwise empty.
+  static String ifFew(Samples samples) {
+    return samples.isEnough() ? "" : " (too few samples: %s)".formatted(samples.count());
+  }
+
   /// Such as `1.08 s`.
   static String seconds(double milliseconds) {
     return String.format(Locale.ROOT, "%.2f s", milliseconds / 1_000);

@@ -95,7 +95,11 @@ public record Samples(List<Double> sorted, boolean exact) {
   /// Whether there is no clear difference: too few samples, overlapping confidence intervals, or
   /// close medians.
   public boolean isLike(Samples other) {
-    boolean overlap = low() <= other.high() && other.low() <= high();
-    return !isEnoughBeside(other) || overlap || isClose(other);
+    return !isEnoughBeside(other) || !isApartFrom(other);
+  }
+
+  /// Whether the intervals and the medians differ, however few the samples are.
+  public boolean isApartFrom(Samples other) {
+    return (low() > other.high() || other.low() > high()) && !isClose(other);
   }
 }

@@ -12,6 +12,9 @@ public record Sheet(String title, List<String> heads, List<List<String>> rows) {
   /// The tables of all figures of a run.
   public static List<Sheet> of(Figures figures) {
     var sheets = new ArrayList<Sheet>();
+    if (figures.recommendation() != null) {
+      sheets.add(figures.recommendation().ranking());
+    }
     for (var part : Part.values()) {
       var sheet = of(figures, part);
       if (!sheet.rows.isEmpty()) {

@@ -12,11 +12,14 @@ import java.util.stream.Stream;
 ///
 /// @param strengths the greatest come first
 /// @param weaknesses the same
-public record ShortAnswer(String protocol, List<Reason> strengths, List<Reason> weaknesses) {
-  public static final String OTHERWISE = "If none of this matters to you, take raft, the default.";
-
+/// @param hasFewSamples whether some comparisons could not show a difference
+public record ShortAnswer(
+    String protocol, List<Reason> strengths, List<Reason> weaknesses, boolean hasFewSamples) {
   /// More of them would not be a short answer.
   private static final int MAX_REASONS = 5;
+
+  /// A pause must be shorter by this much to be a reason.
+  private static final double NOTABLE_PAUSE_MILLIS = 100;
 
   /// @param sentence what the protocol does better or worse than the next one
   /// @param ratio of the two figures, at least 1; infinite for writes that do not resume
@@ -31,8 +34,10 @@ public record ShortAnswer(String protocol, List<Reason> strengths, List<Reason> 
   public List<Paragraph> paragraphs() {
     if (strengths.isEmpty() && weaknesses.isEmpty()) {
       var lead =
-          "In this run, %s was neither clearly ahead nor clearly behind.".formatted(protocol);
-      return List.of(new Paragraph(lead, List.of()));
+          hasFewSamples
+              ? "This run has too few samples to tell whether %s is ahead or behind."
+              : "In this run, %s was neither clearly ahead nor clearly behind.";
+      return List.of(new Paragraph(lead.replace("%s", protocol), List.of()));
     }
     return Stream.of(paragraph("Take", strengths), paragraph("Avoid", weaknesses))
         .filter(each -> !each.reasons.isEmpty())
@@ -51,7 +56,35 @@ public record ShortAnswer(String protocol, List<Reason> strengths, List<Reason> 
     return figures.protocols().stream()
         .map(protocol ->
             new ShortAnswer(
-                protocol, reasons(figures, protocol, true), reasons(figures, protocol, false)))
+                protocol,
+                reasons(figures, protocol, true),
+                reasons(figures, protocol, false),
+                !withFewSamples(figures).isEmpty()))
+        .toList();
+  }
+
+  /// The sentences that follow the verdicts.
+  public static List<String> remarks(Figures figures) {
+    var remarks = new ArrayList<String>();
+    var few = withFewSamples(figures).stream().map(part -> "“" + part.title() + "”").toList();
+    if (!few.isEmpty()) {
+      remarks.add(
+          "There are too few samples to show a difference in %s. A run without --quick, and with at least four seeds, has enough."
+              .formatted(ResultFormatter.list(few)));
+    }
+    if (figures.recommendation() == null) {
+      remarks.add("If none of this matters to you, take raft, the default.");
+      remarks.add(
+          "For the voters, the leader and the read option in your regions, add --round-trips.");
+    }
+    return remarks;
+  }
+
+  private static List<Part> withFewSamples(Figures figures) {
+    return figures.metrics().stream()
+        .filter(metric -> !metric.of().values().stream().allMatch(Samples::isEnough))
+        .map(metric -> metric.measure().part())
+        .distinct()
         .toList();
   }
 
@@ -70,10 +103,13 @@ public record ShortAnswer(String protocol, List<Reason> strengths, List<Reason> 
           && metrics.stream()
               .allMatch(
                   each -> (isStrength ? each.best() : each.worst()).equals(List.of(protocol)))) {
-        reasons.add(reason(metrics.getFirst(), isStrength));
+        reasons.add(reason(metrics, isStrength));
       }
     }
     partitions(figures, protocol, isStrength).ifPresent(reasons::add);
+    if (isStrength) {
+      shortestPauses(figures, protocol).ifPresent(reasons::add);
+    }
     reasons.sort(Comparator.comparingDouble(Reason::ratio).reversed());
     return List.copyOf(reasons.subList(0, Math.min(reasons.size(), MAX_REASONS)));
   }
@@ -98,14 +134,54 @@ public record ShortAnswer(String protocol, List<Reason> strengths, List<Reason> 
     }
     String sentence;
     if (!isStrength) {
-      sentence = "It stopped writing in %s of %s partial partitions.".formatted(own, tried);
+      sentence = "It stopped writing in %s of %s partial partitions".formatted(own, tried);
     } else if (own == 0) {
-      sentence = "It alone kept writing in all %s partial partitions.".formatted(tried);
+      sentence = "It alone kept writing in all %s partial partitions".formatted(tried);
     } else {
       sentence =
-          "It kept writing in the most partial partitions, %s of %s.".formatted(tried - own, tried);
+          "It kept writing in the most partial partitions, %s of %s".formatted(tried - own, tried);
     }
-    return Optional.of(new Reason(sentence, Double.POSITIVE_INFINITY));
+    var sizes = possible.stream().map(PartitionFigure::nodes).distinct().toList();
+    return Optional.of(
+        new Reason(
+            "%s (%s).".formatted(sentence, ResultFormatter.nodes(sizes)),
+            Double.POSITIVE_INFINITY));
+  }
+
+  /// The partition in which this protocol saves the most time, if it pauses less than all others.
+  private static Optional<Reason> shortestPauses(Figures figures, String protocol) {
+    Reason found = null;
+    double most = NOTABLE_PAUSE_MILLIS;
+    for (var own : figures.partitions()) {
+      if (!own.protocol().equals(protocol) || !own.isAlwaysInTime()) {
+        continue;
+      }
+      var others =
+          figures.partitions().stream()
+              .filter(each -> each.partition() == own.partition() && each.nodes() == own.nodes())
+              .filter(each -> !each.equals(own) && each.isAlwaysInTime())
+              .sorted(Comparator.comparingDouble(each -> each.gap().median()))
+              .toList();
+      double saved = others.isEmpty() ? 0 : others.getFirst().gap().median() - own.gap().median();
+      if (saved > most && own.gap().isApartFrom(others.getFirst().gap())) {
+        most = saved;
+        var pauses = others.stream().map(each -> pause(each) + " with " + each.protocol()).toList();
+        var sentence =
+            "It pauses for %s in the partition “%s” of %s nodes, against %s%s."
+                .formatted(
+                    pause(own),
+                    own.partition().label(),
+                    own.nodes(),
+                    ResultFormatter.list(pauses),
+                    ResultFormatter.ifFew(own.gap()));
+        found = new Reason(sentence, Double.MAX_VALUE);
+      }
+    }
+    return Optional.ofNullable(found);
+  }
+
+  private static String pause(PartitionFigure figure) {
+    return ResultFormatter.seconds(figure.gap().median());
   }
 
   private static long missed(List<PartitionFigure> partitions, String protocol) {
@@ -114,12 +190,21 @@ public record ShortAnswer(String protocol, List<Reason> strengths, List<Reason> 
         .count();
   }
 
-  private static Reason reason(Metric metric, boolean isStrength) {
+  /// The sentence has the figure of the first cluster size, and those of the others behind it.
+  private static Reason reason(List<Metric> metrics, boolean isStrength) {
+    var metric = metrics.getFirst();
+    var sizes = new StringBuilder(metric.nodes() + " nodes");
+    for (var other : metrics.subList(1, metrics.size())) {
+      sizes.append(
+          "; with %s nodes, %s".formatted(other.nodes(), isStrength ? other.lead() : other.lag()));
+    }
     var ranking = isStrength ? metric.ranking() : metric.ranking().reversed();
     double one = ranking.get(0).getValue().median();
     double next = ranking.get(1).getValue().median();
     return new Reason(
-        sentence(metric.measure(), isStrength ? metric.lead() : metric.lag()),
+        "%s (%s)."
+            .formatted(
+                sentence(metric.measure(), isStrength ? metric.lead() : metric.lag()), sizes),
         Math.max(one, next) / Math.min(one, next));
   }
 
@@ -127,41 +212,35 @@ public record ShortAnswer(String protocol, List<Reason> strengths, List<Reason> 
   private static String sentence(Measure measure, String difference) {
     var template =
         switch (measure) {
-          case DELAYS_AT_LEADER -> "It answers a write at the leader %s.";
-          case DELAYS_AT_FOLLOWER -> "It answers a write at a follower %s.";
-          case MESSAGES_ALONE, BYTES_ALONE -> "It sends %s per write with one client.";
-          case MESSAGES_BUSY, BYTES_BUSY -> "It sends %s per write under load.";
-          case WRITES_PER_FLUSH_ALONE -> "It fits %s into an fsync with one client.";
-          case WRITES_PER_FLUSH_BUSY -> "It fits %s into an fsync under load.";
-          case READ_AT_LEADER -> "It answers a linearizable read at the leader %s.";
-          case READ_AT_FOLLOWER -> "It answers a linearizable read at a follower %s.";
-          case BOUNDED_READ -> "It answers a bounded read %s.";
-          case SEQUENTIAL_READ -> "It answers a sequential read %s.";
-          case EVENTUAL_READ -> "It answers an eventual read %s.";
-          case TAKEOVER_PROCESS -> "It resumes writes %s after the leader's process ends.";
-          case TAKEOVER_HOST -> "It resumes writes %s after the leader's host is cut off.";
-          case TAKEOVER_APART -> "It replaces a leader %s if round trips take 100 ms.";
-          case TAKEOVER_FAR -> "It replaces a leader %s if round trips take 500 ms.";
-          case ELECTION_DELAYS -> "It ends an election %s.";
-          case REGION_PUT -> "It answers a put in your regions %s.";
-          case REGION_PUT_SLOWEST -> "It answers a put in your farthest region %s.";
-          case REGION_GET -> "It answers a linearizable read in your regions %s.";
-          case REGION_GET_SLOWEST -> "It answers a linearizable read in your farthest region %s.";
-          case REGION_DELAYED_PUT -> "With local reads, it answers a put %s.";
-          case REGION_LOCAL_GET -> "With local reads, it answers a linearizable read %s.";
+          case DELAYS_AT_LEADER -> "It answers a write at the leader %s";
+          case DELAYS_AT_FOLLOWER -> "It answers a write at a follower %s";
+          case MESSAGES_ALONE, BYTES_ALONE -> "It sends %s per write with one client";
+          case MESSAGES_BUSY, BYTES_BUSY -> "It sends %s per write under load";
+          case WRITES_PER_FLUSH_ALONE -> "It fits %s into an fsync with one client";
+          case WRITES_PER_FLUSH_BUSY -> "It fits %s into an fsync under load";
+          case READ_AT_LEADER -> "It answers a linearizable read at the leader %s";
+          case READ_AT_FOLLOWER -> "It answers a linearizable read at a follower %s";
+          case BOUNDED_READ -> "It answers a bounded read %s";
+          case SEQUENTIAL_READ -> "It answers a sequential read %s";
+          case EVENTUAL_READ -> "It answers an eventual read %s";
+          case TAKEOVER_PROCESS -> "It resumes writes %s after the leader's process ends";
+          case TAKEOVER_HOST -> "It resumes writes %s after the leader's host is cut off";
+          case TAKEOVER_APART -> "It replaces a leader %s if round trips take 100 ms";
+          case TAKEOVER_FAR -> "It replaces a leader %s if round trips take 500 ms";
+          case ELECTION_DELAYS -> "It ends an election %s";
           case REGION_TAKEOVER_PROCESS ->
-              "In your regions, it resumes writes %s after the leader's process ends.";
+              "In your regions, it resumes writes %s after the leader's process ends";
           case REGION_TAKEOVER_HOST ->
-              "In your regions, it resumes writes %s after the leader's host is cut off.";
-          case PUTS_ALONE -> "It serves %s to one client.";
-          case PUT_P50_ALONE -> "It answers the typical put of one client %s.";
-          case PUT_P99_ALONE -> "It answers the slowest puts of one client %s.";
-          case PUTS_BUSY -> "It serves %s under load.";
-          case PUT_P50_BUSY -> "It answers the typical put %s under load.";
-          case PUT_P99_BUSY -> "It answers the slowest puts %s under load.";
-          case GETS -> "It serves %s for linearizable reads.";
-          case SERIALIZABLE_GETS -> "It serves %s for serializable reads.";
-          case GAP_AFTER_KILL -> "It resumes writes %s after a real leader is killed.";
+              "In your regions, it resumes writes %s after the leader's host is cut off";
+          case PUTS_ALONE -> "It serves %s to one client";
+          case PUT_P50_ALONE -> "It answers the typical put of one client %s";
+          case PUT_P99_ALONE -> "It answers the slowest puts of one client %s";
+          case PUTS_BUSY -> "It serves %s under load";
+          case PUT_P50_BUSY -> "It answers the typical put %s under load";
+          case PUT_P99_BUSY -> "It answers the slowest puts %s under load";
+          case GETS -> "It serves %s for linearizable reads";
+          case SERIALIZABLE_GETS -> "It serves %s for serializable reads";
+          case GAP_AFTER_KILL -> "It resumes writes %s after a real leader is killed";
           case MESSAGE_KINDS, PROMISES, RECORD_KINDS, CODE_SIZE ->
               throw new IllegalArgumentException("no reason to choose a protocol: " + measure);
         };

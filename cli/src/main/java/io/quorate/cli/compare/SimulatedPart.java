@@ -1,5 +1,7 @@
 package io.quorate.cli.compare;
 
+import static java.util.Objects.requireNonNull;
+
 import io.quorate.consensus.Protocol;
 import io.quorate.node.settings.Protocols;
 import io.quorate.services.rpc.Consistency.Level;
@@ -7,14 +9,13 @@ import io.quorate.simulation.experiment.Cost;
 import io.quorate.simulation.experiment.Partition;
 import io.quorate.simulation.experiment.Partitions;
 import io.quorate.simulation.experiment.ReadCost;
+import io.quorate.simulation.experiment.ReadOption;
 import io.quorate.simulation.experiment.RegionCost;
 import io.quorate.simulation.experiment.Takeover;
-import io.quorate.simulation.world.Regions;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.LongSummaryStatistics;
 import java.util.Optional;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
@@ -23,6 +24,7 @@ import java.util.concurrent.Future;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.ToDoubleFunction;
+import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
@@ -31,14 +33,12 @@ public final class SimulatedPart {
   /// Few seeds are enough, because the cost of a write hardly depends on the seed.
   private static final int COST_SEEDS = 5;
 
-  /// The latency of reads hardly depends on the seed either, and there are many levels.
-  private static final int READ_SEEDS = 2;
+  /// The latency of reads hardly depends on the seed either, so it gets just enough for a
+  /// comparison.
+  private static final int READ_SEEDS = 4;
 
   /// Few seeds are enough, because the message delay dominates.
   private static final int APART_SEEDS = 10;
-
-  /// The times of calls between regions hardly depend on the seed.
-  private static final int REGION_SEEDS = 4;
 
   private static final double MILLISECOND = 1e6;
 
@@ -50,28 +50,29 @@ public final class SimulatedPart {
   private volatile boolean isShortened;
 
   private final List<Integer> sizes;
-  private final @Nullable Regions regions;
+  private final @Nullable Demand demand;
   private final long[] seeds;
   private final Progress progress;
   private final List<Metric> metrics = new ArrayList<>();
   private final List<PartitionFigure> partitions = new ArrayList<>();
+  private @Nullable Recommendation recommendation;
   private final AtomicInteger done = new AtomicInteger();
   private final AtomicInteger all = new AtomicInteger();
 
   /// @param sizes the cluster sizes
-  /// @param regions null for none
+  /// @param demand null for none
   /// @param first the first seed
   /// @param count the number of seeds
   /// @param limit after this time, only runs that are needed for a recommendation begin
   public SimulatedPart(
       List<Integer> sizes,
-      @Nullable Regions regions,
+      @Nullable Demand demand,
       long first,
       long count,
       Duration limit,
       Progress progress) {
     this.sizes = sizes;
-    this.regions = regions;
+    this.demand = demand;
     this.endNanos = System.nanoTime() + limit.toNanos();
     this.seeds = LongStream.range(first, first + count).toArray();
     for (int i = 0; i < seeds.length; i++) {
@@ -93,7 +94,15 @@ public final class SimulatedPart {
     return partitions;
   }
 
-  private record Case(String protocol, int nodes) {
+  public @Nullable Recommendation recommendation() {
+    return recommendation;
+  }
+
+  private record Case(String protocol, int nodes, ReadOption reads) {
+    Case(String protocol, int nodes) {
+      this(protocol, nodes, ReadOption.NONE);
+    }
+
     Protocol agreeing() {
       return Protocols.named(protocol);
     }
@@ -137,21 +146,26 @@ public final class SimulatedPart {
   /// @param isNeeded whether fewer runs could not show a difference
   /// @param most the maximum number of seeds
   private <T> Results<T> plan(boolean isNeeded, int most, Experiment<T> experiment) {
+    var cases =
+        sizes.stream()
+            .flatMap(size -> Protocols.names().stream().map(name -> new Case(name, size)));
+    return plan(cases.toList(), isNeeded, most, experiment);
+  }
+
+  private <T> Results<T> plan(
+      Iterable<Case> cases, boolean isNeeded, int most, Experiment<T> experiment) {
     var results = new Results<T>();
-    for (int nodes : sizes) {
-      for (var protocol : Protocols.names()) {
-        var one = new Case(protocol, nodes);
-        var futures = new ArrayList<Future<Optional<T>>>();
-        for (int i = 0; i < Math.min(seeds.length, most); i++) {
-          int place = i;
-          int round = isNeeded ? 0 : i;
-          all.incrementAndGet();
-          var run = new FutureTask<>(() -> run(experiment, seeds[place], round, one));
-          rounds.get(round).add(run);
-          futures.add(run);
-        }
-        results.results.put(one, futures);
+    for (var one : cases) {
+      var futures = new ArrayList<Future<Optional<T>>>();
+      for (int i = 0; i < Math.min(seeds.length, most); i++) {
+        int place = i;
+        int round = isNeeded ? 0 : i;
+        all.incrementAndGet();
+        var run = new FutureTask<>(() -> run(experiment, seeds[place], round, one));
+        rounds.get(round).add(run);
+        futures.add(run);
       }
+      results.results.put(one, futures);
     }
     return results;
   }
@@ -201,7 +215,7 @@ public final class SimulatedPart {
               (seed, one) -> Partitions.measure(seed, one.nodes, one.agreeing(), partition)));
     }
 
-    var inRegions = regions == null ? null : new RegionRuns(regions);
+    var inRegions = demand == null ? null : new RegionRuns(demand);
 
     rounds.forEach(round -> round.forEach(pool::execute));
 
@@ -217,7 +231,7 @@ public final class SimulatedPart {
     metric(Measure.TAKEOVER_FAR, apart500, nanos -> nanos / MILLISECOND);
     metric(Measure.ELECTION_DELAYS, elections, delays -> delays);
     if (inRegions != null) {
-      inRegions.addMetrics();
+      recommendation = inRegions.collect();
     }
     for (int nodes : sizes) {
       for (var entry : apart.entrySet()) {
@@ -229,49 +243,69 @@ public final class SimulatedPart {
     }
   }
 
-  private record RegionTimes(
-      LongSummaryStatistics puts, LongSummaryStatistics gets, double delayedPut, double localGet) {}
-
-  /// The runs with the user's round trips.
+  /// The runs in the user's regions: each protocol, size and read option in its best layout.
   private final class RegionRuns {
-    private static final int CLIENTS = 8;
-
-    private final Results<RegionTimes> calls;
+    private final Demand wanted;
+    private final LinkedHashMap<Case, Layout> layouts = new LinkedHashMap<>();
+    private final Results<List<Choice.Times>> calls;
     private final Results<Long> processEnds;
     private final Results<Long> hostIsCutOff;
 
-    RegionRuns(Regions layout) {
-      calls =
-          plan(
-              true,
-              REGION_SEEDS,
-              (seed, one) -> times(new RegionCost(seed, one.nodes, one.agreeing(), layout)));
-      processEnds = plan(true, APART_SEEDS, takeover(Takeover.Cause.PROCESS_ENDS, layout));
-      hostIsCutOff = plan(true, APART_SEEDS, takeover(Takeover.Cause.HOST_IS_CUT_OFF, layout));
+    RegionRuns(Demand wanted) {
+      this.wanted = wanted;
+      for (int nodes : sizes) {
+        for (var reads : ReadOption.values()) {
+          var layout = Layout.best(wanted, nodes, reads);
+          Protocols.names().stream()
+              .filter(name -> reads.isSupportedBy(Protocols.named(name)))
+              .forEach(name -> layouts.put(new Case(name, nodes, reads), layout));
+        }
+      }
+      // One seed is enough, because the round trips decide the time of a call.
+      calls = plan(layouts.keySet(), true, 1, this::times);
+      processEnds = takeovers(Takeover.Cause.PROCESS_ENDS);
+      hostIsCutOff = takeovers(Takeover.Cause.HOST_IS_CUT_OFF);
     }
 
-    private static RegionTimes times(RegionCost cost) {
-      var puts = cost.measure(RegionCost.Call.PUT, CLIENTS);
-      var gets = cost.measure(RegionCost.Call.GET, CLIENTS);
-      cost.readLocally(gets.getMax());
-      double delayedPut = cost.measure(RegionCost.Call.PUT, CLIENTS).getAverage();
-      return new RegionTimes(puts, gets, delayedPut, cost.meanGetBesidePuts());
+    private Layout layout(Case one) {
+      return requireNonNull(layouts.get(one));
     }
 
-    private static Experiment<Long> takeover(Takeover.Cause cause, Regions layout) {
-      return (seed, one) ->
-          found(Takeover.measure(seed, one.nodes, one.agreeing(), cause, layout), seed, one);
+    private RegionCost group(long seed, Case one) {
+      return RegionCost.ofGroup(seed, one.agreeing(), layout(one).distances(), one.reads);
     }
 
-    void addMetrics() throws InterruptedException {
-      metric(Measure.REGION_PUT, calls, times -> times.puts.getAverage() / MILLISECOND);
-      metric(Measure.REGION_PUT_SLOWEST, calls, times -> times.puts.getMax() / MILLISECOND);
-      metric(Measure.REGION_GET, calls, times -> times.gets.getAverage() / MILLISECOND);
-      metric(Measure.REGION_GET_SLOWEST, calls, times -> times.gets.getMax() / MILLISECOND);
-      metric(Measure.REGION_DELAYED_PUT, calls, times -> times.delayedPut / MILLISECOND);
-      metric(Measure.REGION_LOCAL_GET, calls, times -> times.localGet / MILLISECOND);
+    private List<Choice.Times> times(long seed, Case one) {
+      var group = group(seed, one);
+      long[] puts =
+          IntStream.range(0, one.nodes)
+              .mapToLong(node -> group.measure(RegionCost.Call.PUT, node, 1))
+              .toArray();
+      var gets = group.meanGetsBeside(wanted.writesPerSecond());
+      return layout(one).times(gets::get, node -> puts[node]);
+    }
+
+    private Results<Long> takeovers(Takeover.Cause cause) {
+      Experiment<Long> takeover = (seed, one) -> found(group(seed, one).takeover(cause), seed, one);
+      return plan(layouts.keySet(), true, APART_SEEDS, takeover);
+    }
+
+    Recommendation collect() throws InterruptedException {
       metric(Measure.REGION_TAKEOVER_PROCESS, processEnds, nanos -> nanos / MILLISECOND);
       metric(Measure.REGION_TAKEOVER_HOST, hostIsCutOff, nanos -> nanos / MILLISECOND);
+      var choices = new ArrayList<Choice>();
+      for (var one : layouts.keySet()) {
+        choices.add(
+            new Choice(
+                one.protocol,
+                layout(one).voters().stream().map(wanted.names()::get).toList(),
+                one.reads,
+                one.reads.delayMillis(layout(one).distances()),
+                calls.of(one).getFirst(),
+                samples(processEnds.of(one), nanos -> nanos / MILLISECOND),
+                samples(hostIsCutOff.of(one), nanos -> nanos / MILLISECOND)));
+      }
+      return Recommendation.of(wanted, choices);
     }
   }
 

@@ -89,16 +89,22 @@ class AdviceTest {
         Advice.of(
             new MadeUp()
                 .metric(Measure.TAKEOVER_HOST, 3, LOW, HIGH)
-                .metric(Measure.TAKEOVER_HOST, 5, LOW, HIGH)
+                .metric(Measure.TAKEOVER_HOST, 5, LOW, List.of(40.0, 41.0, 42.0, 43.0))
                 .metric(Measure.TAKEOVER_HOST, 7, HIGH, LOW)
                 .figures());
     assertThat(sentences)
         .extracting(Sentence::chosen)
         .containsExactly(List.of(ONE), List.of(OTHER));
     assertThat(sentences.get(0).because())
-        .contains(", 3 nodes:")
-        .endsWith("likewise with 5 nodes.");
+        .contains("10 ms sooner", ", 3 nodes:", "With 5 nodes, 30 ms sooner: one 11.5");
     assertThat(sentences.get(1).because()).contains(", 7 nodes:");
+  }
+
+  @Test
+  void eachTitleStandsAlone() {
+    assertThat(Measure.values())
+        .extracting(Measure::title)
+        .noneMatch(each -> each.contains("the same"));
   }
 
   @Test

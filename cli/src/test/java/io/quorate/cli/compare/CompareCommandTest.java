@@ -76,6 +76,17 @@ class CompareCommandTest {
     "--output /, '--output / cannot be written'",
     "--json /no/such/directory/page.json, directory /no/such/directory does not exist",
     "--data-dir /no/such/directory, is not a writable directory",
+    "--writes 5, need --round-trips",
+    "'--round-trips 30,80', fit no number of regions",
+    "--round-trips 501, must be milliseconds from 0 to 500",
+    "'--round-trips eu:us=80,eu:asia=90', --round-trips lacks asia:us",
+    "'--round-trips eu:us=80,us:eu=90', contains us:eu twice",
+    "'--round-trips eu:us=80,90', must name two regions each",
+    "--round-trips eu:eu=80, must name two regions each",
+    "--round-trips eu:us=80 --clients asia, the regions are eu and us",
+    "--round-trips eu:us=80 --clients eu=0, a weight above 0",
+    "--round-trips 80 --writes 101, --writes must be a percentage",
+    "--round-trips 80 --writes-per-second 0, must be from 1 to 1000",
     "--quick=x, --quick",
     "--seeds many, --seeds"
   })

@@ -47,6 +47,7 @@ final class MadeUp {
         new Figures.Setting("./quorate compare --output a&b", List.of(3), 4, 1, 0, "2 \"cores\""),
         List.of(ONE, OTHER),
         metrics,
-        partitions);
+        partitions,
+        null);
   }
 }

@@ -22,11 +22,13 @@ class ShortAnswerTest {
             new ShortAnswer(
                 MadeUp.ONE,
                 List.of(),
-                List.of(new Reason("It serves 10 puts/s fewer under load.", 21.5 / 11.5))),
+                List.of(new Reason("It serves 10 puts/s fewer under load (3 nodes).", 21.5 / 11.5)),
+                false),
             new ShortAnswer(
                 MadeUp.OTHER,
-                List.of(new Reason("It serves 10 puts/s more under load.", 21.5 / 11.5)),
-                List.of()));
+                List.of(new Reason("It serves 10 puts/s more under load (3 nodes).", 21.5 / 11.5)),
+                List.of(),
+                false));
   }
 
   @Test
@@ -62,10 +64,10 @@ class ShortAnswerTest {
     var verdicts = ShortAnswer.of(figures);
     assertThat(verdicts.get(0).strengths())
         .extracting(Reason::sentence)
-        .containsExactly("It alone kept writing in all 2 partial partitions.");
+        .containsExactly("It alone kept writing in all 2 partial partitions (5 nodes).");
     assertThat(verdicts.get(1).weaknesses())
         .extracting(Reason::sentence)
-        .containsExactly("It stopped writing in 1 of 2 partial partitions.");
+        .containsExactly("It stopped writing in 1 of 2 partial partitions (5 nodes).");
   }
 
   @Test
@@ -77,12 +79,50 @@ class ShortAnswerTest {
             new PartitionFigure(Partition.STALE_STAR, 5, MadeUp.ONE, 1, 1, one, one, one, one),
             new PartitionFigure(Partition.STALE_STAR, 5, MadeUp.OTHER, 1, 0, one, one, one, one));
     var verdicts =
-        ShortAnswer.of(new Figures(made.setting(), made.protocols(), List.of(), partitions));
+        ShortAnswer.of(new Figures(made.setting(), made.protocols(), List.of(), partitions, null));
     assertThat(verdicts.get(1).paragraphs())
         .containsExactly(
             new ShortAnswer.Paragraph(
                 "Avoid %s if this matters to you:".formatted(MadeUp.OTHER),
-                List.of("It stopped writing in 1 of 1 partial partitions.")));
+                List.of("It stopped writing in 1 of 1 partial partitions (5 nodes).")));
+  }
+
+  @Test
+  void eachClusterSizeHasItsOwnFigure() {
+    var figures =
+        new MadeUp()
+            .metric(Measure.TAKEOVER_HOST, 3, LOW, List.of(40.0, 41.0, 42.0, 43.0))
+            .metric(Measure.TAKEOVER_HOST, 5, LOW, HIGH)
+            .figures();
+    assertThat(ShortAnswer.of(figures).getFirst().strengths().getFirst().sentence())
+        .contains("30 ms sooner")
+        .endsWith("(3 nodes; with 5 nodes, 10 ms sooner).");
+  }
+
+  @Test
+  void tooFewSamplesAreNoTie() {
+    var figures = new MadeUp().metric(Measure.PUTS_BUSY, 3, List.of(1.0), List.of(9.0)).figures();
+    assertThat(ShortAnswer.of(figures).getFirst().paragraphs().getFirst().lead())
+        .contains("too few samples");
+    assertThat(ShortAnswer.remarks(figures).getFirst())
+        .contains("too few samples", Measure.Part.REAL.title());
+  }
+
+  @Test
+  void shortPauseInAPartitionIsAStrength() {
+    var brief = Samples.of(List.of(920.0));
+    var lengthy = Samples.of(List.of(3_050.0));
+    var made = new MadeUp().figures();
+    var partitions =
+        List.of(
+            new PartitionFigure(Partition.STAR, 5, MadeUp.ONE, 1, 1, brief, brief, brief, brief),
+            new PartitionFigure(
+                Partition.STAR, 5, MadeUp.OTHER, 1, 1, lengthy, brief, brief, brief));
+    var verdicts =
+        ShortAnswer.of(new Figures(made.setting(), made.protocols(), List.of(), partitions, null));
+    assertThat(verdicts.get(0).strengths().getFirst().sentence())
+        .contains("0.92 s", "of 5 nodes", "3.05 s with " + MadeUp.OTHER, "too few samples: 1");
+    assertThat(verdicts.get(1).strengths()).isEmpty();
   }
 
   @ParameterizedTest

@@ -1,7 +1,6 @@
 package io.quorate.simulation.experiment;
 
 import io.quorate.consensus.Protocol;
-import io.quorate.services.directory.SuggestedDelay;
 import io.quorate.services.rpc.Consistency;
 import io.quorate.simulation.world.Regions;
 import java.util.ArrayList;
@@ -9,10 +8,9 @@ import java.util.Collections;
 import java.util.List;
 import java.util.LongSummaryStatistics;
 import java.util.function.LongConsumer;
-import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
-/// Measures how long calls take at each node of a healthy cluster in several regions. Node 0 leads,
-/// and only one node has clients at a time.
+/// Measures how long calls take at each node of a healthy cluster in several regions. Node 0 leads.
 public final class RegionCost {
   public enum Call {
     PUT,
@@ -29,14 +27,27 @@ public final class RegionCost {
   private static final long PAUSE = 1_700_000;
 
   private final Testbed testbed;
+  private final long seed;
+  private final Regions regions;
 
   public RegionCost(long seed, int nodes, Protocol protocol, Regions regions) {
+    this.seed = seed;
+    this.regions = regions;
     testbed = Start.led(seed, nodes, protocol);
     testbed.spread(regions);
     for (int node = 0; node < nodes; node++) {
       testbed.get(node, "key", Consistency.EVENTUAL, (_, _) -> {}); // starts its services
     }
     testbed.run(3 * SECOND);
+  }
+
+  /// A cluster whose calls go to a new group with a read option.
+  ///
+  /// @param voters one region for each node
+  public static RegionCost ofGroup(long seed, Protocol protocol, Regions voters, ReadOption reads) {
+    var cost = new RegionCost(seed, voters.count(), protocol, voters);
+    cost.testbed.useGroup(reads, reads.delayMillis(voters));
+    return cost;
   }
 
   /// The median time of a call in nanoseconds, while each client waits for its response.
@@ -53,42 +64,38 @@ public final class RegionCost {
     return took.get(took.size() / 2);
   }
 
-  /// The times at all nodes.
-  public LongSummaryStatistics measure(Call call, int clients) {
-    return IntStream.range(0, testbed.nodes())
-        .mapToLong(node -> measure(call, node, clients))
-        .summaryStatistics();
-  }
-
-  /// Later calls go to a group with local reads, which has the suggested delay.
-  ///
-  /// @param slowestGet in nanoseconds, without local reads
-  public void readLocally(long slowestGet) {
-    testbed.readLocally(SuggestedDelay.millisFor(slowestGet));
-  }
-
-  /// The mean time of a get at all nodes in nanoseconds, while node 0 takes one put per second.
-  public double meanGetBesidePuts() {
-    var took = new LongSummaryStatistics();
+  /// The mean time of a get at each node in nanoseconds, while node 0 takes puts.
+  public List<Double> meanGetsBeside(int putsPerSecond) {
+    var took = Stream.generate(LongSummaryStatistics::new).limit(testbed.nodes()).toList();
     long start = testbed.now();
-    // The first second does not count, because the first get at a node needs a round trip.
-    for (int second = 0; second <= MIXED_SECONDS; second++) {
-      var times = second == 0 ? new LongSummaryStatistics() : took;
-      testbed.at(start + second * SECOND, () -> testbed.put(0, "key", Cost.VALUE, (_, _) -> {}));
-      for (int i = 0; i < GETS_PER_SECOND; i++) {
-        int node = i % testbed.nodes();
-        long asked = start + second * SECOND + i * SECOND / GETS_PER_SECOND;
-        testbed.at(
-            asked,
-            () ->
-                testbed.get(
-                    node, "key", Consistency.LINEARIZABLE, (_, at) -> times.accept(at - asked)));
-      }
+    for (int i = 0; i < (1 + MIXED_SECONDS) * putsPerSecond; i++) {
+      testbed.at(
+          start + i * SECOND / putsPerSecond,
+          () -> testbed.put(0, "key", Cost.VALUE, (_, _) -> {}));
     }
-    if (!testbed.runUntil(() -> took.getCount() == MIXED_SECONDS * GETS_PER_SECOND, 60 * SECOND)) {
+    for (int i = 0; i < (1 + MIXED_SECONDS) * GETS_PER_SECOND; i++) {
+      int node = i % testbed.nodes();
+      // The first second does not count, because the first get at a node needs a round trip.
+      var times = i < GETS_PER_SECOND ? new LongSummaryStatistics() : took.get(node);
+      long asked = start + i * SECOND / GETS_PER_SECOND;
+      testbed.at(
+          asked,
+          () ->
+              testbed.get(
+                  node, "key", Consistency.LINEARIZABLE, (_, at) -> times.accept(at - asked)));
+    }
+    testbed.run((1 + MIXED_SECONDS) * SECOND);
+    long all = MIXED_SECONDS * GETS_PER_SECOND;
+    if (!testbed.runUntil(
+        () -> took.stream().mapToLong(LongSummaryStatistics::getCount).sum() == all, 60 * SECOND)) {
       throw new IllegalStateException("a call failed in a healthy cluster");
     }
-    return took.getAverage();
+    return took.stream().map(LongSummaryStatistics::getAverage).toList();
+  }
+
+  /// Loses node 0, and returns the time without writes as [Takeover] does.
+  public long takeover(Takeover.Cause cause) {
+    return Takeover.untilWritten(testbed, seed, cause, Collections.max(regions.roundTrips()));
   }
 
   private void next(Call call, int node, int left, List<Long> took) {

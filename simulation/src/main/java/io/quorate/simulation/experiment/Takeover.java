@@ -1,8 +1,6 @@
 package io.quorate.simulation.experiment;
 
 import io.quorate.consensus.Protocol;
-import io.quorate.simulation.world.Regions;
-import java.util.Collections;
 
 /// Measures the time without writes after the loss of the leader.
 public final class Takeover {
@@ -53,14 +51,6 @@ public final class Takeover {
         led(seed, nodes, protocol, surroundings), seed, cause, surroundings.roundTrip);
   }
 
-  /// The same in regions. The leader is in the first one.
-  public static long measure(
-      long seed, int nodes, Protocol protocol, Cause cause, Regions regions) {
-    var testbed = Start.led(seed, nodes, protocol);
-    testbed.spread(regions);
-    return untilWritten(testbed, seed, cause, Collections.max(regions.roundTrips()));
-  }
-
   /// The time in nanoseconds from the loss of the leader until another node leads.
   ///
   /// @return -1 if there was no new leader within a minute
@@ -87,7 +77,7 @@ public final class Takeover {
     return testbed;
   }
 
-  private static long untilWritten(Testbed testbed, long seed, Cause cause, long roundTrip) {
+  static long untilWritten(Testbed testbed, long seed, Cause cause, long roundTrip) {
     int leader = testbed.leader();
     var writes = new Probes(testbed, VALUE);
     writes.begin(Math.max(EVERY, roundTrip / PUTS_PER_ROUND_TRIP), node -> node != leader);

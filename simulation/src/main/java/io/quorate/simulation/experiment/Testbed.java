@@ -10,6 +10,7 @@ import io.quorate.api.RangeRequest;
 import io.quorate.api.RangeResponse;
 import io.quorate.api.quorate.CreateGroupRequest;
 import io.quorate.api.quorate.MoveGroupLeaderRequest;
+import io.quorate.api.quorate.SwitchGroupRequest;
 import io.quorate.base.Bytes;
 import io.quorate.consensus.Protocol;
 import io.quorate.consensus.Self;
@@ -111,13 +112,25 @@ public final class Testbed extends NumberedCluster {
     run(ELECTION_TIMEOUT); // until the nodes know their distances
   }
 
-  /// Creates a group with local reads that node 0 leads. Later puts and gets go to that group.
-  public void readLocally(int delayMillis) {
-    var name = "local";
+  /// Creates a group with a read option that node 0 leads. Later puts and gets go to that group.
+  ///
+  /// @param delayMillis of local reads, or 0
+  public void useGroup(ReadOption reads, int delayMillis) {
+    var name = "app";
     await(
         "Create",
         CreateGroupRequest.newBuilder().setName(name).setLocalReadsMillis(delayMillis).build());
     run(2 * ELECTION_TIMEOUT);
+    if (reads == ReadOption.LEASE || reads == ReadOption.LEADERLESS) {
+      await(
+          "Switch",
+          SwitchGroupRequest.newBuilder()
+              .setName(name)
+              .setLeaderLeaseMillis(reads == ReadOption.LEASE ? ReadOption.LEASE_MILLIS : 0)
+              .setLeaderlessReads(reads == ReadOption.LEADERLESS)
+              .build());
+      run(2 * ELECTION_TIMEOUT);
+    }
     await(
         "MoveLeader",
         MoveGroupLeaderRequest.newBuilder()

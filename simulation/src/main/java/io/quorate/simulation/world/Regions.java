@@ -63,6 +63,17 @@ public record Regions(List<Long> roundTrips) {
     return lower == higher ? 0 : roundTrips.get(pairs(higher) + lower);
   }
 
+  /// These regions in the given order. A region may repeat, so that each node can get its own.
+  public Regions select(List<Integer> regions) {
+    var selected = new ArrayList<Long>();
+    for (int higher = 1; higher < regions.size(); higher++) {
+      for (int lower : regions.subList(0, higher)) {
+        selected.add(between(lower, regions.get(higher)));
+      }
+    }
+    return new Regions(selected);
+  }
+
   /// The least time of a put at a node: its entry goes to the leader, from there to a majority, and
   /// their acknowledgements come back to the node.
   public long ofPut(int origin, int leader, int nodes) {

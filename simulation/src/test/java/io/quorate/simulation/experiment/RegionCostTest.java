@@ -3,20 +3,43 @@ package io.quorate.simulation.experiment;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.consensus.Protocol;
+import io.quorate.consensus.paxos.MultiPaxos;
+import io.quorate.consensus.raft.Raft;
 import io.quorate.simulation.scenarios.fixtures.Variants;
 import io.quorate.simulation.world.Regions;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 
 class RegionCostTest {
+  private static final Regions VOTERS = Regions.ofMillis(30, 80, 100);
+
   @ParameterizedTest
   @Variants.OneProtocol
   void localReadsMoveTheCostToTheWrites(Protocol protocol) {
-    var cost = new RegionCost(1, 3, protocol, Regions.ofMillis(30, 80, 100));
-    assertThat(cost.meanGetBesidePuts() / 1e6).isBetween(46.0, 50.0);
+    var plain = RegionCost.ofGroup(1, protocol, VOTERS, ReadOption.NONE);
+    assertGets(plain, 30, 30, 80);
 
-    cost.readLocally(80_000_000);
+    var local = RegionCost.ofGroup(1, protocol, VOTERS, ReadOption.LOCAL);
+    assertThat(local.measure(RegionCost.Call.PUT, 2, 1) / 1e6).isBetween(200.0, 203.0);
+    assertGets(local, 0, 0, 0);
+  }
 
-    assertThat(cost.measure(RegionCost.Call.PUT, 2, 1) / 1e6).isBetween(200.0, 203.0);
-    assertThat(cost.meanGetBesidePuts() / 1e6).isLessThan(5);
+  @Test
+  void leaseSparesTheLeaderItsRoundTrip() {
+    assertGets(RegionCost.ofGroup(1, Raft.PROTOCOL, VOTERS, ReadOption.LEASE), 0, 30, 80);
+  }
+
+  @Test
+  void leaderlessReadsAskTheNearestMajority() {
+    var voters = Regions.ofMillis(80, 100, 30);
+    assertGets(
+        RegionCost.ofGroup(1, MultiPaxos.PROTOCOL, voters, ReadOption.LEADERLESS), 80, 30, 30);
+  }
+
+  private static void assertGets(RegionCost cost, double... leastMillis) {
+    var gets = cost.meanGetsBeside(1);
+    for (int node = 0; node < leastMillis.length; node++) {
+      assertThat(gets.get(node) / 1e6).isBetween(leastMillis[node], leastMillis[node] + 5);
+    }
   }
 }

@@ -8,6 +8,7 @@ import com.google.gson.JsonParser;
 import io.quorate.node.settings.Protocols;
 import io.quorate.server.disk.Directories;
 import io.quorate.system.Cluster;
+import io.quorate.system.pages.Browser;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -76,6 +77,46 @@ class CompareIT {
       assertThat(metric.getAsJsonObject().getAsJsonObject("of").keySet())
           .as(metric.toString())
           .containsExactlyElementsOf(Protocols.names());
+    }
+    nothingIsLeft();
+  }
+
+  @Test
+  void pageWithRealProcessesAndRegionsBeginsWithTheConfiguration() throws Exception {
+    var process =
+        start(
+            "--quick",
+            "--nodes=3",
+            "--seeds=1",
+            "--round-trips=eu:us=12,eu:asia=70,us:asia=140",
+            "--clients=eu=50,us=30,asia=20");
+    try {
+      assertThat(process.waitFor(5, TimeUnit.MINUTES)).isTrue();
+    } finally {
+      end(process);
+    }
+    assertThat(process.exitValue()).as(Files.readString(directory.resolve("err"))).isZero();
+    try (var browser = Browser.start()) {
+      browser.open(directory.resolve("compare.html").toUri().toString());
+      assertThat(browser.text("main > :first-child"))
+          .containsSubsequence(
+              "Take raft with 3 voters",
+              "quorate group create app --protocol raft --replicas 3 --zones asia,eu,us"
+                  + " --leader-zone eu --local-reads 110ms",
+              "A fail-over",
+              "too few samples",
+              "Next best is",
+              "--leader-lease");
+      assertThat(browser.text("#recommendation td:first-child")).isEqualTo("asia\neu\nus");
+      assertThat(browser.text("h2")).contains("Real processes", "in your regions");
+      browser.eval("document.querySelectorAll('details').forEach(each => each.open = true)");
+      for (int width : List.of(1280, 375)) {
+        browser.resize(width, 1800);
+        browser.screenshot("compare-" + width);
+        assertThat(browser.eval("document.documentElement.scrollWidth").getAsInt())
+            .isLessThanOrEqualTo(width);
+      }
+      assertThat(browser.problems()).isEmpty();
     }
     nothingIsLeft();
   }
