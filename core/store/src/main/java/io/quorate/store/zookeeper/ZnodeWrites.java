@@ -19,7 +19,7 @@ import io.quorate.store.zookeeper.wire.Packet;
 import io.quorate.store.zookeeper.wire.Replies;
 import java.util.List;
 import java.util.Locale;
-import java.util.Map;
+import java.util.TreeMap;
 import java.util.function.Consumer;
 
 /// Applies the writes of one connection, each at a revision of its own. The checks have ZooKeeper's
@@ -104,7 +104,7 @@ final class ZnodeWrites {
   private Bytes reply(Packet read) {
     long revision = writes.revision();
     return new TreeRead(
-            command.session(), access, revision, List.of(read), Map.of(), 1, Long.MAX_VALUE)
+            command.session(), access, revision, List.of(read), new TreeMap<>(), 1, Long.MAX_VALUE)
         .answer(writes.keys(), revision)
         .frames();
   }
