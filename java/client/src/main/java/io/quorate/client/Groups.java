@@ -227,6 +227,16 @@ public final class Groups {
         .collect(Collectors.toUnmodifiableMap(each -> each.getName(), each -> each.getSizeInUse()));
   }
 
+  /// Returns the use of each group that has a quota. Needs no quorum.
+  public List<QuotaStatus> quotas() {
+    return knownToNode().getGroupsList().stream()
+        .filter(each -> each.getSettings().getQuotaBytes() > 0)
+        .map(each ->
+            new QuotaStatus(
+                each.getName(), each.getSizeInUse(), each.getSettings().getQuotaBytes()))
+        .toList();
+  }
+
   /// Returns the zones of the groups that name any, by the name of the group.
   public Map<String, GroupZones> zones() {
     return calls

@@ -6,6 +6,7 @@ import io.quorate.cli.admin.health.MemberNames;
 import io.quorate.cli.admin.health.MissingReplicas;
 import io.quorate.cli.options.ClusterOptions;
 import io.quorate.cli.output.Failures;
+import io.quorate.cli.output.Table;
 import io.quorate.cli.output.Text;
 import io.quorate.client.Changes;
 import io.quorate.client.GroupStatus;
@@ -15,6 +16,7 @@ import io.quorate.client.NodeStatus;
 import io.quorate.client.Placement;
 import io.quorate.client.QuorateClient;
 import io.quorate.client.QuorateException;
+import io.quorate.client.QuotaStatus;
 import io.quorate.client.TreeStatus;
 import io.quorate.client.ZoneDistance;
 import java.time.Duration;
@@ -30,6 +32,9 @@ import java.util.stream.Collectors;
 
 /// Asks the nodes for all that `quorate status` shows.
 final class Survey {
+  /// A group that uses a larger share of its quota gets a warning, as in the console.
+  private static final double NEARLY_FULL = 0.8;
+
   private static final Placement UNKNOWN =
       new Placement(new Changes(List.of(), List.of(), 0), List.of(), List.of());
 
@@ -151,7 +156,31 @@ final class Survey {
     view.warnings().addAll(view.moves().warnings());
     view.addProblems(view.moves().problems());
     view.warnings().addAll(waitingGroups(client, rows, placement));
+    view.warnings().addAll(nearlyFullGroups(client, rows, answers));
     return view;
+  }
+
+  /// A group with an alarm is among the problems instead.
+  private List<String> nearlyFullGroups(
+      QuorateClient client, List<Row> rows, List<Answer> answers) {
+    var alarmed =
+        answers.stream()
+            .flatMap(answer -> answer.groups.stream())
+            .filter(group -> !group.alarms().isEmpty())
+            .map(GroupStatus::name)
+            .collect(Collectors.toSet());
+    return askFurthest(client, rows, node -> node.groups().quotas(), List.<QuotaStatus>of())
+        .stream()
+        .filter(each -> cluster.covers(each.group()) && !alarmed.contains(each.group()))
+        .filter(each -> each.usedBytes() > NEARLY_FULL * each.quotaBytes())
+        .map(each ->
+            "the group %s takes %s of its quota of %s: quorate group measure %s shows what fills it"
+                .formatted(
+                    each.group(),
+                    Table.bytes(each.usedBytes()),
+                    Table.bytes(each.quotaBytes()),
+                    each.group()))
+        .toList();
   }
 
   private RunningNodes runningNodes(QuorateClient client, List<Answer> answers) {
