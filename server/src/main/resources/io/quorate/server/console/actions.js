@@ -1,9 +1,9 @@
 // The actions that change the cluster.
 
 import { call, txn } from './api.js';
-import { escaped, shortened, toText, visibleName } from './bytes.js';
+import { escaped, shortened, toInput, visibleName } from './bytes.js';
 import { confirm } from './dialog.js';
-import { commandAt, hex, size } from './format.js';
+import { commandAt, hex, number, size } from './format.js';
 import { answeringVoters, nameOf, quotaOf } from './overview.js';
 import { zoneList } from './placement.js';
 
@@ -53,12 +53,15 @@ export function moveLeader(overview, group, candidates) {
 /**
  * The optional fields for the settings of a group.
  *
- * @param {Record<'replicas' | 'zones' | 'learnerZones' | 'leaderZone' | 'owner' | 'quota', string>} otherwise what each empty field means
+ * @param {Record<'replicas' | 'zones' | 'learnerZones' | 'leaderZone' | 'owner' | 'quota' | 'maxCalls' | 'maxWrites' | 'delay', string>} otherwise
+ *   what each empty field means
  * @returns {Record<string, import('./dialog.js').Field>}
  */
 function settingFields(otherwise) {
   const ofZones = (/** @type {string} */ placeholder) =>
     ({ required: false, placeholder, title: `Names of zones with commas, or ${NO_ZONE} to remove the setting` });
+  const limit = (/** @type {string} */ placeholder) =>
+    ({ required: false, placeholder, inputMode: 'numeric', pattern: '0|[1-9][0-9]{0,8}', title: 'A whole number, or 0 for no limit' });
   return {
     replicas: {
       label: 'Replicas (optional)',
@@ -72,6 +75,12 @@ function settingFields(otherwise) {
       label: 'Quota in MiB (optional)',
       attributes: { required: false, placeholder: otherwise.quota, inputMode: 'numeric', pattern: '[1-9][0-9]{0,8}', title: 'A whole number above 0' },
     },
+    maxCalls: { label: 'Calls/s at each node (optional)', attributes: limit(otherwise.maxCalls) },
+    maxWrites: { label: 'Written KiB/s at each node (optional)', attributes: limit(otherwise.maxWrites) },
+    delay: {
+      label: 'Delay of local reads in ms (optional)',
+      attributes: { ...limit(otherwise.delay), pattern: '[1-4]?[0-9]{1,2}|500', title: 'A number from 1 to 500, or 0 for off' },
+    },
   };
 }
 
@@ -81,7 +90,7 @@ function zonesIn(text) {
 }
 
 /** @param {import('./dialog.js').Values} values */
-function settingFlags({ replicas, zones, learnerZones, leaderZone, owner, quota }) {
+function settingFlags({ replicas, zones, learnerZones, leaderZone, owner, quota, maxCalls, maxWrites, delay }) {
   return [
     replicas && `--replicas=${replicas}`,
     zones && `--zones=${zonesIn(zones)}`,
@@ -89,18 +98,23 @@ function settingFlags({ replicas, zones, learnerZones, leaderZone, owner, quota 
     leaderZone && `--leader-zone=${zonesIn(leaderZone)}`,
     owner && `--owner=${owner}`,
     quota && `--quota=${quota}MiB`,
+    maxCalls && `--max-calls=${maxCalls}`,
+    maxWrites && `--max-write-bytes=${maxWrites}KiB`,
+    delay && `--local-reads=${delay}ms`,
   ].filter(Boolean);
 }
 
 /** Undefined if all fields are empty. @param {import('./dialog.js').Values} values */
-function settingsOf({ replicas, zones, learnerZones, leaderZone, owner, quota }) {
-  return replicas || zones || learnerZones || leaderZone || owner || quota ? {
+function settingsOf({ replicas, zones, learnerZones, leaderZone, owner, quota, maxCalls, maxWrites }) {
+  return replicas || zones || learnerZones || leaderZone || owner || quota || maxCalls || maxWrites ? {
     zones: zones ? { names: zonesIn(zones) } : undefined,
     learner_zones: learnerZones ? { names: zonesIn(learnerZones) } : undefined,
     leader_zone: leaderZone ? zonesIn(leaderZone).join() : undefined,
     replicas: replicas ? Number(replicas.replace('default', '0')) : undefined,
     owner: owner || undefined,
     quota_bytes: quota ? String(Number(quota) * 2 ** 20) : undefined,
+    max_calls: maxCalls || undefined,
+    max_write_bytes: maxWrites ? String(Number(maxWrites) * 2 ** 10) : undefined,
   } : undefined;
 }
 
@@ -114,13 +128,14 @@ export function createGroup() {
       protocol: { label: 'Protocol', options: CHOICES },
       ...settingFields({
         replicas: 'on the voters of default', zones: 'all', learnerZones: 'none', leaderZone: 'any',
-        owner: 'a user without roles', quota: 'that of the nodes',
+        owner: 'a user without roles', quota: 'that of the nodes', maxCalls: 'no limit', maxWrites: 'no limit', delay: 'off',
       }),
     },
     command: (values) => commandAt(['group', 'create', values.name || 'NAME', '--protocol', values.protocol, ...settingFlags(values)]),
     run: async (values) => {
-      const { name, protocol } = values;
-      await call('/quorate/v1/Groups/Create', { name, protocol, settings: settingsOf(values) }, PATIENT);
+      const { name, protocol, delay } = values;
+      const local_reads_millis = delay ? Number(delay) : undefined;
+      await call('/quorate/v1/Groups/Create', { name, protocol, settings: settingsOf(values), local_reads_millis }, PATIENT);
       return `The group ${name} is created.`;
     },
   });
@@ -128,7 +143,7 @@ export function createGroup() {
 
 /** @param {Group} group */
 export function configureGroup(group) {
-  const { name, settings: present } = group;
+  const { name, settings: present, suggested_local_reads_millis: suggested } = group;
   const fields = settingFields({
     replicas: `now ${present?.replicas ?? 'default'}`,
     zones: `now ${present?.zones ? zoneList(present.zones) : 'all'}`,
@@ -136,10 +151,14 @@ export function configureGroup(group) {
     leaderZone: `now ${present?.leader_zone ? visibleName(present.leader_zone) : 'any'}`,
     owner: `now ${present?.owner ? visibleName(present.owner) : 'none'}`,
     quota: `now ${quotaOf(group) === Infinity ? 'none' : size(quotaOf(group))}`,
+    maxCalls: `now ${Number(present?.max_calls) > 0 ? number(present?.max_calls) : 'no limit'}`,
+    maxWrites: `now ${Number(present?.max_write_bytes) > 0 ? size(present?.max_write_bytes) : 'no limit'}`,
+    delay: `now ${group.local_reads_millis ?? 'off'}${suggested ? `, suggested ${suggested}` : ''}`,
   });
   if (name === 'default') {
     delete fields.owner;
     delete fields.learnerZones;
+    delete fields.delay;
   }
   confirm({
     title: `Change the settings of ${name}`,
@@ -150,8 +169,9 @@ export function configureGroup(group) {
     command: (values) => commandAt(['group', 'set', name, ...settingFlags(values)]),
     run: async (values) => {
       const settings = settingsOf(values);
-      if (!settings) throw new Error('all fields are empty: fill in the setting that should change');
-      await call('/quorate/v1/Groups/Configure', { name, settings }, PATIENT);
+      if (!settings && !values.delay) throw new Error('all fields are empty: fill in the setting that should change');
+      if (settings) await call('/quorate/v1/Groups/Configure', { name, settings }, PATIENT);
+      if (values.delay) await call('/quorate/v1/Groups/Switch', { name, local_reads_millis: Number(values.delay) }, PATIENT);
       return `The settings of ${name} are changed.`;
     },
   });
@@ -218,7 +238,7 @@ export function breakLock(group, lock) {
     title: `Break the lock ${shortened(lock.name)}`,
     effect: `Guarded writes with the token ${tokens} fail from then on. The next client in the queue gets the lock.`,
     verb: 'Break lock',
-    command: () => commandAt(['locks', `--break=${toText(lock.name) ?? escaped(lock.name)}`], group),
+    command: () => commandAt(['locks', `--break=${toInput(lock.name) ?? escaped(lock.name)}`], group),
     run: async () => {
       const { succeeded } = await txn({
         compare: lock.holders.map(({ key, create_revision }) => ({ key, target: 'CREATE', create_revision })),

@@ -9,11 +9,14 @@
  * @typedef {{ group?: string, signal?: AbortSignal, millis?: number }} Options
  */
 
-/** gRPC's status codes, and one for a node that does not answer. */
+/** gRPC's status codes, and two for a node that does not answer or has no quorum. */
 export const Code = {
+  NO_QUORUM: -2,
   NO_ANSWER: -1,
   DEADLINE_EXCEEDED: 4,
+  NOT_FOUND: 5,
   PERMISSION_DENIED: 7,
+  FAILED_PRECONDITION: 9,
   OUT_OF_RANGE: 11,
   UNIMPLEMENTED: 12,
   UNAVAILABLE: 14,
@@ -33,11 +36,17 @@ export function hasCode(error, ...codes) {
   return error instanceof Failure && codes.includes(error.code);
 }
 
+/** Whether the user lacks the right, or the group is gone. The page must then drop what it has read. @param {unknown} error */
+export function isRefusal(error) {
+  return hasCode(error, Code.PERMISSION_DENIED, Code.NOT_FOUND, Code.UNAUTHENTICATED);
+}
+
 /** The token is kept only here, so a reload logs the user out. */
 export const session = {
   user: '',
   token: '',
   needsLogin: false,
+  /** Runs when the login has ended, or when a right is lost. */
   onRefused: () => {},
   /** @type {string[]} a client URL of each member, for commands */
   endpoints: [],
@@ -146,6 +155,25 @@ export async function* messages(path, body, signal) {
       yield result;
     }
   }
+}
+
+/**
+ * Throws the error of a call that needs a quorum, with the code NO_QUORUM if that is its cause. A lost node lets such a
+ * call time out too, but then it also fails to send a file.
+ *
+ * @param {unknown} error @returns {Promise<never>}
+ */
+export async function diagnose(error) {
+  const mayLackQuorum = hasCode(error, Code.NO_ANSWER, Code.DEADLINE_EXCEEDED)
+    || (hasCode(error, Code.UNAVAILABLE) && /leader|timed out/.test(String(error)));
+  if (!mayLackQuorum) throw error;
+  const { ok } = await send('/console/icon.svg', { cache: 'no-store', signal: limited({ millis: 2000 }) });
+  throw ok ? new Failure(Code.NO_QUORUM, 'the node has no quorum') : noAnswer();
+}
+
+/** Succeeds only for the role root, and for the administrators of a tenant. @param {AbortSignal} signal */
+export function confirmAdministrator(signal) {
+  return call('/v3/auth/role/list', {}, { signal });
 }
 
 /** @param {string} name @param {string} password */

@@ -1,7 +1,7 @@
 // The frame of the console: navigation, login, and the state of the connection.
 
 import { h, render } from './lib/preact.js';
-import { Code, endLogin, hasCode, session } from './api.js';
+import { Code, endLogin, hasCode, isRefusal, session } from './api.js';
 import { visibleName } from './bytes.js';
 import { ClusterView } from './cluster.js';
 import { CoordinationView } from './coordination.js';
@@ -11,13 +11,14 @@ import { clock, sentence } from './format.js';
 import { KeysView } from './keys.js';
 import { Live } from './live.js';
 import { LoadView } from './load.js';
-import { Login } from './login.js';
+import { LOGIN_NEEDS_QUORUM, Login } from './login.js';
 import { MapView } from './map.js';
 import { confirmQuorum, consoleOf, homeOf, loadOverview, nameOf } from './overview.js';
+import { REGAIN_QUORUM } from './problems.js';
 import { claimPlace, currentRoute, forgetPlace, go, href } from './route.js';
 import { TreeView } from './tree.js';
 import { UsersView } from './users.js';
-import { badge, button, empty, valueOf } from './widgets.js';
+import { badge, button, empty, section, valueOf } from './widgets.js';
 
 /** @typedef {import('./route.js').Route} Route */
 
@@ -46,8 +47,11 @@ function logOut() {
 /** @extends {Live<{}>} */
 class App extends Live {
   overview = this.poll(1500, loadOverview);
-  quorum = this.poll(1000, confirmQuorum);
-  /** The user whose data the views hold. They stay, with their drafts, while that user logs in again. */
+  quorum = this.poll(1000, (signal) => confirmQuorum(signal).catch((error) => {
+    this.overview.refresh(); // It tells whether the node is lost.
+    throw error;
+  }));
+  /** The user who has logged in last. Its drafts stay while it logs in again. */
   viewer = '';
   /** @type {Set<string>} the groups that were trees when they last reported their state */
   trees = new Set();
@@ -55,6 +59,7 @@ class App extends Live {
   componentDidMount() {
     session.onRefused = () => {
       closeDialog();
+      if (session.needsLogin) this.overview.data = undefined;
       this.forceUpdate();
     };
     addEventListener('hashchange', () => {
@@ -68,31 +73,36 @@ class App extends Live {
   }
 
   onLogin() {
-    if (this.viewer !== session.user) {
-      this.overview.data = undefined;
-      forgetDrafts();
-    }
+    if (this.viewer !== session.user) forgetDrafts();
     claimPlace(session.user);
     this.viewer = session.user;
-    this.overview.error = this.quorum.error = undefined;
+    this.overview.data = this.overview.error = this.quorum.error = undefined;
     this.refresh();
     this.forceUpdate();
+  }
+
+  /** Whether the node works, but refuses this user. A certificate may name a user who does not exist. */
+  get isRefused() {
+    return isRefusal(this.overview.error) || hasCode(this.overview.error, Code.FAILED_PRECONDITION);
   }
 
   /** @returns {{ state: string, text: string } | undefined} undefined unless the page may be out of date */
   trouble() {
     const { overview, quorum } = this;
     const node = overview.data ? nameOf(overview.data, overview.data.self) : 'The node';
-    if (hasCode(overview.error, Code.NO_ANSWER)) {
+    const lacksQuorum = hasCode(quorum.error, Code.NO_QUORUM);
+    // Before a login, the overview waits for a quorum too.
+    if (hasCode(overview.error, Code.NO_ANSWER) && (overview.data || !lacksQuorum)) {
       return { state: 'Node lost', text: `${node} does not answer. Check that it runs, and that you can reach it.` };
     }
-    if (overview.error) return { state: 'Node unavailable', text: sentence(overview.error) };
-    if (quorum.error) {
+    if (lacksQuorum) {
       return {
         state: 'No quorum',
         text: `${node} is cut off from the majority, or the majority is down. Check the other nodes and the network.`,
       };
     }
+    const error = overview.error ?? (hasCode(quorum.error, Code.NO_ANSWER) || isRefusal(quorum.error) ? undefined : quorum.error);
+    if (error) return { state: 'Node unavailable', text: sentence(error) };
     const isLate = [overview, quorum].some((poll) => poll.data && !poll.isCurrent);
     return isLate ? { state: 'Waiting', text: `${node} has not answered yet.` } : undefined;
   }
@@ -105,8 +115,8 @@ class App extends Live {
       .map((node) => [' ', h('a', { href: consoleOf(node) + location.hash }, node.name)]);
     return h('div', { id: 'trouble' },
       h('strong', null, `${state}. `), text,
-      ' What you see may be out of date.',
-      this.quorum.at > 0 && ` A quorum last confirmed it at ${clock(this.quorum.at)}.`,
+      data && ' What you see may be out of date.',
+      data && this.quorum.at > 0 && ` A quorum last confirmed it at ${clock(this.quorum.at)}.`,
       links.length > 0 && [' Other consoles:', links]);
   }
 
@@ -126,16 +136,32 @@ class App extends Live {
     return this.trees.has(name);
   }
 
+  /** Replaces all views while the node gives no overview. */
+  explanation() {
+    const { error } = this.overview;
+    const notice = (/** @type {string} */ title, /** @type {string[]} */ ...texts) =>
+      section('explanation', title, texts.map((text) => h('p', null, text)));
+    if (hasCode(error, Code.NOT_FOUND)) {
+      return notice('You have no group', sentence(error), 'Ask the operator of the cluster for a new one. This page then continues by itself.');
+    }
+    if (this.isRefused) return notice('No access', sentence(error), 'Ask the operator of the cluster to check your user.');
+    if (error && hasCode(this.quorum.error, Code.NO_QUORUM)) {
+      return notice('The cluster cannot be shown', LOGIN_NEEDS_QUORUM, REGAIN_QUORUM,
+        'The console of another node may still have a quorum. This page continues by itself.');
+    }
+    return empty(error ? 'This page continues when the node answers.' : 'Loading…');
+  }
+
   /** @param {Route} route @param {boolean} isConfirmed */
   view(route, isConfirmed) {
     const { group } = route;
+    const { data } = this.overview;
+    if (!data || this.isRefused) return this.explanation();
     if (route.view === 'cluster') return h(ClusterView, { overview: this.overview, isConfirmed });
     if (route.view === 'map') return h(MapView, { overview: this.overview });
     if (route.view === 'load') return h(LoadView, null);
-    // The list of groups tells whether the user has a home.
-    if (!this.overview.data && !this.overview.error) return empty('Loading…');
     if (route.view === 'users') {
-      return h(UsersView, { key: group, group, groups: this.overview.data?.groups ?? [], groupChoice: this.groupChoice(route) });
+      return h(UsersView, { key: group, group, groups: data.groups, home: homeOf(data), groupChoice: this.groupChoice(route) });
     }
     const isTree = this.isTree(group);
     return [
@@ -164,17 +190,17 @@ class App extends Live {
     const route = currentRoute();
     if (!Object.hasOwn(VIEWS, route.view)) route.view = 'cluster';
     route.group = (this.overview.data && homeOf(this.overview.data)) ?? route.group;
-    const trouble = session.needsLogin ? undefined : this.trouble();
-    const isConfirmed = !trouble && this.quorum.isCurrent;
+    const trouble = session.needsLogin || this.isRefused ? undefined : this.trouble();
+    const isConfirmed = !trouble && this.overview.isCurrent && this.quorum.isCurrent && !session.needsLogin;
     document.title = `${trouble ? `${trouble.state} · ` : ''}${VIEWS[route.view]} · Quorate`;
     return [
       this.header(route, trouble ? badge('bad', trouble.state) : isConfirmed && badge('good', 'Live')),
       h('div', { role: 'alert', class: 'alerts' }, trouble && this.banner(trouble)),
       h('main', { class: trouble && 'unconfirmed' },
         h('h1', { class: 'unseen' }, VIEWS[route.view]),
-        session.needsLogin && h(Login, { hasExpired: this.viewer !== '', onDone: () => this.onLogin() }),
-        (!session.needsLogin || this.viewer)
-          && h('div', { key: this.viewer, class: 'view', hidden: session.needsLogin }, this.view(route, isConfirmed))),
+        session.needsLogin
+          ? h(Login, { hasExpired: this.viewer !== '', onDone: () => this.onLogin() })
+          : h('div', { class: 'view' }, this.view(route, isConfirmed))),
     ];
   }
 }

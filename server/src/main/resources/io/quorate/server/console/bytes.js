@@ -4,14 +4,31 @@
 const decoder = new TextDecoder('utf-8', { fatal: true, ignoreBOM: true });
 const encoder = new TextEncoder();
 
-/** A sequence of UTF-8, or else any single byte. */
-const SEQUENCE = /[\xc2-\xdf][\x80-\xbf]|[\xe0-\xef][\x80-\xbf]{2}|[\xf0-\xf4][\x80-\xbf]{3}|[^]/g;
+const segmenter = new Intl.Segmenter();
 
-/** Characters that a reader cannot see, or that reorder the text around them. */
-const HIDDEN = /(?! )[\p{C}\p{Z}]/u;
+/** A sequence of UTF-8 beyond ASCII, or else a single high byte. */
+const SEQUENCE = /[\xc2-\xdf][\x80-\xbf]|[\xe0-\xef][\x80-\xbf]{2}|[\xf0-\xf4][\x80-\xbf]{3}|[\x80-\xff]/g;
 
-/** Selects a glyph or joins two. Text may contain it, but two keys must not look alike because of it. */
-const IGNORABLE = /\p{Default_Ignorable_Code_Point}/u;
+/** Control characters, and those that reverse the letters after them. */
+const NOT_TEXT = /(?![\t\n]|\r\n)[\p{Cc}\u202d\u202e]/u;
+
+/** These marks belong to scripts that run from right to left. Elsewhere, they would only reorder digits. */
+const RIGHT_TO_LEFT = { mark: /[\u061c\u200f\u202b\u2067]/, letter: /(?=\p{L})[\u0590-\u08ff\ufb1d-\ufefc\u{1e800}-\u{1efff}]/u };
+
+/** Spaces that a reader can tell apart, and the joiners and selectors that shape the characters next to them. */
+const SHAPING = [
+  /[ \u3000]/u,
+  /(?<=[\u0600-\u0dff\u1780-\u18af])(?:\u200c|\u200d)/u,
+  /(?<=\p{Extended_Pictographic}|\p{Emoji_Modifier}|\ufe0f)\u200d(?=\p{Extended_Pictographic})/u,
+  /(?<=\p{Extended_Pictographic}|\p{Ideographic})\p{Variation_Selector}|\ufe0f(?=\u20e3)/u,
+  /\u{1f3f4}[\u{e0061}-\u{e007a}]+\u{e007f}/u,
+].map((each) => each.source).join('|');
+
+/** Matches each character that a reader cannot see. Its group matches those that are exempt. */
+const INVISIBLE = new RegExp(String.raw`(${SHAPING})|[\p{C}\p{Z}\p{Default_Ignorable_Code_Point}]`, 'gu');
+
+/** The search for the beginning of a character looks this far back. An emoji can have 35 bytes. */
+const LONGEST_CHARACTER = 64;
 
 const LONGEST_NAME = 200;
 
@@ -47,39 +64,90 @@ export function decode(bytes) {
   }
 }
 
-/**
- * @param {string} bytes
- * @returns {string | undefined} undefined unless a text field can show and return them unchanged
- */
+/** @param {string} bytes @returns {string | undefined} undefined unless they are text, in any script */
 export function toText(bytes) {
   const text = decode(bytes);
-  return text === undefined || HIDDEN.test(text.replace(/[\n\t]/g, '')) ? undefined : text;
+  if (text === undefined || NOT_TEXT.test(text)) return undefined;
+  return RIGHT_TO_LEFT.mark.test(text) && !RIGHT_TO_LEFT.letter.test(text) ? undefined : text;
+}
+
+/** @param {string} bytes @returns {string | undefined} undefined unless a text field or a terminal returns them unchanged */
+export function toInput(bytes) {
+  return bytes.includes('\r') ? undefined : toText(bytes);
+}
+
+/** The characters of a text that a reader cannot see, such as `U+200B`. @param {string} text */
+export function invisibleIn(text) {
+  const found = new Set();
+  for (const [character, exempt] of text.matchAll(INVISIBLE)) {
+    if (!exempt && character > ' ') found.add(character.codePointAt(0));
+  }
+  return [...found].map((point) => `U+${point.toString(16).toUpperCase().padStart(4, '0')}`);
+}
+
+/** @param {string} bytes */
+function hexEscapes(bytes) {
+  return Array.from(bytes, (byte) => `\\x${byte.charCodeAt(0).toString(16).padStart(2, '0')}`).join('');
 }
 
 /**
- * Writes any bytes as one line of visible text, with `\xNN` for a byte and `\\` for a backslash.
+ * Writes any bytes as one line of visible text, with `\xNN` for a byte and `\\` for a backslash. Two keys do not look
+ * alike because of an invisible character.
  *
  * @param {string} bytes
  */
 export function escaped(bytes) {
-  return bytes.replace(SEQUENCE, (sequence) => {
+  return bytes.replaceAll('\\', '\\\\')
     // A single high byte is never UTF-8, and the decoder's exception is slow.
-    const text = sequence.length === 1 && sequence >= '\x80' ? undefined : decode(sequence);
-    if (text === '\\') return '\\\\';
-    if (text !== undefined && !HIDDEN.test(text) && !IGNORABLE.test(text)) return text;
-    return Array.from(sequence, (byte) => `\\x${byte.charCodeAt(0).toString(16).padStart(2, '0')}`).join('');
+    .replace(SEQUENCE, (sequence) => (sequence.length > 1 && decode(sequence)) || hexEscapes(sequence))
+    .replace(INVISIBLE, (character, exempt) => exempt ?? hexEscapes(character < '\x80' ? character : fromText(character)));
+}
+
+/** Like {@link escaped}, but UTF-8 keeps its lines. @param {string} bytes */
+export function escapedLines(bytes) {
+  return decode(bytes) === undefined ? escaped(bytes) : bytes.split('\n').map(escaped).join('\n');
+}
+
+/** The last place up to an index at which a cut splits no character, accent or emoji. @param {string} text @param {number} index */
+export function textBoundary(text, index) {
+  if (index >= text.length) return text.length;
+  const from = Math.max(0, index - LONGEST_CHARACTER);
+  return from + (segmenter.segment(text.slice(from, index + 2)).containing(index - from)?.index ?? 0);
+}
+
+/** Like {@link textBoundary}, for bytes. @param {string} bytes @param {number} index */
+export function byteBoundary(bytes, index) {
+  if (index >= bytes.length) return bytes.length;
+  const [from, at, to] = [index - LONGEST_CHARACTER, index, index + 4].map((place) => {
+    let start = Math.max(0, place);
+    while (start > Math.max(0, place - 3) && /[\x80-\xbf]/.test(bytes.charAt(start))) start--;
+    return start;
   });
+  const [before, after] = [decode(bytes.slice(from, at)), decode(bytes.slice(at, to))];
+  if (before === undefined || after === undefined) return at;
+  return from + fromText(before.slice(0, textBoundary(before + after, before.length))).length;
 }
 
 /** Like {@link escaped}, but without the middle of a long name. @param {string} bytes */
 export function shortened(bytes) {
-  const half = LONGEST_NAME / 2;
-  return bytes.length > LONGEST_NAME ? `${escaped(bytes.slice(0, half))}…${escaped(bytes.slice(-half))}` : escaped(bytes);
+  if (bytes.length <= LONGEST_NAME) return escaped(bytes);
+  const [head, tail] = [LONGEST_NAME / 2, bytes.length - LONGEST_NAME / 2].map((index) => byteBoundary(bytes, index));
+  return `${escaped(bytes.slice(0, head))}…${escaped(bytes.slice(tail))}`;
 }
 
 /** The name of a user or role. A space is written as `\x20` unless it stands alone between words. @param {string} name */
 export function visibleName(name) {
-  return shortened(fromText(name)).replace(/^ +| +$| {2,}/g, (spaces) => '\\x20'.repeat(spaces.length));
+  return shortened(fromText(name)).replace(/^\s+|\s+$|\s{2,}/g, (spaces) => hexEscapes(fromText(spaces)));
+}
+
+/** Equal for texts that differ only in case, or in how their accents are encoded. @param {string} bytes @returns {string} bytes */
+export function caseFolded(bytes) {
+  return bytes.replace(/[a-z]+|[\x80-\xff]+/g, (run) => {
+    if (run < '\x80') return run.toUpperCase();
+    const text = decode(run);
+    // The dot is that of the Turkish İ, whose small letter is i.
+    return text === undefined ? run : fromText(text.toLowerCase().toUpperCase().normalize('NFD').replaceAll('\u0307', ''));
+  });
 }
 
 /**

@@ -52,6 +52,12 @@ function ownerOf({ value, lease }) {
   return bytes ? code(shortened(bytes)) : ['lease ', code(hex(lease))];
 }
 
+/** If all keys that were read hold a read lock, the others may hold it too. @param {Queue} queue */
+function waitersOf({ waiters, waiting }) {
+  if (!waiting) return 'none';
+  return waiters.length ? few(waiters.map(ownerOf), waiting) : `${number(waiting)} more hold it or wait`;
+}
+
 /** @extends {Live<Props & { parent: string }>} */
 class Queues extends Live {
   /** Where this page and the earlier ones begin. */
@@ -75,7 +81,7 @@ class Queues extends Live {
       few(queue.holders.map(ownerOf)),
       few(queue.holders.map((holder) => holder.create_revision)),
       timeLeft(queue.lease),
-      queue.waiting ? few(queue.waiters.map(ownerOf), queue.waiting) : 'none',
+      waitersOf(queue),
     ];
     const action = button('Break…', () => breakLock(group, queue), name);
     return { key: queue.name, cells: parent === LOCKS ? [...cells, action] : cells };

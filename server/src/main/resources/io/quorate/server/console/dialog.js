@@ -23,6 +23,9 @@ import { commandBlock, submitting, valueOf } from './widgets.js';
  *   what has happened, or to undefined if the page shows that
  */
 
+/** More fields stand in two columns, if there is room. */
+const FEW_FIELDS = 4;
+
 /** @extends {Component<{ action: Action, close: () => void, closed: AbortSignal }>} */
 class Confirmation extends Component {
   fields = Object.entries(this.props.action.fields ?? {});
@@ -74,7 +77,7 @@ class Confirmation extends Component {
     return h('form', { onSubmit: submitting(() => this.run()) },
       h('h2', { id: 'dialog-title' }, action.title),
       h('p', null, action.effect),
-      this.fields.map(([name, field]) => this.field(name, field)),
+      h('div', { class: this.fields.length > FEW_FIELDS ? 'fields' : undefined }, this.fields.map(([name, field]) => this.field(name, field))),
       action.command && equivalent(action.command(this.values)),
       h('p', { role: 'status', class: level }, this.outcome),
       h('div', { class: 'row end' },

@@ -1,7 +1,7 @@
 // Shows how two values differ, line by line.
 
 import { h } from './lib/preact.js';
-import { escaped, toText } from './bytes.js';
+import { byteBoundary, escaped, fromText, textBoundary, toText } from './bytes.js';
 import { indented } from './json.js';
 
 /** @typedef {{ sign: ' ' | '-' | '+', text: string, other?: string }} Line `other` is the line that it replaces, or is replaced by */
@@ -95,11 +95,19 @@ function changedPart(text, other) {
   return [head - before.length, end + after.length];
 }
 
-/** @param {Line} line @param {(text: string) => string} visible */
-function excerpt({ text, other }, visible) {
-  const [start, end] = other === undefined ? [0, 0] : changedPart(text, other);
-  const from = text.length <= WIDTH ? 0 : Math.max(0, start - LEAD);
-  const to = from + WIDTH;
+/** @param {string} text */
+function visiblePart(text) {
+  return text.replace(/[\r\p{Default_Ignorable_Code_Point}]/gu, '').replace(/\p{Z}/gu, ' ');
+}
+
+/** A line of text gets escapes if its change would otherwise be invisible. @param {Line} line @param {boolean} isText */
+function excerpt({ text, other }, isText) {
+  const looksSame = other !== undefined && visiblePart(text) === visiblePart(other);
+  const visible = (/** @type {string} */ part) => (isText && !looksSame ? part : escaped(isText ? fromText(part) : part));
+  const boundary = (/** @type {number} */ index) => (isText ? textBoundary : byteBoundary)(text, index);
+  const [start, end] = other === undefined ? [0, 0] : changedPart(text, other).map(boundary);
+  const from = text.length <= WIDTH ? 0 : boundary(Math.max(0, start - LEAD));
+  const to = boundary(from + WIDTH);
   return [
     from > 0 && '⋯',
     visible(text.slice(from, start)),
@@ -111,10 +119,9 @@ function excerpt({ text, other }, visible) {
 
 /** @param {Line[]} lines @param {boolean} isText otherwise the lines are bytes */
 function draw(lines, isText) {
-  const visible = isText ? String : escaped;
   return h('pre', { class: 'difference', tabIndex: 0 },
     lines.slice(0, MOST_LINES).map((line) =>
-      h({ '-': 'del', '+': 'ins', ' ': 'span' }[line.sign], null, `${line.sign} `, line === GAP ? '⋯' : excerpt(line, visible))),
+      h({ '-': 'del', '+': 'ins', ' ': 'span' }[line.sign], null, `${line.sign} `, line === GAP ? '⋯' : excerpt(line, isText))),
     lines.length > MOST_LINES && h('span', null, `⋯ and ${lines.length - MOST_LINES} more lines`));
 }
 

@@ -2,10 +2,10 @@
 
 import { Component, h } from './lib/preact.js';
 import { range, txn } from './api.js';
-import { bytesOf, escaped, fromText, shortened, toText, unescaped } from './bytes.js';
+import { bytesOf, escapedLines, fromText, invisibleIn, shortened, textBoundary, toInput, toText, unescaped } from './bytes.js';
 import { equivalent } from './dialog.js';
 import { difference } from './difference.js';
-import { hex, keyCommand, sentence, size, writeFailure } from './format.js';
+import { hex, keyCommand, sentence, size, some, writeFailure } from './format.js';
 import { History } from './history.js';
 import { indented } from './json.js';
 import { Live, shown } from './live.js';
@@ -17,6 +17,7 @@ import { button, code, submitting, valueOf } from './widgets.js';
  * @property {KeyValue | undefined} base the version that the user started from
  * @property {string} text
  * @property {boolean} isEscaped
+ * @property {boolean} isCrlf whether each line break of the text stands for CRLF
  * @property {boolean} isDeletion
  */
 
@@ -44,15 +45,25 @@ function isSame(one, other) {
   return one?.mod_revision === other?.mod_revision && one?.group === other?.group;
 }
 
-/** @param {string} bytes */
+/** A text field turns CRLF into LF, so a value with both kinds of line break needs escapes. @param {string} bytes */
 function asText(bytes) {
-  const text = toText(bytes);
-  return { text: text ?? escaped(bytes), isEscaped: text === undefined };
+  const isCrlf = bytes.includes('\r\n') && !/(?<!\r)\n/.test(bytes);
+  const text = toInput(isCrlf ? bytes.replaceAll('\r\n', '\n') : bytes);
+  return { text: text ?? escapedLines(bytes), isEscaped: text === undefined, isCrlf };
 }
 
 /** @param {Draft} draft */
-function bytesIn({ text, isEscaped }) {
-  return isEscaped ? unescaped(text) : fromText(text);
+function bytesIn({ text, isEscaped, isCrlf }) {
+  return isEscaped ? unescaped(text) : fromText(isCrlf ? text.replaceAll('\n', '\r\n') : text);
+}
+
+/** What a reader cannot see in a text. @param {string} text */
+function notesOn(text) {
+  const invisible = invisibleIn(text);
+  return [
+    text.includes('\r') && (/(?<!\r)\n/.test(text) ? ' Some lines end with CRLF.' : ' Lines end with CRLF.'),
+    invisible.length > 0 && ` It contains the invisible ${some(invisible)}.`,
+  ];
 }
 
 /** @extends {Component<{ stored: string, formatted: string | undefined }, { isWhole: boolean, isFormatted: boolean }>} */
@@ -65,7 +76,7 @@ class Value extends Component {
     const text = isFormatted ? formatted ?? stored : stored;
     const isCut = !this.state.isWhole && text.length > SHOWN_CHARACTERS;
     return [
-      h('pre', { id: 'value', tabIndex: 0 }, isCut ? `${text.slice(0, SHOWN_CHARACTERS)}…` : text),
+      h('pre', { id: 'value', tabIndex: 0 }, isCut ? `${text.slice(0, textBoundary(text, SHOWN_CHARACTERS))}…` : text),
       isCut && h('p', { class: 'hint' }, 'This is the beginning. ', button('Show all', () => this.setState({ isWhole: true }))),
       formatted && formatted !== stored && h('label', { class: 'hint' },
         h('input', { id: 'formatted', type: 'checkbox', checked: isFormatted, onChange: () => this.setState({ isFormatted: !isFormatted }) }),
@@ -76,10 +87,10 @@ class Value extends Component {
 
 /** @param {string} bytes @param {import('./widgets.js').Children} [facts] the line above them */
 export function bytesView(bytes, facts = `${size(bytes.length)}.`) {
-  const { text, isEscaped } = asText(bytes);
+  const text = toText(bytes);
   return [
-    h('p', { class: 'hint' }, facts, isEscaped && ' Bytes that are not visible text are written as \\xNN.'),
-    h(Value, { stored: text, formatted: isEscaped ? undefined : indented(text) }),
+    h('p', { class: 'hint' }, facts, text === undefined ? ' Bytes that are not visible text are written as \\xNN.' : notesOn(text)),
+    h(Value, { stored: text ?? escapedLines(bytes), formatted: text && indented(text) }),
   ];
 }
 
@@ -182,7 +193,7 @@ export class Editor extends Live {
   toggleEscapes(draft) {
     try {
       const bytes = bytesIn(draft);
-      const next = draft.isEscaped ? asText(bytes) : { text: escaped(bytes), isEscaped: true };
+      const next = draft.isEscaped ? asText(bytes) : { text: escapedLines(bytes), isEscaped: true };
       this.edit({ ...draft, ...next }, draft.isEscaped && next.isEscaped ? 'These bytes are not plain text.' : '');
     } catch (error) {
       this.edit(draft, sentence(error));

@@ -20,6 +20,17 @@ const ADVICE = {
   WITHHELD: 'See the error in the log of this node.',
 };
 
+/** A node keeps at most this many events of each kind. */
+const MOST_EVENTS = 100;
+
+/** @param {string[]} headings @param {{ key: string, cells: import('./widgets.js').Children[] }[]} rows */
+function latest(headings, rows) {
+  return [
+    h(PagedTable, { size: 8, headings, rows }),
+    rows.length >= MOST_EVENTS && h('p', { class: 'hint' }, `Only the latest ${MOST_EVENTS} are listed.`),
+  ];
+}
+
 /** @param {LeaderEvent} event @param {LeaderEvent[]} older @returns {[string, string | undefined]} a text and a hint */
 function describe({ group, protocol, era, leader, term, cause, reason, description }, older) {
   if (!term) return [description, undefined];
@@ -46,27 +57,19 @@ function timeOf(now, ageMillis) {
 /** @param {import('./overview.js').Overview} overview */
 export function eventTable({ events, at }) {
   if (events.length === 0) return empty('This node has seen no change of leader.');
-  return h(PagedTable, {
-    size: 8,
-    headings: ['Time', 'Group', 'What happened'],
-    rows: events.map((event, index) => ({
-      key: String(index),
-      cells: [
-        timeOf(at, event.age_millis),
-        twoLines(event.group, PROTOCOLS[event.protocol]),
-        twoLines(...describe(event, events.slice(index + 1))),
-      ],
-    })),
-  });
+  return latest(['Time', 'Group', 'What happened'], events.map((event, index) => ({
+    key: String(index),
+    cells: [
+      timeOf(at, event.age_millis),
+      twoLines(event.group, PROTOCOLS[event.protocol]),
+      twoLines(...describe(event, events.slice(index + 1))),
+    ],
+  })));
 }
 
 /** @param {import('./overview.js').Overview} overview */
 export function pastMoveTable({ moves, at }) {
   if (moves.length === 0) return empty('No node that is up has planned a move since its start.');
-  return h(PagedTable, {
-    size: 8,
-    headings: ['Time', 'Group', 'From', 'To', 'Why'],
-    rows: moves.map(({ age_millis, group, from_nodes = ['–'], to_nodes = ['–'], cause }, index) =>
-      ({ key: String(index), cells: [timeOf(at, age_millis), group, from_nodes.join(', '), to_nodes.join(', '), cause] })),
-  });
+  return latest(['Time', 'Group', 'From', 'To', 'Why'], moves.map(({ age_millis, group, from_nodes = ['–'], to_nodes = ['–'], cause }, index) =>
+    ({ key: String(index), cells: [timeOf(at, age_millis), group, from_nodes.join(', '), to_nodes.join(', '), cause] })));
 }

@@ -1,12 +1,12 @@
 // The latest changes below a prefix, from a watch.
 
-import { session, stream } from './api.js';
+import { isRefusal, session, stream } from './api.js';
 import { below, bytesOf } from './bytes.js';
 import { DENIED_MILLIS } from './live.js';
 
 /** @typedef {{ key: string, revision: string, isDeletion: boolean, at: number }} Change */
 
-const KEPT = 12;
+export const KEPT = 12;
 const RETRY_MILLIS = 2000;
 
 /** With more characters in a second, the feed pauses, so that the page stays usable. */
@@ -39,11 +39,19 @@ export class Feed {
       const signal = AbortSignal.any([ended.signal, this.#stopped.signal]);
       document.addEventListener('visibilitychange', () => ended.abort(), { signal });
       // The list beside the feed meets the same errors, and shows them.
-      if (!document.hidden && !session.needsLogin) await this.#watch(signal).catch(() => {});
+      if (!document.hidden && !session.needsLogin) await this.#watch(signal).catch((error) => this.#onError(error));
       ended.abort();
       this.hasGaps ||= this.isLive;
       this.isLive = false;
       await new Promise((done) => setTimeout(done, this.#isDenied ? DENIED_MILLIS : RETRY_MILLIS));
+    }
+  }
+
+  /** @param {unknown} error */
+  #onError(error) {
+    if (this.changes.length > 0 && (this.#isDenied || isRefusal(error))) {
+      this.changes = [];
+      this.#onChange();
     }
   }
 

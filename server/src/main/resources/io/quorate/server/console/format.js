@@ -1,7 +1,7 @@
 // Numbers, times and commands as text.
 
 import { Code, hasCode, session } from './api.js';
-import { toText } from './bytes.js';
+import { toInput } from './bytes.js';
 
 /** @param {string | number | bigint | undefined} whole */
 export function number(whole) {
@@ -91,6 +91,6 @@ export function commandHere(words) {
 
 /** @param {string[]} words @param {string} key bytes @param {string} group @returns {string | undefined} undefined unless the key is text */
 export function keyCommand(words, key, group) {
-  const text = toText(key);
+  const text = toInput(key);
   return text === undefined ? undefined : commandAt([...words, '--', text], group);
 }

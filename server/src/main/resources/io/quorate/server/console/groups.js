@@ -8,7 +8,7 @@ import { counted, number, size, some } from './format.js';
 import { answeringVoters, hasReplica, nameOf, quotaOf } from './overview.js';
 import { zoneList } from './placement.js';
 import { href } from './route.js';
-import { PagedTable, badge, button, empty, meter, valueOf } from './widgets.js';
+import { PagedTable, badge, button, empty, meter, twoLines, valueOf } from './widgets.js';
 
 /**
  * @typedef {import('./overview.js').Overview} Overview
@@ -68,6 +68,15 @@ function sizeAndQuota(group) {
   return quota === Infinity ? `${size(bytes)}, no quota` : meter(bytes, quota, `${size(bytes)} of ${size(quota)}`);
 }
 
+/** @param {Group} group */
+function callsOf({ calls, settings }) {
+  const limits = [
+    Number(settings?.max_calls) > 0 && `${counted(settings?.max_calls, 'call')}/s`,
+    Number(settings?.max_write_bytes) > 0 && `${size(settings?.max_write_bytes)}/s of writes`,
+  ].filter(Boolean);
+  return twoLines(number(calls), limits.length > 0 && `limit at each node: ${limits.join(', ')}`);
+}
+
 /** @param {Overview} overview @param {Group} group */
 function actionsFor(overview, group) {
   const others = successors(overview, group);
@@ -104,7 +113,7 @@ export class GroupTable extends Component {
         lagsOf(overview, group),
         // A group without a replica here has no revision unless a voter has answered.
         ...(group.revision ? [group.revision, sizeAndQuota(group)] : ['unknown', 'unknown']),
-        number(group.calls),
+        callsOf(group),
         isRoot && actionsFor(overview, group),
       ],
     };
@@ -120,6 +129,7 @@ export class GroupTable extends Component {
       groups.length === 0
         ? empty('No group has such a name.')
         : h(PagedTable, { key: `${order} ${filter}`, size: 15, headings, rows: groups.map((group) => this.row(group)) }),
+      h('p', { class: 'hint' }, 'Sizes are measured after compression, so they can be far below the sum of the values.'),
       isRoot && h('div', { class: 'row actions' }, button('Create group…', createGroup), button('Save backup…', saveBackup)),
     ];
   }

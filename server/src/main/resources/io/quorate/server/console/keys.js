@@ -3,7 +3,7 @@
 import { Component, h } from './lib/preact.js';
 import { escaped, folderOf, shortened, unescaped } from './bytes.js';
 import { Editor } from './editor.js';
-import { Feed } from './feed.js';
+import { Feed, KEPT } from './feed.js';
 import { clock, counted, hex, sentence } from './format.js';
 import { deleteKeys, exportKeys } from './key-actions.js';
 import { list } from './listing.js';
@@ -127,7 +127,8 @@ export class Browsing extends Live {
       h('p', null,
         isLive && listing.isCurrent ? badge('good', 'watching') : badge('warn', 'not watching'),
         hasGaps && h('span', { class: 'hint' }, ' The watch was interrupted, so changes may be missing here.')),
-      rows.length ? table([heading, 'Change', 'Revision', 'Seen'], rows) : empty('No change has been seen below this prefix.'));
+      rows.length ? table([heading, 'Change', 'Revision', 'Seen'], rows) : empty('No change has been seen below this prefix.'),
+      rows.length === KEPT && h('p', { class: 'hint' }, `Only the latest ${KEPT} changes are listed.`));
   }
 }
 

@@ -1,7 +1,7 @@
 // Data that are loaded again and again, and that know whether they are current.
 
 import { Component, h } from './lib/preact.js';
-import { Code, hasCode, session } from './api.js';
+import { Code, hasCode, isRefusal, session } from './api.js';
 import { clock, sentence } from './format.js';
 
 /** Data count as old if their next load is this late. */
@@ -13,9 +13,11 @@ const PAUSE_MILLIS = 200;
 /** The time until a denied call is repeated. Each denial can be a line in the audit log. */
 export const DENIED_MILLIS = 60_000;
 
+const GUARD_MILLIS = 2000;
+
 /** @template T */
 export class Poll {
-  /** @type {T | undefined} the last result, also after an error */
+  /** @type {T | undefined} the last result, also after an error other than a refusal */
   data;
   /** @type {unknown} */
   error;
@@ -67,7 +69,10 @@ export class Poll {
       this.at = began;
     } catch (error) {
       this.error = error;
-      if (hasCode(error, Code.PERMISSION_DENIED)) this.data = undefined;
+      if (isRefusal(error) && this.data !== undefined) {
+        this.data = undefined;
+        session.onRefused();
+      }
     }
     if (!signal.aborted) this.#onChange();
   }
@@ -97,6 +102,22 @@ export class Live extends Component {
     const poll = new Poll(load, millis, () => this.forceUpdate());
     this.#polls.push(poll);
     return poll;
+  }
+
+  /**
+   * Protects data that are loaded only once.
+   *
+   * @param {(signal: AbortSignal) => Promise<unknown> | false} check a cheap call that needs the same right; false without data
+   * @param {(refusal: unknown) => void} forget
+   */
+  guard(check, forget) {
+    this.poll(GUARD_MILLIS, async (signal) => {
+      try {
+        await check(signal);
+      } catch (error) {
+        if (isRefusal(error)) forget(error);
+      }
+    });
   }
 
   refresh() {

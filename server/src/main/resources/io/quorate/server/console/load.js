@@ -5,7 +5,7 @@ import { call } from './api.js';
 import { bytesOf, shortened } from './bytes.js';
 import { number, size, some } from './format.js';
 import { Live, shown } from './live.js';
-import { code, empty, section, table } from './widgets.js';
+import { PagedTable, code, empty, section } from './widgets.js';
 
 /**
  * @typedef {{ group: string, name?: string, calls?: string, refusals?: string, request_bytes?: string,
@@ -14,6 +14,9 @@ import { code, empty, section, table } from './widgets.js';
  */
 
 const ROWS = 10;
+
+/** The nodes report at most this many loads of each kind. */
+const MOST_LOADS = 50;
 
 /** @param {AbortSignal} signal @returns {Promise<Top>} */
 function loadTop(signal) {
@@ -24,7 +27,7 @@ function loadTop(signal) {
 function loadTable(title, kind, loads = []) {
   const hasMemory = kind !== 'Prefix';
   const headings = [kind, 'Group', 'Calls/s', 'Refused/s', 'In/s', 'Out/s', hasMemory ? 'Memory' : ''].filter(Boolean);
-  const rows = loads.slice(0, ROWS).map((load) => ({
+  const rows = loads.map((load) => ({
     key: `${load.group} ${load.name}`,
     cells: [
       ...(kind ? [load.name ? code(shortened(bytesOf(load.name))) : '(none)'] : []),
@@ -36,7 +39,9 @@ function loadTable(title, kind, loads = []) {
       ...(hasMemory ? [size(load.held_bytes)] : []),
     ],
   }));
-  return section(`load-${kind.toLowerCase() || 'group'}`, title, rows.length ? table(headings, rows) : empty('No calls in the last second.'));
+  return section(`load-${kind.toLowerCase() || 'group'}`, title,
+    rows.length ? h(PagedTable, { size: ROWS, headings, rows }) : empty('No calls in the last second.'),
+    rows.length >= MOST_LOADS && h('p', { class: 'hint' }, `Only the ${MOST_LOADS} heaviest are listed.`));
 }
 
 /** @extends {Live<{}>} */
@@ -51,6 +56,6 @@ export class LoadView extends Live {
       loadTable('Users', 'User', top.users),
       loadTable('Addresses', 'Address', top.addresses),
       loadTable('Key prefixes', 'Prefix', top.prefixes),
-    ), 'Only root and the owners of groups may see the load.');
+    ), 'Only root and the administrators of tenants may see the load.');
   }
 }

@@ -1,9 +1,12 @@
 // The form for a cluster with users.
 
 import { Component, h } from './lib/preact.js';
-import { logIn } from './api.js';
+import { Code, diagnose, hasCode, logIn } from './api.js';
 import { sentence } from './format.js';
+import { REGAIN_QUORUM } from './problems.js';
 import { submitting, valueOf } from './widgets.js';
+
+export const LOGIN_NEEDS_QUORUM = 'A node needs a quorum to check a login, and this one has none.';
 
 /** @extends {Component<{ hasExpired: boolean, onDone: () => void }, { error: string }>} */
 export class Login extends Component {
@@ -16,10 +19,10 @@ export class Login extends Component {
 
   async submit() {
     try {
-      await logIn(this.fields.name, this.fields.password);
+      await logIn(this.fields.name, this.fields.password).catch(diagnose);
       this.props.onDone();
     } catch (error) {
-      this.setState({ error: sentence(error) });
+      this.setState({ error: hasCode(error, Code.NO_QUORUM) ? `${LOGIN_NEEDS_QUORUM} ${REGAIN_QUORUM}` : sentence(error) });
     }
   }
 

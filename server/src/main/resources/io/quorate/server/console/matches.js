@@ -1,9 +1,10 @@
 // Finds keys by a part of their name. The store has no index for that, so the page reads the names.
 
-import { Component, h } from './lib/preact.js';
-import { Code, hasCode } from './api.js';
-import { bytesOf, folderOf, shortened } from './bytes.js';
+import { h } from './lib/preact.js';
+import { Code, hasCode, isRefusal, txn } from './api.js';
+import { below, bytesOf, caseFolded, folderOf, shortened } from './bytes.js';
 import { counted, number, sentence } from './format.js';
+import { Live } from './live.js';
 import { href } from './route.js';
 import { scan } from './scan.js';
 import { PagedTable, button, code, empty, section } from './widgets.js';
@@ -12,17 +13,12 @@ import { PagedTable, button, code, empty, section } from './widgets.js';
 const KEYS_PER_STEP = 50_000;
 const MOST_MATCHES = 100;
 
-/** @param {string} bytes */
-function lowerCase(bytes) {
-  return bytes.replace(/[A-Z]/g, (letter) => letter.toLowerCase());
-}
-
 /**
  * Searches the folder of the route's prefix for the rest of that prefix.
  *
- * @extends {Component<{ route: import('./route.js').Route }>}
+ * @extends {Live<{ route: import('./route.js').Route }>}
  */
-export class Matches extends Component {
+export class Matches extends Live {
   folder = folderOf(this.props.route.prefix);
   part = this.props.route.prefix.slice(this.folder.length);
   /** @type {string[]} */
@@ -36,11 +32,22 @@ export class Matches extends Component {
   stopped = new AbortController();
 
   componentDidMount() {
+    // A transaction needs the rights for both its branches, but this one runs neither.
+    const check = { failure: [{ request_range: below(this.folder) }] };
+    this.guard((signal) => this.searched > 0 && txn(check, { group: this.props.route.group, signal }), (error) => this.fail(error));
+    super.componentDidMount();
     this.search();
   }
 
   componentWillUnmount() {
+    super.componentWillUnmount();
     this.stopped.abort();
+  }
+
+  /** @param {unknown} error */
+  fail(error) {
+    this.error = error;
+    if (isRefusal(error)) Object.assign(this, { found: [], cursor: this.folder, searched: 0, left: 0 });
   }
 
   async search() {
@@ -57,7 +64,7 @@ export class Matches extends Component {
         if (this.found.length === MOST_MATCHES || this.searched >= end) break;
       }
     } catch (error) {
-      this.error = error;
+      this.fail(error);
     }
     this.isSearching = false;
     this.forceUpdate();
@@ -65,12 +72,13 @@ export class Matches extends Component {
 
   /** The list beside the matches has the keys with the prefix. @param {import('./api.js').KeyValue[]} kvs @param {number} left */
   take(kvs, left) {
-    const part = lowerCase(this.part);
+    const part = caseFolded(this.part);
     this.left = left + kvs.length;
     for (const kv of kvs) {
       if (this.found.length === MOST_MATCHES) return;
       const key = bytesOf(kv.key);
-      if (!key.startsWith(this.props.route.prefix) && lowerCase(key).includes(part, this.folder.length)) this.found.push(key);
+      const name = key.slice(this.folder.length);
+      if (!name.startsWith(this.part) && (name.includes(this.part) || caseFolded(name).includes(part))) this.found.push(key);
       this.cursor = `${key}\0`;
       this.searched++;
       this.left--;

@@ -16,12 +16,19 @@ import { PagedTable, badge, button, code, meter, twoLines } from './widgets.js';
  * @typedef {import('./activity.js').Report} Report
  */
 
-/** @param {Overview} overview @param {Node} node */
-function lagOf({ nodes }, { has_reported, lags = [] }) {
+/** The warning of Health about a node, as a word. @param {Node} node @param {string[]} warnings */
+function sicknessOf({ name }, warnings) {
+  if (warnings.some((warning) => warning.startsWith(`${name} is slow`))) return 'slow';
+  return warnings.some((warning) => warning.startsWith(`${name} has no link to`)) ? 'lacks a link' : undefined;
+}
+
+/** @param {Overview} overview @param {Node} node @param {boolean} isSlow */
+function lagOf({ nodes }, { has_reported, lags = [] }, isSlow) {
   const isAlone = nodes.length > 1 && nodes.filter((node) => node.has_reported).length === 1;
   if (!has_reported || isAlone) return 'unknown';
   const entries = lags.reduce((sum, lag) => sum + BigInt(lag.entries), 0n);
-  return entries ? twoLines(counted(entries, 'entry', 'entries'), `in ${counted(lags.length, 'group')}`) : 'none';
+  if (entries) return twoLines(counted(entries, 'entry', 'entries'), `in ${counted(lags.length, 'group')}`);
+  return isSlow ? twoLines('0 entries', 'but answers late') : 'none';
 }
 
 /** The role in the groups that the user may see. @param {Overview} overview @param {Node} node */
@@ -37,13 +44,13 @@ function roleOf({ groups }, { id }) {
 
 /**
  * @param {Node} node @param {Report | undefined} report @param {Member | undefined} member
- * @param {import('./dev.js').DevNode | undefined} inDev
+ * @param {import('./dev.js').DevNode | undefined} inDev @param {string | undefined} sickness
  */
-function stateOf(node, report, member, inDev) {
+function stateOf(node, report, member, inDev, sickness) {
   const absence = [member?.down_millis && `for ${duration(Number(member.down_millis) / 1000)}`, fateOf(member)].filter(Boolean).join('; ');
   if (inDev && inDev.state !== 'RUNNING') return twoLines(badge(inDev.state === 'STOPPED' ? 'bad' : 'warn', inDev.state.toLowerCase()), absence);
   if (!node.is_connected) return twoLines(badge('bad', 'down'), absence);
-  return twoLines(badge('good', 'up'), report && `for ${duration(Number(report.uptime_millis ?? 0) / 1000)}`);
+  return twoLines(sickness ? badge('warn', sickness) : badge('good', 'up'), report && `${sickness ? 'up ' : ''}for ${duration(Number(report.uptime_millis ?? 0) / 1000)}`);
 }
 
 /** @param {Report | undefined} report @param {Member | undefined} member */
@@ -73,23 +80,25 @@ function actionsFor(node, member) {
  * @param {Map<string, Report>} reports
  * @param {Changes | undefined} changes only the role root gets them. They also have the versions of nodes that do not report
  * @param {import('./dev.js').DevNode[]} devNodes
+ * @param {string[]} warnings those of this node
  */
-export function nodeTable(overview, reports, changes, devNodes) {
+export function nodeTable(overview, reports, changes, devNodes, warnings) {
   const isOwner = !changes && homeOf(overview) !== undefined;
   const rows = overview.nodes.filter((node) => !isOwner || hasReplica(overview.groups[0], node.id)).map((node) => {
     const isSelf = node.id === overview.self;
     const link = !isSelf && consoleOf(node);
     const report = reports.get(node.id);
     const member = changes?.nodes.find((each) => each.id === node.id);
+    const sickness = sicknessOf(node, warnings);
     const name = [link ? h('a', { href: link }, node.name) : node.name, isSelf && h('span', { class: 'hint' }, ' (this node)')];
     return {
       key: node.id,
       cells: [
         twoLines(name, code(hex(node.id))),
         [node.urls.map((url) => h('div', null, url)), member?.zone && h('div', { class: 'hint' }, `zone ${zoneName(member.zone)}`)],
-        stateOf(node, report, member, devNodes.find((each) => each.name === node.name)),
+        stateOf(node, report, member, devNodes.find((each) => each.name === node.name), sickness),
         [roleOf(overview, node), member?.is_drained && h('div', null, badge('warn', 'drained'))],
-        lagOf(overview, node),
+        lagOf(overview, node, sickness === 'slow'),
         ...(isOwner ? [] : [
           ...resourcesOf(report, member),
           report?.version ?? member?.version ?? '–',

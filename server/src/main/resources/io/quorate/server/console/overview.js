@@ -1,12 +1,12 @@
 // What the node knows about the cluster. It answers this without a quorum.
 
-import { call, session } from './api.js';
+import { call, diagnose, session } from './api.js';
 import { byName, hex } from './format.js';
 
 /**
  * @typedef {{ name: string, protocol: string, leader_node_id?: string, revision?: string,
  *   size_in_use?: string, options?: string, alarms?: { memberID?: string, alarm?: string }[],
- *   settings?: { quota_bytes?: string, owner?: string, replicas?: number,
+ *   settings?: { quota_bytes?: string, owner?: string, replicas?: number, max_calls?: string, max_write_bytes?: string,
  *     zones?: { names: string[] }, learner_zones?: { names: string[] }, leader_zone?: string },
  *   following?: { phase: string, endpoints: string[], revisions_behind?: string, millis_since_report?: string },
  *   local_reads_millis?: number, suggested_local_reads_millis?: number,
@@ -53,7 +53,7 @@ export async function loadOverview(signal) {
 
 /** Succeeds only if a quorum confirms that the node is up to date. @param {AbortSignal} signal */
 export async function confirmQuorum(signal) {
-  await call('/v3/cluster/member/list', { linearizable: true }, { signal, millis: 3000 });
+  await call('/v3/cluster/member/list', { linearizable: true }, { signal, millis: 3000 }).catch(diagnose);
   return true;
 }
 
@@ -62,10 +62,9 @@ export function nameOf(overview, id) {
   return overview.nodes.find((node) => node.id === id)?.name ?? hex(id);
 }
 
-/** The group that the user owns. With a client certificate, the user's name is not known. @param {Overview} overview */
+/** The group of the user's tenant. All other users see `default`. @param {Overview} overview */
 export function homeOf({ groups }) {
-  const owner = groups.length === 1 && groups[0].settings?.owner;
-  return owner && (!session.user || owner === session.user) ? groups[0].name : undefined;
+  return groups.length === 1 && groups[0].name !== 'default' ? groups[0].name : undefined;
 }
 
 /** @param {{ voters: string[], learners: string[] }} group @param {string} node */

@@ -1,24 +1,21 @@
 // The beginnings of the values in a list. The store sends only whole values, so each is read once.
 
 import { range } from './api.js';
-import { bytesOf, escaped, toText } from './bytes.js';
+import { byteBoundary, bytesOf, escaped, toText } from './bytes.js';
 import { size } from './format.js';
 
 /** @typedef {{ version: string, text: string, size: string }} Preview */
 
-const SHOWN_BYTES = 60;
+const SHOWN_BYTES = 120;
 const AT_ONCE = 3;
 
 /** One load reads no further value after this many bytes. The next one continues. */
 const BUDGET = 2_000_000;
 
-/** @param {string} bytes */
+/** One line, in which a sign stands for each line break with its indentation. @param {string} bytes */
 function beginningOf(bytes) {
-  const compact = bytes.slice(0, 10 * SHOWN_BYTES).replace(/\n[\t\n ]*/g, ' ');
-  const isCut = compact.length > SHOWN_BYTES || bytes.length > 10 * SHOWN_BYTES;
-  // The cut may have split a character.
-  const start = isCut ? compact.slice(0, SHOWN_BYTES).replace(/[\xc2-\xf4][\x80-\xbf]*$/, '') : compact;
-  return (toText(start) ?? escaped(bytes.slice(0, SHOWN_BYTES / 3))) + (isCut ? '…' : '');
+  const start = bytes.slice(0, byteBoundary(bytes, SHOWN_BYTES));
+  return (toText(start)?.replace(/\r?\n[\t ]*/g, '↵') ?? escaped(start)) + (start.length < bytes.length ? '…' : '');
 }
 
 /** @param {import('./api.js').KeyValue} kv @param {number | undefined} group its number */

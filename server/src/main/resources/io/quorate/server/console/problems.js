@@ -1,14 +1,15 @@
 // Finds what is wrong with a cluster, and says what to do about it.
 
 import { commandAt, size, some } from './format.js';
-import { answeringVoters, homeOf, nameOf, quotaOf } from './overview.js';
+import { answeringVoters, nameOf, quotaOf } from './overview.js';
 import { fateOf, zoneName, zonesOf } from './placement.js';
 
 /**
  * @typedef {import('./overview.js').Overview} Overview
  * @typedef {import('./placement.js').Changes} Changes
  * @typedef {{ version?: string, warnings?: string[], problems?: string[], refusals?: string[] }} Status
- * @typedef {{ level: 'warn' | 'bad', what: string, remedy: string, commands?: string[] }} Problem
+ * @typedef {{ level: 'warn' | 'bad', what: string, remedy: string, commands?: string[], fullGroup?: string }} Problem
+ *   the console offers to measure the `fullGroup`
  */
 
 /** A smaller lag can come from the different times at which the nodes report. */
@@ -19,6 +20,9 @@ const SILENT_MOVE_MILLIS = 30_000;
 
 /** A group or a disk that is fuller gets a warning. */
 const NEARLY_FULL = { quota: 0.8, disk: 0.95 };
+
+export const REGAIN_QUORUM = 'Start the nodes that are down, or repair the network. If their data are lost, see'
+  + ' "A lost quorum" in docs/operations/recovery.md.';
 
 const FULL_DISK = 'A group goes on without a full node if its other voters have room, and refuses puts otherwise.'
   + ' See "A full disk" in docs/operations/recovery.md.';
@@ -54,6 +58,7 @@ function ofAlarms(overview, { name, alarms = [], revision = '0', tree }) {
         level: 'bad',
         what: `The tree ${name} has reached its storage quota on ${node}, and cannot grow.`,
         remedy: 'Delete znodes, or raise the quota. The alarm ends by itself below three quarters of the quota.',
+        fullGroup: name,
       };
     }
     if (alarm === 'NOSPACE') {
@@ -63,6 +68,7 @@ function ofAlarms(overview, { name, alarms = [], revision = '0', tree }) {
         remedy: 'Delete keys that you do not need. Then discard the history and end the alarm.'
           + ' After root has raised the quota, the second command is enough:',
         commands: [commandAt(['compact', revision], name), disarm],
+        fullGroup: name,
       };
     }
     if (alarm === 'CORRUPT') {
@@ -148,8 +154,11 @@ function ofQuota(group) {
   return {
     level: 'warn',
     what: `The group ${group.name} takes ${size(group.size_in_use)} of its quota of ${size(quotaOf(group))}.`,
-    remedy: 'At the quota, it refuses puts. The role root can raise the quota. To discard the history:',
-    commands: [commandAt(['compact', group.revision ?? '0'], group.name)],
+    remedy: group.tree
+      ? 'At the quota, it cannot grow. Delete znodes, or let the role root raise the quota.'
+      : 'At the quota, it refuses puts. Delete keys that you do not need, or let the role root raise the quota. To discard the history:',
+    commands: group.tree ? [] : [commandAt(['compact', group.revision ?? '0'], group.name)],
+    fullGroup: group.name,
   };
 }
 
@@ -181,8 +190,7 @@ function ofNodes({ nodes, groups }, changes, isInDev) {
     return [{
       level: 'bad',
       what: `This node reaches no majority. It gets no answer from ${some(silent)}.`,
-      remedy: isInDev ? 'Start a node under Nodes.' : 'Start the nodes that are down, or repair the network. If their'
-        + ' data are lost, see "A lost quorum" in docs/operations/recovery.md.',
+      remedy: isInDev ? 'Start a node under Nodes.' : REGAIN_QUORUM,
     }];
   }
   const hasCustomQuorums = groups.some((group) => /\d (elect|decide)/.test(group.options ?? ''));
@@ -232,6 +240,16 @@ function ofPlacement({ nodes }, changes) {
   ];
 }
 
+/** A replica can be missing although its node is up. @param {Changes} changes @returns {Problem[]} */
+function ofReplicas({ nodes, lackingReplica }) {
+  return lackingReplica.length === 0 || nodes.some((node) => !node.is_up) ? [] : [{
+    level: 'warn',
+    what: `A replica of ${some(lackingReplica)} does not follow its leader.`,
+    remedy: 'If this lasts, the status of that group names the node:',
+    commands: [commandAt(['status'], lackingReplica[0])],
+  }];
+}
+
 /**
  * @param {Overview} overview @param {Status} status @param {Map<string, import('./activity.js').Report>} reports
  * @param {Changes | undefined} changes only the role root gets them
@@ -245,7 +263,7 @@ export function problemsOf(overview, status, reports, changes, isInDev) {
     ...overview.groups.flatMap(ofMove),
     ...ofSpace(overview, reports),
     ...ofStatus(status),
-    ...(changes ? ofPlacement(overview, changes) : []),
+    ...(changes ? [...ofPlacement(overview, changes), ...ofReplicas(changes)] : []),
   ];
 }
 
@@ -266,16 +284,15 @@ function ofVoters(overview, group) {
 /**
  * The problems of the groups of a user without the role root, with the remedies that this user may apply.
  *
- * @param {Overview} overview @returns {Problem[]}
+ * @param {Overview} overview @param {boolean} isAdministrator of a tenant @returns {Problem[]}
  */
-export function problemsOfUser(overview) {
-  const isOwner = homeOf(overview) !== undefined;
+export function problemsOfUser(overview, isAdministrator) {
   return overview.groups.flatMap((group) => {
     const isCorrupt = group.alarms?.some(({ alarm }) => alarm === 'CORRUPT');
     const ofData = [...ofAlarms(overview, group), ...(isNearlyFull(group) ? [ofQuota(group)] : [])];
     return [
       ...ofVoters(overview, group),
-      ...(isOwner && !isCorrupt ? ofData : ofData.map(({ level, what }) => ({ level, what, remedy: 'Tell the operator of the cluster.' }))),
+      ...(isAdministrator && !isCorrupt ? ofData : ofData.map(({ level, what }) => ({ level, what, remedy: 'Tell the operator of the cluster.' }))),
     ];
   });
 }

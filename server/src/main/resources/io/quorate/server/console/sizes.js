@@ -1,10 +1,11 @@
 // The largest prefixes of a group. The node reads all names for them, so they load only on request.
 
-import { Component, h } from './lib/preact.js';
-import { Code, call, hasCode } from './api.js';
+import { h } from './lib/preact.js';
+import { Code, call, confirmAdministrator, hasCode, isRefusal } from './api.js';
 import { bytesOf, shortened } from './bytes.js';
 import { clock, counted, number, sentence, size } from './format.js';
-import { href } from './route.js';
+import { Live } from './live.js';
+import { go, href } from './route.js';
 import { button, code, meter, section, table } from './widgets.js';
 
 /**
@@ -13,6 +14,15 @@ import { button, code, meter, section, table } from './widgets.js';
  */
 
 const HOUR_MILLIS = 3_600_000;
+
+/** The group that is measured as soon as its view opens. It is not in the address, so that a reload measures nothing. */
+let requested = '';
+
+/** @param {string} group */
+export function showSizes(group) {
+  requested = group;
+  go({ view: 'keys', group });
+}
 
 /** @param {Size} of */
 function bytesIn({ live_bytes = '0', history_bytes = '0' }) {
@@ -36,12 +46,12 @@ function rest(total, rows) {
 
 /** @param {unknown} error */
 function explained(error) {
-  if (hasCode(error, Code.PERMISSION_DENIED)) return 'Only root and the owner of the group may measure it.';
+  if (hasCode(error, Code.PERMISSION_DENIED)) return 'Only root and the owner of the group, or another administrator of its tenant, may measure it.';
   return sentence(error);
 }
 
-/** @extends {Component<{ route: import('./route.js').Route }>} */
-export class Sizes extends Component {
+/** @extends {Live<{ route: import('./route.js').Route }>} */
+export class Sizes extends Live {
   /** @type {AbortController | undefined} */
   running;
   /** @type {Result | undefined} */
@@ -49,8 +59,24 @@ export class Sizes extends Component {
   at = 0;
   error = '';
 
+  componentDidMount() {
+    this.guard((signal) => this.result !== undefined && confirmAdministrator(signal), (error) => this.fail(error));
+    super.componentDidMount();
+    if (requested === this.props.route.group) {
+      this.measure('').then(() => this.forceUpdate(() => document.getElementById('sizes')?.scrollIntoView()));
+    }
+    requested = '';
+  }
+
   componentWillUnmount() {
+    super.componentWillUnmount();
     this.running?.abort();
+  }
+
+  /** @param {unknown} error */
+  fail(error) {
+    this.error = explained(error);
+    if (isRefusal(error)) this.result = undefined;
   }
 
   /** @param {string} prefix bytes */
@@ -64,7 +90,7 @@ export class Sizes extends Component {
       this.result = await call('/quorate/v1/Inspect/Prefixes', { prefix: btoa(prefix) }, options);
       this.at = Date.now();
     } catch (error) {
-      if (!running.signal.aborted) this.error = explained(error);
+      if (!running.signal.aborted) this.fail(error);
     }
     if (this.running === running) this.running = undefined;
     this.forceUpdate();

@@ -8,8 +8,6 @@ import { counted, number, size, some } from './format.js';
  * @typedef {import('./widgets.js').Children} Children
  */
 
-const BUSIEST = 3;
-
 /** @param {string} title @param {string} figure @param {Children} details @param {'warn' | 'bad' | false} [level] */
 function tile(title, figure, details, level) {
   return h('li', { key: title, class: level || undefined },
@@ -43,7 +41,7 @@ function ofDisks({ nodes }) {
 function ofCalls({ groups }) {
   const busy = groups.filter((group) => group.calls > 0).sort((a, b) => b.calls - a.calls);
   return tile('Calls per second', number(busy.reduce((sum, group) => sum + group.calls, 0)),
-    busy.slice(0, BUSIEST).map(({ name, calls }) => `${name} ${number(calls)}`).join(', '));
+    some(busy.map(({ name, calls }) => `${name} ${number(calls)}`)));
 }
 
 /** @param {import('./overview.js').Overview} overview @param {Changes} changes */

@@ -1,7 +1,7 @@
 // The actions that change users and roles.
 
 import { call } from './api.js';
-import { below, bytesOf, endOf, fromText, shortened, toText, visibleName } from './bytes.js';
+import { below, bytesOf, endOf, fromText, shortened, toInput, visibleName } from './bytes.js';
 import { confirm } from './dialog.js';
 import { commandAt } from './format.js';
 
@@ -24,10 +24,17 @@ function command(words, names, group) {
   return commandAt([...words, '--', ...names], group);
 }
 
-export function addUser() {
+/** Where a role applies. @param {string | undefined} tenant */
+function scopeOf(tenant) {
+  return tenant ? `the group ${tenant}` : 'all groups';
+}
+
+/** @param {string | undefined} tenant that of the viewer */
+export function addUser(tenant) {
   confirm({
     title: 'Add a user',
-    effect: 'The user has no rights until you grant a role.',
+    effect: 'The user has no rights until you grant a role. '
+      + (tenant ? `It logs in as NAME@${tenant}.` : 'With a name such as app@shop, it belongs to the tenant of the group shop.'),
     verb: 'Add user',
     fields: { name: NAME, password: PASSWORD },
     // Without the option, the command takes the text after a colon as the password.
@@ -59,11 +66,11 @@ export function deleteUser(name, home) {
   });
 }
 
-/** @param {string} user @param {string[]} roles */
-export function grantRole(user, roles) {
+/** @param {string} user @param {string[]} roles @param {string | undefined} tenant that of the user */
+export function grantRole(user, roles, tenant) {
   confirm({
     title: `Grant a role to ${visibleName(user)}`,
-    effect: 'The user gets its permissions in all groups. The role root may do everything.',
+    effect: `The user gets its permissions in ${scopeOf(tenant)}. The role root ${tenant ? 'administers the tenant' : 'may do everything'}.`,
     verb: 'Grant role',
     fields: { role: { label: 'Role', options: roles.map((role) => ({ value: role, text: visibleName(role) })) } },
     command: ({ role }) => command(['user', 'grant-role'], [user, role]),
@@ -93,11 +100,11 @@ export function addRole() {
   });
 }
 
-/** @param {string} role */
-export function deleteRole(role) {
+/** @param {string} role @param {string | undefined} tenant that of the role */
+export function deleteRole(role, tenant) {
   confirm({
     title: `Delete the role ${visibleName(role)}`,
-    effect: 'Its users lose its permissions in all groups.',
+    effect: `Its users lose its permissions in ${scopeOf(tenant)}.`,
     verb: 'Delete role',
     command: () => command(['role', 'delete'], [role]),
     run: () => change('role/delete', { role }),
@@ -139,7 +146,7 @@ export function keysOf(permission) {
 /** @param {string} role @param {string} group @param {Permission} permission */
 export function revokePermission(role, group, permission) {
   const { text, flags, keys } = keysOf(permission);
-  const words = keys.flatMap((key) => toText(key) ?? []);
+  const words = keys.flatMap((key) => toInput(key) ?? []);
   confirm({
     title: `Revoke a permission of the role ${visibleName(role)}`,
     effect: `The role loses its access to ${text} in the group ${group}.`,

@@ -1,17 +1,17 @@
 // The view of users and roles.
 
 import { h } from './lib/preact.js';
-import { call } from './api.js';
+import { call, session } from './api.js';
 import { visibleName } from './bytes.js';
 import { commandAt } from './format.js';
 import { Live, shown } from './live.js';
 import { href } from './route.js';
 import * as actions from './user-actions.js';
-import { badge, button, code, commandBlock, empty, numberedPager, pageStart, section, table } from './widgets.js';
+import { badge, button, code, commandBlock, empty, numberedPager, pageStart, section, table, twoLines } from './widgets.js';
 
 const PAGE = 15;
 const ROOT = 'root';
-const DENIED = 'Only the role root may see them.';
+const DENIED = 'Only the role root, or an administrator of a tenant, may see them.';
 
 /** @param {string} name */
 function nameOf(name) {
@@ -31,7 +31,12 @@ function authState({ enabled }) {
   ];
 }
 
-/** @extends {Live<{ group: string, groups: import('./overview.js').Group[], groupChoice: import('./widgets.js').Children }>} */
+/**
+ * An administrator of the tenant `home` sees only its users and roles, under short names. Root sees all under full names.
+ *
+ * @extends {Live<{ group: string, groups: import('./overview.js').Group[], home: string | undefined,
+ *   groupChoice: import('./widgets.js').Children }>}
+ */
 export class UsersView extends Live {
   /** Where the pages of the two lists begin. */
   first = { user: 0, role: 0 };
@@ -39,21 +44,35 @@ export class UsersView extends Live {
   /** @type {import('./live.js').Poll<{ enabled?: boolean }>} */
   status = this.poll(5000, (signal) => call('/v3/auth/status', {}, { signal }));
 
-  users = this.poll(5000, (signal) => this.load('user', (name) => ({ name }), { signal }));
-  roles = this.poll(5000, (signal) => this.load('role', (role) => ({ role }), { signal, group: this.props.group }));
+  users = this.poll(5000, (signal) => this.load('user', (name) => ({ name }), signal));
+  roles = this.poll(5000, (signal) => this.load('role', (role) => ({ role }), signal));
+
+  /** The group of the tenant that a user or role belongs to. @param {string} name */
+  tenantOf(name) {
+    const { home, groups } = this.props;
+    return home ?? groups.find((group) => group.settings?.owner && name.endsWith(`@${group.name}`))?.name;
+  }
+
+  /** The name of a tenant's role root, or of the cluster's. @param {string | undefined} tenant */
+  rootOf(tenant) {
+    return tenant && !this.props.home ? `${ROOT}@${tenant}` : ROOT;
+  }
 
   /**
    * Reads all names, and the details of one page.
    *
-   * @param {'user' | 'role'} kind @param {(name: string) => object} request @param {import('./api.js').Options} options
+   * @param {'user' | 'role'} kind @param {(name: string) => object} request @param {AbortSignal} signal
    */
-  async load(kind, request, options) {
+  async load(kind, request, signal) {
     /** @type {string[]} */
-    const names = (await call(`/v3/auth/${kind}/list`, {}, { signal: options.signal }))[`${kind}s`] ?? [];
+    const names = (await call(`/v3/auth/${kind}/list`, {}, { signal }))[`${kind}s`] ?? [];
     const first = pageStart(this.first[kind], PAGE, names.length);
     /** @type {{ name: string, roles?: string[], perm?: import('./user-actions.js').Permission[] }[]} */
     const page = [];
-    for (const name of names.slice(first, first + PAGE)) page.push({ ...(await call(`/v3/auth/${kind}/get`, request(name), options)), name });
+    for (const name of names.slice(first, first + PAGE)) {
+      const group = kind === 'role' ? this.tenantOf(name) ?? this.props.group : undefined;
+      page.push({ ...(await call(`/v3/auth/${kind}/get`, request(name), { signal, group })), name });
+    }
     const move = (/** @type {number} */ to) => {
       this.first[kind] = to;
       this.refresh();
@@ -63,26 +82,32 @@ export class UsersView extends Live {
 
   /** Authentication needs the user root with the role root. @param {string} name */
   mustStay(name) {
-    return name === ROOT && Boolean(this.status.data?.enabled);
+    return name === ROOT && !this.props.home && Boolean(this.status.data?.enabled);
   }
 
   /** @param {{ name: string, roles?: string[] }} user */
   userRow({ name, roles = [] }) {
     const home = this.props.groups.find((group) => group.settings?.owner === name)?.name;
+    const tenant = this.tenantOf(name);
+    const root = this.rootOf(tenant);
     // The role root can be granted without being added. It comes last, so that it is no default.
-    const others = [...(this.roles.data?.names ?? []).filter((role) => role !== ROOT), ROOT].filter((role) => !roles.includes(role));
+    const others = [...(this.roles.data?.names ?? []).filter((role) => role !== root && this.tenantOf(role) === tenant), root]
+      .filter((role) => !roles.includes(role));
+    const isOwnOwner = Boolean(home && this.props.home);
+    const login = this.props.home && !home && !name.endsWith(`@${tenant}`) && ['logs in as ', nameOf(`${name}@${tenant}`)];
     const granted = roles.map((role) => this.mustStay(name) && role === ROOT
       ? h('div', null, nameOf(role))
       : revocable(nameOf(role), `${role} from ${name}`, () => actions.revokeRole(name, role)));
     return {
       key: name,
       cells: [
-        nameOf(name),
+        twoLines(nameOf(name), login),
         home ? h('span', null, 'owner of ', h('a', { href: href({ view: 'keys', group: home }) }, home)) : granted.length ? granted : 'none',
         [
-          !home && others.length > 0 && button('Grant role…', () => actions.grantRole(name, others), `to ${name}`),
-          button('Change password…', () => actions.changePassword(name), `of ${name}`),
-          !this.mustStay(name) && button('Delete…', () => actions.deleteUser(name, home), name),
+          !home && others.length > 0 && button('Grant role…', () => actions.grantRole(name, others, tenant), `to ${name}`),
+          // Within a tenant, only the owner changes its password, and nobody deletes it.
+          (!isOwnOwner || [name, ''].includes(session.user)) && button('Change password…', () => actions.changePassword(name), `of ${name}`),
+          !isOwnOwner && !this.mustStay(name) && button('Delete…', () => actions.deleteUser(name, home), name),
         ],
       ],
     };
@@ -90,7 +115,9 @@ export class UsersView extends Live {
 
   /** @param {{ name: string, perm?: import('./user-actions.js').Permission[] }} role */
   roleRow({ name, perm = [] }) {
-    const { group } = this.props;
+    const tenant = this.tenantOf(name);
+    const group = tenant ?? this.props.group;
+    const isRoot = name === this.rootOf(tenant);
     const permissions = perm.map((permission) => {
       const text = `${actions.ACCESS[permission.permType ?? 'READ']} ${actions.keysOf(permission).text}`;
       return revocable(h('span', null, text), `${text} from ${name}`, () => actions.revokePermission(name, group, permission));
@@ -99,23 +126,27 @@ export class UsersView extends Live {
       key: name,
       cells: [
         nameOf(name),
-        name === ROOT ? 'everything, in all groups' : permissions.length ? permissions : 'none',
+        isRoot ? `everything, in ${tenant ?? 'all groups'}` : [
+          permissions.length ? permissions : 'none',
+          group !== this.props.group && h('div', { class: 'hint' }, `in ${group}, the group of its tenant`),
+        ],
         [
-          name !== ROOT && button('Grant permission…', () => actions.grantPermission(name, group), `to ${name}`),
-          !this.mustStay(name) && button('Delete…', () => actions.deleteRole(name), name),
+          !isRoot && button('Grant permission…', () => actions.grantPermission(name, group), `to ${name}`),
+          !this.mustStay(name) && button('Delete…', () => actions.deleteRole(name, tenant), name),
         ],
       ],
     };
   }
 
   render() {
-    const { group, groupChoice } = this.props;
+    const { group, home, groupChoice } = this.props;
     return [
-      section('auth', 'Authentication', shown(this.status, authState)),
+      section('auth', 'Authentication', shown(this.status, authState),
+        home && h('p', null, `The users and roles below belong to the tenant ${home}. Its owner, and its users with the role root, manage them.`)),
       section('users', 'Users', shown(this.users, ({ page, pager }) => [
         page.length ? table(['User', 'Roles', ''], page.map((user) => this.userRow(user))) : empty('There is no user.'),
         pager(),
-        h('div', { class: 'row actions' }, button('Add user…', actions.addUser)),
+        h('div', { class: 'row actions' }, button('Add user…', () => actions.addUser(home))),
       ], DENIED)),
       section('roles', 'Roles', groupChoice, shown(this.roles, ({ page, pager }) => [
         page.length ? table(['Role', `Permissions in ${group}`, ''], page.map((role) => this.roleRow(role))) : empty('There is no role.'),

@@ -419,10 +419,9 @@ class ConsoleKeysIT {
 
       root.auth().changePassword("ann", "another");
       browser.awaitText("#login", "Your login has ended");
+      own.awaitGone("visible");
       logIn("another");
-      browser.awaitText("#connection", "Live");
-      assertThat(browser.eval("document.querySelector('textarea').value").getAsString())
-          .isEqualTo("draft");
+      browser.awaitTrue("document.querySelector('textarea')?.value === 'draft'");
     }
   }
 

@@ -18,6 +18,18 @@ record ConsolePage(Browser browser, String origin) {
     browser.open(origin + "/console/#" + fragment);
   }
 
+  void logIn(String name, String password) {
+    browser.type("#name", name);
+    browser.type("#password", password);
+    browser.press("Enter");
+    browser.awaitText("header button", "Log out " + name);
+  }
+
+  /// Waits until no element has a text, not even a hidden one.
+  void awaitGone(String text) {
+    browser.awaitTrue("!document.body.innerHTML.includes(%s)".formatted(new JsonPrimitive(text)));
+  }
+
   /// Waits for a row of a section that contains all parts.
   void awaitRow(String section, String... parts) {
     var test = new StringBuilder("true");
@@ -56,9 +68,9 @@ record ConsolePage(Browser browser, String origin) {
 
   /// Checks that the view fits a wide and a narrow window, and saves a screenshot of each.
   void looksRight(String name) throws IOException {
-    for (int width : List.of(390, 1280)) {
-      browser.resize(width, width == 390 ? 1900 : 1300);
-      browser.dark(width == 390);
+    for (int width : List.of(375, 1280)) {
+      browser.resize(width, width == 375 ? 1900 : 1300);
+      browser.dark(width == 375);
       browser.screenshot("console-%s-%s".formatted(name, width));
       assertThat(browser.eval("document.documentElement.scrollWidth").getAsInt())
           .as("the width of " + name)

@@ -36,4 +36,32 @@ class LocalReadsConsoleIT {
         });
     browser.screenshot("console-local-reads");
   }
+
+  @Test
+  void settingsChangeTheDelayAndTheRateLimits() throws Exception {
+    client.groups().create("config", "zab");
+    var page = ConsolePage.of(browser, cluster);
+    page.open("cluster");
+    browser.click("#groups button", "Settings… of config");
+    browser.type("dialog [name=delay]", "40");
+    browser.type("dialog [name=maxCalls]", "500");
+    browser.type("dialog [name=maxWrites]", "1024");
+    page.looksRight("settings");
+    page.confirm("--max-calls=500 --max-write-bytes=1024KiB --local-reads=40ms", "are changed");
+    page.awaitRow("#local-reads", "config", "40 ms");
+    page.awaitRow("#groups", "config", "Zab", "500 calls/s, 1.0 MiB/s of writes");
+
+    // Reads wait only between distant nodes, so the page gets their figures from here.
+    browser.eval(
+        """
+        const plain = fetch;
+        fetch = async (url, request) => !url.endsWith('/Overview') ? plain(url, request)
+            : Response.json({ ...await (await plain(url, request)).json(),
+                groups: [{ group: 'config', waiting_reads: 70 }] });
+        """);
+    page.awaitRow("#local-reads", "! 0% of 70 reads");
+    browser.awaitText("#local-reads", "Most reads of config are not local");
+    page.looksRight("waiting-reads");
+    assertThat(browser.problems()).isEmpty();
+  }
 }

@@ -28,6 +28,7 @@ class SickConsoleIT {
         cluster.awaitLog(healthy, "n%s is slow (by ".formatted(sick));
         browser.awaitText("#problems", warning);
         browser.awaitText("#problems", "slow-nodes");
+        page.awaitRow("#nodes", "n" + sick, "! slow");
         page.looksRight("sick-node");
         await()
             .untilAsserted(
