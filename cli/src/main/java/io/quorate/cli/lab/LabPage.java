@@ -19,6 +19,7 @@ public final class LabPage {
           INDEX,
           "lab.css",
           "main.js",
+          "address.js",
           "board.js",
           "clients.js",
           "controls.js",

@@ -9,6 +9,7 @@ import io.quorate.simulation.runs.Plan;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /// What a lab offers: the scenes, or one seed of the simulator.
@@ -48,10 +49,8 @@ public sealed interface Programme {
           scene.title(),
           scene.opening(),
           complete,
-          Stream.of(Scene.values())
-              .map(each -> new Show.Choice(each.id(), each.title(), Scene.course().contains(each)))
-              .toList(),
-          viewOf(scene),
+          Stream.of(Scene.values()).map(this::choiceOf).toList(),
+          request.has("view") ? Setups.view(request, scene) : viewOf(scene),
           scene.style(),
           rule.map(each -> List.of(each.kept(), each.broken())).orElse(List.of()),
           LabCluster.DELAY / 1_000,
@@ -60,9 +59,16 @@ public sealed interface Programme {
           recordings);
     }
 
+    private Show.Choice choiceOf(Scene scene) {
+      var titles = new TreeMap<String, String>();
+      scene.views().forEach(view -> titles.put(view, scene.title(view)));
+      return new Show.Choice(
+          scene.id(), scene.title(viewOf(scene)), Scene.course().contains(scene), titles);
+    }
+
     private String viewOf(Scene scene) {
       if (scene.isComparison()) {
-        return "all";
+        return Scene.ALL;
       }
       return scene.protocols().contains(protocol) ? protocol : scene.protocols().getFirst();
     }

@@ -60,6 +60,11 @@ public final class Setups {
     return setup;
   }
 
+  /// The protocol that the request wants to show first, or `all`.
+  static String view(JsonObject request, Scene scene) {
+    return oneOf("view", text(request, "view"), scene.views());
+  }
+
   private static List<Action.Timed> actions(JsonObject request, int nodes) {
     if (!(request.get("actions") instanceof JsonArray all)) {
       throw new IllegalArgumentException("actions must be a list");
@@ -86,13 +91,14 @@ public final class Setups {
       case "crash" -> new Action.Crash(node(object, nodes));
       case "restart" -> new Action.Restart(node(object, nodes));
       case "slow" -> new Action.Slow(node(object, nodes));
+      case "speed-up" -> new Action.SpeedUp(node(object, nodes));
       case "cut" -> new Action.Cut(node(object, nodes), other(object, nodes));
       case "mend" -> new Action.Mend(node(object, nodes), other(object, nodes));
       case "heal" -> new Action.Heal();
       case "drop" -> new Action.Drop(protocol(object), number(object, "packet", 0, Long.MAX_VALUE));
       default ->
           throw new IllegalArgumentException(
-              "there is no action \"%s\": use put, get, switch, crash, restart, slow, cut, mend, heal or drop"
+              "there is no action \"%s\": use put, get, switch, crash, restart, slow, speed-up, cut, mend, heal or drop"
                   .formatted(kind));
     };
   }

@@ -5,6 +5,7 @@ import com.google.gson.JsonObject;
 import io.quorate.simulation.lab.Recording;
 import io.quorate.simulation.lab.Scene;
 import java.util.List;
+import java.util.Map;
 
 /// Everything that the page needs to play a run. It has the same type in `types.js`.
 ///
@@ -31,7 +32,8 @@ public record Show(
     List<Recording> recordings) {
 
   /// @param isInCourse whether the course leads through it
-  public record Choice(String id, String title, boolean isInCourse) {}
+  /// @param titles its title in each view
+  public record Choice(String id, String title, boolean isInCourse, Map<String, String> titles) {}
 
   /// The result is safe inside an HTML element, because Gson escapes `<`, `>` and `&`.
   String toJson() {

@@ -11,9 +11,10 @@ import { upTo } from './recording.js';
  */
 function fieldOf({ label, text, tone, since, until }, time) {
   const left = Math.max(0, until - time);
+  const amount = until - since < 1e6 ? `${Math.round(left / 1e3)} ms` : `${(left / 1e6).toFixed(1)} s`;
   const content = until === 0
     ? [text]
-    : [`${(left / 1e6).toFixed(1)} s ${text}`, html('progress', { max: until - since, value: left })];
+    : [`${amount} ${text}`, html('progress', { max: until - since, value: left })];
   return html('div', { class: tone.toLowerCase() }, html('dt', {}, label), html('dd', {}, ...content));
 }
 

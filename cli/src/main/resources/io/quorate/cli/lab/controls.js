@@ -26,11 +26,30 @@ export const isLive = (show) => !isSaved && show.limit > 0;
  */
 export const isSeed = (show) => show.scenes.length === 0;
 
-/** @param {Show} show */
-function showScenes({ scenes, request }) {
+/**
+ * Whether the user can choose between protocols.
+ * @param {Show} show
+ */
+export const hasViews = (show) => show.recordings.length > 1 && show.captions.length === 0;
+
+/**
+ * The title of the run, which may name the protocol that is shown.
+ * @param {Show} show
+ * @param {string} view
+ */
+export const titleIn = (show, view) => show.scenes.find(({ id }) => id === show.request.scene)?.titles[view] ?? show.title;
+
+/**
+ * @param {Show} show
+ * @param {string} view
+ */
+function showScenes(show, view) {
+  const { scenes, request } = show;
   const groups = [true, false].map((isCourse) => {
-    const options = scenes.filter((scene) => scene.isInCourse === isCourse).map(({ id, title }, position) =>
-      new Option(isCourse ? `${position + 1}. ${title}` : title, id, false, id === request.scene));
+    const options = scenes.filter((scene) => scene.isInCourse === isCourse).map(({ id, title }, position) => {
+      const text = id === request.scene ? titleIn(show, view) : title;
+      return new Option(isCourse ? `${position + 1}. ${text}` : text, id, false, id === request.scene);
+    });
     return html('optgroup', { label: isCourse ? 'The course' : 'More' }, ...options);
   });
   select('scene').replaceChildren(...groups);
@@ -51,19 +70,17 @@ function setOptions(id, options) {
  */
 export function showChoices(show, choose) {
   const { request, recordings } = show;
-  document.title = `${show.title} · Quorate lab`;
   element('scenes').hidden = isSaved || isSeed(show);
   for (const id of ['seeds', 'actions', 'help']) element(id).hidden = !isLive(show);
   element('sizes').hidden = !isLive(show) || request.scene !== 'free';
   element('save').hidden = isSaved;
   element('details').hidden = show.style !== 'PLAIN';
   element('transport').hidden = false;
-  showScenes(show);
   setOptions('node', recordings[0]?.nodes.map((name, node) => [String(node), name]) ?? []);
   setOptions('target', Object.entries(TITLES));
   select('nodes').value = String(request.nodes);
   input('seed').value = String(request.seed ?? '');
-  element('views').hidden = recordings.length < 2 || show.captions.length > 0;
+  element('views').hidden = !hasViews(show);
   if (!element('views').hasChildNodes()) {
     for (const view of [...Object.keys(TITLES), 'all']) {
       const button = html('button', { type: 'button', 'data-view': view }, view === 'all' ? 'All three' : titleOf(view));
@@ -73,8 +90,13 @@ export function showChoices(show, choose) {
   }
 }
 
-/** @param {string} view */
-export function showView(view) {
+/**
+ * @param {Show} show
+ * @param {string} view
+ */
+export function showView(show, view) {
+  document.title = `${titleIn(show, view)} · Quorate lab`;
+  showScenes(show, view);
   for (const button of element('views').children) {
     fill(button, { 'aria-pressed': String(button.getAttribute('data-view') === view) });
   }

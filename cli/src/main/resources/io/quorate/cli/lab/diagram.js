@@ -92,7 +92,7 @@ export class Diagram {
     this.air = svg('g');
     this.element = svg(
       'svg',
-      { class: 'diagram', viewBox: geometry.viewBox, role: 'group', 'aria-label': 'Cluster', tabindex: -1 },
+      { class: geometry.isCrowded ? 'diagram crowded' : 'diagram', viewBox: geometry.viewBox, role: 'group', 'aria-label': 'Cluster', tabindex: -1 },
       this.bands,
       this.clients.element,
       svg('g', {}, ...this.links.map((link) => link.shape)),
@@ -174,6 +174,14 @@ export class Diagram {
     const role = svg('text', { y: 6 });
     const term = svg('text', { y: 19 });
     const timer = svg('circle', { class: 'timer', r: radius + 4, pathLength: 1, transform: 'rotate(-90)' });
+    // The badge is on the outer side, where no messages fly.
+    const isUpper = this.place(node).y < this.geometry.height / 2;
+    const badge = svg(
+      'g',
+      { class: 'badge', transform: moveTo({ x: 0, y: isUpper ? -radius : radius }) },
+      svg('rect', { x: -20, y: -8, width: 40, height: 16, rx: 8 }),
+      svg('text', { y: 4 }, 'slow'),
+    );
     const title = svg('title');
     const shape = svg(
       'g',
@@ -185,6 +193,7 @@ export class Diagram {
       name,
       role,
       term,
+      badge,
     );
     makeButton(shape, () => this.inspect({ node }));
     return { shape, name, role, term, timer, title };
@@ -263,12 +272,13 @@ export class Diagram {
       const isUp = moment.isUp(node);
       const state = isUp ? moment.stateOf(node, group) : undefined;
       const kind = isUp ? colourOf(state, this.style) : 'down';
-      fill(shape, { class: `node ${kind}${node === acting ? ' acting' : ''}` });
+      const isSlow = moment.isSlow(node);
+      fill(shape, { class: `node ${kind}${node === acting ? ' acting' : ''}${isSlow ? ' slowed' : ''}` });
       setText(name, `${hasStar(state, this.style) ? '★ ' : ''}${this.recording.nodes[node]}`);
       setText(role, !isUp ? 'down' : state ? roleOf(state, this.style) : 'no replica');
       setText(term, this.style === 'PLAIN' ? '' : (state?.term ?? ''));
       fill(timer, { 'stroke-dasharray': `${(moment.timerOf(node, group) / LONGEST_TIMER).toFixed(3)} 1` });
-      const facts = [this.recording.nodes[node], role.textContent, term.textContent].filter(Boolean);
+      const facts = [this.recording.nodes[node], role.textContent, term.textContent, isSlow ? 'slowed down' : ''].filter(Boolean);
       setText(title, `${facts.join(', ')}: inspect it`);
     });
   }

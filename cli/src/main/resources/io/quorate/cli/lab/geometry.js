@@ -13,6 +13,10 @@ const SIZES = {
   small: { width: 410, height: 215, radius: 33, card: { width: 28, height: 24 } },
 };
 
+/** More nodes than this need a taller diagram, or they would cover the links between neighbours. */
+const ROOMY_COUNT = 5;
+const CROWDED_HEIGHT = 380;
+
 /** The room around a node for its timer and the band of a quorum. */
 const RIM = 11;
 
@@ -28,12 +32,13 @@ export class Geometry {
   constructor(size, count, hasClients) {
     const { width, height, radius, card } = SIZES[size];
     this.width = width;
-    this.height = height;
+    this.isCrowded = count > ROOMY_COUNT;
+    this.height = this.isCrowded ? CROWDED_HEIGHT : height;
     this.radius = radius;
     this.card = card;
     this.count = count;
     this.side = hasClients ? card.width + 6 : 0;
-    this.viewBox = `0 0 ${width} ${height}`;
+    this.viewBox = `0 0 ${width} ${this.height}`;
   }
 
   /**

@@ -1,6 +1,6 @@
 // Leads through a scene: its question, its notes and its lesson.
 
-import { element, isSeed } from './controls.js';
+import { element, isSeed, titleIn } from './controls.js';
 import { find, html, setText } from './dom.js';
 import { isNote, upTo } from './recording.js';
 import { isSaved } from './session.js';
@@ -22,8 +22,9 @@ export class Guide {
   /**
    * @param {Show} show
    * @param {Recording[]} recordings those that are shown
+   * @param {string} view
    */
-  constructor(show, recordings) {
+  constructor(show, recordings, view) {
     this.show = show;
     this.recordings = recordings;
     const times = recordings.flatMap((each) => notesOf(each, Infinity).map(({ at }) => at)).sort((a, b) => a - b);
@@ -32,7 +33,8 @@ export class Guide {
     const course = show.scenes.filter((scene) => scene.isInCourse);
     const place = course.findIndex((scene) => scene.id === show.request.scene);
     this.nextScene = isSaved || !this.hasStops ? undefined : ((place < 0 ? undefined : course[place + 1]) ?? show.scenes.at(-1));
-    setText(element('title'), place < 0 ? show.title : `${place + 1} of ${course.length} · ${show.title}`);
+    const title = titleIn(show, view);
+    setText(element('title'), place < 0 ? title : `${place + 1} of ${course.length} · ${title}`);
     element('moments').hidden = !this.hasStops;
     element('progress').replaceChildren(...this.stops.map(() => html('span')));
   }

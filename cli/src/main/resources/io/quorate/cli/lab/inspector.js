@@ -61,7 +61,7 @@ function describeNode(moment, node, group, style) {
   const state = moment.stateOf(node, group);
   const isUp = moment.isUp(node);
   return {
-    title: `Node ${moment.recording.nodes[node]}`,
+    title: `Node ${moment.recording.nodes[node]}${moment.isSlow(node) ? ', slowed down' : ''}`,
     parts: () => (state ? partsOf(moment, state, style) : [html('p', {}, 'It has no replica of this group.')]),
     version: [state, isUp, style],
     offer: isUp ? 'Crash' : 'Restart',
@@ -100,10 +100,10 @@ export class Inspector {
     this.content = html('div');
     this.fault = html('button', { type: 'button', class: 'fault' });
     this.fault.addEventListener('click', () => this.action && act?.(this.action));
-    /** @type {number | undefined} */
-    this.node = undefined;
-    this.slow = html('button', { type: 'button', class: 'slow' }, 'Slow down');
-    this.slow.addEventListener('click', () => this.node !== undefined && act?.({ kind: 'slow', node: this.node }));
+    /** @type {Action | undefined} */
+    this.changeOfSpeed = undefined;
+    this.slow = html('button', { type: 'button', class: 'slow' });
+    this.slow.addEventListener('click', () => this.changeOfSpeed && act?.(this.changeOfSpeed));
     const closer = html('button', { type: 'button', class: 'close', 'aria-keyshortcuts': 'Escape' }, 'Close');
     closer.addEventListener('click', close);
     this.element = html(
@@ -126,8 +126,10 @@ export class Inspector {
     const { title, parts, version, offer, action } =
       'node' in subject ? describeNode(moment, subject.node, group, style) : describePacket(moment, subject.packet);
     this.action = action;
-    this.node = 'node' in subject ? subject.node : undefined;
-    this.slow.hidden = this.node === undefined;
+    const isSlow = 'node' in subject && moment.isSlow(subject.node);
+    this.changeOfSpeed = 'node' in subject ? { kind: isSlow ? 'speed-up' : 'slow', node: subject.node } : undefined;
+    this.slow.hidden = !this.changeOfSpeed;
+    setText(this.slow, isSlow ? 'Speed up' : 'Slow down');
     setText(this.title, title);
     setText(this.fault, offer);
     // A disabled button would lose the focus.

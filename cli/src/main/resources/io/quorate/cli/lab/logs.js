@@ -41,6 +41,12 @@ export function cellOf(state, entry, index, withUpkeep) {
   );
 }
 
+/** @param {{pairs: string[], omitted: number}} data */
+function dataCell({ pairs, omitted }) {
+  const more = html('em', { title: 'These keys are stored too. Read one to see its value.' }, `+${omitted} older`);
+  return html('td', { class: 'data' }, pairs.join(' '), ...(omitted > 0 ? [' ', more] : []));
+}
+
 /**
  * @param {Moment} moment
  * @param {Group} group
@@ -64,7 +70,7 @@ function tableOf(moment, group, { columns, withUpkeep, withData, style }) {
       html('th', { scope: 'row' }, name, html('small', {}, remark)),
       ...indexes.map((index) => cellOf(state, logs[node]?.find((entry) => entry.index === index), index, withUpkeep)),
       ...padding('vacant'),
-      ...(withData ? [html('td', { class: 'data' }, moment.dataOf(node, group.number).join(' '))] : []),
+      ...(withData ? [dataCell(moment.dataOf(node, group.number))] : []),
     );
   });
   const head = html(

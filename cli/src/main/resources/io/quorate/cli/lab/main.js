@@ -1,7 +1,9 @@
 // Connects the controls, the player and the panels to the run that is loaded.
 
+import { addressOf, readAddress } from './address.js';
 import {
-  connectActions, connectKeys, element, input, isLive, isSeed, select, showChoices, showTime, showTrack, showView,
+  connectActions, connectKeys, element, hasViews, input, isLive, isSeed, select, showChoices, showTime, showTrack,
+  showView,
 } from './controls.js';
 import { fill, setText } from './dom.js';
 import { Guide } from './guide.js';
@@ -10,6 +12,7 @@ import { Player } from './player.js';
 import { markWrongAnswers, seconds } from './recording.js';
 import { isSaved, run, save } from './session.js';
 
+/** @import { Place } from './address.js' */
 /** @import { Action, RunRequest, Show } from './types.js' */
 
 /** How far a run reaches beyond an action or an extension, in microseconds. */
@@ -18,8 +21,15 @@ const AHEAD = 8_000_000;
 /** How far the part of a seed begins before a time that the user has chosen, in microseconds. */
 const LEAD_IN = 20_000;
 
+/** How often the address follows the time, in milliseconds. Browsers limit such changes. */
+const ADDRESS_PERIOD = 400;
+
 /** @type {Show | undefined} */
 let show;
+/** @type {RunRequest} The request for that run, without the defaults that the server has added. */
+let asked = {};
+/** @type {ReturnType<typeof setTimeout> | undefined} */
+let addressTimer;
 let view = '';
 /** @type {Panel[]} */
 let panels = [];
@@ -33,6 +43,9 @@ let waiting = 0;
 
 const player = new Player(draw, () => enqueue(playOn));
 const narrow = matchMedia('(max-width: 620px)');
+
+/** @param {unknown} error */
+const messageOf = (error) => (error instanceof Error ? error.message : String(error));
 
 /**
  * Runs tasks one after the other, because each builds on the run that the one before has loaded.
@@ -48,12 +61,16 @@ function enqueue(task) {
     })
     .catch((/** @type {unknown} */ error) => {
       player.pause();
-      if (show) showChoices(show, choose);
-      setText(element('error'), error instanceof Error ? error.message : String(error));
+      if (show) {
+        showChoices(show, choose);
+        showView(show, view);
+      }
+      setText(element('error'), messageOf(error));
       element('error').hidden = false;
     })
     .finally(() => {
       waiting--;
+      keepAddress();
       showStatus();
     });
 }
@@ -76,6 +93,7 @@ function draw() {
     panel.draw(player.time);
   });
   showTime(player);
+  addressTimer ??= setTimeout(keepAddress, ADDRESS_PERIOD);
   showStatus();
 }
 
@@ -100,10 +118,10 @@ function arrange() {
   const detail = { heartbeats: input('heartbeats').checked, upkeep: input('upkeep').checked };
   recordings.forEach((each, position) => panels[position]?.update(each, detail, style));
   player.load(recordings, detail);
-  guide = new Guide(show, recordings);
+  guide = new Guide(show, recordings, view);
   fill(document.body, { 'data-guided': String(guide.hasStops), 'data-style': style });
   fill(element('details'), { 'aria-pressed': String(wantsDetails) });
-  showView(view);
+  showView(show, view);
   if (recordings[0]) showTrack(recordings[0], go);
 }
 
@@ -112,6 +130,7 @@ function choose(chosen) {
   view = chosen;
   arrange();
   draw();
+  keepAddress();
 }
 
 /** @param {RunRequest} request */
@@ -119,36 +138,59 @@ async function load(request) {
   const loaded = await run(request);
   if (!show || loaded.request.scene !== show.request.scene) view = loaded.view;
   show = loaded;
+  asked = isSaved ? { scene: loaded.request.scene } : { ...request, scene: loaded.request.scene };
   if (show.captions.length > 0) markWrongAnswers(show.recordings);
   showChoices(show, choose);
   arrange();
 }
 
-/**
- * Begins a scene, and adds it to the browser's history.
- * @param {string} scene
- */
-function visit(scene) {
-  history.pushState(null, '', `#${scene}`);
-  begin({ scene });
+/** The address of what the page shows. */
+function currentAddress() {
+  return addressOf({ request: asked, view: show && hasViews(show) ? view : undefined, time: player.goal });
 }
 
-/** Begins the scene of the address. If there is no such scene, the lab begins as it was started. */
-function followAddress() {
+/** Brings the address up to date, unless the page is about to show another run. */
+function keepAddress() {
+  clearTimeout(addressTimer);
+  addressTimer = undefined;
+  if (show && waiting === 0 && location.hash !== currentAddress()) history.replaceState(null, '', currentAddress());
+}
+
+/**
+ * Begins a run as a new entry of the browser's history, so that Back returns to the present one.
+ * @param {RunRequest} request
+ */
+function visit(request) {
   player.pause();
+  keepAddress();
+  history.pushState(null, '', addressOf({ request }));
   enqueue(async () => {
-    const scene = location.hash.slice(1).toLowerCase().replace(/\/$/, '');
-    await (scene ? load({ scene }).catch(() => load({})) : load({}));
+    await load(request);
     player.seek(player.from);
   });
 }
 
-/** @param {RunRequest} request */
-function begin(request) {
+/** @param {Place} place */
+async function showPlace({ request, view: wanted, time }) {
+  await load(request);
+  if (!show) return;
+  if (wanted && wanted !== 'all' && !show.recordings.some((each) => each.protocol === wanted)) {
+    throw new Error(`this run has no protocol "${wanted}"`);
+  }
+  choose(wanted && hasViews(show) ? wanted : show.view);
+  player.seek(time ?? 0);
+}
+
+/** Shows the run of the address. If there is no such run, the lab says so, and begins as it was started. */
+function followAddress() {
   player.pause();
   enqueue(async () => {
-    await load(request);
-    player.seek(player.from);
+    try {
+      await showPlace(readAddress());
+    } catch (cause) {
+      await showPlace({ request: {} });
+      throw new Error(`This is the lab’s first run, because the address is not valid: ${messageOf(cause)}`, { cause });
+    }
   });
 }
 
@@ -244,11 +286,21 @@ function nextMoment() {
   const scene = guide?.nextScene;
   if (player.destination !== undefined) player.seek(player.destination);
   else if (stop !== undefined) player.travel(stop);
-  else if (scene && waiting === 0) visit(scene.id);
+  else if (scene && waiting === 0) visit({ scene: scene.id });
+  revealPicture();
 }
 
 function previousMoment() {
   player.seek(guide?.stopBefore(player.time) ?? player.from);
+  revealPicture();
+}
+
+/** On a phone, scrolls a picture to just below the note. It prefers one that the user is looking at. */
+function revealPicture() {
+  if (!narrow.matches) return;
+  const note = element('guide').getBoundingClientRect();
+  const panel = panels.find(({ diagram }) => diagram.element.getBoundingClientRect().bottom > note.bottom) ?? panels.at(-1);
+  if (panel) scrollBy(0, panel.element.getBoundingClientRect().top - note.height);
 }
 
 /** Begins the scene again without any actions. */
@@ -256,10 +308,10 @@ function startOver() {
   if (!input('seed').reportValidity()) return;
   const scene = select('scene').value;
   const size = scene === 'free' ? { nodes: Number(select('nodes').value) } : {};
-  begin({ scene, seed: input('seed').valueAsNumber, ...size });
+  visit({ scene, seed: input('seed').valueAsNumber, ...size });
 }
 
-element('scene').addEventListener('change', () => visit(select('scene').value));
+element('scene').addEventListener('change', () => visit({ scene: select('scene').value }));
 element('next').addEventListener('click', nextMoment);
 element('previous').addEventListener('click', previousMoment);
 for (const id of ['nodes', 'seed']) element(id).addEventListener('change', startOver);
@@ -268,7 +320,7 @@ element('rewind').addEventListener('click', () => go(0));
 element('back').addEventListener('click', back);
 element('play').addEventListener('click', toggle);
 element('step').addEventListener('click', forward);
-element('save').addEventListener('click', () => enqueue(() => save(show?.request ?? {})));
+element('save').addEventListener('click', () => enqueue(() => save({ ...show?.request, view })));
 element('details').addEventListener('click', () => {
   wantsDetails = !wantsDetails;
   choose(view);

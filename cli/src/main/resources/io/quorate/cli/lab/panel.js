@@ -6,7 +6,7 @@ import { html, setText } from './dom.js';
 import { Geometry } from './geometry.js';
 import { Inspector } from './inspector.js';
 import { logTables } from './logs.js';
-import { Moment, countUpTo, isNote, outcomeOf, seconds, stepsOf, titleOf } from './recording.js';
+import { Moment, countUpTo, isNote, outcomeOf, seconds, stepsOf, titleOf, upTo } from './recording.js';
 
 /** @import { Subject } from './inspector.js' */
 /** @import { Action, Call, Detail, Recording, Step, Style } from './types.js' */
@@ -30,8 +30,12 @@ export class Panel {
     this.recording = recording;
     this.delay = delay;
     this.room = ROOM[size];
+    this.hasCards = size !== 'small';
     this.caption = caption;
     this.group = recording.groups[0]?.number ?? 0;
+    /** The group that the notes are about. The user may choose another one until that changes. */
+    this.focus = this.group;
+    this.groups = document.createElement('select');
     /** @type {Step[]} */
     this.steps = [];
     this.withUpkeep = false;
@@ -90,7 +94,7 @@ export class Panel {
   groupChoice() {
     const { groups } = this.recording;
     if (groups.length < 2) return '';
-    const select = document.createElement('select');
+    const select = this.groups;
     select.append(...groups.map((group) => new Option(group.name, String(group.number))));
     select.addEventListener('change', () => {
       this.group = Number(select.value);
@@ -137,6 +141,7 @@ export class Panel {
     this.time = time;
     const { recording } = this;
     const moment = new Moment(recording, time);
+    this.followFocus();
     const count = countUpTo(this.steps, time);
     const told = this.steps.slice(Math.max(0, count - EARLIER_STEPS - 3), count).filter((step) => !isNote(step));
     const step = told.pop();
@@ -158,9 +163,26 @@ export class Panel {
     this.refill(this.logs, [moment.states.length, moment.lives.length, moment.data.length], () =>
       logTables(moment, { columns: this.room.entries, withUpkeep: this.withUpkeep, withData: this.delay > 0, style: this.style }),
     );
-    const calls = moment.calls.slice(Math.max(0, moment.calls.length - this.room.calls));
+    const calls = this.listedCalls(moment.calls);
     const version = calls.map((call) => [call.at, outcomeOf(call, time).kind]);
     this.refill(this.calls, version, () => (calls.length ? [this.callTable(calls)] : []));
+  }
+
+  followFocus() {
+    const { focuses, groups } = this.recording;
+    const focus = upTo(focuses, this.time).at(-1)?.group ?? groups[0]?.number ?? 0;
+    if (focus === this.focus) return;
+    this.focus = this.group = focus;
+    this.groups.value = String(focus);
+  }
+
+  /**
+   * The last requests. They include the latest one of each client, unless the picture has that on a card.
+   * @param {Call[]} calls
+   */
+  listedCalls(calls) {
+    const latest = new Map(this.hasCards ? [] : calls.map((call) => [call.client, call]));
+    return calls.filter((call, position) => position >= calls.length - this.room.calls || latest.get(call.client) === call);
   }
 
   /** @param {Moment} moment */

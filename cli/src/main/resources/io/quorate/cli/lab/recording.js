@@ -111,6 +111,7 @@ export class Moment {
     this.calls = upTo(recording.calls, time);
     this.states = upTo(recording.states, time);
     this.lives = upTo(recording.lives, time);
+    this.slowdowns = upTo(recording.slowdowns, time);
     this.links = upTo(recording.links, time);
     this.sent = upTo(recording.packets, time);
     this.flying = this.sent.filter((packet) => time < packet.ends);
@@ -119,6 +120,11 @@ export class Moment {
   /** @param {number} node */
   isUp(node) {
     return this.lives.findLast((life) => life.node === node)?.isUp ?? false;
+  }
+
+  /** @param {number} node */
+  isSlow(node) {
+    return this.slowdowns.findLast((each) => each.node === node)?.isSlow ?? false;
   }
 
   /**
@@ -174,7 +180,7 @@ export class Moment {
    * @param {number} group
    */
   dataOf(node, group) {
-    return this.data.findLast((each) => each.node === node && each.group === group)?.pairs ?? [];
+    return this.data.findLast((each) => each.node === node && each.group === group) ?? { pairs: [], omitted: 0 };
   }
 
   /** The messages so far, and the leaders after the first of each group. */

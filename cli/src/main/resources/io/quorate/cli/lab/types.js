@@ -13,7 +13,7 @@
  *   isOk: boolean, isWrong?: boolean}} Call
  * @typedef {{at: number, node: number, group: number, due: number}} Timer
  * @typedef {{at: number, node: number, group: number, subject: string, members: number[], needed: number}} Quorum
- * @typedef {{at: number, node: number, group: number, pairs: string[]}} Data
+ * @typedef {{at: number, node: number, group: number, pairs: string[], omitted: number}} Data
  * @typedef {{label: string, text: string, tone: string, since: number, until: number}} Field
  * @typedef {{at: number, kind: string, title: string, fields: Field[]}} Board
  * @typedef {{number: number, name: string}} Group
@@ -34,6 +34,8 @@
  * @property {LogEntry[]} entries
  * @property {Packet[]} packets
  * @property {{at: number, node: number, isUp: boolean}[]} lives
+ * @property {{at: number, node: number, isSlow: boolean}[]} slowdowns
+ * @property {{at: number, group: number}[]} focuses
  * @property {{at: number, from: number, to: number, isCut: boolean}[]} links
  * @property {Timer[]} timers
  * @property {Quorum[]} quorums
@@ -45,7 +47,7 @@
 /**
  * @typedef {{kind: string, node?: number, other?: number, key?: string, value?: string, level?: string,
  *   protocol?: string, packet?: number}} Action
- * @typedef {{scene?: string, seed?: number, nodes?: number, until?: number, from?: number,
+ * @typedef {{scene?: string, seed?: number, nodes?: number, until?: number, from?: number, view?: string,
  *   actions?: (Action & {at: number})[]}} RunRequest
  */
 
@@ -54,7 +56,7 @@
  * @property {string} title
  * @property {string} summary
  * @property {RunRequest} request
- * @property {{id: string, title: string, isInCourse: boolean}[]} scenes
+ * @property {{id: string, title: string, isInCourse: boolean, titles: Record<string, string>}[]} scenes
  * @property {string} view
  * @property {Style} style
  * @property {string[]} captions

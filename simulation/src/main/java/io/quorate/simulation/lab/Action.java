@@ -18,6 +18,9 @@ public sealed interface Action {
   /// Gives a node a tenth of its CPU time.
   record Slow(int node) implements Action {}
 
+  /// Gives a node its whole CPU time again.
+  record SpeedUp(int node) implements Action {}
+
   record Cut(int one, int other) implements Action {}
 
   record Mend(int one, int other) implements Action {}

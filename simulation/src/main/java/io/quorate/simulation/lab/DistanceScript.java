@@ -7,6 +7,10 @@ import static io.quorate.simulation.lab.Names.N3;
 import io.quorate.api.quorate.CreateGroupRequest;
 import io.quorate.node.Node;
 import io.quorate.services.rpc.Consistency;
+import io.quorate.simulation.lab.Recording.Field;
+import io.quorate.simulation.lab.Recording.Tone;
+import java.util.Map;
+import java.util.TreeMap;
 
 /// The scene about the shortcuts between regions, and about local reads.
 final class DistanceScript {
@@ -65,6 +69,31 @@ final class DistanceScript {
                 .formatted(clients.delaysOf("B")));
   }
 
+  /// Turns the picture to the group with local reads, and draws how long each node waits.
+  private static void showLocalReads(Stage stage) {
+    stage.recorder.focusOn(CONFIG_NUMBER);
+    var decidedAt = new TreeMap<Integer, Long>();
+    stage.showBoard(
+        "waits",
+        () -> "Local reads: each node waits before it applies",
+        () -> stage.nodes().map(node -> waitOf(stage, node, decidedAt)).toList());
+  }
+
+  /// @param decidedAt when each node has learnt that y=2 is decided; this call adds to it
+  private static Field waitOf(Stage stage, int node, Map<Integer, Long> decidedAt) {
+    var name = Names.of(node);
+    if (!stage.cluster.isUp(node)) {
+      decidedAt.remove(node);
+      return new Field(name, "down", Tone.BAD);
+    } else if (stage.stores.pairs(node, CONFIG_NUMBER).contains("y=2")) {
+      return new Field(name, "has applied y=2", Tone.GOOD);
+    } else if (!stage.recorder.replica(node, CONFIG_NUMBER).hasDecided("y=2")) {
+      return new Field(name, "nothing to apply", Tone.IDLE);
+    }
+    long since = decidedAt.computeIfAbsent(node, _ -> stage.recorder.latestTime());
+    return new Field(name, "until y=2", Tone.PENDING, since, since + DELAY_MILLIS * 1_000L);
+  }
+
   private static void localReads(Stage stage) {
     var clients = stage.clients;
     Runnable read =
@@ -72,11 +101,12 @@ final class DistanceScript {
     stage
         .script
         .at(1_100)
+        .then(() -> showLocalReads(stage))
         .then(read)
         .until(() -> clients.isServed("B"))
         .settle()
         .note(
-            "The group “config” has local reads: each node applies an entry %s ms after it learns of the decision. B’s first read still takes a round trip. From now on, n3 keeps asking what is decided."
+            "The picture now shows the group “config”, which has local reads: each node applies an entry %s ms after it learns of the decision. B’s first read still takes a round trip. From now on, n3 keeps asking what is decided."
                 .formatted(DELAY_MILLIS))
         .at(1_200)
         .then(() -> clients.send("A", N1, Clients.put("y", "2").in(CONFIG)))

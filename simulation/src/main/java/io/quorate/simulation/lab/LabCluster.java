@@ -15,10 +15,9 @@ import io.quorate.simulation.world.SimulatedHost;
 import io.quorate.simulation.world.SimulatedNetwork;
 import io.quorate.simulation.world.Trace;
 import io.quorate.store.KvStore;
-import java.util.ArrayList;
 import java.util.Collections;
-import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 
 /// The cluster of the lab: whole nodes with production limits, on a network with one exact delay.
 /// Unlike a [Testbed], it may have several groups and protocols.
@@ -38,8 +37,8 @@ public final class LabCluster extends NumberedCluster {
 
   private static final long THROTTLE_PERIOD = 200_000_000;
 
-  /// Each ends the limit of a node.
-  private final List<Runnable> throttles = new ArrayList<>();
+  /// What ends the limit of each slowed node.
+  private final Map<Integer, Runnable> throttles = new TreeMap<>();
 
   /// Creates a cluster and starts its nodes.
   ///
@@ -82,13 +81,15 @@ public final class LabCluster extends NumberedCluster {
   /// Gives a node a tenth of its CPU time, and lets the nodes measure their lags from now on.
   void throttle(int node) {
     world.network().showLags(true);
-    throttles.add(world.host(node).throttle(THROTTLE_PERIOD));
+    throttles.computeIfAbsent(node, _ -> world.host(node).throttle(THROTTLE_PERIOD));
   }
 
-  /// Gives all nodes their whole CPU time again.
-  void endThrottles() {
-    throttles.forEach(Runnable::run);
-    throttles.clear();
+  /// Gives a node its whole CPU time again.
+  void endThrottle(int node) {
+    var end = throttles.remove(node);
+    if (end != null) {
+      end.run();
+    }
   }
 
   /// Adds a delay to the messages from one node to another.

@@ -138,8 +138,8 @@ final class LockScript {
                 : "The store takes the write. A has overwritten B’s value while B holds the lock.")
         .at(2_710)
         .lesson(
-            "The lock worked in both runs, and all replicas agree. Yet the data on the right are"
-                + " wrong. A lock alone protects nothing: guard each write with its token.");
+            "The lock worked in both runs, and all replicas agree. Yet the second run has wrong"
+                + " data. A lock alone protects nothing: guard each write with its token.");
   }
 
   private void pauseFirst() {

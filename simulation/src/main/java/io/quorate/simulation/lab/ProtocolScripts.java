@@ -33,6 +33,11 @@ final class ProtocolScripts {
         .note(
             "The leader’s process crashes. Its connections break, so the others need not wait for"
                 + " their timers. Each protocol holds its own kind of election.")
+        .after(10)
+        .note(
+            "Raft collects votes, which only a node with a current log gets. Multi-Paxos collects"
+                + " promises, which bring the missing entries. Zab compares histories, and the best"
+                + " one wins.")
         .at(700)
         .until(() -> stage.leader() >= 0)
         .note(() ->

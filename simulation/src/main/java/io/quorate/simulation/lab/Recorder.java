@@ -45,6 +45,8 @@ final class Recorder implements Onlooker {
   private final List<Step> marks = new ArrayList<>();
   private final List<State> states = new ArrayList<>();
   private final List<Recording.Life> lives = new ArrayList<>();
+  private final List<Recording.Slowdown> slowdowns = new ArrayList<>();
+  private final List<Recording.Focus> focuses = new ArrayList<>();
   private final List<Recording.Link> links = new ArrayList<>();
   private final Set<String> refused = new TreeSet<>();
   private final EntryFormatter entryWords = new EntryFormatter(() -> now() < 0);
@@ -160,6 +162,15 @@ final class Recorder implements Onlooker {
     if (tellsLives) {
       tell(Kind.PROTOCOL, names.numberOf(host), nameOf(host) + verb);
     }
+  }
+
+  void onSlowdown(int node, boolean isSlow) {
+    slowdowns.add(new Recording.Slowdown(now(), node, isSlow));
+  }
+
+  /// Lets the picture show the roles of this group from now on.
+  void focusOn(int group) {
+    focuses.add(new Recording.Focus(now(), group));
   }
 
   @Override
@@ -347,6 +358,8 @@ final class Recorder implements Onlooker {
         entries.keySet().stream().map(this::withOutcome).toList(),
         traffic.packets(end),
         lives,
+        slowdowns,
+        focuses,
         links,
         timers.recorded(),
         quorums.recorded(),

@@ -27,6 +27,8 @@ public record Recording(
     List<LogEntry> entries,
     List<Packet> packets,
     List<Life> lives,
+    List<Slowdown> slowdowns,
+    List<Focus> focuses,
     List<Link> links,
     List<Timer> timers,
     List<Quorum> quorums,
@@ -107,6 +109,12 @@ public record Recording(
   /// A node starts or stops.
   public record Life(long at, int node, boolean isUp) {}
 
+  /// A node is slowed down, or gets its whole CPU time again. A restart changes neither.
+  public record Slowdown(long at, int node, boolean isSlow) {}
+
+  /// The notes are about this group from a moment on, so the picture shows its roles.
+  public record Focus(long at, int group) {}
+
   /// A link is cut or mended, in one direction.
   public record Link(long at, int from, int to, boolean isCut) {}
 
@@ -126,7 +134,8 @@ public record Recording(
   /// What the store of a replica holds from a moment on.
   ///
   /// @param pairs the keys that were written last, each as `key=value`
-  public record Data(long at, int node, int group, List<String> pairs) {}
+  /// @param omitted the number of older keys
+  public record Data(long at, int node, int group, List<String> pairs, int omitted) {}
 
   /// The state of a lock or a transaction from a moment on.
   ///

@@ -27,8 +27,8 @@ public enum Scene {
   TRANSACTION("A crash in a transaction", 3, 14_000),
   COMPARE("Three protocols, one task", 3, 1_000),
   PARTIAL("Which protocol to take", 5, 12_000),
-  DISTANCE("Across regions", 3, 1_500),
-  SLOW_LEADER("A slow leader", 3, 9_000),
+  DISTANCE("Across regions, and local reads", 3, 1_500),
+  SLOW_LEADER("A slow leader", 3, 9_500),
   SWITCH("A switch of protocol", 3, 3_000),
   FREE("Free play", 3, 5_000);
 
@@ -48,6 +48,9 @@ public enum Scene {
     PROPOSERS,
     FULL
   }
+
+  /// The view that has all runs of a scene side by side.
+  public static final String ALL = "all";
 
   private final String title;
   private final int nodes;
@@ -72,6 +75,19 @@ public enum Scene {
     return title;
   }
 
+  /// The title for a view. A scene that teaches Raft may also run with another protocol.
+  ///
+  /// @param view one of [#views]
+  public String title(String view) {
+    var shown = view.equals(ALL) ? "All three" : Vocabulary.of(view).title();
+    return protocols().size() > 1 ? title.replace("Raft:", shown + ":") : title;
+  }
+
+  /// What the page can show of the scene: the run of one protocol, or [#ALL] runs.
+  public List<String> views() {
+    return Stream.concat(protocols().stream(), Stream.of(ALL)).toList();
+  }
+
   /// The text with which the scene begins. It ends with the question that its lesson answers.
   public String opening() {
     return switch (this) {
@@ -86,8 +102,8 @@ public enum Scene {
               + " values in the same place of the log, and n1 cannot reach n3. How do the nodes"
               + " agree on one value?";
       case PROMISE ->
-          "The same race runs twice. On the right, one check is removed from the code: an acceptor"
-              + " forgets its promise when a proposal arrives. What can go wrong?";
+          "The same race runs twice. In the second run, one check is removed from the code: an"
+              + " acceptor forgets its promise when a proposal arrives. What can go wrong?";
       case MULTI_PAXOS ->
           "Each phase of Paxos takes a round trip: a message to the other nodes, and"
               + " their answer. A log has millions of values. Does each of them need both"
@@ -106,8 +122,8 @@ public enum Scene {
           "The network splits five nodes into two and three. The leader is on the smaller side."
               + " Can both sides accept writes, and end with different data?";
       case VOTE ->
-          "A Raft node votes only for a candidate whose log is as new as its own. On the right,"
-              + " that check is removed from the code. What can go wrong?";
+          "A Raft node votes only for a candidate whose log is as new as its own. In the second"
+              + " run, that check is removed from the code. What can go wrong?";
       case ZAB ->
           "Zab is the protocol of ZooKeeper. It calls a log a history, and a term an epoch. What"
               + " does its new leader do about a follower that has missed writes?";
@@ -118,8 +134,8 @@ public enum Scene {
           "A lock lets one client at a time work on something. Its holder can freeze at any moment."
               + " What if it wakes up after another client has got the lock?";
       case NO_FENCE ->
-          "The paused lock holder runs twice. On the right, the check of the token is removed from"
-              + " the code. Is the lock alone not enough?";
+          "The paused lock holder runs twice. In the second run, the check of the token is removed"
+              + " from the code. Is the lock alone not enough?";
       case COMMIT ->
           "Data can be split into groups, each with its own log. Here one is named “default”, and"
               + " one “stock”. How can a transaction change both groups or neither?";

@@ -20,11 +20,14 @@ final class SlowLeaderScript {
             "A writes at n2, which is healthy. But each write passes the leader, so it took %s delays instead of four. The heartbeats still come, so no timer expires."
                 .formatted(clients.delaysOf("A")))
         .at(3_000)
+        .until(() -> stage.sendsHeartbeat(N1))
+        .midFlight()
         .note(
-            "The pings between the nodes show the lag, and the nodes now tell each other what they"
-                + " measure. One pause proves nothing, so n1 waits until it has lagged for five"
+            "Three seconds later, n1 is still slow. Yet it leads, and sends its heartbeats. One"
+                + " pause proves nothing, so a leader hands over only after it has lagged for five"
                 + " seconds.")
-        .until(() -> stage.leader() > N1)
+        .until(() -> stage.leader() > N1 && !stage.leads(N1))
+        .settle()
         .note(() ->
             "n1 has found that it is much slower than %s, and has handed over to it."
                 .formatted(stage.leaderName()))

@@ -217,18 +217,28 @@ final class Stage {
       case Action.Slow(int node) -> {
         fault(node, " gets only a tenth of its CPU time.");
         cluster.throttle(node);
+        recorder.onSlowdown(node, true);
+      }
+      case Action.SpeedUp(int node) -> {
+        fault(node, " gets its whole CPU time again.");
+        speedUp(node);
       }
       case Action.Cut(int one, int other) -> link(one, other, false);
       case Action.Mend(int one, int other) -> link(one, other, true);
       case Action.Heal() -> {
         connect("All links are mended, and all nodes run.", (one, other) -> true);
-        cluster.endThrottles();
+        nodes().forEach(this::speedUp);
         for (int node = 0; node < cluster.nodes(); node++) {
           cluster.restart(node);
         }
       }
       case Action.Drop drop -> drop(drop.packet());
     }
+  }
+
+  private void speedUp(int node) {
+    cluster.endThrottle(node);
+    recorder.onSlowdown(node, false);
   }
 
   private Consistency consistency(Consistency.Level level) {

@@ -14,10 +14,11 @@ import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 
 /// Records the data of each replica, by reading its store whenever the revision has changed.
 final class Stores {
-  private static final int SHOWN = 3;
+  private static final int SHOWN = 8;
   private static final Bytes ALL = Bytes.of(new byte[1]);
   private static final Request.Range EVERYTHING =
       new Request.Range(
@@ -66,17 +67,28 @@ final class Stores {
 
   private void onRead(Replica replica, Outcome outcome) {
     if (outcome instanceof Outcome.Done done) {
-      var before = pairs(replica.node, replica.group);
+      long now = recorder.latestTime();
+      var before = dataOf(replica, now);
       try {
         contents.put(replica, RangeResponse.parseFrom(done.body().asByteBuffer()).getKvsList());
       } catch (InvalidProtocolBufferException e) {
         throw new IllegalStateException("the answer of a store is malformed", e);
       }
-      var after = pairs(replica.node, replica.group);
+      var after = dataOf(replica, now);
       if (!after.equals(before)) {
-        recorded.add(new Data(recorder.latestTime(), replica.node, replica.group, after));
+        recorded.add(after);
       }
     }
+  }
+
+  private Data dataOf(Replica replica, long at) {
+    var pairs = pairs(replica.node, replica.group);
+    int all = (int) withoutLocks(replica.node, replica.group).count();
+    return new Data(at, replica.node, replica.group, pairs, all - pairs.size());
+  }
+
+  private Stream<KeyValue> withoutLocks(int node, int group) {
+    return keys(node, group).stream().filter(key -> key.getLease() == 0);
   }
 
   /// All keys of a replica.
@@ -86,8 +98,7 @@ final class Stores {
 
   /// The keys that were written last, without the keys of locks, each as `key=value`.
   List<String> pairs(int node, int group) {
-    return keys(node, group).stream()
-        .filter(key -> key.getLease() == 0)
+    return withoutLocks(node, group)
         .sorted(Comparator.comparingLong(KeyValue::getModRevision).reversed())
         .limit(SHOWN)
         .map(key -> EntryFormatter.pair(bytes(key.getKey()), bytes(key.getValue())))

@@ -48,6 +48,8 @@ class ScenesTest {
         .endsWith("“1”")
         .filteredOn("stored"::equals)
         .hasSize(2);
+    assertThat(run.at("B reads “1” after 0 delays").board()).endsWith("until y=2");
+    assertThat(run.at("has expired by now").board()).endsWith("has applied y=2");
     assertThat(run.at("has expired by now").answers())
         .endsWith("“2”")
         .filteredOn("stored"::equals)
@@ -111,7 +113,9 @@ class ScenesTest {
 
     assertThat(run.at("instead of four").delays().getFirst()).isGreaterThan(10);
     assertThat(run.at("One pause proves nothing").leaders()).containsExactly(N1);
-    assertThat(run.at("has handed over").leaders()).containsAnyOf(N2, N3);
+    assertThat(run.at("has handed over").leaders()).hasSize(1).containsAnyOf(N2, N3);
+    assertThat(run.at("sends its heartbeats").flying())
+        .contains(Vocabulary.of(protocol).heartbeat());
     assertThat(run.at("a quorum without it").delays().getLast()).isLessThanOrEqualTo(4);
   }
 
@@ -225,6 +229,14 @@ class ScenesTest {
     var run = run(Scene.COMPARE);
     assertThat(run.delays()).containsExactly(2L, 4L, 2L, 4L);
     assertThat(run.at("own kind of election").leaders()).isEmpty();
+    assertThat(run.at("Raft collects votes").leaders()).isEmpty();
+    assertThat(run.at("Raft collects votes").flying())
+        .contains(
+            switch (protocol) {
+              case "raft" -> "RequestVote";
+              case "paxos" -> "Prepare (1a)";
+              default -> "Notification";
+            });
     assertThat(run.leaders()).containsExactly(run.recording().calls().get(2).node());
     long pause = 1;
     while (new Replay(run.recording(), (301 + pause) * 1_000 - 1).leaders().isEmpty()) {

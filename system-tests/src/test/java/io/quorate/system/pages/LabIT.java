@@ -4,15 +4,20 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.within;
 
+import com.google.gson.JsonElement;
 import com.sun.net.httpserver.HttpServer;
 import io.quorate.system.Cluster;
 import io.quorate.system.Follow;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.URLEncoder;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -56,6 +61,47 @@ class LabIT {
               .map((each) => name(each) + ' is cut off'),
         ].join('\\n');
       })()
+      """;
+
+  /// Lists the parts that are not between the note and its buttons, and the words that are broken.
+  private static final String UNREADABLE_ON_A_PHONE =
+      """
+      (() => {
+        const box = (selector) => document.querySelector(selector).getBoundingClientRect();
+        const [note, buttons] = [box('#guide'), box('#moments')];
+        const parts = document.querySelector('.client') ? ['.diagram', '.calls'] : ['.diagram'];
+        const found = parts
+            .filter((part) => box(part).height === 0 || box(part).top < note.bottom || box(part).bottom > buttons.top)
+            .map((part) => part + ' is out of sight');
+        if (note.top < -1 || buttons.bottom > innerHeight) found.push('the guide is out of sight');
+        for (const cell of document.querySelectorAll('.logs td, .calls td')) {
+          for (const text of [...cell.childNodes].filter((each) => each instanceof Text)) {
+            for (const word of text.data.matchAll(/[^ -]+/g)) {
+              const range = new Range();
+              range.setStart(text, word.index);
+              range.setEnd(text, word.index + word[0].length);
+              if (range.getClientRects().length > 1) found.push(word[0] + ' is broken');
+            }
+          }
+        }
+        return found.join();
+      })()
+      """;
+
+  /// Lists the links of which a finger reaches fewer than 12 pixels.
+  private static final String COVERED_LINKS =
+      """
+      [...document.querySelectorAll('.link')].filter((link) => {
+        document.querySelector('.diagram').scrollIntoView({block: 'center'});
+        const wire = link.querySelector('.wire');
+        const matrix = wire.getScreenCTM();
+        let free = 0;
+        for (let way = 0; way < wire.getTotalLength(); way += 2 / matrix.a) {
+          const {x, y} = wire.getPointAtLength(way).matrixTransform(matrix);
+          if (link.contains(document.elementFromPoint(x, y))) free += 2;
+        }
+        return free < 12;
+      }).map((link) => link.dataset.link).join()
       """;
 
   private final Browser browser = Browser.start();
@@ -291,6 +337,20 @@ class LabIT {
     goTo(1_260);
     assertThat(browser.text("body")).contains("no node can have applied y=2 yet");
     browser.screenshot("lab-local-reads");
+    assertThat(browser.text("#title")).contains("local reads");
+    assertThat(browser.text(".caption option:checked")).isEqualTo("config");
+    assertThat(browser.text(".node.leader .name"))
+        .isEqualTo(
+            browser
+                .text("[aria-label$=config] th")
+                .lines()
+                .filter(name -> name.startsWith("★"))
+                .findAny()
+                .orElseThrow()
+                .strip());
+    assertThat(browser.text(".board .pending")).contains("n3", "ms until y=2");
+    goTo(500);
+    assertThat(browser.text(".caption option:checked")).isEqualTo("default");
   }
 
   @Test
@@ -339,12 +399,14 @@ class LabIT {
 
   @Test
   void addressKeepsTheScene() throws IOException {
+    // When its history is full, Chromium first drops the entries of pages that had no click.
+    click("h1");
     set("scene", "write");
     set("scene", "zab");
     browser.eval("history.back()");
     browser.awaitText("#title", "Raft: a write");
     var address = browser.eval("location.href").getAsString();
-    assertThat(address).endsWith("#write");
+    assertThat(address).endsWith("#write?protocol=raft");
     browser.eval("history.back()");
     browser.awaitText("#title", "Free play");
     int earlier = browser.requests().size();
@@ -353,8 +415,123 @@ class LabIT {
         .filteredOn(url -> url.endsWith("/run"))
         .hasSize(1);
     assertThat(browser.text("#title")).contains("Raft: a write");
-    open(urlOf(lab) + "#unknown");
-    assertThat(browser.text("#title")).isEqualTo("Free play");
+  }
+
+  @Test
+  void addressThatIsNotValidGetsAMessage() throws IOException {
+    Map.of(
+            "#unknown", "there is no scene \"unknown\"",
+            "#write?protocol=other", "no protocol \"other\"",
+            "#free?nodes=9", "nodes must be a whole number from 3 to 7",
+            "#free?actions=[{", "its list of actions is incomplete")
+        .forEach((address, message) -> {
+          open(browser.eval("location.origin").getAsString() + "/" + address);
+          assertThat(browser.text("#error")).contains(message);
+          assertThat(browser.text("#title")).isEqualTo("Free play");
+        });
+  }
+
+  @Test
+  void addressGivesTheSameRunAfterALinkAndAfterBack() {
+    set("nodes", 4);
+    set("seed", 7);
+    click("[data-view=zab]");
+    write("a&b", "#?é %");
+    click("[data-link='1-2']");
+    goTo(6_000);
+    browser.awaitTrue("location.hash.includes('at=6000000')");
+    var picture = browser.text(".panel");
+    assertThat(picture).contains("Zab", "n4", "a&b=#?é %", "stored");
+
+    open(browser.eval("location.href").getAsString());
+    assertThat(browser.text(".panel")).isEqualTo(picture);
+
+    click("#reset");
+    set("scene", "zab");
+    browser.eval("history.go(-2)");
+    browser.awaitText(".calls", "a&b");
+    awaitRun();
+    assertThat(browser.text(".panel")).isEqualTo(picture);
+    assertThat(browser.count(".link.cut")).isOne();
+  }
+
+  @Test
+  void titleNamesTheProtocolThatIsShown() {
+    set("scene", "election");
+    click("[data-view=zab]");
+    assertThat(browser.text("#title")).endsWith("Zab: an election");
+    assertThat(browser.text("#scene option:checked")).isEqualTo("3. Zab: an election");
+  }
+
+  @Test
+  void dataCountTheKeysThatDoNotFit() throws IOException {
+    var puts =
+        IntStream.rangeClosed(1, 10)
+            .mapToObj(
+                "{\"kind\":\"put\",\"node\":0,\"key\":\"k%1$s\",\"value\":\"v\",\"at\":%1$s0000}"
+                    ::formatted)
+            .toList();
+    open(urlOf(lab) + "#free?at=500000&actions=" + URLEncoder.encode(puts.toString(), UTF_8));
+    assertThat(browser.text(".logs [data-node='0'] .data")).contains("k3=v", "k10=v", "+2 older");
+  }
+
+  @Test
+  void slowedNodeIsMarkedUntilItIsSpedUp() {
+    click(".diagram [data-node='2']");
+    click(".inspector .slow");
+    click(".inspector .fault");
+    click(".inspector .fault");
+    goTo(1_000);
+    assertThat(browser.count(".node.slowed:not(.down)[data-node='2']")).isOne();
+    assertThat(browser.text(".inspector .slow")).isEqualTo("Speed up");
+    click(".inspector .slow");
+    assertThat(browser.count(".node.slowed")).isZero();
+    assertThat(browser.text(".inspector .slow")).isEqualTo("Slow down");
+  }
+
+  private void skipTo(String words) {
+    while (!browser.text("#note").contains(words)) {
+      skipToNextNote();
+    }
+  }
+
+  @Test
+  void phoneShowsEachNoteWithItsPictureAndWholeWords() throws IOException {
+    browser.resize(375, 667);
+    var problems = new ArrayList<String>();
+    for (var scene :
+        browser
+            .eval("[...document.getElementById('scene').options].map(o => o.value)")
+            .getAsJsonArray()
+            .asList()
+            .stream()
+            .map(JsonElement::getAsString)
+            .filter(id -> !id.equals("free"))
+            .toList()) {
+      set("scene", scene);
+      while (!browser.text("#stage").equals("Lesson")) {
+        skipToNextNote();
+        var found = browser.eval(UNREADABLE_ON_A_PHONE).getAsString();
+        if (!found.isEmpty()) {
+          problems.add("%s at %s: %s".formatted(scene, time(), found));
+        }
+      }
+      browser.screenshot("lab-phone-" + scene);
+    }
+    assertThat(problems).isEmpty();
+    set("scene", "reads");
+    skipTo("fails in the end");
+    assertThat(browser.count(".calls .failed")).isEqualTo(3);
+  }
+
+  @Test
+  void phoneCanTapEachLinkOfALargeCluster() throws IOException {
+    browser.resize(375, 667);
+    for (int nodes = 5; nodes <= 7; nodes++) {
+      set("nodes", nodes);
+      assertThat(browser.eval(COVERED_LINKS).getAsString()).as("%s nodes", nodes).isEmpty();
+    }
+    browser.screenshot("lab-phone-seven");
   }
 
   @Test
@@ -455,11 +632,13 @@ class LabIT {
         HTMLAnchorElement.prototype.click = () => {};
         URL.createObjectURL = (blob) => { window.download = blob; return 'blob:'; };
         """);
+    click("[data-view=paxos]");
     click("#save");
     var file = directory.resolve("run.html");
     Files.writeString(file, browser.eval("window.download.text()").getAsString());
     int earlier = browser.requests().size();
     open(file.toUri().toString());
+    assertThat(browser.text(".caption h2")).isEqualTo("Multi-Paxos");
     click("[data-view=zab]");
     set("speed", 10);
     click("#play");
