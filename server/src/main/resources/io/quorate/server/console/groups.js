@@ -129,7 +129,7 @@ export class GroupTable extends Component {
       groups.length === 0
         ? empty('No group has such a name.')
         : h(PagedTable, { key: `${order} ${filter}`, size: 15, headings, rows: groups.map((group) => this.row(group)) }),
-      h('p', { class: 'hint' }, 'Sizes are measured after compression, so they can be far below the sum of the values.'),
+      h('p', { class: 'hint' }, 'Sizes are estimates after compression, so they can be far below the sum of the values.'),
       isRoot && h('div', { class: 'row actions' }, button('Create group…', createGroup), button('Save backup…', saveBackup)),
     ];
   }

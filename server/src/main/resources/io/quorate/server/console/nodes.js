@@ -87,7 +87,7 @@ export function nodeTable(overview, reports, changes, devNodes, warnings) {
   const rows = overview.nodes.filter((node) => !isOwner || hasReplica(overview.groups[0], node.id)).map((node) => {
     const isSelf = node.id === overview.self;
     const link = !isSelf && consoleOf(node);
-    const report = reports.get(node.id);
+    const report = node.is_connected ? reports.get(node.id) : undefined;
     const member = changes?.nodes.find((each) => each.id === node.id);
     const sickness = sicknessOf(node, warnings);
     const name = [link ? h('a', { href: link }, node.name) : node.name, isSelf && h('span', { class: 'hint' }, ' (this node)')];
