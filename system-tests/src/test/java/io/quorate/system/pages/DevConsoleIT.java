@@ -57,7 +57,9 @@ class DevConsoleIT {
       page.open("cluster");
       browser.click("#nodes button", "Stop… " + leader);
       browser.awaitText("dialog", "you continue in the console of");
-      browser.click("dialog .primary");
+      // A click would ask the page afterwards, which may have left by then.
+      browser.eval("document.querySelector('dialog .primary').focus()");
+      browser.press("Enter");
       var last = leader.equals("n1") ? "n2" : "n1";
       browser.awaitVisit(originOf(last));
       page.awaitRow("#nodes", leader, "stopped");
