@@ -51,6 +51,7 @@ final class RocksEngine implements Engine {
   private static final String SIZE_OF_MEMTABLES = "rocksdb.cur-size-all-mem-tables";
 
   private static final String BACKGROUND_ERRORS = "rocksdb.background-errors";
+  private static final String SIZE_OF_ACTIVE_MEMTABLES = "rocksdb.cur-size-active-mem-table";
   private static final String UNFLUSHED_MEMTABLES = "rocksdb.num-immutable-mem-table";
   private static final String RUNNING_FLUSHES = "rocksdb.num-running-flushes";
 
@@ -91,6 +92,7 @@ final class RocksEngine implements Engine {
   private final RocksBatch batches;
   private final LongKeys longKeys = new LongKeys();
   private final WriteOptions unlogged = new WriteOptions().setDisableWAL(true);
+  private final UnflushedParts unflushedParts = new UnflushedParts();
   private final FlushOptions complete =
       new FlushOptions().setWaitForFlush(true).setAllowWriteStall(true);
 
@@ -246,14 +248,12 @@ final class RocksEngine implements Engine {
       times.onWrite(System.nanoTime() - start);
       setUnflushed(unflushed + out.getDataSize());
       longKeys.onWrite(batch);
+      long active = property(SIZE_OF_ACTIVE_MEMTABLES);
+      unflushedParts.onWrite(batch, out.getDataSize(), active);
+      settings.writeBuffers().afterWrite(this, active);
     } catch (RocksDBException e) {
       throw RocksErrors.of("the store cannot be written", e);
     }
-    settings.writeBuffers().afterWrite(this);
-  }
-
-  long activeMemtableBytes() {
-    return property("rocksdb.cur-size-active-mem-table");
   }
 
   /// Does not wait for the flush. The next write or sync reports its failure.
@@ -262,6 +262,7 @@ final class RocksEngine implements Engine {
       try (var options = new FlushOptions().setWaitForFlush(false).setAllowWriteStall(true)) {
         if (!isClosed) {
           database.flush(options, handles);
+          unflushedParts.clear();
         }
       } catch (RocksDBException e) {
         LOG.debug("an idle store could not begin a flush", e);
@@ -312,6 +313,7 @@ final class RocksEngine implements Engine {
       SpaceRecovery.run(database, this::flushAll);
       times.onFlush(System.nanoTime() - start);
       setUnflushed(0);
+      unflushedParts.clear();
       allowCompactionsIfRoom();
     } catch (RocksDBException e) {
       throw RocksErrors.of("the store cannot be flushed", e);
@@ -523,21 +525,24 @@ final class RocksEngine implements Engine {
     try (var start = new Slice(RocksView.exact(from));
         var end = new Slice(RocksView.exact(to))) {
       var range = List.of(new Range(start, end));
-      long bytes = 0;
-      for (var handle : handles) {
-        for (long size :
-            database.getApproximateSizes(
-                handle,
-                range,
-                SizeApproximationFlag.INCLUDE_FILES,
-                SizeApproximationFlag.INCLUDE_MEMTABLES)) {
-          bytes += size;
-        }
+      long bytes =
+          estimate(
+              range, SizeApproximationFlag.INCLUDE_FILES, SizeApproximationFlag.INCLUDE_MEMTABLES);
+      long unflushedOwn = unflushedParts.bytesOf(from);
+      if (unflushedOwn > 0) {
+        bytes =
+            Math.max(bytes, estimate(range, SizeApproximationFlag.INCLUDE_FILES) + unflushedOwn);
       }
       return bytes > 0 ? bytes : firstEntryBytes(from, to);
     } finally {
       leave();
     }
+  }
+
+  private long estimate(List<Range> range, SizeApproximationFlag... flags) {
+    return handles.stream()
+        .mapToLong(handle -> database.getApproximateSizes(handle, range, flags)[0])
+        .sum();
   }
 
   /// RocksDB estimates in whole blocks, so a range within one block seems to be empty.

@@ -19,9 +19,9 @@ final class WriteBuffers {
   }
 
   /// RocksDB begins its own flushes at seven eighths of the limit.
-  synchronized void afterWrite(RocksEngine writer) {
+  synchronized void afterWrite(RocksEngine writer, long activeBytes) {
     sizes.keySet().removeIf(RocksEngine::isClosed);
-    sizes.put(writer, writer.activeMemtableBytes());
+    sizes.put(writer, activeBytes);
     if (sizes.values().stream().mapToLong(Long::longValue).sum() > limitBytes * 5 / 8) {
       var largest = Collections.max(sizes.entrySet(), Map.Entry.comparingByValue()).getKey();
       if (!largest.equals(writer)) {

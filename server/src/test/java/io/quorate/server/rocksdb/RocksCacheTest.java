@@ -173,6 +173,22 @@ class RocksCacheTest {
     }
   }
 
+  @Test
+  void largeValueOfOneGroupCountsBesideTheSmallOnesOfOthers(@TempDir Path root) {
+    try (var engines = new RocksEngines(root)) {
+      var engine = engines.open("1");
+      for (int i = 0; i < 1_000; i += 10) {
+        engine.write(tenKeys(i));
+      }
+      var group = Bytes.utf8("grp1");
+      var batch = new Batch();
+      batch.put(Family.REV, group.concat(key(0)), Bytes.of(new byte[117 << 10]));
+      engine.write(batch);
+
+      assertThat(engine.bytesOnDisk(group, Bytes.utf8("grp2"))).isBetween(117L << 10, 120L << 10);
+    }
+  }
+
   private static Batch tenKeys(int first) {
     var batch = new Batch();
     for (int i = first; i < first + 10; i++) {
