@@ -7,6 +7,7 @@ import io.quorate.api.errors.Failure;
 import io.quorate.api.quorate.SessionsGrpc;
 import io.quorate.api.quorate.SettleRequest;
 import io.quorate.api.quorate.SettleResponse;
+import io.quorate.api.quorate.TransactionsGrpc;
 import io.quorate.client.core.CallError.Effect;
 import java.util.List;
 import java.util.Optional;
@@ -126,7 +127,9 @@ public final class NumberedWrite {
     var groups = KeyValueCalls.groupsOf(task, request);
 
     return answer(call.afterCancellationsIn(groups), needs)
-        .recover(why -> {
+        .recover(failure -> {
+          var why =
+              mayBeDrivenElsewhere(call, method, failure) ? failure.with(Effect.UNKNOWN) : failure;
           if (call.sent() == 0
               || call.isSettled()
               || why.effect() == Effect.APPLIED
@@ -152,6 +155,17 @@ public final class NumberedWrite {
                     return Promise.failed(cameTooLate ? why.with(Effect.NONE) : why);
                   });
         });
+  }
+
+  /// Any node can drive a transaction across groups. So the refusal of one node, such as for its
+  /// full disk, is final only when the transaction is settled.
+  private static boolean mayBeDrivenElsewhere(
+      Call<?, ?> call, MethodDescriptor<?, ?> method, CallError why) {
+    return method.equals(TransactionsGrpc.getCommitMethod())
+        && call.sent() > 0
+        && !call.isSettled()
+        && why.effect() == Effect.NONE
+        && !mayConcernSession(why);
   }
 
   /// Whether a failure may mean that the session has ended, or that its user was replaced.

@@ -9,13 +9,17 @@ import io.quorate.api.AlarmRequest;
 import io.quorate.api.AlarmType;
 import io.quorate.api.DeleteRangeRequest;
 import io.quorate.api.MaintenanceGrpc;
+import io.quorate.api.PutRequest;
 import io.quorate.api.errors.Failure;
+import io.quorate.api.quorate.CommitRequest;
 import io.quorate.api.quorate.OpenSessionRequest;
 import io.quorate.api.quorate.SessionsGrpc;
 import io.quorate.api.quorate.SettleRequest;
 import io.quorate.api.quorate.SettleResponse;
+import io.quorate.api.quorate.TransactionsGrpc;
 import io.quorate.client.core.CallError.Effect;
 import io.quorate.client.core.KeyValueCalls;
+import io.quorate.client.core.NumberedWrite;
 import io.quorate.client.core.Promise;
 import io.quorate.client.core.ReadLevel;
 import io.quorate.client.core.View;
@@ -118,9 +122,34 @@ class LateWriteTest extends ClientScenario {
     result(put(client, VIEW, "order", "paid"));
   }
 
+  /// A copy of the commit could otherwise take effect at a node that has room.
   @Test
-  void fullGroupOpensASessionForADelete() {
-    result(put(other, VIEW.writingOnce(false), "order", "open"));
+  void refusedCommitIsSettled() {
+    result(put(client, VIEW, "order", "open"));
+    raiseNoSpace();
+    var sessions = scenario.store(first).subject(Sessions.class);
+    var put = PutRequest.newBuilder().setKey(bytes("order")).setValue(bytes("paid"));
+    var commit = CommitRequest.newBuilder();
+    commit.addPartsBuilder().setGroup("default").addWritesBuilder().setRequestPut(put);
+    long before = sessions.answerBytes();
+
+    var refusal =
+        failure(
+            client.call(
+                VIEW,
+                task ->
+                    NumberedWrite.once(
+                        task,
+                        TransactionsGrpc.getCommitMethod(),
+                        commit.build(),
+                        NumberedWrite.Needs.SUMMARY)));
+
+    assertThat(refusal.reason()).isEqualTo(Failure.NO_SPACE);
+    assertThat(refusal.effect()).isEqualTo(Effect.NONE);
+    assertThat(sessions.answerBytes()).as("the cancellation is stored").isNotEqualTo(before);
+  }
+
+  private void raiseNoSpace() {
     var alarm =
         AlarmRequest.newBuilder()
             .setAction(AlarmRequest.AlarmAction.ACTIVATE)
@@ -128,6 +157,12 @@ class LateWriteTest extends ClientScenario {
             .setMemberID(1)
             .build();
     result(other.call(VIEW, task -> task.write(MaintenanceGrpc.getAlarmMethod(), alarm)));
+  }
+
+  @Test
+  void fullGroupOpensASessionForADelete() {
+    result(put(other, VIEW.writingOnce(false), "order", "open"));
+    raiseNoSpace();
 
     var refusal = failure(put(client, VIEW, "order", "paid"));
     assertThat(refusal.reason()).isEqualTo(Failure.NO_SPACE);
