@@ -16,17 +16,22 @@ import org.jspecify.annotations.Nullable;
 /// Runs a command only while a lock or leadership is held.
 ///
 /// A client that is cut off reports the loss when a tenth of the lease is left. The command gets
-/// half of that time between SIGTERM and SIGKILL. Messages follow the signals, because stderr may
-/// block. A [Watchdog] sends the signals if this process cannot.
+/// half of that time between SIGTERM and SIGKILL. With a short lease, both come earlier, because a
+/// busy host needs time to find and kill the processes. Messages follow the signals, because stderr
+/// may block. A [Watchdog] sends the signals if this process cannot.
 public final class Supervisor implements LockListener {
   static final Duration MAX_GRACE = Duration.ofSeconds(10);
   private static final int GRACES_PER_LEASE = 20;
+
+  /// The last signal should come this long before the lease can expire.
+  private static final Duration KILL_MARGIN = Duration.ofMillis(500);
 
   /// Ctrl-C can end the command before the shutdown hook runs. This is the time allowed for that.
   private static final int SIGNAL_MILLIS = 500;
 
   private final String subject;
   private final Duration graceAfterLoss;
+  private final Duration headStart;
   private final Consumer<String> messages;
   private final Object exiting = new Object();
   private final Subreaper subreaper = new Subreaper();
@@ -45,6 +50,9 @@ public final class Supervisor implements LockListener {
     this.messages = messages;
     var share = lease.dividedBy(GRACES_PER_LEASE);
     graceAfterLoss = share.compareTo(MAX_GRACE) < 0 ? share : MAX_GRACE;
+    // A renewal is due after a third of the lease, and must have time to arrive.
+    long missing = KILL_MARGIN.minus(share.dividedBy(2)).toNanos();
+    headStart = Duration.ofNanos(Math.clamp(missing, 0, lease.toNanos() / 4));
   }
 
   /// The message about a loss.
@@ -67,7 +75,7 @@ public final class Supervisor implements LockListener {
     environment.put("QUORATE_LOCK", name);
     environment.put("QUORATE_LOCK_TOKEN", Long.toString(token));
     stopAtExit(release);
-    var started = start(builder, timeLeft);
+    var started = start(builder, () -> withHeadStart(timeLeft.get()));
     if (started != null) {
       int exit = started.awaitRoot();
       if (!isStopping() && requireNonNull(watchdog).isOverdue()) {
@@ -84,6 +92,10 @@ public final class Supervisor implements LockListener {
       messages.accept(lost(subject));
     }
     return 1;
+  }
+
+  private Duration withHeadStart(Duration left) {
+    return left.compareTo(headStart) > 0 ? left.minus(headStart) : Duration.ZERO;
   }
 
   private void stopAtExit(Runnable release) {
@@ -107,7 +119,8 @@ public final class Supervisor implements LockListener {
       ProcessBuilder builder, Supplier<Duration> timeLeft) throws IOException {
     if (!isStopping()) {
       watchdog =
-          new WatchdogLink(builder.environment(), graceAfterLoss, timeLeft, this::isStopping);
+          new WatchdogLink(
+              builder.environment(), graceAfterLoss, timeLeft, this::isStopping, this::onLost);
       tree = new ProcessTree(builder, subreaper);
     }
     return tree;

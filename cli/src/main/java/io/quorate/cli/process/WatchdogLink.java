@@ -41,11 +41,13 @@ final class WatchdogLink {
   /// @param environment that of the job, which gets a mark
   /// @param timeLeft for how long the lock is certainly held
   /// @param isTerminated whether the job has got SIGTERM
+  /// @param onNoTimeLeft stops the job, on a thread of its own
   WatchdogLink(
       Map<String, String> environment,
       Duration grace,
       Supplier<Duration> timeLeft,
-      BooleanSupplier isTerminated)
+      BooleanSupplier isTerminated,
+      Runnable onNoTimeLeft)
       throws IOException {
     this.timeLeft = timeLeft;
     heldUntil = System.nanoTime() + timeLeft.get().toNanos();
@@ -68,16 +70,18 @@ final class WatchdogLink {
     Thread.ofPlatform()
         .daemon()
         .name("quorate-watchdog")
-        .start(() -> report(grace.toNanos() / 4, isTerminated));
+        .start(() -> report(grace.toNanos() / 4, isTerminated, onNoTimeLeft));
   }
 
-  private void report(long intervalNanos, BooleanSupplier isTerminated) {
+  private void report(long intervalNanos, BooleanSupplier isTerminated, Runnable onNoTimeLeft) {
     try (var out = new DataOutputStream(watchdog.getOutputStream())) {
       while (true) {
         long now = System.nanoTime();
         var left = timeLeft.get();
         if (left.isPositive()) {
           heldUntil = now + left.toNanos();
+        } else if (!isTerminated.getAsBoolean()) {
+          Thread.ofPlatform().daemon().start(onNoTimeLeft);
         }
         out.writeLong(heldUntil);
         out.writeBoolean(isTerminated.getAsBoolean());

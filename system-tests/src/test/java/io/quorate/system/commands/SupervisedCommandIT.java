@@ -126,13 +126,14 @@ class SupervisedCommandIT {
 
   /// A shell signals the whole process group of a command. The daemon has left that group.
   @ParameterizedTest
-  @CsvSource({"KILL, ''", "STOP, ''", "KILL, -", "STOP, -"})
+  @CsvSource({"KILL, '', 6", "STOP, '', 6", "KILL, -, 6", "STOP, -, 6", "STOP, '', 2"})
   @Tag(Suite.TIMING)
-  void jobEndsBeforeTheLeaseIfItsCommandCannotAct(String signal, String ofGroup) throws Exception {
+  void jobEndsBeforeTheLeaseIfItsCommandCannotAct(String signal, String ofGroup, int ttl)
+      throws Exception {
     var words = new ArrayList<>(List.of("setsid"));
     words.addAll(Cluster.quorate(holder.split(" ")));
-    var script = "setsid sleep 600 & echo pid $!; sleep 2; echo started; wait";
-    words.addAll(List.of("--endpoints=" + endpoint, "--ttl=6", "--", "sh", "-c", script));
+    var script = "trap '' TERM; setsid sleep 600 & echo pid $!; sleep 2; echo started; wait";
+    words.addAll(List.of("--endpoints=" + endpoint, "--ttl=" + ttl, "--", "sh", "-c", script));
 
     try (var command = new Follow(words)) {
       command.await("started");
