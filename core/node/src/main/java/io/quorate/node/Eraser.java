@@ -38,7 +38,7 @@ public final class Eraser {
   private KnownGroups erased = KnownGroups.NONE;
   private Consumer<String> info = _ -> {};
   private boolean isBusy;
-  private boolean hasBackup;
+  private long backupGraceEnd = Long.MIN_VALUE;
   private long graceEnd;
 
   Eraser(Node<?> node, Disk disk) {
@@ -63,7 +63,7 @@ public final class Eraser {
 
   /// A continuous backup reads this node's journal.
   public void onBackupRead() {
-    hasBackup = true;
+    backupGraceEnd = node.now() + LONG_GRACE;
   }
 
   /// Begins an erasure if a group was deleted since the last one.
@@ -80,12 +80,15 @@ public final class Eraser {
     return node.diskStates().space().hasReserveLeft();
   }
 
+  private List<Integer> notErased(KnownGroups known) {
+    return IntStream.rangeClosed(1, known.lastNumber())
+        .filter(number -> known.isDeleted(number) && !erased.isDeleted(number))
+        .boxed()
+        .toList();
+  }
+
   private void erase(KnownGroups known) {
-    var numbers =
-        IntStream.rangeClosed(1, known.lastNumber())
-            .filter(number -> known.isDeleted(number) && !erased.isDeleted(number))
-            .boxed()
-            .toList();
+    var numbers = notErased(known);
     var ranges = rangesOf(numbers);
     eraseJournal(() ->
         when(
@@ -112,7 +115,7 @@ public final class Eraser {
     if (!node.members().nodes().keySet().stream().allMatch(node::isReachable)) {
       graceEnd = node.now() + RETURN_GRACE;
     }
-    return !hasBackup && node.now() >= graceEnd;
+    return node.now() >= Math.max(graceEnd, backupGraceEnd);
   }
 
   private boolean releaseJournal() {
@@ -131,8 +134,13 @@ public final class Eraser {
         },
         () -> {
           erased = known;
+          var later = notErased(erased.with(node.table().known()));
           info.accept(
-              "the deleted groups %s are erased from the files of this node".formatted(numbers));
+              later.isEmpty()
+                  ? "the deleted groups %s are erased from the files of this node"
+                      .formatted(numbers)
+                  : "the groups %s are gone, but this node has yet to erase the groups %s, which were deleted later"
+                      .formatted(numbers, later));
           node.after(
               REST,
               () -> {

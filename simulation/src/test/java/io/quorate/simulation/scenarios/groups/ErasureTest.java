@@ -94,6 +94,16 @@ class ErasureTest extends GroupFixture {
   }
 
   @Test
+  void backupThatHasStoppedLongAgoDelaysNothing() {
+    fill(5);
+    world.hosts().forEach(host -> Scenario.nodeOf(host).eraser().onBackupRead());
+    world.run(181 * SECOND);
+    delete(0, "shop");
+    world.run(30 * SECOND);
+    assertThat(world.hosts()).noneMatch(ErasureTest::hasSecret);
+  }
+
+  @Test
   void deletionDuringAnErasureGetsItsOwn() {
     create(0, "first", "paxos");
     delete(0, "first");
