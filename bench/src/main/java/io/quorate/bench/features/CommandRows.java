@@ -7,6 +7,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.regex.Pattern;
 
 /// The rows of `quorate` and `etcdctl`. Each call includes the start of the program.
 ///
@@ -40,7 +41,8 @@ record CommandRows(List<String> program, Path directory) {
   }
 
   private void expectValues(Data data, long values, String... arguments) throws Exception {
-    var printed = run(arguments).stream().filter(line -> line.length() >= data.valueBytes());
+    var value = Pattern.compile("[A-Za-z0-9+/]{%s}".formatted(data.valueBytes()));
+    var printed = run(arguments).stream().filter(value.asPredicate());
     Dataset.expect("printed values", values, printed.count());
   }
 

@@ -26,7 +26,12 @@ final class JetcdCalls implements KeyCalls {
 
   JetcdCalls(String address) {
     url = "http://" + address;
-    client = Client.builder().endpoints(url).maxInboundMessageSize(Integer.MAX_VALUE).build();
+    client =
+        Client.builder()
+            .endpoints(url)
+            .keepaliveWithoutCalls(false)
+            .maxInboundMessageSize(Integer.MAX_VALUE)
+            .build();
   }
 
   private static ByteSequence bytes(Object text) {

@@ -37,9 +37,12 @@ public final class Neighbours {
       }
     }
     if (!contender.system.isEtcd()) {
-      // Each flood takes paths that the JVM has not compiled yet.
+      // Each flood takes paths that the JVM has not compiled yet. Stored answers would stay, and
+      // leave no room for those of the measurement.
       for (var flood : floods) {
-        beside(flood, length.dividedBy(2), new Table());
+        if (flood != Flood.STORED_ANSWERS) {
+          beside(flood, length.dividedBy(2), new Table());
+        }
       }
     }
     try (var victim = connect(VICTIM)) {
