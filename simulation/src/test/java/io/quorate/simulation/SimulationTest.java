@@ -266,7 +266,7 @@ class SimulationTest {
   @Tag("slow")
   @Test
   void placementMeetsAllWorkloads() {
-    assertThat(runWith(8, Part.values()).coverage)
+    assertThat(runWith(14, Part.values()).coverage)
         .containsKeys(
             "node drained", "replicas changed", "replica deleted", "transaction committed");
   }

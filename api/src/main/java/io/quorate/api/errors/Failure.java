@@ -263,6 +263,10 @@ public enum Failure {
       Code.RESOURCE_EXHAUSTED,
       "quorate: the users and roles of this tenant would take up more than 128 KiB, or a user's"
           + " name more than 256 bytes: use prefixes, or delete what is not needed"),
+  CONTROL_CHARACTER_IN_NAME(
+      Code.INVALID_ARGUMENT,
+      "quorate: the name of a tenant's user or role may not have a line break or another control"
+          + " character"),
   TENANTS_NOT_READY(
       Code.FAILED_PRECONDITION,
       "quorate: users and roles of a tenant need version 0.9.0 on all nodes: finish the upgrade"

@@ -14,6 +14,7 @@ import io.quorate.server.rpc.GrpcTimeout;
 import io.quorate.server.rpc.ImitatedCall;
 import io.quorate.server.rpc.Response;
 import io.quorate.server.rpc.Statuses;
+import java.util.Locale;
 import java.util.Objects;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
@@ -29,6 +30,10 @@ final class JsonCall extends ImitatedCall
   /// need no prefix: without its group, a write would go to `default` unnoticed.
   private static final Pattern METADATA =
       Pattern.compile("(?i)(?:" + METADATA_PREFIX + "|(?=quorate-))([a-z0-9_.-]+)(?<!-bin)");
+
+  /// Quorate has no such key, so the call is refused like any other with an unknown key.
+  private static final Pattern OWN_BINARY =
+      Pattern.compile("(?i)(?:" + METADATA_PREFIX + ")?quorate-[a-z0-9_.-]*(?<=-bin)");
 
   private static final Status TOO_LATE =
       Status.DEADLINE_EXCEEDED.withDescription("context deadline exceeded");
@@ -88,6 +93,10 @@ final class JsonCall extends ImitatedCall
       var prefixed = METADATA.matcher(header.getKey());
       if (prefixed.matches()) {
         metadata.put(key(prefixed.group(1)), header.getValue());
+      } else if (OWN_BINARY.matcher(header.getKey()).matches()) {
+        var name =
+            header.getKey().replaceFirst("(?i)^" + METADATA_PREFIX, "").toLowerCase(Locale.ROOT);
+        metadata.put(Metadata.Key.of(name, Metadata.BINARY_BYTE_MARSHALLER), new byte[0]);
       } else if (HttpHeaderNames.AUTHORIZATION.contentEqualsIgnoreCase(header.getKey())
           || header.getKey().equalsIgnoreCase(Headers.TIMEOUT)) {
         metadata.put(key(header.getKey()), header.getValue());

@@ -241,6 +241,12 @@ class GatewayConnectionTest {
   }
 
   @Test
+  void unknownBinaryKeyOfQuorateIsRefused() throws Exception {
+    var response = call("/v3/kv/range", "", "Grpc-Metadata-Quorate-Group-Bin", "eA==");
+    assertThat(response.get().body()).contains("unknown metadata", "quorate-group-bin");
+  }
+
+  @Test
   void headersBecomeMetadataAndBack() throws Exception {
     var response =
         call(

@@ -152,7 +152,8 @@ final class GroupRestoreCommand extends ClusterCommand {
         return Failures.EXIT_CODE;
       }
       if (replaces && !exists) {
-        output.note("There is no group %s to replace, so a new one is created.".formatted(name));
+        output.note(
+            "Found no group %s to replace, so it will be created, if you may.".formatted(name));
       } else if (exists && !replaces) {
         output.note("To replace the group %s with the snapshot, add --replace.".formatted(name));
       }

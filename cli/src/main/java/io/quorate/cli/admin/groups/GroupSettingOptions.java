@@ -327,8 +327,8 @@ public final class GroupSettingOptions {
     }
     if (maxCalls != null) {
       var text = maxCalls.strip();
-      if (!text.matches("(?i)none|[0-9]{1,18}")) {
-        throw UsageException.mustBe("max-calls", "a whole number of calls, or none", text);
+      if (!text.matches("(?i)none|[1-9][0-9]{0,17}")) {
+        throw UsageException.mustBe("max-calls", "a whole number of calls above 0, or none", text);
       }
       options = options.maxCalls(text.equalsIgnoreCase("none") ? 0 : Long.parseLong(text));
     }
@@ -338,7 +338,7 @@ public final class GroupSettingOptions {
           options.maxWriteBytes(
               text.equalsIgnoreCase("none")
                   ? 0
-                  : Quantities.bytes("max-write-bytes", text, 0, Long.MAX_VALUE));
+                  : Quantities.bytes("max-write-bytes", text, 1, Long.MAX_VALUE));
     }
     if (retention == null && mode != null) {
       throw new UsageException("--auto-compaction-mode needs --auto-compaction-retention");

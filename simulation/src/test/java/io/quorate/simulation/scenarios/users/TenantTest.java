@@ -283,6 +283,7 @@ class TenantTest extends AuthFixture {
         .startsWith(ALLOWED)
         .endsWith(errorOf(Failure.TENANT_TOO_LARGE));
     assertThat(List.of(addsRole(bob, name), addsRole(root, name))).containsOnly(ALLOWED);
+    assertThat(addsRole(bob, "a\nroot")).isEqualTo(errorOf(Failure.CONTROL_CHARACTER_IN_NAME));
   }
 
   @Test

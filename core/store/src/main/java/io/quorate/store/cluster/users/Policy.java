@@ -271,11 +271,18 @@ public final class Policy {
       return Failure.USER_EMPTY;
     } else if (isOfTenant && Bytes.utf8(name).length() > Tenant.MAX_NAME_BYTES) {
       return Failure.TENANT_TOO_LARGE;
+    } else if (isOfTenant && hasControlCharacter(name)) {
+      return Failure.CONTROL_CHARACTER_IN_NAME;
     }
     return users.containsKey(name)
         ? Failure.USER_EXISTS
         : putIfSmall(
             new User(name, version + 1, password, version + 1, List.of(), home, isOfTenant));
+  }
+
+  /// A tenant could forge lines with it in the lists that the cluster's `root` reads.
+  private static boolean hasControlCharacter(String name) {
+    return name.chars().anyMatch(Character::isISOControl);
   }
 
   private @Nullable Failure deleteUser(String name, int home) {
@@ -332,6 +339,8 @@ public final class Policy {
   private @Nullable Failure addRole(String name, int home) {
     if (name.isEmpty()) {
       return Failure.ROLE_EMPTY;
+    } else if (home != User.NO_HOME && hasControlCharacter(name)) {
+      return Failure.CONTROL_CHARACTER_IN_NAME;
     }
     return roles.containsKey(name)
         ? Failure.ROLE_EXISTS
