@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.regex.Pattern;
+import java.util.stream.IntStream;
 
 /// A text table with aligned columns.
 public final class Table {
@@ -36,13 +37,14 @@ public final class Table {
         widths[i] = Math.max(widths[i], Math.min(width(row.get(i)), MAX_WIDTH));
       }
     }
+    var areNumbers = IntStream.range(0, columns).mapToObj(this::isNumber).toList();
     var lines = new ArrayList<String>();
     for (var row : rows) {
       var line = new StringBuilder();
       for (int i = 0; i < columns; i++) {
         var cell = row.get(i);
         var padding = " ".repeat(Math.max(0, widths[i] - width(cell)));
-        line.append(i == 0 ? "" : "  ").append(isNumber(i) ? padding + cell : cell + padding);
+        line.append(i == 0 ? "" : "  ").append(areNumbers.get(i) ? padding + cell : cell + padding);
       }
       lines.add(line.toString().stripTrailing());
     }

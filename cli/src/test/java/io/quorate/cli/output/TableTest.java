@@ -135,4 +135,15 @@ class TableTest {
       Locale.setDefault(before);
     }
   }
+
+  /// Checking each column again for each row would take hours, so the test would time out.
+  @Test
+  void manyRowsOfNumbersAreAligned() {
+    var table = new Table("KEY", "REVISION");
+    for (int i = 0; i < 300_000; i++) {
+      table.row("k", i);
+    }
+
+    assertThat(table.lines()).hasSize(300_001).contains("k           7");
+  }
 }
