@@ -125,13 +125,11 @@ class LateWriteTest extends ClientScenario {
   /// A copy of the commit could otherwise take effect at a node that has room.
   @Test
   void refusedCommitIsSettled() {
-    result(put(client, VIEW, "order", "open"));
     raiseNoSpace();
     var sessions = scenario.store(first).subject(Sessions.class);
     var put = PutRequest.newBuilder().setKey(bytes("order")).setValue(bytes("paid"));
     var commit = CommitRequest.newBuilder();
     commit.addPartsBuilder().setGroup("default").addWritesBuilder().setRequestPut(put);
-    long before = sessions.answerBytes();
 
     var refusal =
         failure(
@@ -146,7 +144,8 @@ class LateWriteTest extends ClientScenario {
 
     assertThat(refusal.reason()).isEqualTo(Failure.NO_SPACE);
     assertThat(refusal.effect()).isEqualTo(Effect.NONE);
-    assertThat(sessions.answerBytes()).as("the cancellation is stored").isNotEqualTo(before);
+    run(100 * MILLISECOND);
+    assertThat(sessions.answerBytes()).as("the stored cancellation").isPositive();
   }
 
   private void raiseNoSpace() {
