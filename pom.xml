@@ -26,8 +26,8 @@
     <module>core/node</module>
     <module>core/store</module>
     <module>core/services</module>
-    <module>core/archive</module>
-    <module>core/move</module>
+    <module>tools/archive</module>
+    <module>tools/move</module>
     <module>simulation</module>
     <module>server</module>
     <module>java/client</module>

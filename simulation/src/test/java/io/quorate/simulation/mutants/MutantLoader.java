@@ -15,7 +15,14 @@ final class MutantLoader extends ClassLoader {
   private static final String API = "io.quorate.api.";
 
   private static final List<String> TESTED =
-      List.of("consensus", "journal", "replica", "node", "store", "services", "move");
+      List.of(
+          "core/consensus",
+          "core/journal",
+          "core/replica",
+          "core/node",
+          "core/store",
+          "core/services",
+          "tools/move");
 
   private final Path root;
   private final Map<String, byte[]> mutated;
@@ -57,7 +64,7 @@ final class MutantLoader extends ClassLoader {
       }
     }
     for (var module : TESTED) {
-      var test = root.resolve("core", module).resolve("target/test-classes").resolve(file);
+      var test = root.resolve(module).resolve("target/test-classes").resolve(file);
       if (Files.exists(test)) {
         return Files.readAllBytes(test);
       }

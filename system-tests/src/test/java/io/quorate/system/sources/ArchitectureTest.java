@@ -121,7 +121,7 @@ class ArchitectureTest {
 
   private static JavaClasses importClasses(String module) {
     var folder =
-        Stream.of("core", "java", ".")
+        Stream.of("core", "tools", "java", ".")
             .map(parent -> Path.of("..", parent, module))
             .filter(each -> Files.exists(each.resolve("pom.xml")))
             .findFirst()
@@ -221,6 +221,17 @@ class ArchitectureTest {
                 "belong to neither client nor api",
                 type -> !List.of("", "client", "api").contains(moduleOf(type))))
         .check(classesOf("client"));
+  }
+
+  @Test
+  void toolsUseNoCodeOfTheNodeLoop() {
+    for (var tool : List.of("archive", "move")) {
+      noClasses()
+          .should()
+          .dependOnClassesThat()
+          .resideInAPackage("io.quorate.node..")
+          .check(classesOf(tool));
+    }
   }
 
   @Test

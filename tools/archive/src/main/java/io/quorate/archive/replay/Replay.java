@@ -17,8 +17,8 @@ import io.quorate.base.FeatureLevel;
 import io.quorate.base.MalformedException;
 import io.quorate.consensus.Entry;
 import io.quorate.consensus.Era;
-import io.quorate.node.Node;
 import io.quorate.replica.ports.DiskRoom;
+import io.quorate.store.cluster.directory.ClusterPlan;
 import io.quorate.store.cluster.directory.GroupDirectory;
 import io.quorate.store.cluster.directory.GroupEntry;
 import io.quorate.store.state.snapshot.Protection;
@@ -122,7 +122,7 @@ public final class Replay implements Closeable {
   /// Has to be called first.
   void installBase() throws IOException, DamagedFileException {
     try {
-      directory = install(Node.DEFAULT_GROUP, GroupEntry.DEFAULT, null).store().groups();
+      directory = install(ClusterPlan.DEFAULT_GROUP, GroupEntry.DEFAULT, null).store().groups();
       for (var entry : directory.groups()) {
         if (selection.has(entry.number(), entry.name())) {
           install(entry.number(), entry.name(), entry.firstEra());
@@ -344,7 +344,7 @@ public final class Replay implements Closeable {
       observer.afterEntry(group, arrival);
     }
     var now = group.store().groups();
-    if (group.number() == Node.DEFAULT_GROUP && !now.equals(directory)) {
+    if (group.number() == ClusterPlan.DEFAULT_GROUP && !now.equals(directory)) {
       var before = directory;
       directory = now;
       now.withReplicas().stream()
@@ -363,8 +363,8 @@ public final class Replay implements Closeable {
 
   Protection protectionOf(ReplayedGroup group) {
     boolean needsLogin =
-        requireNonNull(groups.get(Node.DEFAULT_GROUP)).store().policy().isEnabled();
-    return Protection.of(group.number() == Node.DEFAULT_GROUP, needsLogin, needsCertificate);
+        requireNonNull(groups.get(ClusterPlan.DEFAULT_GROUP)).store().policy().isEnabled();
+    return Protection.of(group.number() == ClusterPlan.DEFAULT_GROUP, needsLogin, needsCertificate);
   }
 
   /// The time of the last applied mark, or of the base.
@@ -397,7 +397,7 @@ public final class Replay implements Closeable {
     return groups.values().stream()
         .anyMatch(each ->
             each.applied() > logged.getOrDefault(each.number(), Position.START).index()
-                && (each.number() == Node.DEFAULT_GROUP || logged.containsKey(each.number())));
+                && (each.number() == ClusterPlan.DEFAULT_GROUP || logged.containsKey(each.number())));
   }
 
   /// See [Mark#lagMillis].

@@ -7,7 +7,7 @@ import io.quorate.api.quorate.ReadLogResponse;
 import io.quorate.archive.format.Mark;
 import io.quorate.archive.format.Position;
 import io.quorate.archive.format.Positions;
-import io.quorate.node.Node;
+import io.quorate.store.cluster.directory.ClusterPlan;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.NavigableMap;
@@ -85,8 +85,8 @@ final class LogReaders {
   /// Begins with `default`, so that no other group is read from a foreign cluster.
   void start() {
     read(
-        Node.DEFAULT_GROUP,
-        marked == null ? null : marked.groups().get(Node.DEFAULT_GROUP),
+        ClusterPlan.DEFAULT_GROUP,
+        marked == null ? null : marked.groups().get(ClusterPlan.DEFAULT_GROUP),
         markedAt);
   }
 
@@ -189,7 +189,7 @@ final class LogReaders {
 
   void onAnswer(int group, ReadLogResponse response) {
     hasNews = true;
-    if (group == Node.DEFAULT_GROUP && response.getApplied() >= directoryIndex) {
+    if (group == ClusterPlan.DEFAULT_GROUP && response.getApplied() >= directoryIndex) {
       onDirectory(response);
     }
     if (isMuchWaiting()) {
@@ -216,7 +216,7 @@ final class LogReaders {
     } else {
       marked
           .groups()
-          .tailMap(Node.DEFAULT_GROUP, false)
+          .tailMap(ClusterPlan.DEFAULT_GROUP, false)
           .forEach((group, position) -> read(group, position, markedAt));
     }
     lastGroup = marked.lastGroup();
@@ -242,6 +242,6 @@ final class LogReaders {
 
   /// A reader knows no names, because a name can pass to another group.
   static String describe(int group) {
-    return group == Node.DEFAULT_GROUP ? "the group default" : "group number " + group;
+    return group == ClusterPlan.DEFAULT_GROUP ? "the group default" : "group number " + group;
   }
 }

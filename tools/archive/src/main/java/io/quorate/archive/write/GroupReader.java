@@ -5,7 +5,7 @@ import io.quorate.api.quorate.ReadLogResponse;
 import io.quorate.archive.format.Mark;
 import io.quorate.archive.format.Position;
 import io.quorate.base.Bytes;
-import io.quorate.node.Node;
+import io.quorate.store.cluster.directory.ClusterPlan;
 import java.util.OptionalInt;
 import org.jspecify.annotations.Nullable;
 
@@ -114,7 +114,7 @@ final class GroupReader {
 
   /// `default` never sleeps. Its short calls cause a mark in each second.
   private long waitMillis() {
-    return group == Node.DEFAULT_GROUP
+    return group == ClusterPlan.DEFAULT_GROUP
         ? MIN_WAIT_MILLIS
         : Math.clamp(loop.elapsed() - lastEntryAt, MIN_WAIT_MILLIS, MAX_WAIT_MILLIS);
   }

@@ -8,7 +8,7 @@ import io.quorate.archive.format.ArchiveFiles;
 import io.quorate.archive.format.ArchiveId;
 import io.quorate.archive.format.Archives;
 import io.quorate.archive.format.Compression;
-import io.quorate.node.Node;
+import io.quorate.store.cluster.directory.ClusterPlan;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.ArrayDeque;
@@ -75,7 +75,7 @@ public final class BackupRun {
   public void start() {
     source.read(
         OptionalInt.empty(),
-        ReadLogRequest.newBuilder().setGroup(Node.DEFAULT_GROUP).build(),
+        ReadLogRequest.newBuilder().setGroup(ClusterPlan.DEFAULT_GROUP).build(),
         response -> onCluster(response.getHeader().getClusterId()),
         this::onFailure);
   }

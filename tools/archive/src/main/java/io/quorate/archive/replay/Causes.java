@@ -3,8 +3,8 @@ package io.quorate.archive.replay;
 import static java.util.Objects.requireNonNull;
 
 import io.quorate.consensus.Entry;
-import io.quorate.node.Node;
 import io.quorate.replica.apply.TailReplay;
+import io.quorate.store.cluster.directory.ClusterPlan;
 import io.quorate.store.cluster.directory.GroupChanges;
 import io.quorate.store.cluster.directory.RestoreStep;
 import io.quorate.store.cluster.restore.GroupLoader;
@@ -48,7 +48,7 @@ final class Causes {
   ///   has ended, or that the replay leaves out
   Causes(Map<Integer, ReplayedGroup> groups) {
     this.groups = groups;
-    this.ofDefault = requireNonNull(groups.get(Node.DEFAULT_GROUP));
+    this.ofDefault = requireNonNull(groups.get(ClusterPlan.DEFAULT_GROUP));
   }
 
   /// @param heedsTransactions false if the result need not agree with other groups
