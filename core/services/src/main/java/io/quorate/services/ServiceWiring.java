@@ -58,15 +58,15 @@ import io.quorate.services.routing.UrlGroups;
 import io.quorate.services.rpc.RpcError;
 import io.quorate.services.rpc.RpcMethods;
 import io.quorate.services.rpc.SlowCalls;
+import io.quorate.services.space.AutoCompactor;
+import io.quorate.services.space.MachineCompactor;
+import io.quorate.services.space.Reclaimer;
 import io.quorate.services.traffic.RateLimits;
 import io.quorate.services.traffic.TopService;
 import io.quorate.services.traffic.Traffic;
-import io.quorate.services.upkeep.AutoCompactor;
 import io.quorate.services.upkeep.CorruptionCheck;
 import io.quorate.services.upkeep.DirectoryPublisher;
 import io.quorate.services.upkeep.FeatureLevelRaiser;
-import io.quorate.services.upkeep.MachineCompactor;
-import io.quorate.services.upkeep.Reclaimer;
 import io.quorate.services.upkeep.ReplicaHashes;
 import io.quorate.services.upkeep.SetbackReport;
 import io.quorate.services.upkeep.SpaceReport;
@@ -209,7 +209,8 @@ public final class ServiceWiring {
     setbacks.addTo(ofDefault.services().tasks());
     complete(ofDefault.services());
     registry.open();
-    new Reclaimer(node, registry::all).addTo(ofDefault.services().tasks());
+    new Reclaimer(node, () -> registry.all().stream().map(ServedGroup::quota))
+        .addTo(ofDefault.services().tasks());
     replicated.addTo(ofDefault.services().tasks(), registry::all);
     node.onService(_ -> endStreamsIfOut());
     this.takeovers =

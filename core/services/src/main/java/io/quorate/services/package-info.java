@@ -12,7 +12,7 @@
 /// | 3 | `commit` | transactions across groups | `TransactionCommit` |
 /// | 3 | `queue` | locks and elections | `OwnerQueue` |
 /// | 3 | `members` | changes of members and protocols | `Planner`, `Steering` |
-/// | 3 | `upkeep` | periodic tasks of a group | `AutoCompactor` |
+/// | 3 | `upkeep` | periodic tasks of a group | `CorruptionCheck` |
 /// | 2 | `etcd` | etcd's services for one group | `KeyValueService` |
 /// | 2 | `zookeeper` | ZooKeeper's protocol for one group | `Connection` |
 /// | 2 | `routing` | finds the replica that serves a call | `ReplicaRouting` |
@@ -22,6 +22,7 @@
 /// | 1 | `forwarding` | passes calls on to a node with the replica | `Forwarder` |
 /// | 1 | `lease` | keeps the time of leases | `Lessor` |
 /// | 1 | `dev` | stops and starts the nodes of `quorate dev` | `DevService` |
+/// | 0 | `space` | quota, compaction, and the return of dead space | `Quota`, `Reclaimer` |
 /// | 0 | `watch` | finds the watchers of each change | `WatchHub` |
 /// | 0 | `contention` | lets calls wait for keys that a transaction holds | `LockWaits` |
 /// | 0 | `rpc` | declares methods, with their right, scope and reader | `ApiMethod` |

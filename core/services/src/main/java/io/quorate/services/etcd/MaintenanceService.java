@@ -8,7 +8,6 @@ import io.quorate.api.MoveLeaderResponse;
 import io.quorate.api.StatusResponse;
 import io.quorate.api.errors.Failure;
 import io.quorate.base.Bytes;
-import io.quorate.services.groups.Quota;
 import io.quorate.services.groups.ServedGroup;
 import io.quorate.services.rpc.ApiMethod;
 import io.quorate.services.rpc.MethodTable;
@@ -16,6 +15,7 @@ import io.quorate.services.rpc.Reader;
 import io.quorate.services.rpc.Right;
 import io.quorate.services.rpc.Rpc;
 import io.quorate.services.rpc.Scope;
+import io.quorate.services.space.Quota;
 import io.quorate.store.etcd.hash.HashOutcome;
 import io.quorate.store.etcd.hash.StoreHash;
 

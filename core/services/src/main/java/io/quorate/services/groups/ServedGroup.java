@@ -21,6 +21,7 @@ import io.quorate.services.rpc.MethodTable;
 import io.quorate.services.rpc.Rpc;
 import io.quorate.services.rpc.RpcError;
 import io.quorate.services.rpc.RpcMethods;
+import io.quorate.services.space.Quota;
 import io.quorate.store.KvStore;
 import io.quorate.store.cluster.directory.GroupEntry;
 import io.quorate.store.etcd.command.Authority;
@@ -102,7 +103,7 @@ public final class ServedGroup {
     this.leaderMoves = new LeaderMoves(node, group);
     this.disks = new OldestDiskIds(node);
     this.tasks = new GroupTasks(node, group);
-    this.quota = new Quota(this, quotaBytes, maxRequestBytes);
+    this.quota = new Quota(node, name, group, store, quotaBytes, maxRequestBytes);
     this.leaderless = new LeaderlessStreams(node, group);
     this.restrictions = new TreeRestrictions(store);
     this.following = new FollowingGate(node, store);

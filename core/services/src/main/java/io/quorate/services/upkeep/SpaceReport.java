@@ -148,7 +148,7 @@ public final class SpaceReport {
 
   // Deletes
 
-  /// [DeleteCompactor] ends the wait of a delete whose revision is compacted already.
+  /// `DeleteCompactor` ends the wait of a delete whose revision is compacted already.
   private static Optional<DeleteWait> waitOf(ServedGroup group) {
     var store = group.store();
 

@@ -4,13 +4,12 @@
 /// | --- | --- |
 /// | [DirectoryPublisher] | keeps the directory of nodes up to date |
 /// | [FeatureLevelRaiser] | raises the feature level when all nodes support it |
-/// | [AutoCompactor] | compacts old revisions |
 /// | [CorruptionCheck] | compares the data of the replicas, which [ReplicaHashes] reads |
 ///
 /// `GroupTasks` runs them, and also the tasks that end transactions and deletions.
 ///
-/// All of them run on every node, but only the leader raises the level, compacts and compares. So a
-/// new leader can continue at once.
+/// All of them run on every node, but only the leader raises the level and compares. So a new
+/// leader can continue at once.
 @NullMarked
 package io.quorate.services.upkeep;
 

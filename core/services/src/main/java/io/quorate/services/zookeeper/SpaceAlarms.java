@@ -2,8 +2,8 @@ package io.quorate.services.zookeeper;
 
 import io.quorate.node.GroupTasks;
 import io.quorate.node.requests.Callback;
-import io.quorate.services.groups.Quota;
 import io.quorate.services.groups.ServedGroup;
+import io.quorate.services.space.Quota;
 import io.quorate.store.etcd.alarm.Alarm;
 import io.quorate.store.etcd.alarm.Alarms;
 import io.quorate.store.etcd.command.Command;

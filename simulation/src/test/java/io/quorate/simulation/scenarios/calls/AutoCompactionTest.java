@@ -10,7 +10,7 @@ import io.quorate.consensus.raft.Raft;
 import io.quorate.node.GroupTasks;
 import io.quorate.services.rpc.Rpc;
 import io.quorate.services.rpc.RpcError;
-import io.quorate.services.upkeep.AutoCompactor;
+import io.quorate.services.space.AutoCompactor;
 import io.quorate.simulation.scenarios.fixtures.Scenario;
 import io.quorate.simulation.world.SimulatedDisk;
 import io.quorate.simulation.world.World;

@@ -23,7 +23,7 @@ import io.quorate.client.core.machine.MachineStatus;
 import io.quorate.client.core.machine.Reply;
 import io.quorate.client.core.recipes.Keys;
 import io.quorate.node.GroupTasks;
-import io.quorate.services.upkeep.AutoCompactor;
+import io.quorate.services.space.AutoCompactor;
 import io.quorate.simulation.faults.Fault;
 import io.quorate.simulation.machines.Digest;
 import io.quorate.simulation.scenarios.fixtures.ClientScenario;

@@ -1,7 +1,6 @@
-package io.quorate.services.upkeep;
+package io.quorate.services.space;
 
 import io.quorate.node.requests.Callback;
-import io.quorate.services.groups.ServedGroup;
 import io.quorate.store.etcd.command.Command;
 import io.quorate.store.etcd.compaction.CompactionCommands;
 import io.quorate.store.etcd.request.Outcome;
@@ -22,17 +21,17 @@ final class DeleteCompactor {
   /// The numbers of the groups with a proposal under way.
   private final Set<Integer> proposing = new TreeSet<>();
 
-  void check(ServedGroup services) {
-    var store = services.store();
-    if (services.group().fitness().refusal() == null
-        && (isWaitingHere(services) || isNeededByMember(services))
-        && proposing.add(services.number())) {
-      propose(services, store.compacted());
+  void check(StoredGroup stored) {
+    var store = stored.store();
+    if (stored.group().fitness().refusal() == null
+        && (isWaitingHere(stored) || isNeededByMember(stored))
+        && proposing.add(stored.number())) {
+      propose(stored, store.compacted());
     }
   }
 
-  private static boolean isWaitingHere(ServedGroup services) {
-    var store = services.store();
+  private static boolean isWaitingHere(StoredGroup stored) {
+    var store = stored.store();
     return store
         .disk()
         .waitingDelete()
@@ -40,10 +39,10 @@ final class DeleteCompactor {
         .isPresent();
   }
 
-  private static boolean isNeededByMember(ServedGroup services) {
-    var disks = services.node().diskStates();
-    var store = services.store();
-    var group = services.group();
+  private static boolean isNeededByMember(StoredGroup stored) {
+    var disks = stored.node().diskStates();
+    var store = stored.store();
+    var group = stored.group();
     boolean isShort =
         group.memberLacksRoom()
             || (disks.hasFullDisks()
@@ -54,20 +53,20 @@ final class DeleteCompactor {
             > Math.max(MIN_KEPT_BYTES, store.disk().bytesInUse() / KEPT_PART);
   }
 
-  private void propose(ServedGroup services, long revision) {
-    services
+  private void propose(StoredGroup stored, long revision) {
+    stored
         .group()
         .propose(
             Command.ofNumber(CompactionCommands.COMPACT_DELETE, revision).encode(),
             Callback.of(
                 outcome -> {
-                  proposing.remove(services.number());
+                  proposing.remove(stored.number());
                   if (outcome instanceof Outcome.Done) {
-                    services.log(
+                    stored.log(
                         "compacted revision %s too, because a disk has no room for the history of the delete at revision %s"
                             .formatted(revision + 1, revision));
                   }
                 },
-                _ -> proposing.remove(services.number())));
+                _ -> proposing.remove(stored.number())));
   }
 }

@@ -1,4 +1,4 @@
-package io.quorate.services.groups;
+package io.quorate.services.space;
 
 import io.quorate.node.requests.Callback;
 import io.quorate.store.etcd.compaction.CompactionCommands;
@@ -12,11 +12,11 @@ final class EarlyCompaction {
   /// The longest time that writes wait for the purge of the old versions.
   private static final long PATIENCE_NANOS = 5_000_000_000L;
 
-  private final ServedGroup served;
+  private final StoredGroup stored;
   private final List<Runnable> waiting = new ArrayList<>();
 
-  EarlyCompaction(ServedGroup served) {
-    this.served = served;
+  EarlyCompaction(StoredGroup stored) {
+    this.stored = stored;
   }
 
   /// Continues when the history is purged, or when the attempt has failed.
@@ -25,12 +25,12 @@ final class EarlyCompaction {
     if (waiting.size() > 1) {
       return;
     }
-    long until = served.node().now() + PATIENCE_NANOS;
-    var store = served.store();
+    long until = stored.node().now() + PATIENCE_NANOS;
+    var store = stored.store();
     if (store.compacted() >= store.revision()) {
       awaitPurge(until);
     } else {
-      served
+      stored
           .group()
           .propose(
               CompactionCommands.ofNode(store.revision()),
@@ -39,8 +39,8 @@ final class EarlyCompaction {
   }
 
   private void awaitPurge(long until) {
-    if (served.store().disk().isPurging() && served.node().now() < until) {
-      served.node().after(served.group(), INTERVAL_NANOS, () -> awaitPurge(until));
+    if (stored.store().disk().isPurging() && stored.node().now() < until) {
+      stored.node().after(stored.group(), INTERVAL_NANOS, () -> awaitPurge(until));
     } else {
       finish();
     }

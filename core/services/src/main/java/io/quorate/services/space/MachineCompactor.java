@@ -1,4 +1,4 @@
-package io.quorate.services.upkeep;
+package io.quorate.services.space;
 
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.quorate.api.RangeResponse;

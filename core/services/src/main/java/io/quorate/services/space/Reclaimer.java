@@ -1,12 +1,11 @@
-package io.quorate.services.upkeep;
+package io.quorate.services.space;
 
 import io.quorate.node.GroupTasks;
 import io.quorate.node.Node;
-import io.quorate.services.groups.ServedGroup;
-import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /// Returns the dead space of all groups of a node to the disk, one group at a time. It also keeps
 /// their measured sizes recent, limits the old states that they hold, and continues their work that
@@ -24,16 +23,17 @@ public final class Reclaimer {
   private static final int CROWDED_PART = 16;
 
   private final Node<?> node;
-  private final Supplier<Collection<ServedGroup>> groups;
+  private final Supplier<Stream<Quota>> quotas;
   private final DeleteCompactor deletes = new DeleteCompactor();
 
   private int nextToMeasure;
   private int measuring;
   private long restsUntil = Long.MIN_VALUE;
 
-  public Reclaimer(Node<?> node, Supplier<Collection<ServedGroup>> groups) {
+  /// @param quotas supplies the quota of each group on this node
+  public Reclaimer(Node<?> node, Supplier<Stream<Quota>> quotas) {
     this.node = node;
-    this.groups = groups;
+    this.quotas = quotas;
   }
 
   /// @param tasks the tasks of the group `default`
@@ -42,12 +42,14 @@ public final class Reclaimer {
   }
 
   private void run() {
-    var open = groups.get().stream().filter(each -> !each.group().isStopped()).toList();
-    for (var each : open) {
+    var running = quotas.get().filter(each -> !each.stored.group().isStopped()).toList();
+    var open = running.stream().map(each -> each.stored).toList();
+    for (var quota : running) {
+      var each = quota.stored;
       var disk = each.store().disk();
       disk.retryWaitingWork();
-      disk.held().limit(each.quota().limitBytes(), disk.slackBytes());
-      each.quota().chargeDeletes();
+      disk.held().limit(quota.limitBytes(), disk.slackBytes());
+      quota.chargeDeletes();
       deletes.check(each);
     }
     // Not earlier, because the program that has filled the disk would take that space too.
@@ -66,7 +68,7 @@ public final class Reclaimer {
     }
   }
 
-  private void measureSome(List<ServedGroup> open) {
+  private void measureSome(List<StoredGroup> open) {
     for (int i = 0; i < Math.min(MEASURED_AT_ONCE, open.size()); i++) {
       nextToMeasure = (nextToMeasure + 1) % open.size();
       measuring++;
@@ -76,7 +78,7 @@ public final class Reclaimer {
 
   /// An image that arrives takes space beside the store, and is not dead. A rewrite waits for the
   /// purge, and so would block this task if the purge waits for a delete.
-  private long deadBytes(ServedGroup group) {
+  private long deadBytes(StoredGroup group) {
     var store = group.store();
     if (group.group().replica().isInstalling()
         || (store.disk().isPurging() && store.disk().waitingDelete().isPresent())) {
@@ -88,7 +90,7 @@ public final class Reclaimer {
     return Math.max(store.disk().space().deadBytes(slack), store.disk().space().purgedBytes(slack));
   }
 
-  private void reclaim(ServedGroup group) {
+  private void reclaim(StoredGroup group) {
     long start = node.now();
     restsUntil = Long.MAX_VALUE;
     group.store().defragment(0, _ -> restsUntil = node.now() + REST * (node.now() - start));

@@ -1,10 +1,13 @@
-package io.quorate.services.groups;
+package io.quorate.services.space;
 
 import io.quorate.api.errors.Failure;
+import io.quorate.node.Group;
+import io.quorate.node.Node;
 import io.quorate.node.requests.CallFailure;
 import io.quorate.node.requests.Callback;
 import io.quorate.replica.ports.DiskRoom;
 import io.quorate.services.rpc.Rpc;
+import io.quorate.store.KvStore;
 import io.quorate.store.cluster.directory.GroupEntry;
 import io.quorate.store.etcd.alarm.Alarm;
 import io.quorate.store.etcd.alarm.Alarms;
@@ -50,7 +53,7 @@ public final class Quota {
   /// The store when the group began to lack disk space, or at its last compaction since then.
   private record Baseline(long compacted, long countedBytes) {}
 
-  private final ServedGroup served;
+  final StoredGroup stored;
   private final int maxValueBytes;
   private long limitBytes;
   private final EarlyCompaction earlyCompaction;
@@ -71,9 +74,15 @@ public final class Quota {
 
   /// @param bytes the quota; negative: none
   /// @param maxValueBytes the size that a stored value may have
-  public Quota(ServedGroup served, long bytes, int maxValueBytes) {
-    this.served = served;
-    this.earlyCompaction = new EarlyCompaction(served);
+  public Quota(
+      Node<Outcome> node,
+      String name,
+      Group<Outcome> group,
+      KvStore store,
+      long bytes,
+      int maxValueBytes) {
+    this.stored = new StoredGroup(node, name, group, store);
+    this.earlyCompaction = new EarlyCompaction(stored);
     this.limitBytes = bytes;
     this.maxValueBytes = maxValueBytes;
   }
@@ -97,7 +106,7 @@ public final class Quota {
   /// of the quota, and half of the disk's room.
   public long bytesForConversion() {
     long byDisk =
-        served.store().disk().bytesInUse() + served.node().diskStates().space().roomBytes() / 2;
+        stored.store().disk().bytesInUse() + stored.node().diskStates().space().roomBytes() / 2;
     return limitBytes < 0 ? byDisk : Math.min(byDisk, limitBytes / 4 * 3);
   }
 
@@ -106,7 +115,7 @@ public final class Quota {
   public void admit(Request request, Rpc.Reply reply, Runnable then) {
     long cost = QuotaCost.cost(request);
     long mostBytes = cost == 0 ? 0 : QuotaCost.mostStored(request, maxValueBytes);
-    if (!served.store().admitsKey(QuotaCost.longestKey(request))) {
+    if (!stored.store().admitsKey(QuotaCost.longestKey(request))) {
       reply.fail(Failure.TOO_MANY_LONG_KEYS);
     } else if (cost == 0 && isDelete(request) && !takesDelete()) {
       reply.fail(Failure.NO_SPACE);
@@ -127,7 +136,7 @@ public final class Quota {
     boolean wasRefusing = hasRefusedDelete;
     hasRefusedDelete = refusesDeletes();
     if (hasRefusedDelete && !wasRefusing) {
-      served.log(describeRefusedDeletes());
+      stored.log(describeRefusedDeletes());
     }
     return !hasRefusedDelete;
   }
@@ -144,10 +153,10 @@ public final class Quota {
   /// @return whether the group may take more
   public boolean chargeDeletes() {
     boolean isLacking = lacksDiskSpace();
-    if ((!isLacking && deletesSince == null) || served.group().isStopped()) {
+    if ((!isLacking && deletesSince == null) || stored.group().isStopped()) {
       return true;
     }
-    var store = served.store();
+    var store = stored.store();
     long bytes = store.disk().space().countedBytes();
     if (!isLacking) {
       deletesSince = null;
@@ -155,28 +164,28 @@ public final class Quota {
       deletesSince = new Baseline(store.compacted(), bytes);
     }
     long grown = deletesSince == null ? 0 : bytes - deletesSince.countedBytes;
-    var disk = served.node().diskStates().space().forGroup(served.number());
+    var disk = stored.node().diskStates().space().forGroup(stored.number());
     return disk.charge(DiskRoom.Purpose.DELETES, grown) || grown <= 0;
   }
 
   public String describeRefusedDeletes() {
     return ("further deletes are refused, because their history would use up the reserve of a full"
             + " disk: run quorate compact %s%s, and then delete more")
-        .formatted(served.store().revision(), GroupEntry.option(served.name()));
+        .formatted(stored.store().revision(), GroupEntry.option(stored.name()));
   }
 
   private boolean lacksDiskSpace() {
-    return !served.node().fullDisks().allowGrowth(served.group());
+    return !stored.node().fullDisks().allowGrowth(stored.group());
   }
 
   /// Whether a write fits, if need be on credit.
   private boolean takeRoom(long cost, long mostBytes) {
     if (lacksDiskSpace()) {
       return false;
-    } else if (limitBytes < 0 || served.store().disk().bytesInUse() + cost < limitBytes) {
+    } else if (limitBytes < 0 || stored.store().disk().bytesInUse() + cost < limitBytes) {
       creditedBytes = 0;
       return true;
-    } else if (served.store().disk().isPurging()
+    } else if (stored.store().disk().isPurging()
         && creditedBytes + mostBytes <= limitBytes / SLACK_PART) {
       creditedBytes += mostBytes;
       return true;
@@ -188,7 +197,7 @@ public final class Quota {
     if (lacksDiskSpace()) {
       write.refuse.run();
     } else {
-      served
+      stored
           .group()
           .barrier(Callback.of(_ -> judge(write, compactsEarly), _ -> write.refuse.run()));
     }
@@ -197,9 +206,9 @@ public final class Quota {
   private void judge(Doubtful write, boolean mayCompact) {
     if (takeRoom(write.cost, write.mostBytes)) {
       write.admit.run();
-    } else if (mayCompact && !lacksDiskSpace() && served.store().alarms().hasSpace()) {
+    } else if (mayCompact && !lacksDiskSpace() && stored.store().alarms().hasSpace()) {
       earlyCompaction.run(() -> judge(write, false));
-    } else if (lacksDiskSpace() || served.store().disk().isPurging()) {
+    } else if (lacksDiskSpace() || stored.store().disk().isPurging()) {
       write.refuse.run();
     } else {
       creditedBytes = 0;
@@ -250,7 +259,7 @@ public final class Quota {
   private boolean hasRoomBesideOthers() {
     long slack = Math.max(limitBytes / SLACK_PART, MIN_SLACK_BYTES);
     return reservedBytes == 0
-        || served.store().disk().bytesInUse() + reservedBytes - slack < limitBytes;
+        || stored.store().disk().bytesInUse() + reservedBytes - slack < limitBytes;
   }
 
   private void start(Write write) {
@@ -287,7 +296,7 @@ public final class Quota {
 
   /// Raises the alarm first, so that a client that was refused finds it raised.
   private void refuseWithAlarm(Runnable refuse) {
-    if (served.store().alarms().raised().contains(noSpaceAlarm())) {
+    if (stored.store().alarms().raised().contains(noSpaceAlarm())) {
       refuse.run();
       return;
     }
@@ -299,23 +308,23 @@ public final class Quota {
   }
 
   private Alarm noSpaceAlarm() {
-    return new Alarm(served.node().id(), Alarm.NO_SPACE);
+    return new Alarm(stored.node().id(), Alarm.NO_SPACE);
   }
 
   private void raiseAlarm() {
-    var option = GroupEntry.option(served.name());
+    var option = GroupEntry.option(stored.name());
     var remedy =
-        served.store().kind() == GroupKind.TREE
+        stored.store().kind() == GroupKind.TREE
             ? "delete znodes, or raise the quota with quorate group set"
             : "delete keys, then run quorate compact REVISION%s and quorate alarm disarm%s"
                 .formatted(option, option);
-    served.log(
+    stored.log(
         "storage takes up %s bytes, and a write would reach the quota of %s: the alarm NOSPACE is raised, and writes are refused; %s"
-            .formatted(served.store().disk().bytesInUse(), limitBytes, remedy));
+            .formatted(stored.store().disk().bytesInUse(), limitBytes, remedy));
     var raise =
         new Request.ChangeAlarm(
-            Request.ChangeAlarm.Action.ACTIVATE, served.node().id(), Alarm.NO_SPACE);
-    served
+            Request.ChangeAlarm.Action.ACTIVATE, stored.node().id(), Alarm.NO_SPACE);
+    stored
         .group()
         .propose(
             Command.ofNode(Alarms.CHANGE, raise.encode()).encode(),

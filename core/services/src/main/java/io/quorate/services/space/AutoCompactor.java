@@ -1,4 +1,4 @@
-package io.quorate.services.upkeep;
+package io.quorate.services.space;
 
 import io.quorate.api.errors.Failure;
 import io.quorate.node.Group;
