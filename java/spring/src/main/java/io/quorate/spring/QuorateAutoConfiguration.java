@@ -38,7 +38,7 @@ public final class QuorateAutoConfiguration {
   /// It costs a read per second, so it exists only if health or metrics need it.
   @Bean
   @Lazy
-  Connection quorateConnection(QuorateClient client) {
-    return new Connection(client);
+  ClusterReachability quorateConnection(QuorateClient client) {
+    return new ClusterReachability(client);
   }
 }

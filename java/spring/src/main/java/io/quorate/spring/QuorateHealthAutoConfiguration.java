@@ -12,7 +12,7 @@ import org.springframework.context.annotation.Configuration;
 
 /// Adds the health indicator `quorate`. Spring Boot 3 and 4 have its types in different packages.
 @AutoConfiguration(after = QuorateAutoConfiguration.class)
-@ConditionalOnBean(Connection.class)
+@ConditionalOnBean(ClusterReachability.class)
 public final class QuorateHealthAutoConfiguration {
 
   @Configuration(proxyBeanMethods = false)
@@ -22,7 +22,7 @@ public final class QuorateHealthAutoConfiguration {
     @Bean
     @ConditionalOnMissingBean(name = "quorateHealthIndicator")
     org.springframework.boot.actuate.health.HealthIndicator quorateHealthIndicator(
-        Connection connection) {
+        ClusterReachability connection) {
       return () -> {
         var state = connection.state();
         var health = new org.springframework.boot.actuate.health.Health.Builder();
@@ -38,7 +38,7 @@ public final class QuorateHealthAutoConfiguration {
   static final class Boot4 {
     @Bean
     @ConditionalOnMissingBean(name = "quorateHealthIndicator")
-    HealthIndicator quorateHealthIndicator(Connection connection) {
+    HealthIndicator quorateHealthIndicator(ClusterReachability connection) {
       return () -> {
         var state = connection.state();
         return (state.isUp() ? Health.up() : Health.down()).withDetails(state.details()).build();

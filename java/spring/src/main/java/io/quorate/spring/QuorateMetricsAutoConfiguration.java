@@ -11,11 +11,11 @@ import org.springframework.context.annotation.Bean;
 /// Adds the meters `quorate.client.*` to the application's registry.
 @AutoConfiguration(after = QuorateAutoConfiguration.class)
 @ConditionalOnClass(MeterBinder.class)
-@ConditionalOnBean(Connection.class)
+@ConditionalOnBean(ClusterReachability.class)
 public final class QuorateMetricsAutoConfiguration {
 
   @Bean
-  MeterBinder quorateMetrics(QuorateClient client, ObjectProvider<Connection> connection) {
+  MeterBinder quorateMetrics(QuorateClient client, ObjectProvider<ClusterReachability> connection) {
     return registry -> ClientMeters.register(registry, client, connection.getObject());
   }
 }

@@ -9,7 +9,7 @@ import io.netty.handler.codec.http.HttpHeaderNames;
 import io.quorate.api.connection.Headers;
 import io.quorate.server.http.Exchange;
 import io.quorate.server.rpc.BytesMarshaller;
-import io.quorate.server.rpc.Caller;
+import io.quorate.server.rpc.CallOrigin;
 import io.quorate.server.rpc.GrpcTimeout;
 import io.quorate.server.rpc.ImitatedCall;
 import io.quorate.server.rpc.Response;
@@ -245,6 +245,6 @@ final class JsonCall extends ImitatedCall
   public Attributes getAttributes() {
     // A browser shows its certificate for any page, but sends Origin with each POST and WebSocket.
     boolean isFromPage = exchange.request().headers().contains(HttpHeaderNames.ORIGIN);
-    return Caller.on(exchange.channel(), certificatesNameUsers && !isFromPage);
+    return CallOrigin.on(exchange.channel(), certificatesNameUsers && !isFromPage);
   }
 }

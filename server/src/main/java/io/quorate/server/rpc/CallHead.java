@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 /// @param clientVersion null if the client has sent none
 /// @param timeoutNanos the time that the client waits for the answer
 record CallHead(
-    Caller caller,
+    CallOrigin caller,
     StatusOr<Rpc.Metadata> metadata,
     @Nullable String clientVersion,
     long timeoutNanos) {
@@ -31,7 +31,7 @@ record CallHead(
       MetadataKeys.named(Headers.CLIENT_VERSION);
 
   static CallHead of(ServerCall<?, ?> call, Metadata headers) {
-    var caller = Caller.of(call.getAttributes());
+    var caller = CallOrigin.of(call.getAttributes());
     var timeout = GrpcTimeout.malformed(headers);
     StatusOr<Rpc.Metadata> metadata =
         timeout == null
@@ -77,7 +77,7 @@ record CallHead(
   }
 
   private static StatusOr<Rpc.Metadata> parse(
-      Caller caller, Set<String> keys, Function<String, @Nullable String> headers) {
+      CallOrigin caller, Set<String> keys, Function<String, @Nullable String> headers) {
     try {
       keys.forEach(CallHead::requireKnown);
       var metadata = Rpc.Metadata.parse(headers).from(caller.address(), caller.commonName());

@@ -28,7 +28,7 @@ public final class ClientConnection {
 
   private ClientConnection(Channel channel, AccountTree accounts, ClientLoops loops) {
     this.channel = channel;
-    this.address = Caller.addressOf(channel.remoteAddress());
+    this.address = CallOrigin.addressOf(channel.remoteAddress());
     this.accounts = accounts;
     this.loops = loops;
   }

@@ -16,7 +16,7 @@ final class LibraryCalls implements ServerInterceptor {
   @Override
   public <Q, A> ServerCall.Listener<Q> interceptCall(
       ServerCall<Q, A> call, Metadata headers, ServerCallHandler<Q, A> service) {
-    var connection = Caller.of(call.getAttributes()).connection();
+    var connection = CallOrigin.of(call.getAttributes()).connection();
 
     if (connection == null) {
       return service.startCall(call, headers);

@@ -52,7 +52,7 @@ final class MultiplexedCalls extends ServerCall.Listener<InputStream> {
   private boolean hasLastRequest;
   private boolean isOver;
 
-  /// @param isDirect see [Caller#isDirect]
+  /// @param isDirect see [CallOrigin#isDirect]
   MultiplexedCalls(
       ServerCall<InputStream, Response> stream,
       boolean isDirect,

@@ -122,7 +122,7 @@ public final class RpcServices {
     }
     server.addStreamTracerFactory(ArrivingMessages.TRACERS);
     server.addStreamTracerFactory(new GrpcTimeout());
-    server.addTransportFilter(Caller.filter(certificatesNameUsers));
+    server.addTransportFilter(CallOrigin.filter(certificatesNameUsers));
     server.decompressorRegistry(
         DecompressorRegistry.getDefaultInstance().with(new LazyGzip(), true));
   }

@@ -22,7 +22,7 @@ import io.quorate.base.MalformedException;
 import io.quorate.server.config.ZooKeeperConfig;
 import io.quorate.server.rpc.ArrivingRequest;
 import io.quorate.server.rpc.BytesMarshaller;
-import io.quorate.server.rpc.Caller;
+import io.quorate.server.rpc.CallOrigin;
 import io.quorate.server.rpc.ClientConnection;
 import io.quorate.server.rpc.ImitatedCall;
 import io.quorate.server.rpc.MetadataKeys;
@@ -303,7 +303,7 @@ final class ClientChannel extends ChannelInboundHandlerAdapter implements Authen
     @Override
     public Attributes getAttributes() {
       var tls = parts.certificatesNameUsers() ? channel.pipeline().get(SslHandler.class) : null;
-      return Caller.at(
+      return CallOrigin.at(
           channel, tls == null ? null : tls.engine().getSession(), url.user().orElse(null));
     }
 

@@ -15,7 +15,7 @@
 /// | `format` | the files, and what can be restored from them | `Catalog` |
 /// | `write` | `quorate backup run` | `BackupRun`, `Archiver` |
 /// | `upload` | the copy in a bucket | `Upload` |
-/// | `replay` | `quorate backup extract`, `verify` and `changes` | `Moments`, `Replay`, `Causes` |
+/// | `replay` | `quorate backup extract`, `verify` and `changes` | `Moments`, `ArchiveReplay`, `Causes` |
 @NullMarked
 package io.quorate.archive;
 

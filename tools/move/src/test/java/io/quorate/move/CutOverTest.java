@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.quorate.api.AlarmMember;
 import io.quorate.api.AlarmType;
 import io.quorate.move.calls.Pause;
-import io.quorate.move.checks.Roster;
+import io.quorate.move.checks.EtcdInventory;
 import io.quorate.move.copy.Feeder;
 import io.quorate.store.cluster.following.Following.Phase;
 import java.time.Duration;
@@ -229,16 +229,16 @@ class CutOverTest {
     assertThat(world.lines)
         .anyMatch(line ->
             line.matches("problem: the member e2 \\(a2\\) .* cannot be seen .*--ignore-member a2"));
-    assertThat(world.cutOver(new Roster.Ignored(List.of(), List.of("http://e1:2379"))))
+    assertThat(world.cutOver(new EtcdInventory.Ignored(List.of(), List.of("http://e1:2379"))))
         .as("three members are unseen, so the admission and the APIs are unchecked too")
         .contains("5 problems");
-    assertThat(world.cutOver(new Roster.Ignored(List.of("e2"), List.of()))).contains("1 problem");
-    assertThat(world.cutOver(new Roster.Ignored(List.of("e4"), List.of())))
+    assertThat(world.cutOver(new EtcdInventory.Ignored(List.of("e2"), List.of()))).contains("1 problem");
+    assertThat(world.cutOver(new EtcdInventory.Ignored(List.of("e4"), List.of())))
         .contains("exactly one of e1 (a1), e2");
     assertThat(world.etcd.alarms).isEmpty();
 
     world.operatorsMembers = world.operatorsMembers.reversed();
-    assertThat(world.cutOver(new Roster.Ignored(List.of("e2", "00A3"), List.of()))).isEmpty();
+    assertThat(world.cutOver(new EtcdInventory.Ignored(List.of("e2", "00A3"), List.of()))).isEmpty();
     assertOpen(world);
   }
 
@@ -256,7 +256,7 @@ class CutOverTest {
     assertThat(world.cutOver()).endsWith("add --ignore-member a2");
     lost.stop();
 
-    assertThat(world.cutOver(new Roster.Ignored(List.of("e2"), List.of()))).isEmpty();
+    assertThat(world.cutOver(new EtcdInventory.Ignored(List.of("e2"), List.of()))).isEmpty();
     assertOpen(world);
   }
 
@@ -275,7 +275,7 @@ class CutOverTest {
   void ignoredMemberThatAnswersIsPointedOut() {
     var world = following();
 
-    assertThat(world.cutOver(new Roster.Ignored(List.of("e1"), List.of()))).isEmpty();
+    assertThat(world.cutOver(new EtcdInventory.Ignored(List.of("e1"), List.of()))).isEmpty();
 
     assertThat(world.lines)
         .anyMatch(line -> line.contains("e1 (a1) of etcd is ignored, although it still answers"));

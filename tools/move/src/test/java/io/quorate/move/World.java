@@ -9,7 +9,7 @@ import io.quorate.base.Risk;
 import io.quorate.move.calls.Etcd;
 import io.quorate.move.calls.Side;
 import io.quorate.move.calls.Target;
-import io.quorate.move.checks.Roster;
+import io.quorate.move.checks.EtcdInventory;
 import io.quorate.move.copy.Follow;
 import io.quorate.move.copy.Migration;
 import io.quorate.move.cutover.CutOver;
@@ -50,7 +50,7 @@ final class World implements Clock, Scratch, StopCommand {
   static final class Killed extends Error {}
 
   static final Url NODE = new Url(false, "node", 2479, "");
-  static final Roster.Ignored NOTHING = new Roster.Ignored(List.of(), List.of());
+  static final EtcdInventory.Ignored NOTHING = new EtcdInventory.Ignored(List.of(), List.of());
 
   final List<Risk> accepted = new ArrayList<>();
   final FakeEtcd etcd = new FakeEtcd(this);
@@ -132,7 +132,7 @@ final class World implements Clock, Scratch, StopCommand {
     return follow(Duration.ofSeconds(1));
   }
 
-  String cutOver(Roster.Ignored ignored) {
+  String cutOver(EtcdInventory.Ignored ignored) {
     return command(migration -> {
       if (migration.target().state().phase() != Phase.OPEN) {
         try (var cutOver = new CutOver(migration, ignored, accepted)) {

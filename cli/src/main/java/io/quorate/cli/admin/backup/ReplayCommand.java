@@ -1,7 +1,7 @@
 package io.quorate.cli.admin.backup;
 
 import io.quorate.archive.replay.Progress;
-import io.quorate.archive.replay.Replay;
+import io.quorate.archive.replay.ArchiveReplay;
 import io.quorate.services.peers.Step;
 import java.nio.file.Path;
 import java.util.HashSet;
@@ -31,8 +31,8 @@ abstract class ReplayCommand extends ArchiveCommand {
     return givenWorkDirectory == null ? usualWorkDirectory() : givenWorkDirectory;
   }
 
-  Replay.Ports ports() {
-    return new Replay.Ports(() -> new RocksWorkspace(workDirectory()), new ProgressLines());
+  ArchiveReplay.Ports ports() {
+    return new ArchiveReplay.Ports(() -> new RocksWorkspace(workDirectory()), new ProgressLines());
   }
 
   boolean hasSkippedDamage() {

@@ -11,7 +11,7 @@ import io.quorate.move.calls.Pause;
 import io.quorate.move.calls.Serving;
 import io.quorate.move.calls.Target;
 import io.quorate.move.checks.Findings;
-import io.quorate.move.checks.Roster;
+import io.quorate.move.checks.EtcdInventory;
 import io.quorate.move.copy.Migration;
 import io.quorate.move.cutover.CutOver;
 import io.quorate.move.ports.MoveException;
@@ -99,7 +99,7 @@ final class MoveCutOverCommand extends MoveStep {
         var cutOver =
             new CutOver(
                 new Migration(etcd, target, scratch, clock, log),
-                new Roster.Ignored(ignoredMembers, ignoredUrls),
+                new EtcdInventory.Ignored(ignoredMembers, ignoredUrls),
                 accepted.risks)) {
       if (isDryRun) {
         return report(

@@ -40,10 +40,10 @@ public final class PeerCalls {
   private final Links links;
 
   /// The connections that this node has opened, by the called node.
-  private final Map<Long, Connection> outgoing = new TreeMap<>();
+  private final Map<Long, CallChannel> outgoing = new TreeMap<>();
 
   /// The last connection of each caller, even if it is closed.
-  private final Map<Long, Connection> incoming = new TreeMap<>();
+  private final Map<Long, CallChannel> incoming = new TreeMap<>();
 
   private @Nullable Function<Call, Call.Receiver> acceptor;
   private long opened;
@@ -68,7 +68,7 @@ public final class PeerCalls {
     // The other node may have closed its end of an idle connection unnoticed.
     if (connection == null || connection.isIdle()) {
       var id = new ConnectionId((links.incarnation() << 32) + ++opened, incarnation.getAsLong());
-      connection = new Connection(id, to, segment -> links.send(to, segment), null);
+      connection = new CallChannel(id, to, segment -> links.send(to, segment), null);
       outgoing.put(to, connection);
     }
     planTick();
@@ -92,14 +92,14 @@ public final class PeerCalls {
   }
 
   /// Returns the newest connection of a caller, which a segment may open.
-  private @Nullable Connection accept(long from, Segment segment) {
+  private @Nullable CallChannel accept(long from, Segment segment) {
     var id = segment.connection();
     var last = incoming.get(from);
     if (id.calleeIncarnation() != links.incarnation()
         || (last != null && last.id().number() >= id.number())) {
       return last;
     }
-    var accepted = new Connection(id, from, answer -> links.send(from, answer), acceptor);
+    var accepted = new CallChannel(id, from, answer -> links.send(from, answer), acceptor);
     incoming.put(from, accepted);
     if (last != null) {
       last.close();
@@ -133,7 +133,7 @@ public final class PeerCalls {
     long patience = PATIENCE_TIMEOUTS * timing.electionNanos() / timing.heartbeatNanos();
     var all = new ArrayList<>(outgoing.values());
     all.addAll(incoming.values());
-    all.removeIf(Connection::isIdle);
+    all.removeIf(CallChannel::isIdle);
     for (var connection : all) {
       long underWay = links.underWayNanos(connection.peer()) / timing.heartbeatNanos();
       if (connection.silentTicks() >= patience + underWay) {

@@ -6,7 +6,7 @@ import io.quorate.base.MalformedException;
 import io.quorate.base.WireReader;
 import io.quorate.base.WireWriter;
 
-/// A message of a [Connection].
+/// A message of a [CallChannel].
 ///
 /// @param isFromCaller whether the sender has opened the connection
 /// @param received the number of pieces that the sender has received in order

@@ -4,7 +4,7 @@
 /// | class | task |
 /// | --- | --- |
 /// | [PeerCalls] | keeps one connection to each called node, and one from each caller |
-/// | [Connection] | numbers, repeats and orders the segments of its calls |
+/// | [CallChannel] | numbers, repeats and orders the segments of its calls |
 /// | [Call] | the messages of one call, in both directions |
 /// | [Segment] | the format on the wire |
 @NullMarked

@@ -175,7 +175,7 @@ class PeerCallsTest {
     random.setSeed(seed);
     loss = 0.2;
     repetition = 0.2;
-    var sizes = List.of(0, 1, Connection.PIECE_BYTES, Connection.PIECE_BYTES + 1, 700_000);
+    var sizes = List.of(0, 1, CallChannel.PIECE_BYTES, CallChannel.PIECE_BYTES + 1, 700_000);
     var sent = new ArrayList<List<Bytes>>();
     for (int number = 0; number < 4; number++) {
       var messages = new ArrayList<>(List.of(Bytes.utf8("call " + number)));
@@ -243,7 +243,7 @@ class PeerCallsTest {
     var large = open(new Inbox());
     large.send(randomBytes(20 << 20));
     open(new Inbox()).send(PUT);
-    assertThat(recorded).hasSize(Connection.WINDOW_BYTES / Connection.PIECE_BYTES);
+    assertThat(recorded).hasSize(CallChannel.WINDOW_BYTES / CallChannel.PIECE_BYTES);
 
     run(SECOND / 10);
     assertThat(callee.inboxes.getFirst().messages).isEmpty();

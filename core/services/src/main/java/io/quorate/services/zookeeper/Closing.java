@@ -20,7 +20,7 @@ final class Closing {
       of(
           Code.RESOURCE_EXHAUSTED,
           "the tree has %s sessions, or as many as the heap holds: let clients close theirs"
-              .formatted(Handshake.MAX_SESSIONS));
+              .formatted(SessionHandshake.MAX_SESSIONS));
   static final RpcError TOO_MANY_WATCHES =
       of(
           Code.RESOURCE_EXHAUSTED,

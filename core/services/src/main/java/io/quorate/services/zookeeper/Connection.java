@@ -308,7 +308,7 @@ final class Connection implements StreamRpc.Requests, Watches.Client {
   // The session
 
   private void connect(ConnectRequest request) {
-    var handshake = new Handshake(served, request);
+    var handshake = new SessionHandshake(served, request);
     if (handshake.exceedsLimit()) {
       close(Closing.TOO_MANY_SESSIONS);
       return;
@@ -317,7 +317,7 @@ final class Connection implements StreamRpc.Requests, Watches.Client {
     lastZxid = request.lastZxid();
     tree.add(session, this);
     long began = served.node().now();
-    var accepted = whenDone(done -> onConnected(handshake, Handshake.resultOf(done), began));
+    var accepted = whenDone(done -> onConnected(handshake, SessionHandshake.resultOf(done), began));
     var call =
         commands.orClose(outcome -> {
           if (outcome instanceof Outcome.Failed(var why) && why == Failure.SESSION_ENDED) {
@@ -330,7 +330,7 @@ final class Connection implements StreamRpc.Requests, Watches.Client {
     commands.propose(handshake.command(tree.settings()), audit.ofSession(operation, call));
   }
 
-  private void onConnected(Handshake handshake, TreeSession granted, long began) {
+  private void onConnected(SessionHandshake handshake, TreeSession granted, long began) {
     hasOpenedSession = handshake.isNew();
     number = granted.connection();
     timeoutNanos = granted.timeoutMillis() * 1_000_000L;

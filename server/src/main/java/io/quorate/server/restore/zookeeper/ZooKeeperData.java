@@ -92,7 +92,7 @@ public final class ZooKeeperData {
     var intact = newestIntact(data, snapshots, logFiles);
     long start = intact == null ? 0 : intact.getKey();
     var loaded = intact == null ? emptyTree() : intact.getValue();
-    var replay = new Replay(loaded, start);
+    var replay = new TxnLogReplay(loaded, start);
     replay(
         replay, logFiles.tailMap(Objects.requireNonNullElse(logFiles.floorKey(start), 0L), true));
     if (intact == null && replay.hasMissedZnodes()) {
@@ -202,7 +202,7 @@ public final class ZooKeeperData {
     return file;
   }
 
-  private void replay(Replay replay, NavigableMap<Long, Path> logs) {
+  private void replay(TxnLogReplay replay, NavigableMap<Long, Path> logs) {
     for (var each : logs.entrySet()) {
       var file = requireRegular(each.getValue());
       if (file.toString().endsWith(".gz")) {

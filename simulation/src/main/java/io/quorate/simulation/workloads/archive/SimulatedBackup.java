@@ -15,7 +15,7 @@ import io.quorate.archive.format.MomentId;
 import io.quorate.archive.replay.Extraction;
 import io.quorate.archive.replay.Moments;
 import io.quorate.archive.replay.Progress;
-import io.quorate.archive.replay.Replay;
+import io.quorate.archive.replay.ArchiveReplay;
 import io.quorate.archive.replay.Verification;
 import io.quorate.archive.replay.Workspace;
 import io.quorate.archive.write.Archiver;
@@ -203,8 +203,8 @@ public final class SimulatedBackup {
     return times;
   }
 
-  public Replay.Ports ports() {
-    return new Replay.Ports(
+  public ArchiveReplay.Ports ports() {
+    return new ArchiveReplay.Ports(
         HeapWorkspace::new,
         new Progress() {
           @Override

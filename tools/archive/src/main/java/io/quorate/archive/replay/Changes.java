@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
 
 /// Finds the archived changes of some keys, by a replay of their group. The log alone does not tell
 /// them, because a transaction may fail, and a delete names a range or a lease.
-public final class Changes implements Replay.Observer {
+public final class Changes implements ArchiveReplay.Observer {
   public enum Kind {
     PUT,
     DELETE,
@@ -64,7 +64,7 @@ public final class Changes implements Replay.Observer {
 
   private boolean hasReplayed;
   private boolean hasGroup;
-  private @Nullable Replay replay;
+  private @Nullable ArchiveReplay replay;
 
   private Changes(Query query, Consumer<Change> receiver) {
     this.query = query;
@@ -75,7 +75,7 @@ public final class Changes implements Replay.Observer {
   ///
   /// @throws ArchiveException if the archive does not know the group
   public static void find(
-      Replay.Ports ports, Catalog catalog, Query query, Consumer<Change> receiver)
+      ArchiveReplay.Ports ports, Catalog catalog, Query query, Consumer<Change> receiver)
       throws IOException {
     var changes = new Changes(query, receiver);
     var moments = new Moments(catalog);
@@ -107,7 +107,7 @@ public final class Changes implements Replay.Observer {
     }
   }
 
-  private static void warnOfGap(Replay.Ports ports, long covered, Generation next) {
+  private static void warnOfGap(ArchiveReplay.Ports ports, long covered, Generation next) {
     ports
         .progress()
         .warn(
@@ -117,7 +117,7 @@ public final class Changes implements Replay.Observer {
 
   /// Replays some log files of a stretch. After damage, it continues with the next generation.
   private void search(
-      Replay.Ports ports, Catalog catalog, List<Generation> generations, long first, long last)
+      ArchiveReplay.Ports ports, Catalog catalog, List<Generation> generations, long first, long last)
       throws IOException {
     long next =
         generations.stream()
@@ -133,9 +133,9 @@ public final class Changes implements Replay.Observer {
   }
 
   /// @return the number of the log file up to which it has got
-  private long replay(Replay.Ports ports, Catalog catalog, Generation from, LogPoint until)
+  private long replay(ArchiveReplay.Ports ports, Catalog catalog, Generation from, LogPoint until)
       throws IOException {
-    try (var opened = new Replay(ports, from, new Selection(query.group, 0), this)) {
+    try (var opened = new ArchiveReplay(ports, from, new Selection(query.group, 0), this)) {
       replay = opened;
       try {
         opened.installBase();
@@ -158,7 +158,7 @@ public final class Changes implements Replay.Observer {
   }
 
   @Override
-  public void afterEntry(ReplayedGroup group, Replay.Arrival arrival) {
+  public void afterEntry(ReplayedGroup group, ArchiveReplay.Arrival arrival) {
     events.forEach(event -> pass(group, event, arrival));
     events.clear();
     if (unlistedFrom != 0) {
@@ -168,7 +168,7 @@ public final class Changes implements Replay.Observer {
     }
   }
 
-  private boolean passAll(ReplayedGroup group, History history, Replay.Arrival arrival) {
+  private boolean passAll(ReplayedGroup group, History history, ArchiveReplay.Arrival arrival) {
     while (history.next()) {
       if (query.has(history.key())) {
         pass(group, history.event(false), arrival);
@@ -177,21 +177,21 @@ public final class Changes implements Replay.Observer {
     return true;
   }
 
-  private void pass(ReplayedGroup group, Event event, Replay.Arrival arrival) {
+  private void pass(ReplayedGroup group, Event event, ArchiveReplay.Arrival arrival) {
     long before = group.revisionBefore(event.revision()).orElse(event.revision() - 1);
     var kind = event.isDelete() ? Kind.DELETE : Kind.PUT;
     pass(group, arrival, before, event.revision(), kind, event.key());
   }
 
   @Override
-  public void onDeleted(ReplayedGroup group, Replay.Arrival arrival) {
+  public void onDeleted(ReplayedGroup group, ArchiveReplay.Arrival arrival) {
     long revision = group.store().revision();
     pass(group, arrival, revision, revision, Kind.GROUP_DELETED, Bytes.EMPTY);
   }
 
   private void pass(
       ReplayedGroup group,
-      Replay.Arrival arrival,
+      ArchiveReplay.Arrival arrival,
       long before,
       long revision,
       Kind kind,

@@ -37,10 +37,10 @@ public final class Extraction implements Closeable {
   /// The next mark usually follows within this time.
   private static final long USUAL_WAIT_MILLIS = 3_000;
 
-  private final Replay.Ports ports;
+  private final ArchiveReplay.Ports ports;
   private final Catalog catalog;
   private final Generation generation;
-  private final Replay replay;
+  private final ArchiveReplay replay;
   private final MomentId id;
   private boolean hasEndedTransactions;
 
@@ -52,14 +52,14 @@ public final class Extraction implements Closeable {
 
   /// @param id its revision ends the selected group, unless it is 0
   private Extraction(
-      Replay.Ports ports, Catalog catalog, Generation generation, MomentId id, Selection selection)
+      ArchiveReplay.Ports ports, Catalog catalog, Generation generation, MomentId id, Selection selection)
       throws IOException {
     this.ports = ports;
     this.catalog = catalog;
     this.generation = generation;
     this.id = id;
     var ending =
-        new Replay.Observer() {
+        new ArchiveReplay.Observer() {
           @Override
           public void onOpened(ReplayedGroup opened) {
             if (id.revision() != 0) {
@@ -67,7 +67,7 @@ public final class Extraction implements Closeable {
             }
           }
         };
-    this.replay = new Replay(ports, generation, selection, ending);
+    this.replay = new ArchiveReplay(ports, generation, selection, ending);
   }
 
   /// Replays up to a moment. It begins with the newest base that gives the same state as the one
@@ -76,7 +76,7 @@ public final class Extraction implements Closeable {
   /// @param group null for the groups of the id
   /// @throws ArchiveException if the moment cannot be restored
   public static Extraction of(
-      Replay.Ports ports, Catalog catalog, MomentId id, @Nullable String group) throws IOException {
+      ArchiveReplay.Ports ports, Catalog catalog, MomentId id, @Nullable String group) throws IOException {
     var moments = new Moments(catalog);
     var why = moments.lacks(id);
     var candidates = moments.leadingTo(id);
@@ -171,7 +171,7 @@ public final class Extraction implements Closeable {
   ///
   /// @throws ArchiveException unless exactly one group of that name has had the revision
   public static Extraction atRevision(
-      Replay.Ports ports, Catalog catalog, String group, long revision) throws IOException {
+      ArchiveReplay.Ports ports, Catalog catalog, String group, long revision) throws IOException {
     var revisions = new Revisions(ports, catalog, group, revision);
     var candidates = revisions.candidates();
     if (candidates.size() != 1 || !revisions.keepsItsGroup(candidates.getFirst())) {
@@ -211,7 +211,7 @@ public final class Extraction implements Closeable {
   /// @param group null for all groups
   /// @throws ArchiveException unless exactly one moment has that time, and can be restored
   public static Extraction at(
-      Replay.Ports ports, Catalog catalog, long time, @Nullable String group) throws IOException {
+      ArchiveReplay.Ports ports, Catalog catalog, long time, @Nullable String group) throws IOException {
     var extraction = of(ports, catalog, new Moments(catalog).at(time), group);
     if (time - extraction.time() > USUAL_WAIT_MILLIS) {
       ports
@@ -272,7 +272,7 @@ public final class Extraction implements Closeable {
         .orElse(0);
   }
 
-  public Replay replay() {
+  public ArchiveReplay replay() {
     return replay;
   }
 

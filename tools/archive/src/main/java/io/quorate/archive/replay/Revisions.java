@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 /// Finds the groups of one name that have had a revision. A name passes to another group when its
 /// group is deleted or restored.
 final class Revisions {
-  private final Replay.Ports ports;
+  private final ArchiveReplay.Ports ports;
   private final Catalog catalog;
   private final String name;
   private final long revision;
@@ -32,7 +32,7 @@ final class Revisions {
 
   private @Nullable MomentId found;
 
-  Revisions(Replay.Ports ports, Catalog catalog, String name, long revision) {
+  Revisions(ArchiveReplay.Ports ports, Catalog catalog, String name, long revision) {
     this.ports = ports;
     this.catalog = catalog;
     this.name = name;
@@ -105,7 +105,7 @@ final class Revisions {
 
   private void search(Generation generation) throws IOException {
     var search = new Search();
-    try (var replay = new Replay(ports, generation, new Selection(name, 0), search)) {
+    try (var replay = new ArchiveReplay(ports, generation, new Selection(name, 0), search)) {
       search.replay = replay;
       replay.installBase();
       var nextBase = endOf(generation, 0);
@@ -119,8 +119,8 @@ final class Revisions {
     }
   }
 
-  private final class Search implements Replay.Observer {
-    private @Nullable Replay replay;
+  private final class Search implements ArchiveReplay.Observer {
+    private @Nullable ArchiveReplay replay;
 
     /// The numbers of the groups that have not passed the revision yet.
     private final Set<Integer> before = new TreeSet<>();
@@ -134,7 +134,7 @@ final class Revisions {
     }
 
     @Override
-    public void afterEntry(ReplayedGroup group, Replay.Arrival arrival) {
+    public void afterEntry(ReplayedGroup group, ArchiveReplay.Arrival arrival) {
       note(group);
     }
 

@@ -33,7 +33,7 @@ public final class Verification {
   /// The state of a group in a base.
   private record Recorded(long applied, long hash) {}
 
-  private final Replay.Ports ports;
+  private final ArchiveReplay.Ports ports;
   private final Catalog catalog;
   private final List<Interval> intervals = new ArrayList<>();
   private final Set<String> problems = new LinkedHashSet<>();
@@ -44,7 +44,7 @@ public final class Verification {
   /// Its groups by their numbers.
   private Map<Integer, Recorded> recorded = new TreeMap<>();
 
-  private Verification(Replay.Ports ports, Catalog catalog) {
+  private Verification(ArchiveReplay.Ports ports, Catalog catalog) {
     this.ports = ports;
     this.catalog = catalog;
   }
@@ -53,7 +53,7 @@ public final class Verification {
   /// base.
   ///
   /// @param isWanted takes the number of a generation
-  public static Result of(Replay.Ports ports, Catalog catalog, LongPredicate isWanted)
+  public static Result of(ArchiveReplay.Ports ports, Catalog catalog, LongPredicate isWanted)
       throws IOException {
     var verification = new Verification(ports, catalog);
     var all = new Moments(catalog).all();
@@ -78,7 +78,7 @@ public final class Verification {
   private void verify(Generation generation, boolean replaysLog) throws IOException {
     var successor = next != null && generation.reaches(next.number()) ? next : null;
     var comparison = new Comparison(successor, successor == null ? new TreeMap<>() : recorded);
-    try (var replay = new Replay(ports, generation, Selection.ALL, comparison)) {
+    try (var replay = new ArchiveReplay(ports, generation, Selection.ALL, comparison)) {
       replay.installBase();
       next = generation;
       recorded = comparison.ofOwnBase;
@@ -109,7 +109,7 @@ public final class Verification {
     }
   }
 
-  private final class Comparison implements Replay.Observer {
+  private final class Comparison implements ArchiveReplay.Observer {
     private final @Nullable Generation successor;
 
     /// The groups of the next base that the replay has not reached yet.
@@ -134,12 +134,12 @@ public final class Verification {
     }
 
     @Override
-    public void afterEntry(ReplayedGroup group, Replay.Arrival arrival) {
+    public void afterEntry(ReplayedGroup group, ArchiveReplay.Arrival arrival) {
       compare(group);
     }
 
     @Override
-    public void onDeleted(ReplayedGroup group, Replay.Arrival arrival) {
+    public void onDeleted(ReplayedGroup group, ArchiveReplay.Arrival arrival) {
       expected.remove(group.number());
     }
 

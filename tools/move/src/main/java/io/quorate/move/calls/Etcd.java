@@ -63,7 +63,7 @@ public final class Etcd implements AutoCloseable {
   }
 
   /// Quorate may have taken over the address, so each answer is checked.
-  public void check(Connection member, ResponseHeader header) {
+  public void check(MemberClient member, ResponseHeader header) {
     if (cluster == 0) {
       cluster = header.getClusterId();
     } else if (header.getClusterId() != cluster) {
@@ -78,11 +78,11 @@ public final class Etcd implements AutoCloseable {
   }
 
   /// The newest revision. Afterwards, the member has applied all that etcd had committed.
-  public long revisionAt(Connection member) {
+  public long revisionAt(MemberClient member) {
     return count(member, 0).getHeader().getRevision();
   }
 
-  private RangeResponse count(Connection member, long revision) {
+  private RangeResponse count(MemberClient member, long revision) {
     var response = member.call(KVGrpc.getRangeMethod(), countAt(revision));
     check(member, response.getHeader());
     return response;
@@ -97,7 +97,7 @@ public final class Etcd implements AutoCloseable {
   }
 
   /// Does some work at a member that has applied all that etcd had committed.
-  public <T> T atCurrentMember(Function<Connection, T> work) {
+  public <T> T atCurrentMember(Function<MemberClient, T> work) {
     return members.atOne(member -> {
       var _ = revisionAt(member);
       return work.apply(member);
@@ -148,7 +148,7 @@ public final class Etcd implements AutoCloseable {
   /// Counts the times at which etcd may have been restored: no member has answered, or the Raft log
   /// has become shorter. A restored etcd has the same id, and may have a higher revision.
   public int interruptions() {
-    long index = atCurrentMember(Connection::status).getRaftIndex();
+    long index = atCurrentMember(MemberClient::status).getRaftIndex();
     long outage = members.lastOutage();
     if (index < raftIndex || outage != lastOutage) {
       interruptions++;
@@ -172,7 +172,7 @@ public final class Etcd implements AutoCloseable {
     }
   }
 
-  private boolean isOfAnotherCluster(Connection member) {
+  private boolean isOfAnotherCluster(MemberClient member) {
     try {
       return member.status().getHeader().getClusterId() != cluster;
     } catch (MoveException e) {
@@ -184,7 +184,7 @@ public final class Etcd implements AutoCloseable {
     return atCurrentMember(this::memberListAt);
   }
 
-  public List<Member> memberListAt(Connection member) {
+  public List<Member> memberListAt(MemberClient member) {
     var response =
         member.call(ClusterGrpc.getMemberListMethod(), MemberListRequest.getDefaultInstance());
     check(member, response.getHeader());
@@ -207,7 +207,7 @@ public final class Etcd implements AutoCloseable {
   }
 
   public List<AlarmMember> alarms() {
-    return alarmsIn(atCurrentMember(Connection::status));
+    return alarmsIn(atCurrentMember(MemberClient::status));
   }
 
   /// The status has the alarms as text. The call that lists them would enter the Raft log, and
@@ -224,7 +224,7 @@ public final class Etcd implements AutoCloseable {
   }
 
   /// The value of a metric without labels; empty if the member does not show it.
-  public static OptionalLong metric(Connection member, String name) {
+  public static OptionalLong metric(MemberClient member, String name) {
     for (int attempt = 0; attempt < 2; attempt++) {
       try {
         return member

@@ -7,7 +7,7 @@ import io.quorate.api.TxnRequest;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// All that a move may send to etcd. [Connection] refuses anything else.
+/// All that a move may send to etcd. [MemberClient] refuses anything else.
 ///
 /// A member that cannot apply an entry of the Raft log crashes, and so does each restart of it. So
 /// a call that enters the log must be known to etcd 3.4, whichever version the called member has.

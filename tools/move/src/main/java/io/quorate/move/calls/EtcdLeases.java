@@ -17,7 +17,7 @@ public final class EtcdLeases {
   private EtcdLeases() {}
 
   /// The ids of the leases that a member has now. An expired lease counts until etcd revokes it.
-  public static Set<Long> ids(Etcd etcd, Connection member) {
+  public static Set<Long> ids(Etcd etcd, MemberClient member) {
     var list =
         member.call(LeaseGrpc.getLeaseLeasesMethod(), LeaseLeasesRequest.getDefaultInstance());
     etcd.check(member, list.getHeader());
@@ -29,7 +29,7 @@ public final class EtcdLeases {
   /// @param known TTLs that need no call. A client may have granted such an id again with another
   ///   TTL, so the cut-over passes none
   /// @return the granted TTL of each lease, by its id
-  public static Map<Long, Long> read(Etcd etcd, Connection member, Map<Long, Long> known) {
+  public static Map<Long, Long> read(Etcd etcd, MemberClient member, Map<Long, Long> known) {
     var ttls = new TreeMap<Long, Long>();
     var requests = new ArrayList<LeaseTimeToLiveRequest>();
     for (var id : ids(etcd, member)) {

@@ -39,7 +39,7 @@ public final class EtcdUsers {
 
   /// Whether a member has other users than those of an earlier state. It needs no quorum to show a
   /// change that its metric counts.
-  public static boolean haveChanged(Connection member, State known) {
+  public static boolean haveChanged(MemberClient member, State known) {
     if (known.isListed) {
       return hashOfList(member) != known.hash;
     }
@@ -55,7 +55,7 @@ public final class EtcdUsers {
             + revision.orElseThrow(() -> MoveException.passing("etcd shows no metrics")));
   }
 
-  private static long hashOfList(Connection member) {
+  private static long hashOfList(MemberClient member) {
     var listing = new UserListing(member::call);
     var all = new StringBuilder().append(isEnabled(member));
     listing
@@ -76,7 +76,7 @@ public final class EtcdUsers {
   }
 
   /// Tries a login without a name, which fails before it enters the Raft log.
-  public static boolean isEnabled(Connection member) {
+  public static boolean isEnabled(MemberClient member) {
     try {
       var _ =
           member.send(AuthGrpc.getAuthenticateMethod(), AuthenticateRequest.getDefaultInstance());

@@ -26,7 +26,7 @@ public final class Members implements AutoCloseable {
   private final Side side;
   private final Map<String, String> headers;
   private final Clock clock;
-  private volatile List<Connection> connections = List.of();
+  private volatile List<MemberClient> connections = List.of();
   private volatile int current;
   private volatile long lastOutage;
 
@@ -58,14 +58,14 @@ public final class Members implements AutoCloseable {
                     .findFirst()
                     .orElseGet(() -> side.connect(url, headers)))
             .toList();
-    before.stream().filter(each -> !connections.contains(each)).forEach(Connection::close);
+    before.stream().filter(each -> !connections.contains(each)).forEach(MemberClient::close);
   }
 
   public List<String> urls() {
     return connections.stream().map(each -> each.url().toString()).toList();
   }
 
-  List<Connection> all() {
+  List<MemberClient> all() {
     return connections;
   }
 
@@ -84,7 +84,7 @@ public final class Members implements AutoCloseable {
   }
 
   /// Does all of some work at one member.
-  public <T> T atOne(Function<Connection, T> work) {
+  public <T> T atOne(Function<MemberClient, T> work) {
     var name = side.isEtcd ? "etcd" : "Quorate";
     for (long start = clock.nanos(); ; clock.sleep(PAUSE)) {
       var all = connections;
@@ -134,6 +134,6 @@ public final class Members implements AutoCloseable {
 
   @Override
   public void close() {
-    connections.forEach(Connection::close);
+    connections.forEach(MemberClient::close);
   }
 }

@@ -66,7 +66,7 @@ public record Pause(Etcd etcd, long id) {
   }
 
   /// @param member has just shown the right cluster id
-  private AlarmResponse change(Connection member, AlarmRequest.AlarmAction action) {
+  private AlarmResponse change(MemberClient member, AlarmRequest.AlarmAction action) {
     return member.call(
         MaintenanceGrpc.getAlarmMethod(),
         AlarmRequest.newBuilder()

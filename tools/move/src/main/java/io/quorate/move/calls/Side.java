@@ -43,13 +43,13 @@ public final class Side {
     return settings.network;
   }
 
-  public Connection connect(Url url) {
+  public MemberClient connect(Url url) {
     return connect(url, new TreeMap<>());
   }
 
   /// @param headers the metadata of each call
-  Connection connect(Url url, Map<String, String> headers) {
-    return new Connection(this, url, network().connect(url, url.host(), true), headers);
+  MemberClient connect(Url url, Map<String, String> headers) {
+    return new MemberClient(this, url, network().connect(url, url.host(), true), headers);
   }
 
   /// Tries whether a client with the TLS settings of this side gets an answer, even if only an
@@ -58,7 +58,7 @@ public final class Side {
   /// @return why it gets none
   public Optional<String> refusal(Url url, String certifiedHost, boolean withCertificate) {
     var link = network().connect(url, certifiedHost, withCertificate);
-    try (var server = new Connection(this, url, link, new TreeMap<>())) {
+    try (var server = new MemberClient(this, url, link, new TreeMap<>())) {
       var _ = server.send(MaintenanceGrpc.getStatusMethod(), StatusRequest.getDefaultInstance());
       return Optional.empty();
     } catch (MoveException e) {

@@ -78,7 +78,7 @@ public final class Target implements AutoCloseable {
     return found.orElse(null);
   }
 
-  private static Optional<TenantUsers> tenantAt(Connection member) {
+  private static Optional<TenantUsers> tenantAt(MemberClient member) {
     try {
       var response =
           member.call(EtcdMoveGrpc.getTenantMethod(), TenantRequest.getDefaultInstance());

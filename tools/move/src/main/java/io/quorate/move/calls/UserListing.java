@@ -11,7 +11,7 @@ import java.util.List;
 
 /// Reads the users and roles of either side. Each call needs the role `root`.
 public record UserListing(Caller caller) {
-  /// A [Connection], or all [Members] of a side.
+  /// A [MemberClient], or all [Members] of a side.
   public interface Caller {
     <Q, A> A call(MethodDescriptor<Q, A> method, Q request);
   }

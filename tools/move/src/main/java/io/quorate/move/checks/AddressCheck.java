@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.Optional;
 
 /// Checks that the clients of etcd will reach the group at their old URLs, with their old trust.
-record AddressCheck(Side etcd, Target target, List<Node> nodes, Findings findings) {
+record AddressCheck(Side etcd, Target target, List<NodeFacts> nodes, Findings findings) {
 
   void run(Collection<Url> oldUrls) {
     for (var node : nodes) {
@@ -58,7 +58,7 @@ record AddressCheck(Side etcd, Target target, List<Node> nodes, Findings finding
     }
   }
 
-  private void checkTakeover(Url old, Node node, List<Url> taken) {
+  private void checkTakeover(Url old, NodeFacts node, List<Url> taken) {
     var fitting =
         taken.stream()
             .filter(each -> each.isTls() == old.isTls() && each.path().equals(path()))
@@ -92,7 +92,7 @@ record AddressCheck(Side etcd, Target target, List<Node> nodes, Findings finding
 
   /// Connects to the node as a client of the old URL would. All client URLs of a node have the same
   /// certificate.
-  private Optional<String> certificateError(Node node, Url old) {
+  private Optional<String> certificateError(NodeFacts node, Url old) {
     return node.url().isTls()
         ? etcd.refusal(node.url(), old.host(), true)
         : Optional.of("it advertises no https URL, at which its certificate could be checked");

@@ -40,7 +40,7 @@ public final class Checks {
   }
 
   /// @param roster is filled by this call
-  public Findings run(Roster roster, Feeder feeder) {
+  public Findings run(EtcdInventory roster, Feeder feeder) {
     roster.survey(findings);
     checkAlarms();
     if (target.getsUsers()) {
@@ -49,12 +49,12 @@ public final class Checks {
     if (!target.isDefault()) {
       checkLogins();
     }
-    var nodes = Node.askAll(target, findings);
+    var nodes = NodeFacts.askAll(target, findings);
     var side = etcd.members().side();
     new AddressCheck(side, target, nodes, findings).run(roster.clientUrls());
     var voters =
         roster.watched().stream()
-            .map(Roster.Watched::address)
+            .map(EtcdInventory.Watched::address)
             .filter(address -> !address.status().getIsLearner())
             .toList();
     new ClientCheck(side, target.members().side(), voters, nodes, findings).run();
@@ -78,7 +78,7 @@ public final class Checks {
             .filter(url -> side.refusal(url, url.host(), true).isEmpty())
             .toList();
     if (urls.stream().anyMatch(Url::isTls)) {
-      var nodes = Node.askAll(target, findings);
+      var nodes = NodeFacts.askAll(target, findings);
       ClientCheck.compareAdmission(side, urls, target.members().side(), nodes, findings);
     }
     return findings;

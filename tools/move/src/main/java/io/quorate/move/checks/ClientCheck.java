@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param voters the addresses of all members that serve clients, because their flags may differ
 record ClientCheck(
-    Side etcd, Side quorate, List<OldAddress> voters, List<Node> nodes, Findings findings) {
+    Side etcd, Side quorate, List<OldAddress> voters, List<NodeFacts> nodes, Findings findings) {
   /// On both sides, a message may be this much larger than `--max-request-bytes`.
   private static final int MESSAGE_OVERHEAD = 512 << 10;
 
@@ -61,7 +61,7 @@ record ClientCheck(
 
   /// One URL of etcd that demands a certificate counts, because the others may be local ones.
   static void compareAdmission(
-      Side etcd, List<Url> urls, Side quorate, List<Node> nodes, Findings findings) {
+      Side etcd, List<Url> urls, Side quorate, List<NodeFacts> nodes, Findings findings) {
     boolean etcdAdmits = urls.stream().allMatch(url -> admitsStrangers(etcd, url));
     int before = findings.count();
     for (var node : nodes) {
@@ -104,7 +104,7 @@ record ClientCheck(
   }
 
   private void checkLimits() {
-    var reports = nodes.stream().map(Node::report).toList();
+    var reports = nodes.stream().map(NodeFacts::report).toList();
     int operations = reports.stream().mapToInt(TakeoversResponse::getMaxTxnOps).min().orElseThrow();
     int bytes =
         reports.stream().mapToInt(TakeoversResponse::getMaxRequestBytes).min().orElseThrow();
@@ -199,7 +199,7 @@ record ClientCheck(
         break;
       }
     }
-    if (voters.stream().anyMatch(member -> Node.hasGateway(member.connection()))) {
+    if (voters.stream().anyMatch(member -> NodeFacts.hasGateway(member.connection()))) {
       nodes.stream()
           .filter(node -> !node.hasGateway())
           .forEach(node ->

@@ -1,7 +1,7 @@
 package io.quorate.move.checks;
 
 import io.quorate.api.StatusResponse;
-import io.quorate.move.calls.Connection;
+import io.quorate.move.calls.MemberClient;
 import io.quorate.move.calls.Target;
 import io.quorate.move.copy.Migration;
 import io.quorate.move.ports.Link;
@@ -24,7 +24,7 @@ public final class OldAddress implements AutoCloseable {
     UNKNOWN
   }
 
-  private final Connection connection;
+  private final MemberClient connection;
   private final Target target;
   private Link.@Nullable Responses<?> stream;
   private Holder holder = Holder.UNKNOWN;
@@ -40,7 +40,7 @@ public final class OldAddress implements AutoCloseable {
     return connection.url();
   }
 
-  public Connection connection() {
+  public MemberClient connection() {
     return connection;
   }
 

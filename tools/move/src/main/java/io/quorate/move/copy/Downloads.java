@@ -3,7 +3,7 @@ package io.quorate.move.copy;
 import io.quorate.api.MaintenanceGrpc;
 import io.quorate.api.SnapshotRequest;
 import io.quorate.api.SnapshotResponse;
-import io.quorate.move.calls.Connection;
+import io.quorate.move.calls.MemberClient;
 import io.quorate.move.ports.MoveException;
 import io.quorate.move.ports.Scratch;
 import java.time.Duration;
@@ -53,7 +53,7 @@ final class Downloads {
     }
   }
 
-  private void fill(Scratch.Snapshot snapshot, Connection member) {
+  private void fill(Scratch.Snapshot snapshot, MemberClient member) {
     long[] size = {0};
     Consumer<SnapshotResponse> append =
         piece -> {

@@ -9,7 +9,7 @@ import io.quorate.api.errors.Failure;
 import io.quorate.api.mvcc.Event;
 import io.quorate.base.Bytes;
 import io.quorate.base.MalformedException;
-import io.quorate.move.calls.Connection;
+import io.quorate.move.calls.MemberClient;
 import io.quorate.move.calls.Etcd;
 import io.quorate.move.calls.History;
 import io.quorate.move.calls.Members;
@@ -112,7 +112,7 @@ final class Tail implements AutoCloseable {
 
     /// @param revision the newest one when the watch began
     private record Watch(
-        Connection member, Link.Responses<WatchResponse> responses, long revision) {}
+        MemberClient member, Link.Responses<WatchResponse> responses, long revision) {}
 
     Watcher(Etcd etcd, Clock clock, long revision) {
       this.etcd = etcd;
@@ -143,7 +143,7 @@ final class Tail implements AutoCloseable {
     /// Begins at the last complete revision, and not after it. Up to 3.4.33 and 3.5.15, a
     /// compaction drops the deletes of its own revision, and a watch from there would miss them
     /// without an error.
-    private Watch begin(Connection member) {
+    private Watch begin(MemberClient member) {
       long revision = etcd.revisionAt(member);
       var create =
           WatchCreateRequest.newBuilder()
@@ -175,7 +175,7 @@ final class Tail implements AutoCloseable {
       }
     }
 
-    private void requireOpen(Connection member, WatchResponse response) {
+    private void requireOpen(MemberClient member, WatchResponse response) {
       etcd.check(member, response.getHeader());
       if (response.getCompactRevision() > 0) {
         throw MoveException.of(

@@ -11,7 +11,7 @@ import io.quorate.move.calls.Target;
 import io.quorate.move.checks.Checks;
 import io.quorate.move.checks.Findings;
 import io.quorate.move.checks.OldAddress;
-import io.quorate.move.checks.Roster;
+import io.quorate.move.checks.EtcdInventory;
 import io.quorate.move.copy.Feeder;
 import io.quorate.move.copy.Migration;
 import io.quorate.move.ports.Clock;
@@ -54,19 +54,19 @@ public final class CutOver implements AutoCloseable {
   private final Target target;
   private final Clock clock;
   private final ProgressLog log;
-  private final Roster roster;
+  private final EtcdInventory roster;
   private final List<Risk> accepted;
   private @Nullable Feeder feeder;
   private long pausedAt;
 
-  public CutOver(Migration migration, Roster.Ignored ignored, List<Risk> accepted) {
+  public CutOver(Migration migration, EtcdInventory.Ignored ignored, List<Risk> accepted) {
     this.accepted = accepted;
     this.migration = migration;
     this.etcd = migration.etcd();
     this.target = migration.target();
     this.clock = migration.clock();
     this.log = migration.log();
-    this.roster = new Roster(migration, ignored);
+    this.roster = new EtcdInventory(migration, ignored);
   }
 
   /// Lets etcd write again. The group leaves the cut-over first, so no command can open it
@@ -127,7 +127,7 @@ public final class CutOver implements AutoCloseable {
   }
 
   private List<OldAddress> addresses() {
-    return roster.watched().stream().map(Roster.Watched::address).toList();
+    return roster.watched().stream().map(EtcdInventory.Watched::address).toList();
   }
 
   /// After a kill in the pause, etcd first serves again, because the comparison may take minutes.
@@ -178,7 +178,7 @@ public final class CutOver implements AutoCloseable {
 
   /// This is the last check that can end the cut-over without stopping etcd. A member that has gone
   /// down meanwhile serves again only after it has caught up.
-  private void requirePaused(Roster.Watched watched) {
+  private void requirePaused(EtcdInventory.Watched watched) {
     var address = watched.address();
     BooleanSupplier isPaused =
         () ->

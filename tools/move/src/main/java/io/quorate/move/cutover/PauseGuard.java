@@ -1,14 +1,14 @@
 package io.quorate.move.cutover;
 
 import io.quorate.api.StatusResponse;
-import io.quorate.move.calls.Connection;
+import io.quorate.move.calls.MemberClient;
 import io.quorate.move.calls.Etcd;
 import io.quorate.move.calls.EtcdLeases;
 import io.quorate.move.calls.EtcdUsers;
 import io.quorate.move.calls.Pause;
 import io.quorate.move.calls.Target;
 import io.quorate.move.checks.OldAddress;
-import io.quorate.move.checks.Roster;
+import io.quorate.move.checks.EtcdInventory;
 import io.quorate.move.copy.Feeder;
 import io.quorate.move.copy.Migration;
 import io.quorate.move.ports.MoveException;
@@ -28,7 +28,7 @@ final class PauseGuard {
 
   private final Etcd etcd;
   private final Target target;
-  private final Roster roster;
+  private final EtcdInventory roster;
   private final Feeder feeder;
   private final Set<Long> leases;
 
@@ -39,7 +39,7 @@ final class PauseGuard {
   private boolean listsUsers;
 
   /// @param leases the ids of those that the group has
-  PauseGuard(Migration migration, Roster roster, Feeder feeder, Set<Long> leases) {
+  PauseGuard(Migration migration, EtcdInventory roster, Feeder feeder, Set<Long> leases) {
     this.etcd = migration.etcd();
     this.target = migration.target();
     this.roster = roster;
@@ -111,7 +111,7 @@ final class PauseGuard {
     }
   }
 
-  private Optional<String> checkLeasesAndMembers(Connection member) {
+  private Optional<String> checkLeasesAndMembers(MemberClient member) {
     if (!EtcdLeases.ids(etcd, member).equals(leases)) {
       return Optional.of("etcd has granted or revoked a lease, although it was paused");
     }
@@ -121,7 +121,7 @@ final class PauseGuard {
         .findFirst();
   }
 
-  private Optional<String> checkUsers(Connection member) {
+  private Optional<String> checkUsers(MemberClient member) {
     return target.getsUsers()
             && EtcdUsers.haveChanged(member, new EtcdUsers.State(copiedUsers(), listsUsers))
         ? Optional.of(NEW_USERS)

@@ -31,7 +31,7 @@ final class GroupEngine implements Engine {
   /// The engine that has the entries: `part` or a separate one.
   private volatile Engine entries;
 
-  private volatile @Nullable Migration migration;
+  private volatile @Nullable EngineCopy migration;
 
   /// The size of the entries if they should migrate, or else 0.
   private volatile long dueBytes;
@@ -104,7 +104,7 @@ final class GroupEngine implements Engine {
       return;
     }
     for (var change : batch.changes()) {
-      unmeasuredBytes += Migration.bytesOf(change);
+      unmeasuredBytes += EngineCopy.bytesOf(change);
     }
     if (unmeasuredBytes >= separate.limits().largeBytes() / MEASUREMENTS) {
       unmeasuredBytes = 0;
@@ -136,7 +136,7 @@ final class GroupEngine implements Engine {
       if (mayBegin()) {
         separate.log(location, "begins, and copies about %s MiB".formatted(dueBytes >> 20));
         part.syncMarker();
-        migration = new Migration(part, separate.beginMigration(location));
+        migration = new EngineCopy(part, separate.beginMigration(location));
       }
     } else if (!disk.hasRoom()) {
       abandonMigration();
@@ -149,7 +149,7 @@ final class GroupEngine implements Engine {
   }
 
   /// Damage stops a node only when a client or a command needs the damaged data.
-  private void step(Migration running) {
+  private void step(EngineCopy running) {
     try {
       running.step(separate.limits().stepBytes());
     } catch (EngineException e) {

@@ -16,7 +16,7 @@
 ///
 /// | step | after a crash |
 /// | --- | --- |
-/// | [Migration] copies the entries, and repeats the writes to those that it has copied. | The copy is deleted, and the migration begins again. |
+/// | [EngineCopy] copies the entries, and repeats the writes to those that it has copied. | The copy is deleted, and the migration begins again. |
 /// | The separate engine is synced, and then the marker is set. | The marker selects the engine. Both have the same entries. |
 /// | The entries in the shared engine are removed, and their space is reclaimed. | That is repeated. |
 @NullMarked

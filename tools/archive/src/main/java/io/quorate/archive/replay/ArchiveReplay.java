@@ -36,7 +36,7 @@ import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /// Installs the base of a generation, and applies its marks in their order.
-public final class Replay implements Closeable {
+public final class ArchiveReplay implements Closeable {
   /// Follows the groups that the replay was asked for.
   interface Observer {
     Observer NONE = new Observer() {};
@@ -106,7 +106,7 @@ public final class Replay implements Closeable {
   /// The log does not record the flags of the nodes, so the base tells for its whole generation.
   private boolean needsCertificate;
 
-  Replay(Ports ports, Generation generation, Selection selection, Observer observer)
+  ArchiveReplay(Ports ports, Generation generation, Selection selection, Observer observer)
       throws IOException {
     this.ports = ports;
     this.generation = generation;

@@ -27,7 +27,7 @@ import java.util.function.Function;
 ///
 /// The Java client does not fit here, because a move needs calls at one member, and fields that the
 /// client hides.
-public final class Connection implements AutoCloseable {
+public final class MemberClient implements AutoCloseable {
   /// A new token may have expired, or be outdated by a change of users, before its first use.
   private static final int MAX_LOGINS = 3;
 
@@ -36,7 +36,7 @@ public final class Connection implements AutoCloseable {
   private final Link link;
   private final Map<String, String> headers;
 
-  Connection(Side side, Url url, Link link, Map<String, String> headers) {
+  MemberClient(Side side, Url url, Link link, Map<String, String> headers) {
     this.side = side;
     this.url = url;
     this.link = link;

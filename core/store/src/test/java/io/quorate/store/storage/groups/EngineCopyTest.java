@@ -25,7 +25,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// The migration of a large group from the shared engine to a separate one.
-class MigrationTest {
+class EngineCopyTest {
   private static final GroupEngines.Limits LIMITS = new GroupEngines.Limits(2_000, 200, 2);
   private static final int LEVEL = FeatureLevel.SEPARATE_ENGINES.number();
   private static final int KEYS = 60;
@@ -296,7 +296,7 @@ class MigrationTest {
     var third = filled(open(9), LEVEL);
     first.tidy();
     assertThat(second.needsTidying()).isFalse();
-    List.of(first, second, third).forEach(MigrationTest::tidy);
+    List.of(first, second, third).forEach(EngineCopyTest::tidy);
     assertThat(engines.list()).containsExactly("1", SEPARATE, "group-8-1");
 
     first.close();

@@ -9,7 +9,7 @@ import java.util.List;
 
 /// Copies the entries of an engine to another one in steps, while the first one is being written.
 /// Belongs to the thread that writes.
-final class Migration {
+final class EngineCopy {
   private static final List<Family> FAMILIES = List.of(Family.values());
 
   private final EngineView source;
@@ -24,7 +24,7 @@ final class Migration {
   private long owedBytes;
 
   /// @param target an empty engine
-  Migration(EngineView source, Engine target) {
+  EngineCopy(EngineView source, Engine target) {
     this.source = source;
     this.target = target;
   }

@@ -15,7 +15,7 @@ import io.quorate.store.zookeeper.wire.ConnectRequest;
 /// answers, it has applied all that the client has seen at other nodes.
 ///
 /// A session keeps its password.
-final class Handshake {
+final class SessionHandshake {
   /// Each session stays on the heap of every replica. Those that are being opened can exceed this.
   static final int MAX_SESSIONS = 100_000;
 
@@ -26,7 +26,7 @@ final class Handshake {
   private final long session;
   private final Bytes password;
 
-  Handshake(ServedGroup served, ConnectRequest request) {
+  SessionHandshake(ServedGroup served, ConnectRequest request) {
     this.served = served;
     this.request = request;
     var random = served.node().random();

@@ -14,7 +14,7 @@ import java.util.function.UnaryOperator;
 ///
 /// A snapshot is *fuzzy*: it has some of the transactions after its zxid. So each transaction
 /// overwrites its fields, and skips missing znodes.
-final class Replay {
+final class TxnLogReplay {
   private static final int OPEN_SESSION = -10;
 
   /// The parent's number of created children, in a transaction that does not state it.
@@ -30,7 +30,7 @@ final class Replay {
   private boolean hasMissedZnodes;
 
   /// @param zxid the zxid of the snapshot
-  Replay(MemoryTree tree, long zxid) {
+  TxnLogReplay(MemoryTree tree, long zxid) {
     this.tree = tree;
     this.zxid = zxid;
   }

@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 /// @param group the group that the listen URL names; null if it names none
 /// @param isVouchedFor whether the client has a verified certificate, or the node's own address
 /// @param connection null for a caller in the node's process
-public record Caller(
+public record CallOrigin(
     String address,
     @Nullable String commonName,
     @Nullable String tenantUser,
@@ -30,8 +30,8 @@ public record Caller(
     @Nullable String group,
     boolean isVouchedFor,
     @Nullable ClientConnection connection) {
-  private static final Attributes.Key<Caller> KEY = Attributes.Key.create("quorate-caller");
-  private static final Caller UNKNOWN = new Caller("", null, null, false, null, false, null);
+  private static final Attributes.Key<CallOrigin> KEY = Attributes.Key.create("quorate-caller");
+  private static final CallOrigin UNKNOWN = new CallOrigin("", null, null, false, null, false, null);
 
   /// The attributes of a call over HTTP. Its certificate names no user of the cluster, because it
   /// may be that of a proxy (etcd-A18).
@@ -48,7 +48,7 @@ public record Caller(
         vouchesFor(
             remote, connection.localAddress(), tls == null ? null : tls.engine().getSession());
     var caller =
-        new Caller(
+        new CallOrigin(
             addressOf(remote),
             null,
             namesTenantUser && tls != null ? commonNameOf(tls.engine().getSession()) : null,
@@ -69,7 +69,7 @@ public record Caller(
     return Attributes.newBuilder()
         .set(
             KEY,
-            new Caller(
+            new CallOrigin(
                 addressOf(connection.remoteAddress()),
                 user,
                 null,
@@ -80,7 +80,7 @@ public record Caller(
         .build();
   }
 
-  static Caller of(Attributes attributes) {
+  static CallOrigin of(Attributes attributes) {
     var caller = attributes.get(KEY);
     return caller == null ? UNKNOWN : caller;
   }
@@ -94,7 +94,7 @@ public record Caller(
       public Attributes transportReady(Attributes attributes) {
         var session = attributes.get(Grpc.TRANSPORT_ATTR_SSL_SESSION);
         var caller =
-            new Caller(
+            new CallOrigin(
                 addressOf(attributes.get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR)),
                 certificatesNameUsers && session != null ? commonNameOf(session) : null,
                 null,

@@ -7,7 +7,7 @@ import io.quorate.api.quorate.EtcdMoveGrpc;
 import io.quorate.api.quorate.TakeoversRequest;
 import io.quorate.api.quorate.TakeoversResponse;
 import io.quorate.base.Risk;
-import io.quorate.move.calls.Connection;
+import io.quorate.move.calls.MemberClient;
 import io.quorate.move.calls.Target;
 import io.quorate.move.ports.MoveException;
 import io.quorate.move.ports.Url;
@@ -21,10 +21,10 @@ import java.util.stream.Stream;
 /// @param urls those that it advertises, first those with TLS
 /// @param quota in bytes, for the group of the move
 /// @param hasGateway whether it serves the API as JSON
-record Node(String name, List<Url> urls, TakeoversResponse report, long quota, boolean hasGateway) {
+record NodeFacts(String name, List<Url> urls, TakeoversResponse report, long quota, boolean hasGateway) {
   /// Asks all nodes. Those that do not answer are left out.
-  static List<Node> askAll(Target target, Findings findings) {
-    var nodes = new ArrayList<Node>();
+  static List<NodeFacts> askAll(Target target, Findings findings) {
+    var nodes = new ArrayList<NodeFacts>();
     var members =
         target
             .members()
@@ -45,7 +45,7 @@ record Node(String name, List<Url> urls, TakeoversResponse report, long quota, b
 
   /// Prefers a URL with TLS, where the certificate of the node can be seen. A node may also
   /// advertise URLs that it has not taken over yet.
-  private static Node ask(Member member, Target target) {
+  private static NodeFacts ask(Member member, Target target) {
     var urls =
         Url.parseAll(member.getClientURLsList()).stream()
             .sorted(Comparator.comparing(url -> !url.isTls()))
@@ -57,7 +57,7 @@ record Node(String name, List<Url> urls, TakeoversResponse report, long quota, b
             node.call(EtcdMoveGrpc.getTakeoversMethod(), TakeoversRequest.getDefaultInstance());
         var own =
             Stream.concat(Stream.of(url), urls.stream().filter(each -> !isTakenOver(each, report)));
-        return new Node(
+        return new NodeFacts(
             member.getName(),
             own.distinct().toList(),
             report,
@@ -75,7 +75,7 @@ record Node(String name, List<Url> urls, TakeoversResponse report, long quota, b
   }
 
   /// The gateway refuses this request because of its method. Without it, the path is unknown.
-  static boolean hasGateway(Connection server) {
+  static boolean hasGateway(MemberClient server) {
     return server.get("/v3/maintenance/status").status() != 404;
   }
 

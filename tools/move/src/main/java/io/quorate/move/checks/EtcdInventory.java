@@ -19,7 +19,7 @@ import java.util.stream.Collectors;
 /// cut-over waits for its end, or the operator has named it as one that can never serve again.
 ///
 /// The advertised URLs alone would not do. By default, all members advertise `localhost`.
-public final class Roster implements AutoCloseable {
+public final class EtcdInventory implements AutoCloseable {
   /// What the operator has named.
   ///
   /// @param members names, or ids in hexadecimal
@@ -45,7 +45,7 @@ public final class Roster implements AutoCloseable {
   private final List<Watched> watched = new ArrayList<>();
   private final Set<Url> clientUrls = new LinkedHashSet<>();
 
-  public Roster(Migration migration, Ignored ignored) {
+  public EtcdInventory(Migration migration, Ignored ignored) {
     this.migration = migration;
     this.ignored = ignored;
   }

@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 
 /// One end of a connection. It cuts messages into numbered pieces, and repeats them until they are
 /// acknowledged. The calls take turns, so a large message does not hold up the others.
-final class Connection {
+final class CallChannel {
   static final int PIECE_BYTES = 64 << 10;
 
   /// The limit of unacknowledged pieces. Messages of consensus share the link, and wait behind no
@@ -68,7 +68,7 @@ final class Connection {
   private int ticksWithoutProgress;
   private boolean isClosed;
 
-  Connection(
+  CallChannel(
       ConnectionId id,
       long peer,
       Consumer<Segment> out,

@@ -10,7 +10,7 @@ import java.util.concurrent.TimeUnit;
 
 /// Whether the cluster serves the client. The client checks that in the background, so a probe of
 /// the application does not hang during an outage.
-final class Connection implements ConnectionListener, AutoCloseable {
+final class ClusterReachability implements ConnectionListener, AutoCloseable {
 
   /// @param details for the health endpoint
   record State(boolean isUp, Map<String, Object> details) {}
@@ -23,7 +23,7 @@ final class Connection implements ConnectionListener, AutoCloseable {
   private final Subscription subscription;
   private volatile CompletableFuture<State> state = first;
 
-  Connection(QuorateClient client) {
+  ClusterReachability(QuorateClient client) {
     this.client = client;
     first.completeOnTimeout(down("no node has answered"), FIRST_STATE_SECONDS, TimeUnit.SECONDS);
     this.subscription = client.watchConnection(this);
