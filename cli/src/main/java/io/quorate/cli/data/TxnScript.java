@@ -1,20 +1,17 @@
 package io.quorate.cli.data;
 
 import io.quorate.cli.options.TypedText;
+import io.quorate.cli.output.Terminal;
 import io.quorate.client.ByteSequence;
 import io.quorate.client.Comparison;
 import io.quorate.client.Operation;
 import io.quorate.client.Transaction;
-import io.quorate.server.config.UnicodeText;
 import io.quorate.server.config.UsageException;
-import java.io.BufferedInputStream;
-import java.io.ByteArrayInputStream;
-import java.io.ByteArrayOutputStream;
+import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStream;
-import java.nio.charset.StandardCharsets;
+import java.nio.charset.CharacterCodingException;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -67,16 +64,13 @@ final class TxnScript {
   }
 
   private static final class Lines {
-    private static final int BYTE_ORDER_MARK = 4;
-
-    private InputStream in;
+    private final InputStream in;
+    private final BufferedReader text;
     private int number;
 
-    /// Whether the last line ended with a carriage return, and its line feed may still arrive.
-    private boolean mayBeginWithLineFeed;
-
     Lines(InputStream in) {
-      this.in = in.markSupported() ? in : new BufferedInputStream(in);
+      this.in = in;
+      this.text = Terminal.textOf(in);
     }
 
     /// Parses the lines up to the next empty one.
@@ -95,7 +89,7 @@ final class TxnScript {
     /// Checks only the input that is already available, so that it does not block on a terminal or
     /// an open pipe.
     void requireEnd() throws IOException {
-      while (in.available() > 0) {
+      while (text.ready() || in.available() > 0) {
         var line = next();
         if (line != null && !line.isBlank()) {
           throw new UsageException(
@@ -107,53 +101,11 @@ final class TxnScript {
 
     /// Returns null at the end of the input.
     private @Nullable String next() throws IOException {
-      if (number == 0) {
-        convertToUtf8();
-      }
-      var line = new ByteArrayOutputStream();
-      int each = in.read();
-      if (mayBeginWithLineFeed && each == '\n') {
-        each = in.read();
-      }
-      mayBeginWithLineFeed = false;
-      if (each < 0) {
-        return null;
-      }
-      for (; each >= 0 && each != '\n' && each != '\r'; each = in.read()) {
-        line.write(each);
-      }
-      if (each == '\r') {
-        skipLineFeed();
-      }
       number++;
-      var text = TypedText.decode(line.toByteArray());
-      if (!TypedText.isValid(text)) {
-        throw new UsageException(
-            "line %s is not in UTF-8: save the script as UTF-8".formatted(number));
-      }
-      return text;
-    }
-
-    private void skipLineFeed() throws IOException {
-      if (in.available() == 0) {
-        mayBeginWithLineFeed = true;
-        return;
-      }
-      in.mark(1);
-      if (in.read() != '\n') {
-        in.reset();
-      }
-    }
-
-    /// Converts the complete input, unless it is in UTF-8, which can be read line by line.
-    private void convertToUtf8() throws IOException {
-      in.mark(BYTE_ORDER_MARK);
-      var first = new byte[BYTE_ORDER_MARK];
-      int length = Math.max(0, in.read(first));
-      in.reset();
-      if (!UnicodeText.isPlainUtf8(Arrays.copyOf(first, length))) {
-        var text = UnicodeText.decode(in.readAllBytes());
-        in = new ByteArrayInputStream(text.getBytes(StandardCharsets.UTF_8));
+      try {
+        return text.readLine();
+      } catch (CharacterCodingException e) {
+        throw new UsageException("the script is not valid text: save it as UTF-8");
       }
     }
   }

@@ -1,8 +1,13 @@
 package io.quorate.cli.output;
 
+import java.io.BufferedReader;
 import java.io.Console;
+import java.io.InputStream;
+import java.io.InputStreamReader;
+import java.nio.charset.StandardCharsets;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
+import org.snakeyaml.engine.v2.api.YamlUnicodeReader;
 
 /// The terminal, if the command runs on one.
 public final class Terminal {
@@ -16,6 +21,15 @@ public final class Terminal {
 
   public static boolean isInteractive() {
     return console() != null;
+  }
+
+  /// The standard input as text. A file or pipe may begin with a byte order mark. Typed input has
+  /// none, and waiting for its four bytes would hold up a short first line.
+  public static BufferedReader textOf(InputStream in) {
+    return new BufferedReader(
+        isInteractive()
+            ? new InputStreamReader(in, StandardCharsets.UTF_8.newDecoder())
+            : new YamlUnicodeReader(in));
   }
 
   /// Asks for a password without showing it; empty without a terminal, or at the end of the input.

@@ -207,7 +207,7 @@ class TxnScriptTest {
     var script = "version(\"job\") = \"0\"\n\nput job müller\n";
     assertThatThrownBy(() -> read(script.getBytes(StandardCharsets.ISO_8859_1)))
         .isInstanceOf(UsageException.class)
-        .hasMessageStartingWith("line 3 is not in UTF-8");
+        .hasMessage("the script is not valid text: save it as UTF-8");
   }
 
   @ParameterizedTest

@@ -1,5 +1,6 @@
 package io.quorate.server.config;
 
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
@@ -11,6 +12,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Pattern;
 import org.snakeyaml.engine.v2.api.LoadSettings;
+import org.snakeyaml.engine.v2.api.YamlUnicodeReader;
 import org.snakeyaml.engine.v2.api.lowlevel.Compose;
 import org.snakeyaml.engine.v2.exceptions.MarkedYamlEngineException;
 import org.snakeyaml.engine.v2.exceptions.YamlEngineException;
@@ -68,8 +70,10 @@ final class ConfigFile {
   }
 
   private static String content(String name) {
-    try {
-      return UnicodeText.decode(bytes(FilePath.parse(name)));
+    try (var text = new YamlUnicodeReader(new ByteArrayInputStream(bytes(FilePath.parse(name))))) {
+      return text.readAllAsString();
+    } catch (IOException e) {
+      throw unreadable(name, "its encoding is not valid: save the file as UTF-8");
     } catch (UsageException e) {
       throw unreadable(name, String.valueOf(e.getMessage()));
     }

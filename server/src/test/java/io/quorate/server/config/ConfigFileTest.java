@@ -218,7 +218,7 @@ class ConfigFileTest {
     var latin = Files.write(directory.resolve("l.yml"), new byte[] {'n', (byte) 0xe4});
     assertThatThrownBy(() -> ConfigFile.read(latin.toString()))
         .hasMessage(
-            "--config-file: cannot read %s: line 1 is not written in UTF-8: save the text as UTF-8",
+            "--config-file: cannot read %s: its encoding is not valid: save the file as UTF-8",
             latin);
     var large = Files.write(directory.resolve("g.yml"), new byte[(1 << 20) + 1]);
     assertThatThrownBy(() -> ConfigFile.read(large.toString()))
@@ -243,12 +243,20 @@ class ConfigFileTest {
   @ParameterizedTest
   @ValueSource(strings = {"UTF-8", "UTF-16LE", "UTF-16BE", "UTF-32LE", "UTF-32BE"})
   void byteOrderMarkIsIgnored(String charset) throws IOException {
-    for (var mark : List.of("", "\ufeff")) {
-      var content = (mark + "name: jürgen\r\n").getBytes(Charset.forName(charset));
-      var file = Files.write(directory.resolve("marked.yml"), content);
-      assertThat(ServerConfig.parse(List.of("--config-file=" + file), Map.of()).name())
-          .isEqualTo("jürgen");
-    }
+    var content = "\ufeffname: jürgen\r\n".getBytes(Charset.forName(charset));
+    var file = Files.write(directory.resolve("marked.yml"), content);
+    assertThat(ServerConfig.parse(List.of("--config-file=" + file), Map.of()).name())
+        .isEqualTo("jürgen");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"UTF-16LE", "UTF-16BE", "UTF-32LE", "UTF-32BE"})
+  void wideEncodingNeedsAByteOrderMark(String charset) throws IOException {
+    var content = "name: n1\r\n".getBytes(Charset.forName(charset));
+    var file = Files.write(directory.resolve("unmarked.yml"), content);
+    assertThatThrownBy(() -> ConfigFile.read(file.toString()))
+        .isInstanceOf(UsageException.class)
+        .hasMessageContaining("special characters are not allowed");
   }
 
   /// Values as Helm prints them, and names that look like numbers.

@@ -2,18 +2,13 @@ package io.quorate.cli.admin.users;
 
 import io.quorate.cli.output.Terminal;
 import io.quorate.server.config.UsageException;
-import java.io.BufferedReader;
 import java.io.IOException;
-import java.io.InputStreamReader;
 import java.nio.charset.CharacterCodingException;
-import java.nio.charset.StandardCharsets;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
 /// The sources of a user's new password.
 final class NewPassword {
-  private static final String BYTE_ORDER_MARK = "\uFEFF";
-
   @Option(names = "--new-user-password", paramLabel = "PASSWORD", description = "The new password.")
   @Nullable String given;
 
@@ -39,10 +34,8 @@ final class NewPassword {
   }
 
   static @Nullable String firstLine() throws IOException {
-    var decoder = StandardCharsets.UTF_8.newDecoder();
     try {
-      var line = new BufferedReader(new InputStreamReader(System.in, decoder)).readLine();
-      return line != null && line.startsWith(BYTE_ORDER_MARK) ? line.substring(1) : line;
+      return Terminal.textOf(System.in).readLine();
     } catch (CharacterCodingException e) {
       throw new UsageException("the line on stdin is not UTF-8");
     }

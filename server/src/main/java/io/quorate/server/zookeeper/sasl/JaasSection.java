@@ -2,9 +2,8 @@ package io.quorate.server.zookeeper.sasl;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import com.google.common.base.Utf8;
 import io.quorate.server.config.SaslConfig;
-import io.quorate.server.config.UnicodeText;
-import io.quorate.server.config.UsageException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
@@ -92,7 +91,7 @@ final class JaasSection {
 
   /// @throws IOException with the cause, and without any secret
   static JaasSection read(SaslConfig config, byte[] bytes) throws IOException {
-    if (!isPlainUtf8(bytes)) {
+    if (!Utf8.isWellFormed(bytes) || new String(bytes, UTF_8).startsWith("\uFEFF")) {
       throw new IOException("save the file as UTF-8, without a byte order mark");
     }
     var section = new JaasSection();
@@ -123,14 +122,6 @@ final class JaasSection {
               .formatted(config.section()));
     }
     return section;
-  }
-
-  private static boolean isPlainUtf8(byte[] bytes) {
-    try {
-      return UnicodeText.decode(bytes).equals(new String(bytes, UTF_8));
-    } catch (UsageException e) {
-      return false;
-    }
   }
 
   private static AppConfigurationEntry[] entries(SaslConfig config) throws IOException {
