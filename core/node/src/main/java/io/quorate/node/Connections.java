@@ -42,6 +42,7 @@ final class Connections {
   final FailureDetector detector;
   final SilentHosts silentHosts;
   final PeerLinks links;
+  final PeerHealth health;
   final Peers peers;
   final Enrolment enrolment;
   final FoundingGuard guard;
@@ -58,6 +59,7 @@ final class Connections {
   Connections(Node<?> node, NodeSettings settings, NodePorts ports, Runnable onJoined) {
     this.node = node;
     this.network = ports.network();
+    this.health = new PeerHealth(node, this, network);
     this.detector = new FailureDetector(settings.timing(), this::onLiveness);
     this.links = new PeerLinks(node, ports, detector.intervalNanos());
     this.silentHosts = new SilentHosts(network, settings.timing(), links::probe);

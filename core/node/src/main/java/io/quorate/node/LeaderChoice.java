@@ -2,6 +2,7 @@ package io.quorate.node;
 
 import io.quorate.consensus.ReplicaId;
 import io.quorate.consensus.Status;
+import io.quorate.node.PeerHealth.State;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
@@ -54,19 +55,19 @@ public final class LeaderChoice {
 
   /// Whether the voter on a node is a good place for the leader.
   public boolean suits(Group<?> group, long other) {
-    return isWellPlaced(group, other) && !isAvoided(other);
+    return isWellPlaced(group, other) && isWellEnough(other);
   }
 
-  /// Whether a node suits with a margin, which a move needs that only balances the leaders.
+  /// Whether a node suits a group with a margin. A move that only balances the leaders needs that
+  /// margin, because a small change would otherwise move the group away again.
   boolean suitsClearly(Group<?> group, long other) {
-    return suits(group, other)
-        && !node.sickNodes().isSuspect(node.now(), other)
+    return isWellPlaced(group, other)
+        && node.health().of(other) == State.HEALTHY
         && (hasLeaderZone(group) || node.distances().isCentral(other, group.replica().era()));
   }
 
-  /// See [SickNodes#isAvoided].
-  boolean isAvoided(long other) {
-    return node.sickNodes().isAvoided(node.now(), other);
+  private boolean isWellEnough(long other) {
+    return !node.health().of(other).isWorseThan(State.SUSPECT);
   }
 
   /// Whether a node is in the group's leader zone, or near a quorum if there is no such zone.
@@ -89,7 +90,7 @@ public final class LeaderChoice {
             Comparator.<Status.Peer, Boolean>comparing(replica::hasCaughtUp)
                 .thenComparingLong(peer -> distances.reachOf(peer.id().node(), replica.era()))
                 .thenComparing(peer -> suits(group, peer.id().node()))
-                .thenComparing(peer -> !isAvoided(peer.id().node()))
+                .thenComparing(peer -> isWellEnough(peer.id().node()))
                 .thenComparing(peer -> !distances.isRemote(peer.id().node(), replica.era()))
                 .thenComparingLong(peer -> warmSeconds(peer.id().node()))
                 .thenComparingLong(Status.Peer::matched)

@@ -224,7 +224,7 @@ final class LeaderSpread<R> {
   private @Nullable String obstacleToReturn(Group<R> group, long other) {
     if (node.diskStates().delayNanosOf(other) > 0) {
       return "the disk of PEER is slow";
-    } else if (node.leaderChoice().isAvoided(other)) {
+    } else if (node.health().of(other) == PeerHealth.State.SLOW) {
       return "PEER is slow, or has been so lately";
     }
     return group.hasLeaseRunningOut() ? LEASE_RUNS_OUT : obstacleToLead(group, other);

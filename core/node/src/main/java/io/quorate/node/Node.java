@@ -353,27 +353,14 @@ public final class Node<R> implements Scheduler {
     return roster != null && roster.usesPlacement();
   }
 
-  /// Whether a node is this one, or has an open link and is not known to be down.
+  public PeerHealth health() {
+    return connections.health;
+  }
+
+  /// Whether a node is this one, or has an open link and is not known to be down. [#health] has the
+  /// finer states.
   public boolean isReachable(long node) {
-    return node == id()
-        || (connections.detector.isReachable(node) && !connections.peers.isGone(node));
-  }
-
-  /// See [io.quorate.replica.ports.Liveness#silentNodes].
-  public boolean isSilent(long node) {
-    return connections.silentHosts.nodes().contains(node);
-  }
-
-  /// Whether a node is this one, or the link to it has carried a ping. [#isReachable] may also hold
-  /// if only the link from that node is open.
-  public boolean canSendTo(long node) {
-    return node == id() || ports.network().roundTripNanos(node) > 0;
-  }
-
-  /// For how long this node has not heard another one that is down; 0 if it is not down. Only a
-  /// cluster with several groups or with placement measures that.
-  public long downNanos(long node) {
-    return connections.detector.downNanos(node);
+    return health().isReachable(node);
   }
 
   /// How often this node has handed a group over because of its load.

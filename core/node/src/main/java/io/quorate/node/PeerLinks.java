@@ -58,7 +58,7 @@ final class PeerLinks implements Links {
             node::log);
   }
 
-  /// Any message would make a node that is withheld count as up.
+  /// A withheld node sends no report, because any message would make the others count it as up.
   private void report(GroupMessage message) {
     if (!node.table().isWithheld()) {
       node.group().sendToOthers(message);
@@ -108,7 +108,7 @@ final class PeerLinks implements Links {
     }
     boolean isFull = now < fullUntil.getOrDefault(other, Long.MIN_VALUE);
     boolean isLossy = now < lossyUntil.getOrDefault(other, Long.MIN_VALUE);
-    return isFull && !isLossy && node.canSendTo(other) ? 0 : lag;
+    return isFull && !isLossy && network.roundTripNanos(other) > 0 ? 0 : lag;
   }
 
   /// Sends a message that the other node returns.

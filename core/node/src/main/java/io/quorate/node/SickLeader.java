@@ -76,7 +76,7 @@ final class SickLeader {
     var sick = node.sickNodes();
     if (isDuringSickness(keptAt) && now < keptUntil) {
       return "leaders stay for a while after a move-leader, a shutdown or a hanging disk";
-    } else if (!sick.isHalfConnected() && sick.followsLeaders(now)) {
+    } else if (!sick.isHalfConnected() && sick.doesLoadSlowEachLeader(now)) {
       return "the last leader was slow too, so the load may be the cause";
     }
     boolean mayRenew = isDuringSickness(renewedAt) || now >= renewedAt + RENEWAL_NANOS;

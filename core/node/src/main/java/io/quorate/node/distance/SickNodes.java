@@ -189,7 +189,7 @@ public final class SickNodes {
     return isHalfConnected;
   }
 
-  /// Whether this node is one of the two.
+  /// Whether this node is slow or half connected.
   public boolean isSick() {
     return isSlow() || isHalfConnected;
   }
@@ -206,20 +206,20 @@ public final class SickNodes {
   }
 
   /// Whether a node has lagged in the last seconds, even if too briefly to count as slow.
-  public boolean isSuspect(long now, long node) {
+  public boolean hasLaggedLately(long now, long node) {
     var patient = patients.get(node);
     return patient != null && now < patient.laggedAt + SLOW_TIMEOUTS * timeoutNanos;
   }
 
   /// Whether a node is slow, or was so lately. It may only look healthy because it leads nothing.
-  public boolean isAvoided(long now, long node) {
+  public boolean wasSlowLately(long now, long node) {
     var patient = patients.get(node);
     return patient != null && patient.wasSlowWithin(now, pauseAfter(patient.bouts));
   }
 
   /// Whether a node has lately become slow just after another one recovered. Then the load probably
   /// makes each leader slow, and a further move would not help.
-  public boolean followsLeaders(long now) {
+  public boolean doesLoadSlowEachLeader(long now) {
     return moves > 0 && now - movedAt < pauseAfter(moves);
   }
 

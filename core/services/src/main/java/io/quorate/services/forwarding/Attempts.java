@@ -8,6 +8,7 @@ import io.quorate.base.FeatureLevel;
 import io.quorate.base.MalformedException;
 import io.quorate.base.accounts.Charge;
 import io.quorate.node.Node;
+import io.quorate.node.PeerHealth.State;
 import io.quorate.node.calls.Call;
 import io.quorate.node.distance.Distances;
 import io.quorate.node.requests.CallFailure;
@@ -85,7 +86,8 @@ final class Attempts implements Call.Receiver {
   }
 
   /// A call prefers the leader, which has every write and needs no further hop. Until a node has
-  /// named it, groups and nodes begin with different voters. A silent node comes last.
+  /// named it, groups and nodes begin with different voters. A silent or unreachable node comes
+  /// last.
   private void tryNext() {
     var voters = new ArrayList<>(votersOf.apply(open.group()));
     Collections.rotate(
@@ -96,7 +98,7 @@ final class Attempts implements Call.Receiver {
     }
     voters.removeAll(tried);
     putNearestFirst(voters);
-    voters.sort(Comparator.comparing(node::isSilent));
+    voters.sort(Comparator.comparing(each -> node.health().of(each).isWorseThan(State.ONE_WAY)));
 
     while (!voters.isEmpty()) {
       candidates.clear();

@@ -236,7 +236,7 @@ final class MembersService {
     var space = report.space();
     var state = NodeState.newBuilder();
     if (!check.isUp(entry.id())) {
-      state.setDownMillis(served.node().downNanos(entry.id()) / NANOS_PER_MILLI);
+      state.setDownMillis(served.node().health().downNanos(entry.id()) / NANOS_PER_MILLI);
       if (roles.votesOn(entry.id()) > 0) {
         placer
             .deadInNanos(entry.id())

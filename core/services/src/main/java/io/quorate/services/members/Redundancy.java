@@ -2,6 +2,7 @@ package io.quorate.services.members;
 
 import io.quorate.consensus.Era;
 import io.quorate.node.Node;
+import io.quorate.node.PeerHealth.State;
 import io.quorate.node.messages.NodeReport;
 import io.quorate.store.ClusterView;
 import io.quorate.store.cluster.directory.ClusterPlan;
@@ -82,7 +83,7 @@ public final class Redundancy {
   private Margin marginOf(SortedMap<Long, NodeReport> answers) {
     var up = new TreeSet<>(answers.keySet());
     node.members().nodes().keySet().stream()
-        .filter(each -> node.isReachable(each) && node.canSendTo(each))
+        .filter(each -> !node.health().of(each).isWorseThan(State.SLOW))
         .forEach(up::add);
     return new Margin(eras.get().values(), answers, up);
   }

@@ -1,6 +1,7 @@
 package io.quorate.services.members;
 
 import io.quorate.node.Node;
+import io.quorate.node.PeerHealth.State;
 import io.quorate.node.messages.NodeReport;
 import io.quorate.services.groups.ServedGroup;
 import io.quorate.services.peers.Survey;
@@ -65,7 +66,9 @@ final class Reports {
         new NodeReport.Space(
             disk.totalBytes(), disk.freeBytes(), disk.roomBytes(), sizes, node.table().shortages());
     var missingLinks =
-        node.members().nodes().keySet().stream().filter(other -> !node.canSendTo(other)).toList();
+        node.members().nodes().keySet().stream()
+            .filter(other -> node.health().of(other).isWorseThan(State.SLOW))
+            .toList();
     return new NodeReport(
         current, node.table().receivedBytes(), stored, space, isStopping, missingLinks);
   }

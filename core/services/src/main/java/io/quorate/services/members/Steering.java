@@ -153,7 +153,7 @@ final class Steering {
 
   private boolean isGone(long other) {
     return !node.isReachable(other)
-        && (!store.plan().isMember(other) || node.downNanos(other) >= deadAfterNanos);
+        && (!store.plan().isMember(other) || node.health().downNanos(other) >= deadAfterNanos);
   }
 
   private boolean leads(int number) {

@@ -137,7 +137,7 @@ public final class PlacerTask {
     var down = store.plan().nodes(Seat::hasJoined);
     down.removeIf(node::isReachable);
     var dead = new TreeSet<>(down);
-    dead.removeIf(each -> node.downNanos(each) < deadAfterNanos);
+    dead.removeIf(each -> node.health().downNanos(each) < deadAfterNanos);
     down.addAll(awaitingZone(node.now()));
     return new Situation(store.plan(), store.groups(), down, dead, node.diskStates().fullNodes());
   }
@@ -194,7 +194,7 @@ public final class PlacerTask {
   /// The time until a node that is down counts as dead; 0 if it does. Empty if it never will.
   public OptionalLong deadInNanos(long other) {
     return store.plan().topology().isInUse() && deadAfterNanos != Long.MAX_VALUE
-        ? OptionalLong.of(Math.max(0, deadAfterNanos - node.downNanos(other)))
+        ? OptionalLong.of(Math.max(0, deadAfterNanos - node.health().downNanos(other)))
         : OptionalLong.empty();
   }
 

@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.consensus.Protocol;
 import io.quorate.node.Node;
+import io.quorate.node.PeerHealth.State;
 import io.quorate.simulation.scenarios.fixtures.ChangeScenario;
 import io.quorate.simulation.scenarios.fixtures.Variants;
 import io.quorate.simulation.trials.SicknessTrial.Sickness;
@@ -40,6 +41,10 @@ class SilentHostTest {
     follower = scenario.site(2);
   }
 
+  private State stateOfLeader() {
+    return nodeOf(follower.host).health().of(leader.id());
+  }
+
   private void fallSilent() {
     Sickness.SILENT_HOST.strike(world, leader, follower.host);
   }
@@ -59,7 +64,7 @@ class SilentHostTest {
     scenario.calls.await(scenario.put(follower, "default"));
     leader.pause(nanos);
     boolean isSilent =
-        world.runUntil(() -> nodeOf(follower.host).isSilent(leader.id()), MILLISECOND, nanos);
+        world.runUntil(() -> stateOfLeader() == State.SILENT, MILLISECOND, nanos);
     world.run(2 * SECOND);
     return isSilent;
   }
@@ -106,7 +111,7 @@ class SilentHostTest {
     assertThat(pauseLeader(400 * MILLISECOND)).isTrue();
 
     assertThat(scenario.cluster.checker.highestTerms()).isEqualTo(terms);
-    assertThat(nodeOf(follower.host).isSilent(leader.id())).isFalse();
+    assertThat(stateOfLeader()).isNotEqualTo(State.SILENT);
     assertThat(timeOfPut("default")).isLessThan(20 * MILLISECOND);
   }
 
