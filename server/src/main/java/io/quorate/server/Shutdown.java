@@ -122,7 +122,7 @@ final class Shutdown {
     parts.node.keepLeaders(LEADERS_STAY_MILLIS * MILLISECOND);
     boolean isUnderWay = false;
     for (var group : parts.node.groups()) {
-      isUnderWay |= parts.node.leaderChoice().resign(group);
+      isUnderWay |= parts.node.handOvers().resign(group);
     }
     return isUnderWay;
   }

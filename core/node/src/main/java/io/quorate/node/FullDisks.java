@@ -4,6 +4,7 @@ import io.quorate.consensus.ElectionEvent;
 import io.quorate.consensus.Era;
 import io.quorate.consensus.Quorum;
 import io.quorate.consensus.ReplicaId;
+import io.quorate.node.HandOvers.Reason;
 import io.quorate.node.messages.GroupMessage;
 import io.quorate.replica.ports.DiskRoom;
 import java.util.Collections;
@@ -41,9 +42,6 @@ public final class FullDisks {
 
   /// By the number of the group.
   private final Map<Integer, GrowthDecision> verdicts = new TreeMap<>();
-
-  /// When this node last began to hand each group over.
-  private final Map<Integer, Long> handOvers = new TreeMap<>();
 
   /// The groups led here whose voters with room were not in step at the last look.
   private Set<Integer> doubted = new TreeSet<>();
@@ -185,8 +183,6 @@ public final class FullDisks {
     if (!isFull || defaultBytes < 0) {
       defaultBytes = isFull ? node.group().replica().sizeBytes() : -1;
     }
-    long handOverNanos = node.leaderChoice().handOverNanos(node.group().replica().era().members());
-    handOvers.values().removeIf(since -> now - since > handOverNanos);
     for (var group : node.groups()) {
       var verdict = verdicts.get(group.number());
       if (isFull && verdict != null && verdict.spared.contains(node.id())) {
@@ -200,7 +196,7 @@ public final class FullDisks {
   private void spare(Group<?> group, GrowthDecision verdict, long now) {
     var replica = group.replica();
     if (group.isLeader()) {
-      handOver(group, now);
+      handOver(group);
     }
     if (group.isLeader() || isElecting(group)) {
       replica.follow(true);
@@ -218,21 +214,20 @@ public final class FullDisks {
 
   /// Whether the successor of this node may still need its vote.
   private boolean isElecting(Group<?> group) {
-    return handOvers.containsKey(group.number())
+    return node.handOvers().isLeavingFullDisk(group)
         && group.replica().isFollowing()
         && group.leadership().leader() == null;
   }
 
-  private void handOver(Group<?> group, long now) {
-    if (handOvers.containsKey(group.number())) {
+  private void handOver(Group<?> group) {
+    if (node.handOvers().isLeavingFullDisk(group)) {
       return;
     }
     node.leaderChoice()
         .successor(group, inStepWithRoom(group))
-        .ifPresent(voter -> {
-          handOvers.put(group.number(), now);
-          group.handOver(voter, new ElectionEvent.DiskFull(voter));
-        });
+        .ifPresent(voter ->
+            node.handOvers()
+                .start(group, voter, Reason.FULL_DISK, new ElectionEvent.DiskFull(voter)));
   }
 
   /// A node learns from `default` that a replica has moved away or should join again, and both free

@@ -3,7 +3,6 @@ package io.quorate.node;
 import io.quorate.consensus.ReplicaId;
 import io.quorate.consensus.Status;
 import io.quorate.node.PeerHealth.State;
-import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -45,12 +44,6 @@ public final class LeaderChoice {
   /// Whether a voter in the group's leader zone is up.
   boolean hasLeaderZone(Group<?> group) {
     return inLeaderZone(group).stream().anyMatch(voter -> node.isReachable(voter.node()));
-  }
-
-  /// How long a hand-over to one of these members may take at present. With its election, it needs
-  /// up to five round trips behind the data on the links.
-  public long handOverNanos(Collection<ReplicaId> targets) {
-    return node.timing().electionNanos() + 5 * node.links().backlogNanos(targets);
   }
 
   /// Whether the voter on a node is a good place for the leader.
@@ -108,17 +101,5 @@ public final class LeaderChoice {
     return since == null
         ? WARM_SECONDS
         : Math.min(WARM_SECONDS, (node.now() - since) / 1_000_000_000L);
-  }
-
-  /// Transfers the leadership of a group to its [#successor], if this node leads it.
-  ///
-  /// @return whether there is a successor
-  public boolean resign(Group<?> group) {
-    var next =
-        group.isLeader()
-            ? successor(group, voter -> !group.replica().isDown(voter))
-            : Optional.<ReplicaId>empty();
-    next.ifPresent(group::transferTo);
-    return next.isPresent();
   }
 }

@@ -5,11 +5,10 @@ import static java.util.Objects.requireNonNull;
 import io.quorate.consensus.ElectionEvent;
 import io.quorate.consensus.Input.Suspicion;
 import io.quorate.consensus.ReplicaId;
+import io.quorate.node.HandOvers.Reason;
 import io.quorate.node.messages.GroupMessage;
-import io.quorate.replica.ports.Setbacks;
 import io.quorate.replica.ports.Setbacks.Work;
 import java.util.Comparator;
-import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
@@ -45,8 +44,8 @@ final class LeaderSpread<R> {
   /// may fail again, or be stopped for the next step of a rolling restart.
   private static final int QUIET_TIMEOUTS = 5;
 
-  /// How long leaders stay after a disk has hung, and at most after hand-overs that have failed. A
-  /// disk that hangs again and again would otherwise stop the writes of the same groups each time.
+  /// How long leaders stay after a disk has hung. A disk that hangs again and again would otherwise
+  /// stop the writes of the same groups each time.
   private static final long TROUBLE_NANOS = 60_000_000_000L;
 
   /// The groups that may leave an unsuited node in one turn.
@@ -76,13 +75,6 @@ final class LeaderSpread<R> {
 
   /// When a link last broke or was opened.
   private long changedAt;
-
-  /// The groups that were handed over last, with their new leaders.
-  private final Map<Group<R>, ReplicaId> handedOver = new LinkedHashMap<>();
-
-  private long handedOverAt;
-  private int failedHandOvers;
-  private long staysUntil = Long.MIN_VALUE;
 
   LeaderSpread(Node<R> node) {
     this.node = node;
@@ -131,73 +123,47 @@ final class LeaderSpread<R> {
     if (node.groups().stream().anyMatch(each -> each.replica().isImpaired())) {
       node.keepLeaders(TROUBLE_NANOS);
     }
-    if (!haveHandOversEnded()) {
+    var handOvers = node.handOvers();
+    if (!handOvers.havePlannedEnded()) {
       return;
     }
     node.groups().forEach(this::explainLeaderZone);
     node.groups().stream()
         .filter(each -> !each.isLeader() || !node.sickNodes().isSick())
         .forEach(each -> each.replica().setbacks().onEnd(Work.SICK_LEADER));
-    if (now < staysUntil || !isQuietSince(changedAt)) {
+    if (!handOvers.mayStart(Reason.BALANCE) || !isQuietSince(changedAt)) {
       return;
     }
     boolean mayMove = now >= node.group().leadersStayUntil();
     leaveUnsuitedNode(mayMove);
-    if (handedOver.isEmpty() && mayMove && (busyTurns < BUSY_TURNS || !relieve())) {
+    if (handOvers.plannedCount() == 0 && mayMove && (busyTurns < BUSY_TURNS || !relieve())) {
       handOverOne();
     }
-    if (handedOver.isEmpty()) {
-      failedHandOvers = 0;
-      node.groups().forEach(each -> each.replica().setbacks().onEnd(Work.HAND_OVER));
+    if (handOvers.plannedCount() == 0) {
+      handOvers.forgetFailures();
     }
   }
 
-  /// Called in each tick while this node is sick. A hand-over over its bad links may well fail, so
-  /// the next attempt follows sooner than others do.
+  /// Hands over the groups that a better node can lead. Called in each tick while this node is sick.
   void leaveSickNode() {
     begin();
-    long timeout = node.timing().electionNanos();
-    if (!haveHandOversEnded()
-        || (failedHandOvers > 0
-            && node.now() - handedOverAt
-                < Setbacks.pauseAfter(failedHandOvers, timeout, TROUBLE_NANOS))) {
+    var handOvers = node.handOvers();
+    if (!handOvers.mayStart(Reason.SICKNESS)) {
       return;
     }
     for (var group : node.groups()) {
-      if (handedOver.size() < MAX_RETURNS
+      if (handOvers.plannedCount() < MAX_RETURNS
           && group.isLeader()
-          && node.now() - group.ledSince() >= timeout) {
+          && node.now() - group.ledSince() >= node.timing().electionNanos()) {
         sickLeader
             .moveOf(group, voter -> obstacleToLead(group, voter.node()) == null)
-            .ifPresent(move -> handOver(group, move.to(), move.why()));
+            .ifPresent(move -> handOvers.start(group, move.to(), Reason.SICKNESS, move.why()));
       }
     }
   }
 
   private void handOver(Group<R> group, ReplicaId to, ElectionEvent why) {
-    handedOver.put(group, to);
-    handedOverAt = node.now();
-    group.handOver(to, why);
-  }
-
-  /// Each attempt stops the writes of its group for a moment, so a pause follows one that has
-  /// failed.
-  private boolean haveHandOversEnded() {
-    handedOver.keySet().removeIf(group -> !group.isLeader());
-    if (handedOver.isEmpty()) {
-      return true;
-    } else if (node.now() - handedOverAt < node.leaderChoice().handOverNanos(handedOver.values())) {
-      return false;
-    }
-    handedOver.forEach((group, to) ->
-        group
-            .replica()
-            .setbacks()
-            .onFailure(Work.HAND_OVER, "PEER has not taken over in time", to.node()));
-    handedOver.clear();
-    staysUntil =
-        node.now() + Setbacks.pauseAfter(++failedHandOvers, TROUBLE_NANOS / 4, TROUBLE_NANOS);
-    return true;
+    node.handOvers().start(group, to, Reason.BALANCE, why);
   }
 
   /// Reports why this node still leads a group outside of its leader zone, unless it is only
@@ -386,7 +352,7 @@ final class LeaderSpread<R> {
     return node.leaderChoice().suitsClearly(group, other) && obstacleToLead(group, other) == null;
   }
 
-  /// Why another node should not take a group over, as a cause for [Setbacks]; null if it may.
+  /// Why another node should not take a group over, as a cause for `Setbacks`; null if it may.
   private @Nullable String obstacleToLead(Group<R> group, long other) {
     var replica = group.replica();
     var era = replica.era();

@@ -119,6 +119,7 @@ public final class Node<R> implements Scheduler {
   private final NodePorts ports;
   private final Timers timers = new Timers();
   private final LeaderSpread<R> leaderSpread = new LeaderSpread<>(this);
+  private final HandOvers handOvers = new HandOvers(this);
   private final LeaderChoice leaderChoice = new LeaderChoice(this);
   private final Checkpoints<R> checkpoints = new Checkpoints<>(this);
   private final List<Consumer<End>> endListeners = new ArrayList<>();
@@ -247,6 +248,10 @@ public final class Node<R> implements Scheduler {
 
   public LeaderChoice leaderChoice() {
     return leaderChoice;
+  }
+
+  public HandOvers handOvers() {
+    return handOvers;
   }
 
   /// From now on, checks regularly whether a group should have another leader. A node with one

@@ -47,7 +47,7 @@ public final class LeaderMoves {
         pauseNanos,
         () -> {
           long longest =
-              node.leaderChoice().handOverNanos(group.replica().voters())
+              node.handOvers().durationNanos(group.replica().voters())
                   + node.timing().electionNanos();
           if (node.now() - since < longest && moves.contains(move)) {
             awaitEnd(move, since, node.timing().heartbeatNanos());

@@ -184,7 +184,7 @@ class GroupSleepTest extends GroupFixture {
       assertSleeps(leader, healthy);
       world
           .host(leader)
-          .onLoop(() -> Scenario.nodeOf(world.host(leader)).leaderChoice().resign(before));
+          .onLoop(() -> Scenario.nodeOf(world.host(leader)).handOvers().resign(before));
       world.run(SECOND);
       assertThat(group(healthy).isLeader()).isTrue();
       world.host(healthy).onLoop(() -> group(healthy).transferTo(before.replica().id()));

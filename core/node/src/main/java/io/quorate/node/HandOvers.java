@@ -1,0 +1,130 @@
+package io.quorate.node;
+
+import io.quorate.consensus.ElectionEvent;
+import io.quorate.consensus.ReplicaId;
+import io.quorate.replica.ports.Setbacks;
+import io.quorate.replica.ports.Setbacks.Work;
+import java.util.Collection;
+import java.util.LinkedHashMap;
+import java.util.Map;
+
+/// Starts the hand-overs of the groups that this node leads, and decides when a further attempt may
+/// follow. Each attempt stops the writes of its group for a moment.
+///
+/// Other classes only find a [Reason], and [LeaderChoice] ranks the successors. A hand-over that an
+/// operator asks for, or that precedes a stop, waits for nothing and is not repeated.
+public final class HandOvers {
+  /// Why a group is handed over.
+  enum Reason {
+    /// [LeaderSpread] has found a better place. A failure pauses these for 15 to 60 seconds.
+    BALANCE,
+
+    /// [SickLeader] leaves this node. Bad links may well make that fail, so the pause after a
+    /// failure begins at only one election timeout.
+    SICKNESS,
+
+    /// [FullDisks] leaves this node. The group grows meanwhile, so there is no pause.
+    FULL_DISK
+  }
+
+  /// The longest pause after hand-overs that have failed.
+  private static final long MAX_PAUSE_NANOS = 60_000_000_000L;
+
+  private final Node<?> node;
+
+  /// The successors of the hand-overs for balance and sickness that are under way.
+  private final Map<Group<?>, ReplicaId> planned = new LinkedHashMap<>();
+
+  /// When each hand-over for a full disk began.
+  private final Map<Group<?>, Long> forFullDisk = new LinkedHashMap<>();
+
+  private long plannedAt;
+  private int failures;
+  private long balanceWaitsUntil = Long.MIN_VALUE;
+
+  HandOvers(Node<?> node) {
+    this.node = node;
+  }
+
+  /// How long a hand-over to one of these members may take at present. With its election, it needs
+  /// up to five round trips behind the data on the links.
+  public long durationNanos(Collection<ReplicaId> targets) {
+    return node.timing().electionNanos() + 5 * node.links().backlogNanos(targets);
+  }
+
+  /// Whether the last planned hand-overs have ended, and the pause after a failure is over.
+  boolean mayStart(Reason reason) {
+    long now = node.now();
+    long firstPause = node.timing().electionNanos();
+    return switch (reason) {
+      case BALANCE -> havePlannedEnded() && now >= balanceWaitsUntil;
+      case SICKNESS ->
+          havePlannedEnded()
+              && (failures == 0
+                  || now - plannedAt >= Setbacks.pauseAfter(failures, firstPause, MAX_PAUSE_NANOS));
+      case FULL_DISK -> true;
+    };
+  }
+
+  /// @param why the event for the log
+  void start(Group<?> group, ReplicaId to, Reason reason, ElectionEvent why) {
+    if (reason == Reason.FULL_DISK) {
+      forFullDisk.put(group, node.now());
+    } else {
+      planned.put(group, to);
+      plannedAt = node.now();
+    }
+    group.handOver(to, why);
+  }
+
+  /// Hands a group over to its best successor at once, if this node leads it.
+  ///
+  /// @return whether there is a successor
+  public boolean resign(Group<?> group) {
+    if (!group.isLeader()) {
+      return false;
+    }
+    var next = node.leaderChoice().successor(group, voter -> !group.replica().isDown(voter));
+    next.ifPresent(group::transferTo);
+    return next.isPresent();
+  }
+
+  /// The number of hand-overs for balance and sickness that are under way.
+  int plannedCount() {
+    return planned.size();
+  }
+
+  /// Whether a hand-over for a full disk has begun so recently that its election may still run.
+  boolean isLeavingFullDisk(Group<?> group) {
+    if (!forFullDisk.isEmpty()) {
+      long nanos = durationNanos(node.group().replica().era().members());
+      forFullDisk.values().removeIf(since -> node.now() - since > nanos);
+    }
+    return forFullDisk.containsKey(group);
+  }
+
+  /// No group needs to move, so earlier failures no longer count.
+  void forgetFailures() {
+    failures = 0;
+    node.groups().forEach(each -> each.replica().setbacks().onEnd(Work.HAND_OVER));
+  }
+
+  /// Counts the planned hand-overs as failed once they have taken too long.
+  boolean havePlannedEnded() {
+    planned.keySet().removeIf(group -> !group.isLeader());
+    if (planned.isEmpty()) {
+      return true;
+    } else if (node.now() - plannedAt < durationNanos(planned.values())) {
+      return false;
+    }
+    planned.forEach((group, to) ->
+        group
+            .replica()
+            .setbacks()
+            .onFailure(Work.HAND_OVER, "PEER has not taken over in time", to.node()));
+    planned.clear();
+    balanceWaitsUntil =
+        node.now() + Setbacks.pauseAfter(++failures, MAX_PAUSE_NANOS / 4, MAX_PAUSE_NANOS);
+    return true;
+  }
+}
