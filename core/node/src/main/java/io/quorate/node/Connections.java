@@ -122,10 +122,13 @@ final class Connections {
       }
       silentHosts.watch(now, leaders);
     }
-    int silent = silentHosts.nodes().size();
+    var silent = silentHosts.nodes();
     silentHosts.turn(now);
-    if (silentHosts.nodes().size() > silent) {
+    if (silentHosts.nodes().size() > silent.size()) {
       node.leaderSpread().onLivenessChange();
+      silentHosts.nodes().stream()
+          .filter(each -> !silent.contains(each))
+          .forEach(links.cutLinks::onSilent);
     }
   }
 

@@ -33,6 +33,7 @@ final class PeerLinks implements Links {
   final Backlogs backlogs;
   final Lags lags;
   final SickNodes sickNodes;
+  final CutLinks cutLinks;
 
   PeerLinks(Node<?> node, NodePorts ports, long tickNanos) {
     this.node = node;
@@ -48,11 +49,13 @@ final class PeerLinks implements Links {
             tickNanos,
             (to, message) -> node.group().sendToOthers(message, other -> other == to));
     this.lags = new Lags(node::id, this::report);
+    this.cutLinks = new CutLinks(node, network, this);
     this.sickNodes =
         new SickNodes(
             node::id,
             lags,
             distances,
+            cutLinks::isCut,
             node.timing(),
             each -> node.members().label(each),
             node::log);
@@ -73,18 +76,30 @@ final class PeerLinks implements Links {
   private void tick(long dueAt) {
     long now = node.now();
     node.after(tickNanos, () -> tick(now + tickNanos));
-    var nodes = node.members().nodes().keySet();
     var lagging = new TreeMap<Long, Long>();
-    var measured = new TreeMap<Long, Long>();
-    for (long other : nodes) {
+    for (long other : node.members().nodes().keySet()) {
       if (other != node.id()) {
-        measured.put(other, node.isReachable(other) ? network.roundTripNanos(other) : 0);
         lagging.put(other, lagOf(now, other));
         backlogs.tick(other);
       }
     }
     lags.onMeasured(now, now - dueAt, lagging);
-    distances.onMeasured(now, measured, lags.hasTrouble() && !node.table().isWithheld());
+    judge(now);
+  }
+
+  /// Updates the round trips, and hands over the groups of this node if it is sick.
+  void judge(long now) {
+    var nodes = node.members().nodes().keySet();
+    var measured = new TreeMap<Long, Long>();
+    boolean isWanted = lags.hasTrouble();
+    for (long other : nodes) {
+      if (other != node.id()) {
+        boolean isCut = cutLinks.isCut(other);
+        isWanted |= isCut;
+        measured.put(other, node.isReachable(other) && !isCut ? network.roundTripNanos(other) : 0);
+      }
+    }
+    distances.onMeasured(now, measured, isWanted && !node.table().isWithheld());
     sickNodes.judge(now, nodes, nodes.stream().filter(each -> !node.isLearner(each)).toList());
     if (sickNodes.isSick()) {
       node.leaderSpread().leaveSickNode();
@@ -111,6 +126,14 @@ final class PeerLinks implements Links {
     return isFull && !isLossy && network.roundTripNanos(other) > 0 ? 0 : lag;
   }
 
+  /// Sends the round trips and delays of this node to the others, even if none is notable.
+  void reportNow() {
+    if (!node.table().isWithheld()) {
+      distances.report(node.now());
+      lags.report(node.now());
+    }
+  }
+
   /// Sends a message that the other node returns.
   void probe(long other) {
     node.group().sendToOthers(new GroupMessage.Probe(node.now(), false), each -> each == other);
@@ -119,7 +142,11 @@ final class PeerLinks implements Links {
   void onMessage(long from, GroupMessage.OfLinks message) {
     switch (message) {
       case GroupMessage.Probe probe -> backlogs.onProbe(from, probe);
-      case GroupMessage.ProbeReturned(long sentAt) -> backlogs.onReturned(from, sentAt);
+      case GroupMessage.ProbeReturned(long sentAt) -> {
+        backlogs.onReturned(from, sentAt);
+        cutLinks.onProbeReturned(from);
+      }
+      case GroupMessage.CutOff report -> cutLinks.onReport(from, report);
       case GroupMessage.RoundTrips(var nanos) -> distances.onRow(node.now(), from, nanos);
       case GroupMessage.Delays delays -> lags.onReport(node.now(), from, delays);
     }

@@ -99,11 +99,16 @@ public final class Distances implements Proximity {
     boolean isNotable = isWanted || isFar(longest) || now - completeAt > REPORT_NANOS;
     boolean isOutdated = now < reportAt + VALID_NANOS && !own.keySet().equals(reported);
     if ((isNotable && now >= reportAt) || isOutdated) {
-      reportAt = now + REPORT_NANOS;
-      reported = own.keySet();
-      toOthers.accept(new GroupMessage.RoundTrips(own));
+      report(now);
     }
     rows.values().forEach(row -> longest = Math.max(longest, longestOf(row.nanos)));
+  }
+
+  /// Sends this node's row to the others.
+  public void report(long now) {
+    reportAt = now + REPORT_NANOS;
+    reported = own.keySet();
+    toOthers.accept(new GroupMessage.RoundTrips(own));
   }
 
   private static SortedMap<Long, Long> withoutMissing(SortedMap<Long, Long> row) {

@@ -63,10 +63,16 @@ public final class Lags {
     onReport(now, self.getAsLong(), own);
     reports.values().removeIf(heard -> now - heard.at > VALID_NANOS);
     if ((hasTrouble() || hasToldTrouble) && now >= reportAt) {
-      reportAt = now + REPORT_NANOS;
-      hasToldTrouble = isNotable(own);
-      toOthers.accept(own);
+      report(now);
     }
+  }
+
+  /// Sends this node's last measurement to the others.
+  public void report(long now) {
+    var own = reportOf(self.getAsLong());
+    reportAt = now + REPORT_NANOS;
+    hasToldTrouble = isNotable(own);
+    toOthers.accept(own);
   }
 
   public void onReport(long now, long node, GroupMessage.Delays delays) {

@@ -10,6 +10,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.LongFunction;
+import java.util.function.LongPredicate;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -19,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 /// - A node is *slow* if its [lag][Lags] has been much worse than that of another node for five
 ///   seconds. So if all nodes are slow, none counts as slow.
 /// - This node is *half connected* if it has lacked a link for three seconds, to a node that others
-///   reach.
+///   reach. If a third node has confirmed that the link is cut, it counts at once.
 public final class SickNodes {
   /// Why a node is sick.
   public enum Cause {
@@ -77,6 +78,7 @@ public final class SickNodes {
   private final LongSupplier self;
   private final Lags lags;
   private final Distances distances;
+  private final LongPredicate isCut;
   private final long timeoutNanos;
   private final LongFunction<String> names;
   private final Consumer<String> log;
@@ -93,16 +95,19 @@ public final class SickNodes {
 
   private long movedAt;
 
+  /// @param isCut whether a third node has confirmed that the link to a node is cut
   public SickNodes(
       LongSupplier self,
       Lags lags,
       Distances distances,
+      LongPredicate isCut,
       Self.Timing timing,
       LongFunction<String> names,
       Consumer<String> log) {
     this.self = self;
     this.lags = lags;
     this.distances = distances;
+    this.isCut = isCut;
     this.timeoutNanos = Math.max(timing.electionNanos(), LinkLag.PING_NANOS);
     this.names = names;
     this.log = log;
@@ -159,7 +164,8 @@ public final class SickNodes {
     missing = nodes.stream().filter(distances::isReachedOnlyByOthers).toList();
     missingSince = missing.isEmpty() ? NEVER : Math.min(missingSince, now);
     boolean was = isHalfConnected;
-    isHalfConnected = !missing.isEmpty() && now - missingSince >= MISSING_TIMEOUTS * timeoutNanos;
+    boolean hasLasted = !missing.isEmpty() && now - missingSince >= MISSING_TIMEOUTS * timeoutNanos;
+    isHalfConnected = hasLasted || missing.stream().anyMatch(isCut::test);
     if (isHalfConnected && !was) {
       log.accept(describeMissing());
     }

@@ -140,6 +140,10 @@ public sealed interface GroupMessage {
 
   record ProbeReturned(long sentAt) implements OfLinks {}
 
+  /// A follower has found the host of its leader silent: see `CutLinks`. It needs the level
+  /// `REVISION_FLOOR`.
+  record CutOff(long follower, long leader) implements OfLinks {}
+
   /// The sender's row of the `Distances`, by node.
   record RoundTrips(SortedMap<Long, Long> nanos) implements OfLinks {}
 
@@ -202,6 +206,7 @@ public sealed interface GroupMessage {
       case LacksRoom _ -> 36;
       case Delays _ -> 37;
       case LacksMemory _ -> 38;
+      case CutOff _ -> 39;
     };
   }
 
@@ -278,6 +283,10 @@ public sealed interface GroupMessage {
               out.bool(isReceiving);
             }
             case ProbeReturned(long sentAt) -> out.u64(sentAt);
+            case CutOff(long follower, long leader) -> {
+              out.u64(follower);
+              out.u64(leader);
+            }
             case RoundTrips(var nanos) -> writeByNode(nanos, out);
             case Delays(long loopNanos, long flushNanos, var links) -> {
               out.varint(loopNanos);
@@ -347,6 +356,7 @@ public sealed interface GroupMessage {
             case 36 -> new LacksRoom();
             case 37 -> new Delays(in.count(), in.count(), readByNode(in));
             case 38 -> new LacksMemory();
+            case 39 -> new CutOff(in.u64(), in.u64());
             default -> throw new MalformedException("unknown kind of group message: " + kind);
           };
         }

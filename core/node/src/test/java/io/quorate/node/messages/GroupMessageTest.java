@@ -52,6 +52,7 @@ class GroupMessageTest {
                   new GroupMessage.AskRejoin(),
                   new GroupMessage.LacksRoom(),
                   new GroupMessage.LacksMemory(),
+                  new GroupMessage.CutOff(7, -3),
                   new GroupMessage.AskTerm(7),
                   new GroupMessage.Term(7, 2, 1_025, -1),
                   new GroupMessage.Probe(-5, true),

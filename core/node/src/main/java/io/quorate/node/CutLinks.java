@@ -1,0 +1,101 @@
+package io.quorate.node;
+
+import io.quorate.base.FeatureLevel;
+import io.quorate.node.PeerHealth.State;
+import io.quorate.node.messages.GroupMessage;
+import io.quorate.node.peers.Network;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.LongPredicate;
+
+/// Lets a leader find out within a few heartbeats that its link to a follower is cut.
+///
+/// The leader alone cannot tell a cut link from a dead follower, so it needs a *witness*:
+///
+/// 1. A follower that finds its leader silent reports that to the other voters of `default`.
+/// 2. Each of them probes the follower. If the probe returns, it passes the report on to the leader.
+/// 3. If the follower's host acknowledges nothing to the leader either, the link counts as cut. The
+///    leader is then half connected, and [SickLeader] hands its groups over.
+///
+/// If a report is lost, the leader finds the missing link some seconds later, from its timeout.
+final class CutLinks {
+  /// A link that has acknowledged data within this time works.
+  private static final long UNACKNOWLEDGED_NANOS = 80_000_000;
+
+  /// Election timeouts for which a report holds. By then, the link has timed out or recovered.
+  private static final int VALID_TIMEOUTS = 10;
+
+  /// A leader accepts only one report of each follower in this time. A follower that loses packets
+  /// on all its links could otherwise move the leaders again and again.
+  private static final long PAUSE_NANOS = 600_000_000_000L;
+
+  private final Node<?> node;
+  private final Network network;
+  private final PeerLinks links;
+
+  /// As a witness: the reports that wait for a probe, by follower.
+  private final Map<Long, Map<Long, GroupMessage.CutOff>> probed = new TreeMap<>();
+
+  /// As a leader: when the last report of each follower was accepted.
+  private final Map<Long, Long> acceptedAt = new TreeMap<>();
+
+  CutLinks(Node<?> node, Network network, PeerLinks links) {
+    this.node = node;
+    this.network = network;
+    this.links = links;
+  }
+
+  /// This node has found the host of a leader silent.
+  void onSilent(long leader) {
+    var era = node.group().replica().era();
+    send(
+        new GroupMessage.CutOff(node.id(), leader),
+        other -> other != leader && era.hasVoterOn(other));
+  }
+
+  void onReport(long from, GroupMessage.CutOff report) {
+    if (from == report.follower()) {
+      probed.computeIfAbsent(from, _ -> new TreeMap<>()).put(report.leader(), report);
+      links.probe(from);
+    } else if (report.leader() == node.id() && isStalled(report.follower())) {
+      var last = acceptedAt.get(report.follower());
+      if (last == null || node.now() - last >= PAUSE_NANOS) {
+        acceptedAt.put(report.follower(), node.now());
+      }
+      links.judge(node.now());
+    }
+  }
+
+  void onProbeReturned(long from) {
+    var reports = probed.remove(from);
+    if (reports == null) {
+      return;
+    }
+    reports.forEach((leader, report) -> {
+      if (!node.health().of(leader).isWorseThan(State.SLOW)) {
+        links.reportNow(); // the leader hands over only to a node whose links it knows
+        send(report, other -> other == leader);
+      }
+    });
+  }
+
+  /// Whether a witness has confirmed that the link to a node is cut, and it still is.
+  boolean isCut(long other) {
+    var at = acceptedAt.get(other);
+    return at != null
+        && node.now() - at < VALID_TIMEOUTS * node.timing().electionNanos()
+        && isStalled(other);
+  }
+
+  private boolean isStalled(long other) {
+    long roundTrip = network.roundTripNanos(other);
+    return roundTrip == 0 || network.unacknowledgedNanos(other) > roundTrip + UNACKNOWLEDGED_NANOS;
+  }
+
+  private void send(GroupMessage.CutOff report, LongPredicate isMeant) {
+    if (!node.table().isWithheld()) {
+      long level = FeatureLevel.REVISION_FLOOR.number();
+      node.group().sendToOthers(report, isMeant.and(other -> node.supports(other, level)));
+    }
+  }
+}
