@@ -20,8 +20,10 @@ import org.jspecify.annotations.Nullable;
 /// collected, and merged into it when it is asked for. A list may still be outdated, so each read
 /// compares its `pzxid`.
 final class ChildLists {
+  /// One list may take all of this, because ZooKeeper's clients accept lists of up to 1 MiB.
   private static final int MAX_BYTES = 1 << 20;
-  private static final int MAX_LIST_BYTES = MAX_BYTES / 8;
+
+  private static final int MAX_CHANGE_BYTES = MAX_BYTES / 8;
 
   /// A list is dropped if it gets this many changes and no read.
   private static final int MAX_CHANGES = 256;
@@ -139,7 +141,8 @@ final class ChildLists {
         OVERHEAD + parent.length() + (known.list == null ? 0L : known.list.names().length());
     bytes += listBytes + known.changeBytes - known.bytes;
     known.bytes = listBytes + known.changeBytes;
-    if (Math.max(listBytes, known.changeBytes) > MAX_LIST_BYTES
+    if (known.bytes > MAX_BYTES
+        || known.changeBytes > MAX_CHANGE_BYTES
         || known.changes.size() > MAX_CHANGES) {
       lists.remove(parent);
       bytes -= known.bytes;

@@ -47,10 +47,18 @@ class ChildListsTest {
   }
 
   @Test
-  void listThatGrowsLargeIsDropped() {
+  void listThatAClientAcceptsNeedsOnlyOneScan() {
+    scan("/a", 1_000_000);
+    assertThat(knows("/a")).isTrue();
+  }
+
+  @Test
+  void listThatGrowsTooLargeIsDroppedAlone() {
+    scan("/small", 10);
     scan("/a", 10);
-    scan("/a", 200_000);
+    scan("/a", 1_100_000);
     assertThat(knows("/a")).isFalse();
+    assertThat(knows("/small")).isTrue();
   }
 
   private static final Bytes PARENT = Bytes.utf8("/lock");
