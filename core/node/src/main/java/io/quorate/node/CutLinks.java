@@ -13,7 +13,8 @@ import java.util.function.LongPredicate;
 /// The leader alone cannot tell a cut link from a dead follower, so it needs a *witness*:
 ///
 /// 1. A follower that finds its leader silent reports that to the other voters of `default`.
-/// 2. Each of them probes the follower. If the probe returns, it passes the report on to the leader.
+/// 2. Each of them probes the follower. If the probe returns, it passes the report on to the
+///    leader.
 /// 3. If the follower's host acknowledges nothing to the leader either, the link counts as cut. The
 ///    leader is then half connected, and [SickLeader] hands its groups over.
 ///

@@ -144,7 +144,8 @@ final class LeaderSpread<R> {
     }
   }
 
-  /// Hands over the groups that a better node can lead. Called in each tick while this node is sick.
+  /// Hands over the groups that a better node can lead. Called in each tick while this node is
+  /// sick.
   void leaveSickNode() {
     begin();
     var handOvers = node.handOvers();

@@ -13,7 +13,8 @@ import java.util.function.Function;
 final class ClientMeters {
   private ClientMeters() {}
 
-  static void register(MeterRegistry registry, QuorateClient client, ClusterReachability connection) {
+  static void register(
+      MeterRegistry registry, QuorateClient client, ClusterReachability connection) {
     Gauge.builder("quorate.client.connected", connection, each -> each.state().isUp() ? 1 : 0)
         .description("1 if a node with a quorum answers")
         .register(registry);

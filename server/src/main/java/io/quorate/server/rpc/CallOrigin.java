@@ -31,7 +31,8 @@ public record CallOrigin(
     boolean isVouchedFor,
     @Nullable ClientConnection connection) {
   private static final Attributes.Key<CallOrigin> KEY = Attributes.Key.create("quorate-caller");
-  private static final CallOrigin UNKNOWN = new CallOrigin("", null, null, false, null, false, null);
+  private static final CallOrigin UNKNOWN =
+      new CallOrigin("", null, null, false, null, false, null);
 
   /// The attributes of a call over HTTP. Its certificate names no user of the cluster, because it
   /// may be that of a proxy (etcd-A18).

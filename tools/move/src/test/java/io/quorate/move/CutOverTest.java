@@ -232,13 +232,15 @@ class CutOverTest {
     assertThat(world.cutOver(new EtcdInventory.Ignored(List.of(), List.of("http://e1:2379"))))
         .as("three members are unseen, so the admission and the APIs are unchecked too")
         .contains("5 problems");
-    assertThat(world.cutOver(new EtcdInventory.Ignored(List.of("e2"), List.of()))).contains("1 problem");
+    assertThat(world.cutOver(new EtcdInventory.Ignored(List.of("e2"), List.of())))
+        .contains("1 problem");
     assertThat(world.cutOver(new EtcdInventory.Ignored(List.of("e4"), List.of())))
         .contains("exactly one of e1 (a1), e2");
     assertThat(world.etcd.alarms).isEmpty();
 
     world.operatorsMembers = world.operatorsMembers.reversed();
-    assertThat(world.cutOver(new EtcdInventory.Ignored(List.of("e2", "00A3"), List.of()))).isEmpty();
+    assertThat(world.cutOver(new EtcdInventory.Ignored(List.of("e2", "00A3"), List.of())))
+        .isEmpty();
     assertOpen(world);
   }
 

@@ -47,7 +47,8 @@ final class PassphraseOption {
       var bytes = new ByteArrayInputStream(in.readNBytes(MAX_BYTES));
       return new YamlUnicodeReader(bytes).readAllAsString();
     } catch (CharacterCodingException e) {
-      throw new UsageException("--passphrase-file %s is not text: save it as UTF-8".formatted(file));
+      throw new UsageException(
+          "--passphrase-file %s is not text: save it as UTF-8".formatted(file));
     } catch (IOException e) {
       throw new UsageException(
           "cannot read --passphrase-file %s: %s".formatted(file, FileErrors.reason(file, e)));

@@ -1,7 +1,7 @@
 package io.quorate.cli.admin.backup;
 
-import io.quorate.archive.replay.Progress;
 import io.quorate.archive.replay.ArchiveReplay;
+import io.quorate.archive.replay.Progress;
 import io.quorate.services.peers.Step;
 import java.nio.file.Path;
 import java.util.HashSet;

@@ -83,7 +83,7 @@ class CalmLeadersTest {
     world.run(2 * SECOND);
 
     var node = nodeOf(host);
-    host.onLoop(() -> node.groups().forEach(node.leaderChoice()::resign));
+    host.onLoop(() -> node.groups().forEach(node.handOvers()::resign));
 
     assertThat(getsGroupWithin(host, 10 * SECOND)).isFalse();
   }

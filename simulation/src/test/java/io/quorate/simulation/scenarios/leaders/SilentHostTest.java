@@ -63,8 +63,7 @@ class SilentHostTest {
   private boolean pauseLeader(long nanos) {
     scenario.calls.await(scenario.put(follower, "default"));
     leader.pause(nanos);
-    boolean isSilent =
-        world.runUntil(() -> stateOfLeader() == State.SILENT, MILLISECOND, nanos);
+    boolean isSilent = world.runUntil(() -> stateOfLeader() == State.SILENT, MILLISECOND, nanos);
     world.run(2 * SECOND);
     return isSilent;
   }

@@ -397,7 +397,8 @@ public final class ArchiveReplay implements Closeable {
     return groups.values().stream()
         .anyMatch(each ->
             each.applied() > logged.getOrDefault(each.number(), Position.START).index()
-                && (each.number() == ClusterPlan.DEFAULT_GROUP || logged.containsKey(each.number())));
+                && (each.number() == ClusterPlan.DEFAULT_GROUP
+                    || logged.containsKey(each.number())));
   }
 
   /// See [Mark#lagMillis].

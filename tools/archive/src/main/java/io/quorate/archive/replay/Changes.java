@@ -117,7 +117,11 @@ public final class Changes implements ArchiveReplay.Observer {
 
   /// Replays some log files of a stretch. After damage, it continues with the next generation.
   private void search(
-      ArchiveReplay.Ports ports, Catalog catalog, List<Generation> generations, long first, long last)
+      ArchiveReplay.Ports ports,
+      Catalog catalog,
+      List<Generation> generations,
+      long first,
+      long last)
       throws IOException {
     long next =
         generations.stream()

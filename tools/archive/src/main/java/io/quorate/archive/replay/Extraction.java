@@ -52,7 +52,11 @@ public final class Extraction implements Closeable {
 
   /// @param id its revision ends the selected group, unless it is 0
   private Extraction(
-      ArchiveReplay.Ports ports, Catalog catalog, Generation generation, MomentId id, Selection selection)
+      ArchiveReplay.Ports ports,
+      Catalog catalog,
+      Generation generation,
+      MomentId id,
+      Selection selection)
       throws IOException {
     this.ports = ports;
     this.catalog = catalog;
@@ -76,7 +80,8 @@ public final class Extraction implements Closeable {
   /// @param group null for the groups of the id
   /// @throws ArchiveException if the moment cannot be restored
   public static Extraction of(
-      ArchiveReplay.Ports ports, Catalog catalog, MomentId id, @Nullable String group) throws IOException {
+      ArchiveReplay.Ports ports, Catalog catalog, MomentId id, @Nullable String group)
+      throws IOException {
     var moments = new Moments(catalog);
     var why = moments.lacks(id);
     var candidates = moments.leadingTo(id);
@@ -211,7 +216,8 @@ public final class Extraction implements Closeable {
   /// @param group null for all groups
   /// @throws ArchiveException unless exactly one moment has that time, and can be restored
   public static Extraction at(
-      ArchiveReplay.Ports ports, Catalog catalog, long time, @Nullable String group) throws IOException {
+      ArchiveReplay.Ports ports, Catalog catalog, long time, @Nullable String group)
+      throws IOException {
     var extraction = of(ports, catalog, new Moments(catalog).at(time), group);
     if (time - extraction.time() > USUAL_WAIT_MILLIS) {
       ports

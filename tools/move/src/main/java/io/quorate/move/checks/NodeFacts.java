@@ -21,7 +21,8 @@ import java.util.stream.Stream;
 /// @param urls those that it advertises, first those with TLS
 /// @param quota in bytes, for the group of the move
 /// @param hasGateway whether it serves the API as JSON
-record NodeFacts(String name, List<Url> urls, TakeoversResponse report, long quota, boolean hasGateway) {
+record NodeFacts(
+    String name, List<Url> urls, TakeoversResponse report, long quota, boolean hasGateway) {
   /// Asks all nodes. Those that do not answer are left out.
   static List<NodeFacts> askAll(Target target, Findings findings) {
     var nodes = new ArrayList<NodeFacts>();

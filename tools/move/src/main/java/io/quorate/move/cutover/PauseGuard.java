@@ -1,14 +1,14 @@
 package io.quorate.move.cutover;
 
 import io.quorate.api.StatusResponse;
-import io.quorate.move.calls.MemberClient;
 import io.quorate.move.calls.Etcd;
 import io.quorate.move.calls.EtcdLeases;
 import io.quorate.move.calls.EtcdUsers;
+import io.quorate.move.calls.MemberClient;
 import io.quorate.move.calls.Pause;
 import io.quorate.move.calls.Target;
-import io.quorate.move.checks.OldAddress;
 import io.quorate.move.checks.EtcdInventory;
+import io.quorate.move.checks.OldAddress;
 import io.quorate.move.copy.Feeder;
 import io.quorate.move.copy.Migration;
 import io.quorate.move.ports.MoveException;
