@@ -8,6 +8,7 @@ import io.quorate.base.accounts.Requester;
 import io.quorate.store.etcd.request.Outcome;
 import io.quorate.store.etcd.request.Request;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
@@ -20,6 +21,24 @@ class AbandonedReadsTest {
   private final Request.Range all = StoreHarness.parsed(StoreHarness.rangeOf("k", "l"));
   private final List<Outcome> answers = new ArrayList<>();
   private final AtomicInteger steps = new AtomicInteger();
+
+  /// Its clock passes one nanosecond for each answer.
+  private final AccountTree accounts =
+      new AccountTree(
+          1L << 30,
+          100,
+          new AccountTree.Ports() {
+            @Override
+            public long now() {
+              return answers.size();
+            }
+
+            @Override
+            public void after(long delayNanos, Runnable action) {}
+
+            @Override
+            public void log(String line) {}
+          });
 
   AbandonedReadsTest() {
     store.fill("k", KEYS);
@@ -36,25 +55,8 @@ class AbandonedReadsTest {
     assertThat(answers).hasSize(100).hasOnlyElementsOfType(Outcome.Failed.class);
   }
 
-  /// The clock passes one nanosecond for each answer.
   @Test
   void callersTakeTurnsAndLateReadsAreRefused() {
-    var accounts =
-        new AccountTree(
-            1L << 30,
-            100,
-            new AccountTree.Ports() {
-              @Override
-              public long now() {
-                return answers.size();
-              }
-
-              @Override
-              public void after(long delayNanos, Runnable action) {}
-
-              @Override
-              public void log(String line) {}
-            });
     var flood = accounts.connect("flood", () -> {}).open(0);
     flood.setTimeout(40);
     for (int i = 0; i < 100; i++) {
@@ -69,6 +71,41 @@ class AbandonedReadsTest {
     assertThat(answers).filteredOn(Outcome.Done.class::isInstance).hasSizeBetween(20, 30);
     assertThat(answers).contains(new Outcome.Failed(Failure.TOO_MANY_REQUESTS));
     assertThat(answeredAfter).singleElement().matches(count -> count < 10);
+  }
+
+  @Test
+  void cheapReadsOvertakeExpensiveOnes() {
+    var flood = Requester.of(accounts.connect("flood", () -> {}).open(0), () -> false);
+    var neighbour = Requester.of(accounts.connect("neighbour", () -> {}).open(0), () -> false);
+    // This list is a short read, but takes most of a batch.
+    for (int i = 0; i < 12; i++) {
+      store.put("v" + i, "x".repeat(20_000));
+    }
+    store.flush();
+    var page = StoreHarness.parsed(StoreHarness.rangeOf("v", "w"));
+    var few = StoreHarness.parsed(StoreHarness.rangeOf("u", "v"));
+    var answeredAfter = new ArrayList<Integer>();
+    Runnable askForFew =
+        () -> store.store.reads().range(few, neighbour, _ -> answeredAfter.add(answers.size()));
+    for (int i = 0; i < 500; i++) {
+      store
+          .store
+          .reads()
+          .range(
+              page,
+              flood,
+              answer -> {
+                answers.add(answer);
+                if (answers.size() == 100) {
+                  Collections.nCopies(100, askForFew).forEach(Runnable::run);
+                }
+              });
+    }
+    store.settle();
+
+    assertThat(answeredAfter).hasSize(100);
+    assertThat(answeredAfter.getFirst()).as("pages before the first cheap read").isLessThan(120);
+    assertThat(answeredAfter.getLast()).as("pages before the last cheap read").isLessThan(140);
   }
 
   @Test

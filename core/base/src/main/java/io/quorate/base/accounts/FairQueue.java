@@ -100,6 +100,19 @@ public final class FairQueue<T> {
     parent.turns.add(lane);
   }
 
+  /// Adds to the price of work that was taken, once its real cost is known. That delays the waiting
+  /// work of the same accounts.
+  public void surcharge(Charge charge, long price) {
+    for (var account = charge.account(); account != null; account = account.parent()) {
+      var lane = lanes.get(account);
+      if (lane != null) {
+        var parent = laneOf(account.parent(), 0);
+        parent.turns.remove(lane);
+        lineUp(lane, parent, lane.used + price);
+      }
+    }
+  }
+
   /// Removes the work whose turn it is. The queue must not be empty.
   public Turn<T> take() {
     var entry = only != null ? only : takeFrom(root);

@@ -54,6 +54,18 @@ class FairQueueTest {
   }
 
   @Test
+  void surchargeDelaysTheOtherConnectionsOfItsGroup() {
+    var done = call("costly");
+    add(call("costly"), 1, "costly", 100);
+    add(call("cheap"), 1, "cheap", 100);
+
+    queue.surcharge(done, 50);
+
+    assertThat(take(50)).containsOnly("cheap");
+    assertThat(Collections.frequency(take(20), "costly")).isEqualTo(10);
+  }
+
+  @Test
   void idleAccountSavesNoCredit() {
     add(call("busy"), 10, "busy", 1_000);
     take(500);

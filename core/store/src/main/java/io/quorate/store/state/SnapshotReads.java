@@ -27,10 +27,14 @@ import org.jspecify.annotations.Nullable;
 /// The cost of a read is not known in advance. So it is first tried as a short read, with a limit
 /// on its work. If it reaches the limit, it starts again in the next lane, which has other workers
 /// and a higher limit. A list whose size the spans know leaves a lane before it has read a key. A
-/// read whose caller has gone stops, whether it waits or runs. The callers of a lane take turns.
+/// read whose caller has gone stops, whether it waits or runs. The callers of a lane take turns,
+/// and a read that was expensive delays the next reads of its caller.
 final class SnapshotReads {
   /// How many short reads share one snapshot. Under load this saves a thread hand-off per read.
   private static final int MAX_BATCH = 64;
+
+  /// A batch has room for at least this many short reads.
+  private static final int MIN_BATCH = 4;
 
   /// Once the answers reach this size, the remaining reads wait for the next snapshot.
   private static final long MAX_BATCH_BYTES = 1 << 20;
@@ -64,8 +68,12 @@ final class SnapshotReads {
   /// @param handOver runs on the loop
   private record Answer(long bytes, Runnable handOver) {}
 
+  /// @param price the work of the read; a read that fills a batch of short reads has [#MAX_BATCH]
+  private record Attempt(Answer answer, long price) {}
+
   private final Layers layers;
   private final Runnable afterReads;
+  private final long stepsPerPrice;
   private final Lane lookups;
 
   private final Lane background;
@@ -75,6 +83,7 @@ final class SnapshotReads {
   SnapshotReads(Layers layers, long shortSteps, Runnable afterReads) {
     this.layers = layers;
     this.afterReads = afterReads;
+    this.stepsPerPrice = Math.max(1, shortSteps / MAX_BATCH);
     var readers = layers.readers();
     var scans = new Lane(readers.scans(), 1, Long.MAX_VALUE, null);
     var pages = new Lane(List.of(readers.pages()), MAX_BATCH, PAGE_FACTOR * shortSteps, scans);
@@ -118,7 +127,7 @@ final class SnapshotReads {
   /// Reads that wait for the same workers.
   private final class Lane {
     private final ArrayDeque<Worker> idle;
-    private final int batchSize;
+    private final int maxBatchSize;
     private final long steps;
     private final @Nullable Lane next;
     private final FairQueue<Read<?>> waiting = new FairQueue<>();
@@ -126,11 +135,16 @@ final class SnapshotReads {
     /// The reads whose turn has come, but whose batch has ended before them.
     private final ArrayDeque<Read<?>> due = new ArrayDeque<>();
 
+    /// How many reads the next batch takes. It shrinks while batches end early, because a new read
+    /// cannot overtake those that are [#due].
+    private int batchSize;
+
     /// @param steps the work that a read may do
     /// @param next takes the reads that need more; null if there is no limit
     Lane(List<Worker> workers, int batchSize, long steps, @Nullable Lane next) {
       this.next = next;
       this.idle = new ArrayDeque<>(workers);
+      this.maxBatchSize = batchSize;
       this.batchSize = batchSize;
       this.steps = steps;
     }
@@ -164,8 +178,8 @@ final class SnapshotReads {
 
     /// Answers at least the first of these reads. A batch ends after the work that one read may do,
     /// so that fetches for the same worker do not wait long.
-    private List<Answer> answers(Engine from, List<Read<?>> reads) {
-      var answers = new ArrayList<Answer>();
+    private List<Attempt> answers(Engine from, List<Read<?>> reads) {
+      var answers = new ArrayList<Attempt>();
       try (var snapshot = from.snapshot()) {
 
         var limited = new LimitedView(snapshot);
@@ -175,9 +189,11 @@ final class SnapshotReads {
         for (int i = 0; i < reads.size() && bytes < MAX_BATCH_BYTES && done < steps; i++) {
           limited.allow(steps, reads.get(i).requester::isCancelled);
           var answer = attempt(reads.get(i), state);
-          answers.add(answer);
+          long used = steps - limited.stepsLeft();
+          long priceOfBytes = answer.bytes / (MAX_BATCH_BYTES / MAX_BATCH);
+          answers.add(new Attempt(answer, Math.max(used / stepsPerPrice, priceOfBytes)));
           bytes += answer.bytes;
-          done += steps - limited.stepsLeft();
+          done += used;
         }
       }
       return answers;
@@ -192,11 +208,19 @@ final class SnapshotReads {
       }
     }
 
-    private void onAnswered(Worker worker, List<Read<?>> reads, List<Answer> answers) {
+    private void onAnswered(Worker worker, List<Read<?>> reads, List<Attempt> attempts) {
       idle.addFirst(worker);
-      reads.subList(answers.size(), reads.size()).reversed().forEach(due::addFirst);
+      int done = attempts.size();
+      for (int i = 0; i < done; i++) {
+        if (attempts.get(i).price > 1) {
+          waiting.surcharge(reads.get(i).requester.charge(), attempts.get(i).price - 1);
+        }
+      }
+      int wanted = done < reads.size() ? Math.max(MIN_BATCH, 2 * done) : 2 * batchSize;
+      batchSize = Math.min(maxBatchSize, wanted);
+      reads.subList(done, reads.size()).reversed().forEach(due::addFirst);
       readNext();
-      answers.forEach(answer -> answer.handOver.run());
+      attempts.forEach(attempt -> attempt.answer.handOver.run());
       afterReads.run();
     }
   }
