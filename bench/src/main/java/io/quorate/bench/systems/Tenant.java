@@ -237,13 +237,18 @@ public final class Tenant implements AutoCloseable {
         .thenAccept(list -> Dataset.expect("listed keys", keys, list.getKvsCount()));
   }
 
-  /// The longest transaction that is allowed. Each replica has to sort all keys for each read.
+  /// The longest transaction that is allowed. Each replica has to sort a ninth of the keys for each
+  /// read. With all keys, it would not end within a call's timeout on a busy node.
   public CompletableFuture<TxnResponse> putWithSortedReads() {
     var request = TxnRequest.newBuilder();
     for (int i = 0; i < 127; i++) {
       request
           .addSuccessBuilder()
-          .setRequestRange(first(1).setSortTarget(RangeRequest.SortTarget.VALUE));
+          .setRequestRange(
+              first(1)
+                  .setKey(key(1))
+                  .setRangeEnd(key(2))
+                  .setSortTarget(RangeRequest.SortTarget.VALUE));
     }
     request.addSuccessBuilder().getRequestPutBuilder().setKey(key("sorted"));
     return call(channel, KVGrpc.getTxnMethod(), request.build());
