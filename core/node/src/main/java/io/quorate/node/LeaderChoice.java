@@ -47,7 +47,7 @@ public final class LeaderChoice {
   }
 
   /// Whether the voter on a node is a good place for the leader.
-  public boolean suits(Group<?> group, long other) {
+  boolean suits(Group<?> group, long other) {
     return isWellPlaced(group, other) && isWellEnough(other);
   }
 
@@ -89,6 +89,21 @@ public final class LeaderChoice {
                 .thenComparingLong(Status.Peer::matched)
                 .thenComparing(Status.Peer::silenceNanos, Comparator.reverseOrder()))
         .map(Status.Peer::id);
+  }
+
+  /// The voter that should lead a group's next era, in which this node no longer votes: if possible
+  /// one that suits, and then the most up-to-date one. Among equal voters, the number of the group
+  /// decides, so that one node does not get all groups of a node that is drained.
+  public ReplicaId firstLeaderOfEra(Group<?> group, List<ReplicaId> voters) {
+    var suited = voters.stream().filter(voter -> suits(group, voter.node())).toList();
+    var candidates = suited.isEmpty() ? voters : suited;
+    var peers =
+        group.replica().status().peers().stream()
+            .filter(peer -> candidates.contains(peer.id()))
+            .toList();
+    long most = peers.stream().mapToLong(Status.Peer::matched).max().orElseThrow();
+    var best = peers.stream().filter(peer -> peer.matched() == most).toList();
+    return best.get(group.number() % best.size()).id();
   }
 
   /// The link to a node is open again, so that node may have restarted.

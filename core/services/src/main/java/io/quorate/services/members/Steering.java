@@ -2,7 +2,6 @@ package io.quorate.services.members;
 
 import io.quorate.consensus.Era;
 import io.quorate.consensus.ReplicaId;
-import io.quorate.consensus.Status;
 import io.quorate.node.Group;
 import io.quorate.node.GroupTasks;
 import io.quorate.node.Node;
@@ -202,7 +201,7 @@ final class Steering {
                   replica.id(),
                   replica.membersInStep(),
                   this::isGone,
-                  voters -> mostComplete(group, suitedToLead(group, voters)));
+                  voters -> node.leaderChoice().firstLeaderOfEra(group, voters));
       if (next != null && !losesUnreadEntries(group, next)) {
         stopSigns.put(group.number(), new Proposal(group.leadership().term(), node.now()));
         replica.proposeStopSign(next);
@@ -274,23 +273,6 @@ final class Steering {
     return NextEra.after(
             era, plan.target(), wanted, group.replica().id(), up, this::isGone, List::getFirst)
         == null;
-  }
-
-  private List<ReplicaId> suitedToLead(Group<Outcome> group, List<ReplicaId> voters) {
-    var suited =
-        voters.stream().filter(each -> node.leaderChoice().suits(group, each.node())).toList();
-    return suited.isEmpty() ? voters : suited;
-  }
-
-  /// Among equals, the groups take turns, so that one node does not get all of them.
-  private static ReplicaId mostComplete(Group<Outcome> group, List<ReplicaId> voters) {
-    var peers =
-        group.replica().status().peers().stream()
-            .filter(peer -> voters.contains(peer.id()))
-            .toList();
-    long most = peers.stream().mapToLong(Status.Peer::matched).max().orElseThrow();
-    var best = peers.stream().filter(peer -> peer.matched() == most).toList();
-    return best.get(group.number() % best.size()).id();
   }
 
   private void confirm(SortedMap<Integer, Era> eras) {
