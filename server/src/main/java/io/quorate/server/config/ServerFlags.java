@@ -184,7 +184,7 @@ final class ServerFlags {
   static final Flag<Long> CATCH_UP_RATE =
       flag("catch-up-rate", bytes(4 << 20, 1L << 40))
           .byDefault("268435456")
-          .help("bytes per second that this node receives as images, at least 4MiB");
+          .help("bytes per second that this node receives in snapshot transfers, at least 4MiB");
   static final Flag<Integer> MAX_REQUEST_BYTES =
       flag("max-request-bytes", bytes(1 << 10, Network.MAX_COMMAND_BYTES).map(Math::toIntExact))
           .byDefault("1572864")

@@ -117,7 +117,7 @@ function remedyOf(warning) {
   if (warning.includes('ZooKeeper')) return 'See docs/guides/zookeeper.md.';
   if (/(is|are) full|no room|have room|frees no space/.test(warning)) return FULL_DISK;
   if (/ is slow\b|although other nodes have|a healthier node/.test(warning)) return 'See docs/operations/slow-nodes.md.';
-  if (warning.includes('receiving an image')) return 'The replica serves again when the image is complete.';
+  if (warning.includes('receiving a snapshot')) return 'The replica serves again when the transfer is complete.';
   return !warning.startsWith('connections to') && /TLS|certificate|plaintext|peer port/.test(warning)
     ? 'The manual explains TLS for clients and peers in docs/operations/tls.md.'
     : 'See "When something fails" in docs/operations/troubleshooting.md.';

@@ -91,7 +91,7 @@ class ErasureIT {
       enlarge(cluster, "large");
       enlarge(cluster, "large");
       cluster.start(3);
-      cluster.awaitLog(3, "image");
+      cluster.awaitLog(3, "is receiving a snapshot");
       for (int node = 1; node <= 3; node++) {
         var data = cluster.data(node);
         Awaitility.await()

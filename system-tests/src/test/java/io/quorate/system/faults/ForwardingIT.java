@@ -42,8 +42,8 @@ class ForwardingIT {
   /// Proves that the calls so far were forwarded.
   private static void assertLacksTheHome(Cluster cluster, int node) {
     assertThat(cluster.log(node))
-        .contains("group shop: this node is receiving an image")
-        .doesNotContain("group shop: this node has installed an image");
+        .contains("group shop: this node is receiving a snapshot")
+        .doesNotContain("group shop: this node has installed a snapshot");
   }
 
   /// A restart discards the part of the image that has arrived. This gives the next calls a whole

@@ -183,7 +183,7 @@ class FullDiskIT {
 
       awaitPut(cluster, 3);
       awaitFreeDisks();
-      assertThat(cluster.log(3)).contains("is receiving an image", "has installed an image");
+      assertThat(cluster.log(3)).contains("is receiving a snapshot", "has installed a snapshot");
     }
   }
 

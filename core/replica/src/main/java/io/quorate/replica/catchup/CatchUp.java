@@ -278,7 +278,7 @@ public final class CatchUp implements ImageLimits.Receiver {
     } else {
       if (failedImages == 0) { // otherwise the earlier cause says more
         onFailure(
-            "PEER sends neither the missing entries nor an image: see the status of that node");
+            "PEER sends neither the missing entries nor a snapshot: see the status of that node");
       }
       askElsewhere();
     }
@@ -291,7 +291,7 @@ public final class CatchUp implements ImageLimits.Receiver {
   /// An image may have gigabytes, and the next one may fail in the same way. So the replica pauses
   /// longer after each failure but the first, and then asks another member.
   private void onImageFailed(String why) {
-    onFailure("the image from PEER was dropped: " + why);
+    onFailure("the snapshot transfer from PEER was abandoned: " + why);
     dropInstallation(why);
     limits.endReceiving(this);
     hasAnswered = false;

@@ -117,7 +117,7 @@ public final class SetbackReport {
       return "this node reaches too few voters. It has no link to "
           + node.members().labels(missing.toList());
     } else if (group.replica().isInstalling()) {
-      return "this node has to receive an image first";
+      return "this node needs a snapshot transfer first";
     } else if (node.links().backlogNanos(era.voters()) > node.timing().heartbeatNanos()) {
       return "the votes wait behind other data on the links";
     }

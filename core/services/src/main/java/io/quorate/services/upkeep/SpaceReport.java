@@ -77,7 +77,7 @@ public final class SpaceReport {
     ofGroups.stream().limit(MAX_NAMES).forEach(lines::add);
     if (ofGroups.size() > MAX_NAMES) {
       lines.add(
-          "%s more replicas wait for space or for an image: see the log of the node"
+          "%s more replicas wait for space or for a snapshot transfer: see the log of the node"
               .formatted(ofGroups.size() - MAX_NAMES));
     }
     return lines;
@@ -203,18 +203,18 @@ public final class SpaceReport {
     var text =
         switch (event) {
           case ImageEvent.Begun(var from, long bytes, var need) ->
-              "this node is receiving an image%s from %s, because %s"
+              "this node is receiving a snapshot%s from %s, because %s"
                   .formatted(
                       bytes == 0 ? "" : " of about " + imageSize(bytes),
                       node.members().label(from.node()),
                       describe(need));
           case ImageEvent.Installed(long bytes, long nanos) ->
-              "this node has installed an image of %s in %s ms"
+              "this node has installed a snapshot of %s in %s ms"
                   .formatted(imageSize(bytes), nanos / 1_000_000);
           case ImageEvent.Dropped(var why) ->
-              "this node has dropped an unfinished image, and asks again if it still needs one: "
+              "this node has abandoned a snapshot transfer, and asks again if it still needs one: "
                   + why;
-          case ImageEvent.NotNeeded _ -> "this node no longer waits for room for an image";
+          case ImageEvent.NotNeeded _ -> "this node no longer waits for disk space for a snapshot transfer";
           case ImageEvent.NoRoom(long bytes, long missingBytes, boolean fitsAlone) ->
               "the disk has no room for a copy of %s, so a replica cannot catch up or move here. %s"
                   .formatted(imageSize(bytes), remedy(number, missingBytes, fitsAlone));

@@ -12,7 +12,7 @@ final class Closing {
   static final RpcError SUPERSEDED = of(Code.CANCELLED, "the session has a newer connection");
   static final RpcError SESSION_ENDED = of(Code.CANCELLED, "the session has ended");
   static final RpcError CLIENT_LEFT = of(Code.CANCELLED, "the client has left");
-  static final RpcError IMAGE = of(Code.UNAVAILABLE, "the replica has installed an image");
+  static final RpcError IMAGE = of(Code.UNAVAILABLE, "the replica has installed a snapshot");
   static final RpcError READ_REFUSED = RpcError.of(Failure.TOO_MANY_REQUESTS);
   static final RpcError SLOW_READ =
       of(Code.RESOURCE_EXHAUSTED, "too many znodes have changed during a read");

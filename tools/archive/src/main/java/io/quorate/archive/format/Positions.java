@@ -46,7 +46,7 @@ public final class Positions {
   void addChecked(Mark mark, String file, long number) throws DamagedFileException {
     if (!areContinuedBy(mark)) {
       throw new DamagedFileException(
-          file, "mark %s does not continue the marks before it".formatted(number));
+          file, "restore point %s does not continue the one before it".formatted(number));
     }
     add(mark);
   }

@@ -93,7 +93,7 @@ public final class Moments {
               .map(each ->
                   choice(
                       each.id,
-                      "marked at %s, followed by a mark at %s"
+                      "restore point at %s, followed by one at %s"
                           .formatted(Archive.time(each.time), Archive.time(each.next))))
               .toList());
     }

@@ -171,7 +171,7 @@ public final class Archiver {
       onClockStep(pause);
     } else if (pause > 2 * settings.limits.fileMillis) {
       loop.info(
-          "the clock has advanced by %s s since the last mark. That time does not count for the retention and the base interval"
+          "the clock has advanced by %s s since the last restore point. That time does not count for the retention and the base interval"
               .formatted(pause / 1_000));
     }
     long markedAt = loop.elapsed() - Math.max(0, pause);
@@ -242,7 +242,7 @@ public final class Archiver {
     if (mark == null) {
       return false;
     }
-    require(readers.marked().areContinuedBy(mark), "a mark does not continue the archive");
+    require(readers.marked().areContinuedBy(mark), "a restore point does not continue the archive");
     long completeAt = loop.elapsed() - mark.lagMillis();
     try {
       // A new chain needs no entries from before its base.

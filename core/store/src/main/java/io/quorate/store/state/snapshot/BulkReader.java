@@ -112,7 +112,7 @@ final class BulkReader implements AutoCloseable {
 
   private static String fileName(String name) throws MalformedException {
     if (!FILE_NAME.matcher(name).matches()) {
-      throw new MalformedException("image has a file with the name " + name);
+      throw new MalformedException("the snapshot has a file with the name " + name);
     }
     return name;
   }
@@ -124,7 +124,7 @@ final class BulkReader implements AutoCloseable {
             ? kind == BulkImage.FILE
             : next > kind && next <= BulkImage.SPAN;
     if (kind == BulkImage.END || (next != BulkImage.END && !isLater)) {
-      throw new MalformedException("image has an item of kind %s after %s".formatted(next, kind));
+      throw new MalformedException("the snapshot has an item of kind %s after %s".formatted(next, kind));
     }
     files.flush();
     if (loader != null) {
@@ -145,7 +145,7 @@ final class BulkReader implements AutoCloseable {
 
   private void add(Bytes key, Bytes value) throws MalformedException {
     if (lastKey != null && lastKey.compareTo(key) >= 0) {
-      throw new MalformedException("image has the entry %s after %s".formatted(key, lastKey));
+      throw new MalformedException("the snapshot has the entry %s after %s".formatted(key, lastKey));
     }
     lastKey = key;
     if (loader != null) {
@@ -168,7 +168,7 @@ final class BulkReader implements AutoCloseable {
   /// @throws MalformedException if pieces are missing
   Engine finish() throws MalformedException {
     if (at == null || !chain.hasEnded() || !at.equals(Meta.applied(opened()))) {
-      throw new MalformedException("image is incomplete");
+      throw new MalformedException("the snapshot is incomplete");
     }
     var filled = opened();
     filled.sync();
@@ -183,7 +183,7 @@ final class BulkReader implements AutoCloseable {
       return engine;
     } catch (EngineException e) {
       if (e.isDamage()) {
-        throw new MalformedException("image has damaged files: " + e.getMessage());
+        throw new MalformedException("the snapshot has damaged files: " + e.getMessage());
       }
       throw e;
     }

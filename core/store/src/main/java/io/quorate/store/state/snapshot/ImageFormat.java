@@ -101,7 +101,7 @@ final class ImageFormat {
             if (version != VERSION && version != VERSION_WITH_LEVEL) {
               throw new MalformedException(
                   FormatException.message(
-                      "an image of the store", version, VERSION + " or " + VERSION_WITH_LEVEL));
+                      "a snapshot of the store", version, VERSION + " or " + VERSION_WITH_LEVEL));
             }
             long level = version == VERSION ? 0 : readLevel(in);
             var head =
@@ -156,7 +156,7 @@ final class ImageFormat {
     long level = in.count();
     if (level > FeatureLevel.UNDERSTOOD) {
       throw new MalformedException(
-          FormatException.levelMessage("an image of the store", level, FeatureLevel.UNDERSTOOD));
+          FormatException.levelMessage("a snapshot of the store", level, FeatureLevel.UNDERSTOOD));
     }
     return level;
   }

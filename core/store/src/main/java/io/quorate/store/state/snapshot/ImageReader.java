@@ -70,7 +70,7 @@ final class ImageReader {
   /// @throws MalformedException if pieces are missing
   ImageFormat.Head end() throws MalformedException {
     if (head == null || !ended) {
-      throw new MalformedException("image is incomplete");
+      throw new MalformedException("the snapshot is incomplete");
     }
     return head;
   }
@@ -100,7 +100,7 @@ final class ImageReader {
 
   private void item(WireReader in, long newest) throws MalformedException {
     if (ended) {
-      throw new MalformedException("image has data after its end");
+      throw new MalformedException("the snapshot has data after its end");
     }
     int kind = in.u8();
     switch (kind) {
@@ -119,10 +119,10 @@ final class ImageReader {
         long claimed = in.count();
         if (claimed != count) {
           throw new MalformedException(
-              "image has %s changes instead of %s".formatted(count, claimed));
+              "the snapshot has %s changes instead of %s".formatted(count, claimed));
         }
       }
-      default -> throw new MalformedException("image has an unknown item of kind " + kind);
+      default -> throw new MalformedException("the snapshot has an unknown item of kind " + kind);
     }
   }
 
@@ -134,7 +134,7 @@ final class ImageReader {
     var key = KeyValues.key(keyValue);
     boolean follows = mod > lastMod || (mod == lastMod && sub > lastSub);
     if (!follows || mod > newest || version.mod() != mod || key.isEmpty()) {
-      throw new MalformedException("image has an invalid change: " + version);
+      throw new MalformedException("the snapshot has an invalid change: " + version);
     }
     lastMod = mod;
     lastSub = sub;

@@ -59,17 +59,17 @@ final class PieceChain {
   /// @throws MalformedException if it is not the next piece
   void read(Bytes piece, Content content) throws MalformedException {
     if (hasEnded) {
-      throw new MalformedException("image continues after its last piece");
+      throw new MalformedException("the snapshot continues after its last piece");
     }
     var in = new WireReader(piece);
     int claimed = in.u32();
     if (checksumOf(piece) != claimed) {
-      throw new MalformedException("image piece is damaged or out of order");
+      throw new MalformedException("a piece of the snapshot is damaged or out of order");
     }
     checksum = claimed;
     boolean isLast = in.bool();
     if (content.read(in) != isLast) {
-      throw new MalformedException("image does not end with its last piece");
+      throw new MalformedException("the snapshot does not end with its last piece");
     }
     hasEnded = isLast;
   }

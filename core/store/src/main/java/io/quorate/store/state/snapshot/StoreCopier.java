@@ -44,7 +44,7 @@ public final class StoreCopier {
         target.add(piece);
       }
     } catch (MalformedException e) {
-      throw new EngineException("the store has an invalid image: " + e.getMessage(), e);
+      throw new EngineException("the store has written an invalid snapshot: " + e.getMessage(), e);
     }
   }
 }

@@ -44,7 +44,7 @@ public final class FileCopies {
   }
 
   private MalformedException outOfOrder(String name) {
-    return new MalformedException("image has file %s after file %s".formatted(name, file));
+    return new MalformedException("the snapshot has file %s after file %s".formatted(name, file));
   }
 
   private void collect(String name, Bytes bytes) {

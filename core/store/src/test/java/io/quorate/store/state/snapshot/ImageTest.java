@@ -122,7 +122,7 @@ class ImageTest {
     assertThatExceptionOfType(MalformedException.class)
         .isThrownBy(() -> newStore().install(List.of(Bytes.of(first)), "2"))
         .withMessage(
-            "an image of the store has format 4, and this version of Quorate reads format 1 or 2:"
+            "a snapshot of the store has format 4, and this version of Quorate reads format 1 or 2:"
                 + " run the version that wrote it, or a newer one");
   }
 
