@@ -1,39 +1,6 @@
 package io.quorate.cli;
 
 import io.quorate.base.Risk;
-import io.quorate.cli.admin.AlarmCommand;
-import io.quorate.cli.admin.DefragCommand;
-import io.quorate.cli.admin.backup.BackupCommand;
-import io.quorate.cli.admin.groups.GroupCommand;
-import io.quorate.cli.admin.groups.MachineCommand;
-import io.quorate.cli.admin.groups.ProtocolCommand;
-import io.quorate.cli.admin.members.MemberCommand;
-import io.quorate.cli.admin.members.MoveLeaderCommand;
-import io.quorate.cli.admin.move.MoveCommand;
-import io.quorate.cli.admin.snapshots.SnapshotCommand;
-import io.quorate.cli.admin.status.EndpointCommand;
-import io.quorate.cli.admin.status.HashKvCommand;
-import io.quorate.cli.admin.status.StatusCommand;
-import io.quorate.cli.admin.status.TopCommand;
-import io.quorate.cli.admin.users.AuthCommand;
-import io.quorate.cli.admin.users.CertsCommand;
-import io.quorate.cli.admin.users.RoleCommand;
-import io.quorate.cli.admin.users.UserCommand;
-import io.quorate.cli.compare.CompareCommand;
-import io.quorate.cli.data.CompactCommand;
-import io.quorate.cli.data.DelCommand;
-import io.quorate.cli.data.ElectCommand;
-import io.quorate.cli.data.GetCommand;
-import io.quorate.cli.data.LeaseCommand;
-import io.quorate.cli.data.LockCommand;
-import io.quorate.cli.data.LocksCommand;
-import io.quorate.cli.data.PutCommand;
-import io.quorate.cli.data.TxnCommand;
-import io.quorate.cli.data.WatchCommand;
-import io.quorate.cli.demo.DemoCommand;
-import io.quorate.cli.kubernetes.RolloutCommand;
-import io.quorate.cli.lab.LabCommand;
-import io.quorate.cli.local.DevCommand;
 import io.quorate.cli.options.AcceptOption;
 import io.quorate.cli.options.CommandGroup;
 import io.quorate.cli.options.SecurityOptions;
@@ -42,7 +9,6 @@ import io.quorate.cli.output.Messages;
 import io.quorate.cli.output.Results;
 import io.quorate.cli.process.HeapLimiter;
 import io.quorate.cli.process.Logging;
-import io.quorate.cli.sim.SimCommand;
 import io.quorate.client.QuorateException;
 import io.quorate.move.ports.MoveException;
 import io.quorate.server.config.FilePath;
@@ -53,14 +19,13 @@ import java.nio.file.Path;
 import java.security.Security;
 import java.util.ArrayList;
 import java.util.Collection;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
-import java.util.Map;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Model.UsageMessageSpec;
 import picocli.CommandLine.ParseResult;
 
 /// The root command, `quorate`.
@@ -73,50 +38,6 @@ import picocli.CommandLine.ParseResult;
       "quorate COMMAND --help explains a command."
     })
 public final class Main extends CommandGroup {
-  /// The commands by name, in the order of the help. Reading the names from the annotations would
-  /// take longer than many commands run.
-  static final Map<String, Class<?>> COMMANDS = new LinkedHashMap<>();
-
-  static {
-    COMMANDS.put("dev", DevCommand.class);
-    COMMANDS.put("server", ServerCommand.class);
-    COMMANDS.put("put", PutCommand.class);
-    COMMANDS.put("get", GetCommand.class);
-    COMMANDS.put("del", DelCommand.class);
-    COMMANDS.put("txn", TxnCommand.class);
-    COMMANDS.put("watch", WatchCommand.class);
-    COMMANDS.put("lease", LeaseCommand.class);
-    COMMANDS.put("lock", LockCommand.class);
-    COMMANDS.put("locks", LocksCommand.class);
-    COMMANDS.put("elect", ElectCommand.class);
-    COMMANDS.put("compact", CompactCommand.class);
-    COMMANDS.put("status", StatusCommand.class);
-    COMMANDS.put("top", TopCommand.class);
-    COMMANDS.put("endpoint", EndpointCommand.class);
-    COMMANDS.put("member", MemberCommand.class);
-    COMMANDS.put("move-leader", MoveLeaderCommand.class);
-    COMMANDS.put("group", GroupCommand.class);
-    COMMANDS.put("protocol", ProtocolCommand.class);
-    COMMANDS.put("machine", MachineCommand.class);
-    COMMANDS.put("user", UserCommand.class);
-    COMMANDS.put("role", RoleCommand.class);
-    COMMANDS.put("auth", AuthCommand.class);
-    COMMANDS.put("demo", DemoCommand.class);
-    COMMANDS.put("alarm", AlarmCommand.class);
-    COMMANDS.put("defrag", DefragCommand.class);
-    COMMANDS.put("hashkv", HashKvCommand.class);
-    COMMANDS.put("snapshot", SnapshotCommand.class);
-    COMMANDS.put("backup", BackupCommand.class);
-    COMMANDS.put("move", MoveCommand.class);
-    COMMANDS.put("certs", CertsCommand.class);
-    COMMANDS.put("rollout", RolloutCommand.class);
-    COMMANDS.put("sim", SimCommand.class);
-    COMMANDS.put("lab", LabCommand.class);
-    COMMANDS.put("compare", CompareCommand.class);
-    COMMANDS.put("version", VersionCommand.class);
-    COMMANDS.put("generate-completion", CompletionCommand.class);
-  }
-
   private static final Pattern CLUSTER_OPTION =
       Pattern.compile(
           "(--(endpoints|timeout|group|output|cacert|cert|key|user|password|insecure-skip-tls-verify)|-o)(=.*)?",
@@ -184,6 +105,9 @@ public final class Main extends CommandGroup {
   public static CommandLine commandLine(String... arguments) {
     var commandLine = new CommandLine(new Main());
     commands(arguments).forEach(commandLine::addSubcommand);
+    var help = commandLine.getHelpSectionMap();
+    help.remove(UsageMessageSpec.SECTION_KEY_COMMAND_LIST_HEADING);
+    help.put(UsageMessageSpec.SECTION_KEY_COMMAND_LIST, Subcommands::list);
     provideVersion(commandLine);
     commandLine.setCaseInsensitiveEnumValuesAllowed(true);
     // An argument that begins with @ is a key or value, not a file of arguments.
@@ -253,7 +177,7 @@ public final class Main extends CommandGroup {
   }
 
   private static boolean isSubcommand(String command, String name) {
-    var type = COMMANDS.get(command);
+    var type = Subcommands.BY_NAME.get(command);
     return type != null
         && Stream.of(type.getAnnotation(Command.class).subcommands())
             .anyMatch(each -> each.getAnnotation(Command.class).name().equals(name));
@@ -287,9 +211,9 @@ public final class Main extends CommandGroup {
     if (List.of("--version").equals(List.of(arguments))) {
       return List.of();
     }
-    var asked = arguments.length == 0 ? null : COMMANDS.get(arguments[0]);
+    var asked = arguments.length == 0 ? null : Subcommands.BY_NAME.get(arguments[0]);
     return asked == null || asked == CompletionCommand.class // it needs all of them
-        ? COMMANDS.values()
+        ? Subcommands.BY_NAME.values()
         : List.of(asked);
   }
 

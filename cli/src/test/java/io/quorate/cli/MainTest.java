@@ -92,9 +92,23 @@ class MainTest {
 
   @Test
   void commandsAreListedByTheirNames() {
-    Main.COMMANDS.forEach((name, type) ->
+    Subcommands.BY_NAME.forEach((name, type) ->
         assertThat(type.getAnnotation(CommandLine.Command.class).name()).isEqualTo(name));
-    assertThat(Main.COMMANDS).hasSizeGreaterThan(20);
+    assertThat(Subcommands.BY_NAME).hasSizeGreaterThan(20);
+  }
+
+  @Test
+  void helpListsTheCommandsForLearningApartFromThoseForOperating() {
+    var sections = run("--help").out.split("\n\n");
+    assertThat(sections)
+        .anySatisfy(each ->
+            assertThat(each)
+                .startsWith("Learn and try:")
+                .contains("\n  dev ", "\n  lab ", "\n  sim ")
+                .doesNotContain("\n  server "))
+        .anySatisfy(
+            each -> assertThat(each).startsWith("Operate a cluster:").contains("\n  server "));
+    assertThat(run("lease", "--help").out).contains("Commands:\n  grant ");
   }
 
   @Test
