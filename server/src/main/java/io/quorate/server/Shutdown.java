@@ -181,7 +181,7 @@ final class Shutdown {
       parts.passwords.finishWithin(0);
       parts.auth.close();
       if (!parts.readers.finishWithin(LAST_READ_MILLIS)) {
-        LOG.info("the stop does not wait for a running read");
+        LOG.info("the node stops without waiting for a running read");
       }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();

@@ -148,7 +148,7 @@ public enum Failure {
           + " --group"),
   DIVERGED(
       Code.FAILED_PRECONDITION,
-      "quorate: a change of etcd does not follow from the keys that the group has"),
+      "quorate: a change from etcd does not match the keys in the group's copy"),
   TOO_MANY_GROUPS(
       Code.RESOURCE_EXHAUSTED,
       "quorate: the cluster has %s groups: delete one that is not needed"
@@ -156,8 +156,8 @@ public enum Failure {
   /// The transaction never takes effect.
   TRANSACTION_CONFLICT(
       Code.ABORTED,
-      "quorate: others have changed or locked what the transaction has read or will write: try"
-          + " again"),
+      "quorate: another client has changed or locked a key that the transaction has read or will"
+          + " write: try again"),
   UNSUPPORTED_IN_TRANSACTION(
       Code.INVALID_ARGUMENT,
       "quorate: a transaction across groups can only put and delete single keys"),
@@ -288,7 +288,7 @@ public enum Failure {
   HOME_CHANGED(
       Code.UNAVAILABLE,
       REFUSED_FOR_NOW,
-      "quorate: this user has got another home during the call: try again"),
+      "quorate: the user's home group has changed during the call: try again"),
   TOO_MANY_REQUESTS(Code.RESOURCE_EXHAUSTED, REFUSED_FOR_NOW, "etcdserver: too many requests"),
   RESPONSE_TOO_LARGE(
       Code.RESOURCE_EXHAUSTED,

@@ -169,7 +169,7 @@ public final class TlsFile {
     } else if (text.isEmpty()) {
       instead = "it is empty";
     } else if (text.startsWith(ENCODED_TWICE)) {
-      instead = "it is encoded once more; decode it with base64 -d";
+      instead = "the whole file is encoded in base64; decode it with base64 -d";
     } else {
       instead = "it has no line -----BEGIN; convert PKCS#12 and Java key stores to PEM";
     }

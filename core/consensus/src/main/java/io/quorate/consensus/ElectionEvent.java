@@ -145,7 +145,7 @@ public sealed interface ElectionEvent {
 
     // There is a leader
     ELECTED("elected by a quorum"),
-    HEARD_AGAIN("this node hears it again"),
+    HEARD_AGAIN("this node receives its messages again"),
     NAMED("named by the era"),
 
     // A vote was refused

@@ -175,7 +175,7 @@ final class Enrolment {
           }
           new JoinFile(answer).write(ports.disk());
           isOver = true;
-          lastAnswer = "it has joined, and starts again";
+          lastAnswer = "it has joined the cluster, and is restarting";
 
           onJoined.run();
         }

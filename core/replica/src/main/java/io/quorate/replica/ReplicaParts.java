@@ -172,7 +172,7 @@ final class ReplicaParts<R>
       throw new DamageException(
           "store",
           0,
-          "the group began with snapshot %x, but this state with snapshot %x (0 means none)"
+          "the group began with snapshot %x, but this state began with snapshot %x (0 means none)"
               .formatted(origin, stateMachine.origin()));
     }
   }

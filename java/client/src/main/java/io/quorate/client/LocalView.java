@@ -114,7 +114,7 @@ public final class LocalView implements AutoCloseable {
     if (!isLoaded()) {
       throw new QuorateException.Refused(
           Status.UNAVAILABLE.withDescription(
-              "the local view of \"%s\" has not loaded its keys: check isLoaded(), or wait with sync(). Its listener hears if a load fails"
+              "the local view of \"%s\" has not loaded its keys: check isLoaded(), or wait with sync(). Its listener is notified if a load fails"
                   .formatted(range.key())));
     }
     return follower;

@@ -100,7 +100,7 @@ public abstract class QuorateException extends RuntimeException {
     LockLost(String name) {
       super(
           Status.FAILED_PRECONDITION.withDescription(
-              "lock \"%s\" is no longer held: its lease has expired, or somebody broke the lock"
+              "lock \"%s\" is no longer held: its lease has expired, or another client has broken the lock"
                   .formatted(name)),
           null);
     }

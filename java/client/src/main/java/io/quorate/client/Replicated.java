@@ -36,7 +36,7 @@ public final class Replicated<M extends Machine<C, A>, C, A extends @Nullable Ob
     var view = calls.view().inGroup(group);
     if (group.equals(View.DEFAULT_GROUP)) {
       throw new IllegalArgumentException(
-          "a machine needs a group of its own: name another one than \"default\"");
+          "a machine needs a group of its own: name a group other than \"default\"");
     } else if (view.namespace() != null) {
       throw new IllegalStateException(
           "a machine fills a whole group, so it cannot be in a namespace: use a client without"

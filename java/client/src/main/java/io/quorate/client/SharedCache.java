@@ -188,7 +188,7 @@ public final class SharedCache<V> implements AutoCloseable {
     V loaded =
         Objects.requireNonNull(
             loader.apply(key),
-            "the loader of a cache has returned null: use a value that stands for nothing");
+            "the loader of a cache has returned null: return a placeholder value instead");
     found.store(loaded);
     return loaded;
   }

@@ -199,7 +199,7 @@ final class Wire {
       case RESPONSE_DELETE_RANGE -> result(response.getResponseDeleteRange());
       case RESPONSE_TXN -> result(response.getResponseTxn(), revision);
       case RESPONSE_NOT_SET ->
-          throw new IllegalStateException("the server answered an operation with nothing");
+          throw new IllegalStateException("the server's response to an operation is empty");
     };
   }
 

@@ -41,7 +41,8 @@ final class Host {
   private void awaitEnd() {
     try {
       if (!ended.await(SIGNAL_GRACE_SECONDS, TimeUnit.SECONDS)) {
-        LoggerFactory.getLogger(Host.class).warn("a signal ends the nodes before their program");
+        LoggerFactory.getLogger(Host.class)
+            .warn("a signal may end the nodes before the program that uses them");
       }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();

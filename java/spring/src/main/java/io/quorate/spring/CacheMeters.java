@@ -52,7 +52,8 @@ final class CacheMeters extends CacheMeterBinder<SharedCache<?>> {
     count(
         registry,
         "loads.rejected",
-        "Loaded values that may have been outdated, or came second",
+        "Loaded values that were not stored, because they may be outdated or another load came"
+            + " first",
         CacheStatistics::rejectedLoads);
     count(
         registry, "failures", "Failed operations and unreadable values", CacheStatistics::failures);

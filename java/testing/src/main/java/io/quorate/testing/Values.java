@@ -81,7 +81,9 @@ final class Values {
           + name
           + values(name, other, FieldValue::ordered)
           + (requireNonNull(fields.get(name)).isHashed
-              ? ".\nThe order of a hash set or map depends on its past: use a TreeSet or TreeMap"
+              ? ".\n"
+                  + "The order of a hash set or map depends on the history of its changes: use a"
+                  + " TreeSet or TreeMap"
               : "");
     }
 

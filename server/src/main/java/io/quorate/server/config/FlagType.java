@@ -163,7 +163,8 @@ record FlagType<T>(String placeholder, Notation notation, BiFunction<String, Str
     }
     if (MEANT_AS_NOTHING.contains(text.toLowerCase(Locale.ROOT))) {
       throw new UsageException(
-          "--%s names the file \"%s\": remove the setting if none is meant".formatted(flag, text));
+          "--%s names the file \"%s\": remove the setting if you do not mean a file"
+              .formatted(flag, text));
     }
     return Optional.of(FilePath.parse(flag, text));
   }

@@ -64,7 +64,7 @@ record InitialCluster(Map<String, List<String>> nodes, boolean omitsSelf) {
     for (var url : advertised) {
       if (ofOthers.contains(url)) {
         throw new UsageException(
-            "--initial-cluster has %s for another node than %s: correct --name or --initial-advertise-peer-urls"
+            "--initial-cluster has %s for a node other than %s: correct --name or --initial-advertise-peer-urls"
                 .formatted(url, name));
       }
     }

@@ -70,7 +70,7 @@ public final class HttpHandler extends ChannelDuplexHandler {
   private static final HttpPages.Answer NO_ROOM =
       text(
           HttpResponseStatus.SERVICE_UNAVAILABLE,
-          "the node holds too much for this client: try again later\n");
+          "the node holds too much memory for this client: try again later\n");
   private static final HttpPages.Answer FAILED =
       text(HttpResponseStatus.INTERNAL_SERVER_ERROR, "internal error: see the node's log\n");
   private static final Logger LOG = LoggerFactory.getLogger(HttpHandler.class);

@@ -113,8 +113,9 @@ public final class ForcedCluster {
     }
     if (has(SPENT)) {
       LOG.warn(
-          "ignored --force-new-cluster, because it has acted at an earlier start: remove the flag."
-              + " If the quorum is lost again, delete {} and start the node with the flag",
+          "ignored --force-new-cluster, because it was already applied at an earlier start: remove"
+              + " the flag. If the quorum is lost again, delete {} and start the node with the"
+              + " flag",
           place.resolve(SPENT));
       return;
     }

@@ -66,7 +66,8 @@ final class RocksExport implements Engine.Export {
       return export;
     } catch (IOException | RocksDBException | UnsupportedOperationException e) {
       LOG.info(
-          "a snapshot is sent entry by entry, because its files cannot be linked: {}", e.toString());
+          "a snapshot is sent entry by entry, because its files cannot be linked: {}",
+          e.toString());
       export.close();
       return null;
     }

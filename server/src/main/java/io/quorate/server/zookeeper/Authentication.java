@@ -189,7 +189,7 @@ final class Authentication {
     }
     var current = exchange;
     if (current == null) {
-      onStep(xid, new SaslExchange.Failed("the client has begun a second exchange"), steps);
+      onStep(xid, new SaslExchange.Failed("the client has begun a second SASL exchange"), steps);
       return;
     }
     busyBytes = frame.length();

@@ -339,7 +339,7 @@ class FlagsTest {
       delimiter = '|',
       textBlock =
           """
-          --cert-file=None | names the file "None": remove the setting if none is meant
+          --cert-file=None | names the file "None": remove the setting if you do not mean a file
           --election-timeout=5s | not "5s"; write milliseconds without a unit: 5000
           --max-request-bytes=100MiB | --max-request-bytes must be from 1KiB to 32MiB, not "100MiB"
           --grpc-keepalive-interval=7200000ns | write 7200000s for seconds, or 7200000ms for

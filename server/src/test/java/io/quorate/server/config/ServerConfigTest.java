@@ -554,7 +554,7 @@ class ServerConfigTest {
     assertThat(config.cluster().hasInitialCluster()).isTrue();
     assertThat(config.cluster().nodes()).containsOnlyKeys("b", "default");
     assertThatThrownBy(() -> parse(flag, "--initial-cluster=b=http://localhost:2380"))
-        .hasMessageContaining("has http://localhost:2380 for another node than default");
+        .hasMessageContaining("has http://localhost:2380 for a node other than default");
   }
 
   @Test

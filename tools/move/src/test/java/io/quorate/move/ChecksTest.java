@@ -107,6 +107,6 @@ class ChecksTest {
   @Test
   void unixSocket() {
     last.advertised = List.of("unix://etcd.sock", last.url.toString());
-    assertOnlyFinding("warning: the end of etcd is not checked at unix://etcd.sock");
+    assertOnlyFinding("warning: the cut-over will not check that etcd has stopped at unix://etcd.sock");
   }
 }

@@ -26,7 +26,7 @@ import picocli.CommandLine.Parameters;
     },
     exitCodeList = {
       "0:the base is complete",
-      "1:no command has taken the request, or the base is not complete in time",
+      "1:no quorate backup run has taken the request, or the base is not complete in time",
       "2:wrong usage"
     })
 final class BackupBaseCommand extends BaseCommand {

@@ -61,7 +61,7 @@ final class BackupListCommand extends ArchiveCommand {
       }
     }
     if (!checksAll() && !output.isJson()) {
-      output.line("Damage within the files was not looked for: see quorate backup verify.");
+      output.line("The contents of the files were not checked: see quorate backup verify.");
     }
     return isIntact ? 0 : Failures.EXIT_CODE;
   }

@@ -126,7 +126,7 @@ final class BackupVerifyCommand extends ReplayCommand {
       checkAge(all.getLast(), result, begun, limit).ifPresent(problems::add);
     }
     if (result.intervals().isEmpty() && problems.isEmpty()) {
-      problems.add("no generation was left to check");
+      problems.add("the archive has no generation that can be checked");
     }
     print(catalog, result.intervals(), problems);
     if (!problems.isEmpty()) {

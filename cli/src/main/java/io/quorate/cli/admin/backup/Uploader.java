@@ -89,7 +89,8 @@ final class Uploader {
     try {
       last.get(FINISH_MILLIS, TimeUnit.MILLISECONDS);
     } catch (ExecutionException | TimeoutException e) {
-      loop.warn("the newest restore points are not uploaded. The next start of the command uploads them");
+      loop.warn(
+          "the newest restore points are not uploaded. The next start of the command uploads them");
     }
     // An upload that outlived this command could replace a newer one of the next command.
     ProcessHandle.current().children().forEach(ProcessHandle::destroy);

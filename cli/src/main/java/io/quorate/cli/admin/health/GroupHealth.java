@@ -115,6 +115,6 @@ public final class GroupHealth {
   private static String difference(long node, String option) {
     return node == 0
         ? "the nodes hold different data (compare them with quorate hashkv%s)".formatted(option)
-        : "this node holds other data than the majority";
+        : "the data of this node differ from those of the majority";
   }
 }

@@ -68,7 +68,7 @@ final class MemberRetireCommand extends ClusterCommand {
     if (!node.isRetired()) {
       return "not retired";
     }
-    return node.wasTold() ? "retired, and out of service" : "retired, but not told yet";
+    return node.wasTold() ? "retired, and out of service" : "retired, but not notified yet";
   }
 
   private static JsonObject json(FormerMember node) {

@@ -44,7 +44,7 @@ record MoveReport(List<MoveStatus> moves) {
     return moves.stream()
         .filter(move -> !isCuttingOver(move) && move.sinceReport().compareTo(SILENCE) > 0)
         .map(move ->
-            "the group %s gets no news of etcd: check that quorate move follow%s runs"
+            "the group %s receives no updates from etcd: check that quorate move follow%s runs"
                 .formatted(move.name(), GroupEntry.option(move.name())))
         .toList();
   }

@@ -24,7 +24,8 @@ import picocli.CommandLine.Option;
       "The figures are per second, summed over all nodes. REFUSED counts the calls that a rate"
           + " limit or an overload has turned away, and MEMORY is what the nodes hold for these"
           + " clients. On a terminal, the tables are renewed until you press Ctrl-C. Elsewhere, and"
-          + " with -o json, the command prints one sample. An owner sees only its home."
+          + " with -o json, the command prints one sample. A tenant's administrator sees only its"
+          + " own group."
     },
     exitCodeList = {"0:shown", "1:failed", "2:wrong usage"})
 public final class TopCommand extends ClusterCommand {

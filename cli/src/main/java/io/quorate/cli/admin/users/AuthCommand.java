@@ -93,7 +93,7 @@ public final class AuthCommand extends CommandGroup {
               : NewPassword.firstLine();
 
       if (token == null || !token.strip().matches("[ -~]+")) {
-        throw new UsageException("this is no token: type one, or pipe it in");
+        throw new UsageException("the input is not a token: type one, or pipe it in");
       }
       return cluster.connectWithToken(token.strip());
     }

@@ -49,9 +49,10 @@ class GroupHealthTest {
     health.add(List.of(group("big", 1, 5, new Alarm(2, "CORRUPT"))));
     assertThat(alarms())
         .containsExactly(
-            "alarm CORRUPT of n2 in group big: this node holds other data than the majority, and"
-                + " writes are refused. Stop it, and start it with an empty data directory. Then"
-                + " run quorate member replace n2 and quorate alarm disarm --group big");
+            "alarm CORRUPT of n2 in group big: the data of this node differ from those of the"
+                + " majority, and writes are refused. Stop it, and start it with an empty data"
+                + " directory. Then run quorate member replace n2 and quorate alarm disarm --group"
+                + " big");
   }
 
   @Test

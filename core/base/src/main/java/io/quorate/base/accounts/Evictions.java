@@ -114,8 +114,7 @@ final class Evictions {
   void reduceConnections(long most) {
     var victim = largest(account -> (long) account.connections());
     evict(
-        victim,
-        "its account has more than any other of the %s that the node can take".formatted(most));
+        victim, "its account has the largest share of the %s that the node allows".formatted(most));
     requireNonNull(victim.client()).onClosed(); // so that the next choice is another one
   }
 

@@ -536,7 +536,7 @@ public final class CatchUp implements ImageLimits.Receiver {
         && state instanceof Download download
         && gone.image() == download.offer.image()
         && !isStoring()) {
-      onImageFailed("its sender has given it up");
+      onImageFailed("its sender has cancelled it");
     }
   }
 
@@ -604,7 +604,7 @@ public final class CatchUp implements ImageLimits.Receiver {
       dropInstallation(STOPPED);
     } else if (result.state != null && replica.isOfSuccessor(result.state)) {
       // The node replaces this replica when it learns about that era.
-      pauseImages(Long.MAX_VALUE, "it is for a later replica on this node");
+      pauseImages(Long.MAX_VALUE, "it is meant for a newer replica of the group on this node");
     } else if (result.state != null && result.state.applied().index() > replica.decided()) {
       state = Waiting.FOR_SWITCH;
       onProgress();
@@ -614,7 +614,7 @@ public final class CatchUp implements ImageLimits.Receiver {
     } else if (result.damage != null) {
       onImageFailed(result.damage);
     } else if (result.state != null) {
-      dropInstallation("this replica has got further in the meantime");
+      dropInstallation("this replica has caught up beyond it in the meantime");
       pull();
     } else if (clock.getAsLong() < nextAt) {
       download.step = Step.PACE;

@@ -42,7 +42,7 @@ public interface StateMachine<R> extends AutoCloseable {
     public void requireOrigin(long expected) throws DamageException {
       if (origin != expected) {
         throw mismatch(
-            "does not belong to this node: a group began with snapshot %x, but its state there with %x (0 means none)"
+            "does not belong to this node: a group began with snapshot %x, but its state in this database began with snapshot %x (0 means none)"
                 .formatted(expected, origin));
       }
     }

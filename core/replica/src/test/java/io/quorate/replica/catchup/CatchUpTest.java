@@ -326,7 +326,8 @@ class CatchUpTest {
     assertThat(pauses).containsExactly(0L, 1L, 2L, 4L, 8L, 16L, 32L, 64L, 64L);
     assertThat(setbacks.describe(node -> "n" + node))
         .containsExactly(
-            "catching up keeps failing: the snapshot transfer from n1 was abandoned: wrong checksum");
+            "catching up keeps failing: the snapshot transfer from n1 was abandoned: wrong"
+                + " checksum");
 
     isDamaged = false;
     catchUp.onOffer(SECOND, new ReplicaMessage.Offer(10, 7, 1, new Point(9, 1), 0, 1));

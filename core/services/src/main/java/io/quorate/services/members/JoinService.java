@@ -143,7 +143,7 @@ final class JoinService implements Join.Handler {
     boolean isClear = !planner.nameOf(entry).isEmpty() && new Roles(plan).hasItsRole(entry.id());
     var name = isClear ? planner.nameOf(entry) : Long.toHexString(entry.id());
     return new Join.NotYet(
-        "member %s has another data directory than this node: if its data are lost, run quorate member replace %s%s%s"
+        "member %s is registered with a different data directory: if its data are lost, run quorate member replace %s%s%s"
             .formatted(name, name, isHere ? "" : " --peer-urls " + String.join(",", urls), whyNot));
   }
 

@@ -146,7 +146,7 @@ final class Steering {
     group
         .replica()
         .setbacks()
-        .onFailure(Work.CHANGE, "the voters do not decide the change in time", 0);
+        .onFailure(Work.CHANGE, "the voters have not committed the change in time", 0);
     return true;
   }
 

@@ -138,6 +138,6 @@ public final class NodeApi {
         return each;
       }
     }
-    throw new MalformedException("unknown word in a call of a node: " + name);
+    throw new MalformedException("a call from another node has an unknown keyword: " + name);
   }
 }

@@ -124,7 +124,7 @@ public sealed interface Step {
         if (Notice.CODEC.read(in) instanceof Notice.Claim(var keys)) {
           yield new AwaitClaims(keys);
         }
-        throw new MalformedException("a step waits for a notice that is no claim");
+        throw new MalformedException("a step waits for a notice that is not a claim");
       }
       case 5 -> new Confirm(in.list(4, SeenRange.CODEC::read));
       case 6 -> new Settle(TransactionId.CODEC.read(in), in.u64(), in.u32());

@@ -17,7 +17,7 @@ public record Reason(Kind kind, long node) {
     ZONES(true, "this spreads it better over the zones"),
     SPACE(true, "the disk of %s is fuller than others"),
     COUNT(true, "%s has more replicas than others"),
-    TAKEN_BACK(true, "a move is taken back, because it is no longer needed or possible"),
+    TAKEN_BACK(true, "a move is cancelled, because it is no longer needed or possible"),
     NO_ROOM(
         false,
         "no other node has room for a replica: enlarge a disk, add a node, or delete keys and"

@@ -97,7 +97,7 @@ public final class RecoveryService {
     } else if (chosen.isEmpty() && !survivors.isEmpty()) {
       reply.fail(
           Failure.WRONG_STATE,
-          "quorate: \"%s\" is no running member with a replica of group %s: choose among %s"
+          "quorate: \"%s\" is not a running member with a replica of group %s: choose among %s"
               .formatted(request.getMember(), name, served.node().members().labels(survivors)));
     } else {
       reply.fail(

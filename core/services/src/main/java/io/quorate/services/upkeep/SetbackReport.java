@@ -98,7 +98,7 @@ public final class SetbackReport {
     if (group.fitness() == Fitness.AWAITS_DEFAULT) {
       sentences.add(
           "this node takes no writes, because it has not reached the quorum of the group default"
-              + " since its start: mend the links, or see --serve-without-default");
+              + " since its start: repair the network, or see --serve-without-default");
     }
     var served = groups.numbered(group.number());
     if (served != null && served.store().disk().isPurgeWaiting()) {
@@ -121,7 +121,7 @@ public final class SetbackReport {
     } else if (node.links().backlogNanos(era.voters()) > node.timing().heartbeatNanos()) {
       return "the votes wait behind other data on the links";
     }
-    return "the voters that this node reaches do not elect one, or it cannot hear their leader: see"
-        + " their logs";
+    return "the voters that this node reaches do not elect one, or their leader's messages do not"
+        + " reach this node: see their logs";
   }
 }

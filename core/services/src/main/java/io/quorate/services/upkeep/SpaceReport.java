@@ -214,7 +214,8 @@ public final class SpaceReport {
           case ImageEvent.Dropped(var why) ->
               "this node has abandoned a snapshot transfer, and asks again if it still needs one: "
                   + why;
-          case ImageEvent.NotNeeded _ -> "this node no longer waits for disk space for a snapshot transfer";
+          case ImageEvent.NotNeeded _ ->
+              "this node no longer waits for disk space for a snapshot transfer";
           case ImageEvent.NoRoom(long bytes, long missingBytes, boolean fitsAlone) ->
               "the disk has no room for a copy of %s, so a replica cannot catch up or move here. %s"
                   .formatted(imageSize(bytes), remedy(number, missingBytes, fitsAlone));

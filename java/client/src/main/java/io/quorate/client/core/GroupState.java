@@ -150,7 +150,9 @@ public final class GroupState {
                 onRevisionFallen(revision, seen);
                 observe(response.getHeader());
               } else if (checked.equals(history) && eraIn(response.getHeader()) < seenEra) {
-                endHistory("the data were replaced: they lack a change of members or protocol");
+                endHistory(
+                    "the data were replaced: they lack a change of members or protocol that this"
+                        + " client has seen");
                 observe(response.getHeader());
               }
             },
@@ -175,7 +177,8 @@ public final class GroupState {
     era = 0;
     ended.end(
         CallError.refused(
-            Status.FAILED_PRECONDITION, why + ". This is another history: read the current state"));
+            Status.FAILED_PRECONDITION,
+            why + ". Earlier revisions no longer apply: read the current state"));
   }
 
   /// Other responses show no data, or have the header of another group.

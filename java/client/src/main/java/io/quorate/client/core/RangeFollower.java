@@ -47,7 +47,8 @@ public final class RangeFollower {
   private static final CallError NOT_LOADED =
       CallError.unavailable(
           Status.DEADLINE_EXCEEDED.withDescription(
-              "the local view has not loaded its keys yet; its listener hears if a load fails"));
+              "the local view has not loaded its keys yet; its listener is notified if a load"
+                  + " fails"));
 
   private final Task life;
   private final RangeRequest range;

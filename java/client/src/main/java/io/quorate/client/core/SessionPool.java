@@ -24,7 +24,7 @@ final class SessionPool implements TrustedLease.User {
   private static final CallError CONGESTED =
       CallError.refused(
           Status.DEADLINE_EXCEEDED,
-          "the write has waited in vain for earlier writes of this client");
+          "the write timed out while it waited for earlier writes of this client");
 
   private final TrustedLease lease;
   private final Task background;

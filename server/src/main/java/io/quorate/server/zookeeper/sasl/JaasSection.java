@@ -83,7 +83,7 @@ final class JaasSection {
 
   static void requireFile(String what, Path file) throws IOException {
     if (!Files.isRegularFile(file)) {
-      throw new IOException("%s %s does not exist, or is no file".formatted(what, file));
+      throw new IOException("%s %s does not exist, or is not a file".formatted(what, file));
     } else if (!Files.isReadable(file)) {
       throw new IOException("%s %s is not readable for this user".formatted(what, file));
     }

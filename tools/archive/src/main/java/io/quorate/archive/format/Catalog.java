@@ -115,7 +115,7 @@ public record Catalog(
             .findFirst()
             .orElse(null);
     if (log != null && log.origin().cluster() != base.cluster()) {
-      throw new DamagedFileException(name, "it belongs to another cluster than its log");
+      throw new DamagedFileException(name, "it and its log belong to different clusters");
     }
     return new Generation(archive, number, base, bytes, log);
   }

@@ -199,7 +199,9 @@ public final class Moments {
         .map(each -> endingAt(why, each.last(), each.until()))
         .orElseGet(() ->
             new ArchiveException(
-                why + ". No earlier moment is left: see quorate backup list, or use another copy"));
+                why
+                    + ". The archive has no earlier moment: see quorate backup list, or use another"
+                    + " copy"));
   }
 
   static ArchiveException endingAt(String why, MomentId last, long time) {

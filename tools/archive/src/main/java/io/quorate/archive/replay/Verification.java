@@ -155,7 +155,7 @@ public final class Verification {
         matches++;
       } else {
         problems.add(
-            "the replay of group %s has another state after entry %s than the cluster had in %s"
+            "the replay of group %s reaches a state after entry %s that differs from the cluster's state in %s"
                 .formatted(group.name(), state.applied, requireNonNull(successor).baseName()));
       }
     }

@@ -68,7 +68,7 @@ public final class Upload {
       var own = heads.put(head.number(), head);
       if (own == null ? head.number() > here.lastNumber() : !own.equals(head)) {
         throw new IOException(
-            "the bucket has another %s than the directory, which may be an old or a second copy of the archive. Nothing is uploaded. To begin a new archive, stop this command, and move its files out of the directory"
+            "%s differs between the bucket and the directory, which may be an old or a second copy of the archive. Nothing is uploaded. To begin a new archive, stop this command, and move its files out of the directory"
                 .formatted(copy.name(FileKind.LOG, head.number())));
       }
     }

@@ -164,7 +164,7 @@ public final class BackupRun {
   private void onOtherCluster(Archive archive, String why) {
     if (requireNonNull(archiver).hasWritten() || archive.id().suffix() == suffix) {
       loop.fail(
-          "another cluster answers than that of the archive %s: %s. Check --endpoints. The next start of this command begins a new archive beside the old one"
+          "the cluster that answers is not the cluster of the archive %s: %s. Check --endpoints. The next start of this command begins a new archive beside the old one"
               .formatted(archive.id(), why));
     } else {
       leave(archive, why);

@@ -129,7 +129,7 @@ public final class MemberClient implements AutoCloseable {
       } catch (MoveException e) {
         if (side.isEtcd && e.sign() == MoveException.Sign.QUORATE) {
           throw new MoveException(
-              url + ": no etcd, but a node of Quorate has this address",
+              url + ": this address belongs to a node of Quorate, not to etcd",
               MoveException.Kind.TRANSIENT,
               e.sign(),
               null);

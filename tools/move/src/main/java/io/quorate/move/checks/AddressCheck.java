@@ -50,7 +50,7 @@ record AddressCheck(Side etcd, Target target, List<NodeFacts> nodes, Findings fi
       return;
     }
     findings.warn(
-        "no node has %s in --take-over-client-urls: the stop command must lead that address to %s",
+        "no node has %s in --take-over-client-urls: the stop command must route that address to %s",
         old, target.isDefault() ? "Quorate" : "a URL of the group " + target.group());
     if (old.isTls() && nodes.stream().allMatch(node -> certificateError(node, old).isPresent())) {
       findings.problem(

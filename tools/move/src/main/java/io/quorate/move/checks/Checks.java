@@ -90,7 +90,7 @@ public final class Checks {
         findings.problem("an earlier cut-over has paused etcd");
       } else {
         findings.problem(
-            "etcd has the alarm %s: mend its cause, and run etcdctl alarm disarm",
+            "etcd has the alarm %s: remove its cause, and run etcdctl alarm disarm",
             alarm.getAlarm());
       }
     }

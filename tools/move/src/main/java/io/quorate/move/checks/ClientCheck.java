@@ -43,7 +43,7 @@ record ClientCheck(
   private void attempt(String subject, @Nullable Risk risk, Runnable check) {
     try {
       if (voters.isEmpty() || nodes.isEmpty()) {
-        throw new MoveException("no member or no node was seen");
+        throw new MoveException("no member of etcd or no node of Quorate has answered");
       }
       check.run();
     } catch (MoveException e) {

@@ -106,7 +106,10 @@ public final class EtcdInventory implements AutoCloseable {
                       url -> ignored.urls.contains(url) && advertisers(members, url).size() == 1);
       account(id, own.stream().filter(urls::contains).toList(), isNamedByUrl, errors, findings);
     }
-    errors.values().forEach(error -> findings.warn("the end of etcd is not checked at %s", error));
+    errors
+        .values()
+        .forEach(error ->
+            findings.warn("the cut-over will not check that etcd has stopped at %s", error));
   }
 
   private static List<Long> advertisers(List<Member> members, String url) {
@@ -122,7 +125,7 @@ public final class EtcdInventory implements AutoCloseable {
   private Optional<String> look(String text) {
     var url = Url.parse(text);
     if (url.isEmpty()) {
-      return Optional.of(migration.log().display(text) + ": this is no HTTP URL with a port");
+      return Optional.of(migration.log().display(text) + ": this is not an HTTP URL with a port");
     }
     var address = new OldAddress(url.get(), migration);
     if (address.probe() != OldAddress.Holder.ETCD) {
@@ -160,8 +163,8 @@ public final class EtcdInventory implements AutoCloseable {
     } else if (isNamed(id) || isNamedByUrl) {
       advertised.forEach(errors::remove);
       findings.warn(
-          "the member %s of etcd is ignored%s. Its addresses and its end are not checked, so it"
-              + " must never serve again",
+          "the member %s of etcd is ignored%s. The cut-over checks neither its addresses nor that"
+              + " it has stopped, so it must never serve again",
           describe(id), answering.contains(id) ? ", although it still answers" : "");
     } else {
       var reasons =

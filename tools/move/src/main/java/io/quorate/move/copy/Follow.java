@@ -110,7 +110,7 @@ public final class Follow {
     try {
       target.change(Phase.COPYING);
     } catch (MoveException e) {
-      log.say("The group could not store that it no longer follows: " + e.getMessage());
+      log.say("The group could not record that it has stopped following etcd: " + e.getMessage());
     }
     return new MoveException(difference.getMessage() + ". So etcd was restored, or has lost writes")
         .withAdvice(

@@ -201,7 +201,7 @@ public final class CutOver implements AutoCloseable {
       log.say("The pause has ended, and etcd takes writes again.");
       target.change(Phase.FOLLOWING);
     } catch (MoveException e) {
-      log.say("The cut-over could not be taken back completely: " + e.getMessage());
+      log.say("The cut-over could not be rolled back completely: " + e.getMessage());
     }
   }
 
@@ -279,7 +279,7 @@ public final class CutOver implements AutoCloseable {
       target.change(Phase.FOLLOWING);
     } catch (MoveException e) {
       throw new MoveException(
-              "%s, and Quorate could not store that (%s)".formatted(breach, e.getMessage()))
+              "%s, and Quorate could not record that (%s)".formatted(breach, e.getMessage()))
           .withAdvice(
               "Quorate does not serve, and may lack writes. Do not repeat this command: run quorate move undo%s, and start etcd."
                   .formatted(GroupEntry.option(target.group())));

@@ -124,7 +124,8 @@ final class BulkReader implements AutoCloseable {
             ? kind == BulkImage.FILE
             : next > kind && next <= BulkImage.SPAN;
     if (kind == BulkImage.END || (next != BulkImage.END && !isLater)) {
-      throw new MalformedException("the snapshot has an item of kind %s after %s".formatted(next, kind));
+      throw new MalformedException(
+          "the snapshot has an item of kind %s after %s".formatted(next, kind));
     }
     files.flush();
     if (loader != null) {
@@ -145,7 +146,8 @@ final class BulkReader implements AutoCloseable {
 
   private void add(Bytes key, Bytes value) throws MalformedException {
     if (lastKey != null && lastKey.compareTo(key) >= 0) {
-      throw new MalformedException("the snapshot has the entry %s after %s".formatted(key, lastKey));
+      throw new MalformedException(
+          "the snapshot has the entry %s after %s".formatted(key, lastKey));
     }
     lastKey = key;
     if (loader != null) {

@@ -56,7 +56,8 @@ public final class SpanCopy {
               ? from.equals(KeyRange.ALL.from())
               : from.compareTo(spans.getLast().keys().from()) > 0;
       if (!follows) {
-        throw new MalformedException("the snapshot has a span at %s that is out of order".formatted(from));
+        throw new MalformedException(
+            "the snapshot has a span at %s that is out of order".formatted(from));
       }
       if (!spans.isEmpty()) {
         var before = spans.removeLast();

@@ -14,7 +14,7 @@ final class Stops {
   private Stops() {}
 
   static CallError deleted() {
-    return lost("somebody has deleted the keys of the machine");
+    return lost("a client has deleted the keys of the machine");
   }
 
   static CallError unreadable(KeyValue stored) {
