@@ -10,11 +10,13 @@ import java.net.URLClassLoader;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
+import java.util.jar.JarFile;
+import java.util.stream.Stream;
 import java.nio.file.StandardCopyOption;
 import java.time.LocalDateTime;
 import java.util.Map;
 import java.util.jar.JarEntry;
-import java.util.jar.JarFile;
 import java.util.jar.JarOutputStream;
 import java.util.jar.Manifest;
 import java.util.regex.Pattern;
@@ -69,8 +71,7 @@ final class PrepareJars {
   public static void main(String[] arguments) throws IOException {
     var from = Path.of(arguments[0]);
     var lib = Path.of(arguments[1]);
-    try (var jars = Files.newDirectoryStream(from, "*.jar")) {
-      for (var jar : jars) {
+      for (var jar : classPath(from)) {
         var name = jar.getFileName().toString();
         var copy = lib.resolve(name);
         if (name.startsWith("picocli")) {
@@ -89,6 +90,17 @@ final class PrepareJars {
         } else {
           Files.copy(jar, copy, StandardCopyOption.COPY_ATTRIBUTES);
         }
+      }
+  }
+
+  /// The main jar and the jars that its manifest names. The folder also has the libraries of
+  /// earlier builds.
+  private static List<Path> classPath(Path folder) throws IOException {
+    try (var found = Files.newDirectoryStream(folder, "quorate-cli-*.jar")) {
+      var main = found.iterator().next();
+      try (var jar = new JarFile(main.toFile())) {
+        var names = jar.getManifest().getMainAttributes().getValue("Class-Path").split(" ");
+        return Stream.concat(Stream.of(main), Stream.of(names).map(folder::resolve)).toList();
       }
     }
   }
