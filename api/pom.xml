@@ -15,6 +15,7 @@
     <maven.compiler.release>17</maven.compiler.release>
     <!-- Does not check the code that protoc generates. -->
     <errorprone.options>-XepExcludedPaths:.*/generated-sources/.*</errorprone.options>
+    <xlint.options>,-fallthrough</xlint.options>
   </properties>
 
   <dependencies>
@@ -42,18 +43,18 @@
         <groupId>io.github.ascopes</groupId>
         <artifactId>protobuf-maven-plugin</artifactId>
         <configuration>
-          <protocVersion>${protobuf.version}</protocVersion>
+          <protoc>${protobuf.version}</protoc>
           <sourceDirectories>
             <sourceDirectory>src/main/proto</sourceDirectory>
           </sourceDirectories>
-          <binaryMavenPlugins>
-            <binaryMavenPlugin>
+          <plugins>
+            <plugin kind="binary-maven">
               <groupId>io.grpc</groupId>
               <artifactId>protoc-gen-grpc-java</artifactId>
-              <version>${grpc-codegen.version}</version>
+              <version>${grpc.version}</version>
               <options>@generated=omit</options>
-            </binaryMavenPlugin>
-          </binaryMavenPlugins>
+            </plugin>
+          </plugins>
         </configuration>
         <executions>
           <execution>

@@ -145,7 +145,7 @@
     <dependency>
       <groupId>org.webjars.npm</groupId>
       <artifactId>preact</artifactId>
-      <version>10.26.4</version>
+      <version>10.28.0</version>
     </dependency>
     <dependency>
       <groupId>org.webjars.npm</groupId>

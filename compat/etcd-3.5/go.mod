@@ -1,6 +1,6 @@
 module quorate.io/compat/etcd-3.5
 
-go 1.26.0
+go 1.27.0
 
 require go.etcd.io/etcd/server/v3 v3.5.36
 

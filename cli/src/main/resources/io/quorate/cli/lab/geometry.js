@@ -25,7 +25,7 @@ export const moveTo = ({ x, y }) => `translate(${x.toFixed(1)} ${y.toFixed(1)})`
 
 export class Geometry {
   /**
-   * @param {keyof SIZES} size
+   * @param {keyof typeof SIZES} size
    * @param {number} count the number of nodes
    * @param {boolean} hasClients whether to leave a column on each side for them
    */

@@ -23,7 +23,7 @@ const ROOM = {
 export class Panel {
   /**
    * @param {Recording} recording
-   * @param {{delay: number, showsRoundTrips: boolean, size: keyof ROOM, caption: string, pause: () => void,
+   * @param {{delay: number, showsRoundTrips: boolean, size: keyof typeof ROOM, caption: string, pause: () => void,
    *   act?: (action: Action) => void}} options the one-way delay, and a title in place of the protocol's
    */
   constructor(recording, { delay, showsRoundTrips, size, caption, pause, act }) {

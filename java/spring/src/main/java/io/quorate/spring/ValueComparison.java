@@ -4,7 +4,6 @@ import java.lang.reflect.Array;
 import java.lang.reflect.Field;
 import java.net.URL;
 import java.util.AbstractMap.SimpleEntry;
-import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.EnumMap;
@@ -158,7 +157,7 @@ final class ValueComparison {
     if (container instanceof Map<?, ?> map) {
       return map.entrySet().stream().map(SimpleEntry<Object, Object>::new).toList();
     } else if (container instanceof Collection<?> all) {
-      return new ArrayList<>(all);
+      return all.stream().toList();
     }
     return IntStream.range(0, Array.getLength(container))
         .mapToObj(index -> Array.get(container, index))

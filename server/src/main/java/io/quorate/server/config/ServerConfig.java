@@ -16,7 +16,7 @@ import java.util.stream.Stream;
 ///
 /// @param name the node's name, also in `cluster`
 /// @param etcdDirs where etcd would keep data with the same flags, apart from `dataDir`
-/// @param warmUp duration of the warm-up; zero for none, and empty for `auto`
+/// @param warmUp duration of the warm-up; zero for none, and empty for `--warm-up auto`
 /// @param stopWait how long a stop may wait until the cluster can lose the node
 public record ServerConfig(
     String name,

@@ -14,7 +14,7 @@ public final class WebLibraries {
   /// The versions must match `server/pom.xml`.
   private static final Map<String, String> FILES =
       Map.of(
-          "preact.js", "preact/10.26.4/dist/preact.module.js",
+          "preact.js", "preact/10.28.0/dist/preact.module.js",
           "uplot.js", "uplot/1.6.30/dist/uPlot.esm.js",
           "uplot.css", "uplot/1.6.30/dist/uPlot.min.css");
 

@@ -76,7 +76,7 @@ class RocksView implements EngineView {
         // distinguishes them.
         values.add(value == null ? get(family, keys.get(values.size())) : bytes(value));
       }
-      return values;
+      return Collections.unmodifiableList(values);
     } catch (RocksDBException e) {
       throw RocksErrors.ofRead(e);
     } finally {

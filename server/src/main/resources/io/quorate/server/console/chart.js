@@ -48,10 +48,12 @@ function isolatedPoints(plot, series) {
   return own.filter((_, at) => !isGap(at) && isGap(at - 1) && isGap(at + 1)).map(({ index }) => index);
 }
 
+/** @typedef {{ title: string, lines: Line[] }} ChartProps */
+
 /**
  * The latest values are also shown as text.
  *
- * @extends {Component<{ title: string, lines: Line[] }>}
+ * @extends {Component<ChartProps>}
  */
 export class Chart extends Component {
   /** @type {import('./lib/preact.js').RefObject<HTMLDivElement>} */

@@ -91,7 +91,9 @@ function reconciled(overview, changes, devNodes) {
   };
 }
 
-/** @extends {Live<{ overview: import('./live.js').Poll<Overview>, isConfirmed: boolean }>} */
+/** @typedef {{ overview: import('./live.js').Poll<Overview>, isConfirmed: boolean }} ClusterViewProps */
+
+/** @extends {Live<ClusterViewProps>} */
 export class ClusterView extends Live {
   changes = this.poll(2000, loadChanges);
 

@@ -58,7 +58,9 @@ function waitersOf({ waiters, waiting }) {
   return waiters.length ? few(waiters.map(ownerOf), waiting) : `${number(waiting)} more hold it or wait`;
 }
 
-/** @extends {Live<Props & { parent: string }>} */
+/** @typedef {Props & { parent: string }} QueuesProps */
+
+/** @extends {Live<QueuesProps>} */
 class Queues extends Live {
   /** Where this page and the earlier ones begin. */
   starts = [this.props.parent];
@@ -103,7 +105,9 @@ class Queues extends Live {
   }
 }
 
-/** In a tree, a lease is a session. Of its keys, those with a path are its ephemerals. @extends {Live<Props & { isTree: boolean }>} */
+/** @typedef {Props & { isTree: boolean }} LeasesProps */
+
+/** In a tree, a lease is a session. Of its keys, those with a path are its ephemerals. @extends {Live<LeasesProps>} */
 class Leases extends Live {
   first = 0;
 

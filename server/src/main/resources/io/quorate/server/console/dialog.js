@@ -26,7 +26,9 @@ import { commandBlock, submitting, valueOf } from './widgets.js';
 /** More fields stand in two columns, if there is room. */
 const FEW_FIELDS = 4;
 
-/** @extends {Component<{ action: Action, close: () => void, closed: AbortSignal }>} */
+/** @typedef {{ action: Action, close: () => void, closed: AbortSignal }} ConfirmationProps */
+
+/** @extends {Component<ConfirmationProps>} */
 class Confirmation extends Component {
   fields = Object.entries(this.props.action.fields ?? {});
   /** @type {Values} */

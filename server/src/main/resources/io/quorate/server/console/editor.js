@@ -66,7 +66,10 @@ function notesOn(text) {
   ];
 }
 
-/** @extends {Component<{ stored: string, formatted: string | undefined }, { isWhole: boolean, isFormatted: boolean }>} */
+/** @typedef {{ stored: string, formatted: string | undefined }} ValueProps */
+/** @typedef {{ isWhole: boolean, isFormatted: boolean }} ValueState */
+
+/** @extends {Component<ValueProps, ValueState>} */
 class Value extends Component {
   state = { isWhole: false, isFormatted: true };
 
@@ -103,7 +106,9 @@ function valueView(kv) {
   ]);
 }
 
-/** @extends {Live<{ group: string, path: string, revision: string, changed: string | undefined }>} */
+/** @typedef {{ group: string, path: string, revision: string, changed: string | undefined }} EditorProps */
+
+/** @extends {Live<EditorProps>} */
 export class Editor extends Live {
   /** Those of the user who opened this editor, even if a write ends after another has logged in. */
   drafts = drafts;

@@ -87,7 +87,10 @@ function actionsFor(overview, group) {
   ];
 }
 
-/** @extends {Component<{ overview: Overview, isRoot: boolean }, { filter: string, order: Order }>} */
+/** @typedef {{ overview: Overview, isRoot: boolean }} GroupTableProps */
+/** @typedef {{ filter: string, order: Order }} GroupTableState */
+
+/** @extends {Component<GroupTableProps, GroupTableState>} */
 export class GroupTable extends Component {
   state = { filter: '', order: /** @type {Order} */ ('name') };
 

@@ -12,7 +12,9 @@ import { button } from './widgets.js';
 
 const STEP = 5;
 
-/** @extends {Component<{ group: string, latest: import('./editor.js').KeyValue, isDeleted: boolean }>} */
+/** @typedef {{ group: string, latest: import('./editor.js').KeyValue, isDeleted: boolean }} HistoryProps */
+
+/** @extends {Component<HistoryProps>} */
 export class History extends Component {
   /** @type {KeyValue[]} the newest first; one more than is shown, to compare with */
   versions = [];

@@ -29,7 +29,9 @@ export function breadcrumbs({ view, group, prefix }, isTree = false) {
       [' › ', h('a', { href: href({ view, group, prefix: top + parts.slice(0, index + 1).join('') }) }, code(shortened(part)))]));
 }
 
-/** @extends {Component<{ route: Route, isTree?: boolean }>} */
+/** @typedef {{ route: Route, isTree?: boolean }} SearchProps */
+
+/** @extends {Component<SearchProps>} */
 export class Search extends Component {
   prefix = this.props.route.prefix;
   text = escaped(this.prefix);
@@ -69,7 +71,9 @@ export class Search extends Component {
   }
 }
 
-/** A list with pages, and the live changes below its prefix. @extends {Live<{ route: Route }>} */
+/** @typedef {{ route: Route }} BrowsingProps */
+
+/** A list with pages, and the live changes below its prefix. @extends {Live<BrowsingProps>} */
 export class Browsing extends Live {
   /** @type {string[]} where the earlier pages begin */
   earlier = [];

@@ -8,7 +8,10 @@ import { submitting, valueOf } from './widgets.js';
 
 export const LOGIN_NEEDS_QUORUM = 'A node needs a quorum to check a login, and this one has none.';
 
-/** @extends {Component<{ hasExpired: boolean, onDone: () => void }, { error: string }>} */
+/** @typedef {{ hasExpired: boolean, onDone: () => void }} LoginProps */
+/** @typedef {{ error: string }} LoginState */
+
+/** @extends {Component<LoginProps, LoginState>} */
 export class Login extends Component {
   state = { error: '' };
   fields = { name: '', password: '' };

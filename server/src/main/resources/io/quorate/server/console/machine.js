@@ -71,7 +71,9 @@ function copyTable(machine) {
   return h(PagedTable, { size: 10, headings: ['Copy', 'Host and process', 'Version', 'Position', 'Lag'], rows });
 }
 
-/** It shows nothing unless the group has a machine that the user may read. @extends {Live<{ group: string }>} */
+/** @typedef {{ group: string }} MachineSectionProps */
+
+/** It shows nothing unless the group has a machine that the user may read. @extends {Live<MachineSectionProps>} */
 export class MachineSection extends Live {
   machine = this.poll(3000, async (signal) => {
     const options = { group: this.props.group, signal };

@@ -80,7 +80,9 @@ function withoutPlacement() {
   ];
 }
 
-/** @extends {Live<{ overview: import('./live.js').Poll<import('./overview.js').Overview> }>} */
+/** @typedef {{ overview: import('./live.js').Poll<import('./overview.js').Overview> }} MapViewProps */
+
+/** @extends {Live<MapViewProps>} */
 export class MapView extends Live {
   changes = this.poll(2000, loadChanges);
   shows = { filter: '', choice: '', first: 0 };

@@ -13,10 +13,12 @@ import { PagedTable, button, code, empty, section } from './widgets.js';
 const KEYS_PER_STEP = 50_000;
 const MOST_MATCHES = 100;
 
+/** @typedef {{ route: import('./route.js').Route }} MatchesProps */
+
 /**
  * Searches the folder of the route's prefix for the rest of that prefix.
  *
- * @extends {Live<{ route: import('./route.js').Route }>}
+ * @extends {Live<MatchesProps>}
  */
 export class Matches extends Live {
   folder = folderOf(this.props.route.prefix);

@@ -37,9 +37,11 @@ function totalOf(lines) {
   };
 }
 
+/** @typedef {{ nodes: import('./overview.js').Node[], activity: import('./activity.js').Activity }} RatesProps */
+/** @typedef {{ quantile: Quantile }} RatesState */
+
 /**
- * @extends {Component<{ nodes: import('./overview.js').Node[], activity: import('./activity.js').Activity },
- *   { quantile: Quantile }>}
+ * @extends {Component<RatesProps, RatesState>}
  */
 export class Rates extends Component {
   state = { quantile: /** @type {Quantile} */ ('median_micros') };

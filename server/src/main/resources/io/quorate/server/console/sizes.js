@@ -50,7 +50,9 @@ function explained(error) {
   return sentence(error);
 }
 
-/** @extends {Live<{ route: import('./route.js').Route }>} */
+/** @typedef {{ route: import('./route.js').Route }} SizesProps */
+
+/** @extends {Live<SizesProps>} */
 export class Sizes extends Live {
   /** @type {AbortController | undefined} */
   running;

@@ -79,7 +79,9 @@ function aclOf({ acl }) {
   return h('div', { id: 'acl' }, h(PagedTable, { size: 10, headings: ['Scheme', 'Id', 'Permissions'], rows }));
 }
 
-/** Its data load apart from its Stat, because a user may have the right to only them. @extends {Live<{ group: string, path: string }>} */
+/** @typedef {{ group: string, path: string }} DetailsProps */
+
+/** Its data load apart from its Stat, because a user may have the right to only them. @extends {Live<DetailsProps>} */
 class Details extends Live {
   /** The data are loaded and drawn once for each version, because they can be large. */
   drawn = { version: '', view: /** @type {import('./widgets.js').Children} */ (null) };

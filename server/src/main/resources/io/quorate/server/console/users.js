@@ -32,10 +32,14 @@ function authState({ enabled }) {
 }
 
 /**
+ * @typedef {{ group: string, groups: import('./overview.js').Group[], home: string | undefined,
+ *   groupChoice: import('./widgets.js').Children }} UsersViewProps
+ */
+
+/**
  * An administrator of the tenant `home` sees only its users and roles, under short names. Root sees all under full names.
  *
- * @extends {Live<{ group: string, groups: import('./overview.js').Group[], home: string | undefined,
- *   groupChoice: import('./widgets.js').Children }>}
+ * @extends {Live<UsersViewProps>}
  */
 export class UsersView extends Live {
   /** Where the pages of the two lists begin. */

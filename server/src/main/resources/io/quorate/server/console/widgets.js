@@ -102,10 +102,13 @@ export function pageStart(first, size, total) {
   return Math.max(0, Math.min(first, Math.floor((total - 1) / size) * size));
 }
 
+/** @typedef {{ headings: string[], rows: { key: string, cells: Children[] }[], size: number }} PagedTableProps */
+/** @typedef {{ first: number }} PagedTableState */
+
 /**
  * A table with pages.
  *
- * @extends {Component<{ headings: string[], rows: { key: string, cells: Children[] }[], size: number }, { first: number }>}
+ * @extends {Component<PagedTableProps, PagedTableState>}
  */
 export class PagedTable extends Component {
   state = { first: 0 };

@@ -25,7 +25,7 @@ class NodeClientIT {
   /// The packages are cached in `target/` until the lock file changes.
   @BeforeAll
   static void install() throws Exception {
-    var remedy = "install Node 18 or newer, and npm";
+    var remedy = "install Node.js 26, and npm";
     node = Tools.onPath("node").orElseThrow(() -> Tools.missing("node", remedy));
     var npm = Tools.onPath("npm").orElseThrow(() -> Tools.missing("npm", remedy));
     Files.createDirectories(DIRECTORY);

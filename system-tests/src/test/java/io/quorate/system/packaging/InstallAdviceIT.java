@@ -71,16 +71,17 @@ class InstallAdviceIT {
 
   @ParameterizedTest
   @CsvSource({
-    "debian, '', 13, apt-get update && apt-get install openjdk-25-jdk-headless maven",
-    "ubuntu, debian, 24.04, apt-get update && apt-get install openjdk-25-jdk-headless maven",
-    "fedora, '', 43, dnf install java-25-openjdk-devel maven",
-    "opensuse-tumbleweed, opensuse suse, 20260101, zypper install java-25-openjdk-devel maven",
-    "manjaro, arch, '', pacman -S jdk25-openjdk maven",
-    "alpine, '', 3.23.0, apk add openjdk25-jdk maven"
+    "debian, '', 13, apt-get update && apt-get install openjdk-25-jdk-headless",
+    "ubuntu, debian, 24.04, apt-get update && apt-get install openjdk-25-jdk-headless",
+    "fedora, '', 43, dnf install java-25-openjdk-devel",
+    "opensuse-tumbleweed, opensuse suse, 20260101, zypper install java-25-openjdk-devel",
+    "manjaro, arch, '', pacman -S jdk25-openjdk",
+    "alpine, '', 3.23.0, apk add openjdk25-jdk"
   })
-  void oneCommandInstallsBoth(String id, String like, String version, String command)
+  void oneCommandInstallsTheJdk(String id, String like, String version, String command)
       throws Exception {
     system(id, like, version);
+    program("path/mvn", "");
     assertThat(advice()).endsWith("\n  " + command);
   }
 
@@ -89,7 +90,7 @@ class InstallAdviceIT {
     system("debian", "", "12");
     jdk("usr/lib/jvm/java-17", "17.0.15");
     assertThat(advice())
-        .contains("found Java 17.0.15 in", "apt-get install maven && mkdir -p ~/.jdks && curl ")
+        .contains("found Java 17.0.15 in", "\n  mkdir -p ~/.jdks && curl ")
         .doesNotContain("openjdk-25-jdk");
 
     program("path/mvn", "");
@@ -103,8 +104,6 @@ class InstallAdviceIT {
   @Test
   void onlyMavenIsMissing() throws Exception {
     jdk("usr/lib/jvm/java-25", "25.0.1");
-    assertThat(advice()).contains("Install the package maven").doesNotContain("JDK");
-    system("fedora", "", "43");
-    assertThat(advice()).endsWith("\n  dnf install maven");
+    assertThat(advice()).contains("needs Maven 3.10", "download.cgi").doesNotContain("JDK");
   }
 }

@@ -86,7 +86,7 @@ class SpringStarterIT {
   }
 
   @ParameterizedTest(name = "Spring Boot {0}")
-  @CsvSource({"3.5.16", "4.0.10", "4.2.0"})
+  @CsvSource({"3.5.16", "4.0.10", "4.2.1"})
   void oneDependencyAndOnePropertyAreEnough(String springBoot) throws Exception {
     var project = OutsideProject.onJava(17, directory);
     project.writePom(springBoot, blocks("xml").getFirst());
@@ -107,7 +107,7 @@ class SpringStarterIT {
   @ParameterizedTest(name = "Java {0}, Spring Boot {1}")
   @CsvSource({
     "17, 3.5.16, 6.10.0, LockRegistry",
-    "25, 4.2.0, 7.10.1, LockRegistry<DistributedLock>"
+    "25, 4.2.1, 7.12.0, LockRegistry<DistributedLock>"
   })
   void adaptersWork(int java, String springBoot, String shedLock, String registry)
       throws Exception {

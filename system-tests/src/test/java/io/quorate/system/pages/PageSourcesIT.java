@@ -18,7 +18,7 @@ class PageSourcesIT {
   void scriptsHaveNoTypeErrorsAndNoLint() throws Exception {
     for (var program : List.of("node", "npm")) {
       if (Tools.onPath(program).isEmpty()) {
-        throw Tools.missing(program, "install Node 18 or newer, and npm");
+        throw Tools.missing(program, "install Node.js 26, and npm");
       }
     }
     var check = Path.of("src", "test", "pages", "check").toAbsolutePath();

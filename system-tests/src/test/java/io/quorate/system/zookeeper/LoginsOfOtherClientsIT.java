@@ -61,7 +61,7 @@ class LoginsOfOtherClientsIT {
 
   @Test
   void kazooLogsIn() throws Exception {
-    var programs = Programs.fromPyPi("kazoo==2.10.0", "pure-sasl==0.6.2", "kerberos==1.3.1");
+    var programs = Programs.fromPyPi("kazoo==2.11.0", "pure-sasl==0.6.2", "kerberos==1.3.1");
     var tests = OutsideProgram.HOME.resolve("kazoo/test_sasl.py");
     var ran = run(programs.resolve("python").toString(), "-B", tests.toString());
     assertThat(ran.success() + ran.err()).contains("Ran 3 tests", "OK");

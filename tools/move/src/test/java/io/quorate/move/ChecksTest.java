@@ -107,6 +107,7 @@ class ChecksTest {
   @Test
   void unixSocket() {
     last.advertised = List.of("unix://etcd.sock", last.url.toString());
-    assertOnlyFinding("warning: the cut-over will not check that etcd has stopped at unix://etcd.sock");
+    assertOnlyFinding(
+        "warning: the cut-over will not check that etcd has stopped at unix://etcd.sock");
   }
 }

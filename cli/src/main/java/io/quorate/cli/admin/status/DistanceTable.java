@@ -41,7 +41,7 @@ record DistanceTable(String group, List<ZoneDistance> zones) {
     }
     var lines = new ArrayList<>(List.of(""));
     lines.addAll(table.lines());
-    return lines;
+    return List.copyOf(lines);
   }
 
   private static String millis(Duration time) {

@@ -63,7 +63,7 @@ final class PlacementMap {
               .formatted(MAX_ROWS, groups.size()));
     }
     lines.add(LEGEND);
-    return lines;
+    return List.copyOf(lines);
   }
 
   /// Whether no node is down or drained, and no replica moves.

@@ -42,7 +42,7 @@ record RunningNodes(List<State> nodes) {
     nodes.forEach(node -> table.row(node.endpoint, node.state));
     var lines = new ArrayList<>(table.lines());
     lines.add(ADVICE);
-    return lines;
+    return List.copyOf(lines);
   }
 
   JsonObject json() {

@@ -276,7 +276,7 @@ final class Survey {
         lines.add(
             (names.size() == 1 ? "group %s waits: %s" : "groups %s wait: %s")
                 .formatted(GroupHealth.names(names), reason)));
-    return lines;
+    return List.copyOf(lines);
   }
 
   /// Asks the node that has applied the most entries, because the others may miss changes.

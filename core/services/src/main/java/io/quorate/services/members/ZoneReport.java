@@ -73,7 +73,7 @@ final class ZoneReport {
       }
       rows.add(row.build());
     });
-    return rows;
+    return List.copyOf(rows);
   }
 
   /// A node without a replica forwards the write to the nearest one.

@@ -5,6 +5,7 @@ import io.quorate.base.WireWriter;
 import io.quorate.store.storage.engine.Folder;
 import io.quorate.store.storage.mvcc.Layout;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
@@ -68,7 +69,7 @@ final class Records {
       records.add(rest.slice(0, (int) length(rest)));
       rest = rest.from(records.getLast().length());
     }
-    return records;
+    return Collections.unmodifiableList(records);
   }
 
   static Bytes key(Bytes record) {
