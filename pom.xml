@@ -460,7 +460,6 @@
             </goals>
             <configuration>
               <skip>${format.skip}</skip>
-              <silent>true</silent>
               <outputDirectory>${project.build.directory}/format</outputDirectory>
               <artifactItems>
                 <artifactItem>

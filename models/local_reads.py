@@ -63,7 +63,7 @@ class State(NamedTuple):
     barrier: Barrier | None = None  # the one that is under way
     current: int | None = None  # the age of the latest barrier whose index is applied
 
-    def with_replica(self, n: int, replica: Replica) -> "State":
+    def with_replica(self, n: int, replica: Replica) -> State:
         return self._replace(
             replicas=(*self.replicas[:n], replica, *self.replicas[n + 1 :]),
             shown=max([self.shown, *(write for write in WRITES if write <= replica.applied)]),

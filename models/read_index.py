@@ -79,14 +79,14 @@ class Term(NamedTuple):
     hands_over: bool = False
     owed: int | None = None  # None while voters can still confirm the term: then all is owed
 
-    def without_leader(self) -> "Term":
+    def without_leader(self) -> Term:
         """Only origins can still count."""
         term = FORGOTTEN._replace(log=self.log, first=self.first, hands_over=self.hands_over)
         if self.marks:
             return term._replace(marks=self.marks, chosen=self.chosen, held=self.held)
         return term
 
-    def acknowledged(self, voter: int, indexes: frozenset[int], quorum: int) -> "Term":
+    def acknowledged(self, voter: int, indexes: frozenset[int], quorum: int) -> Term:
         held = self.held | {(index, voter) for index in indexes - self.chosen}
         if held == self.held:
             return self
@@ -109,7 +109,7 @@ class State(NamedTuple):
     def term_of(self, replica: Replica) -> Term:
         return self.terms[replica.era][replica.term - 1]
 
-    def with_term(self, of: Replica, term: Term) -> "State":
+    def with_term(self, of: Replica, term: Term) -> State:
         in_era = replaced(self.terms[of.era], of.term - 1, term)
         return self._replace(terms=replaced(self.terms, of.era, in_era))
 
@@ -119,7 +119,7 @@ FORGOTTEN = Term(has_begun=True, owed=0)
 LEFT_BEHIND = Replica(term=0)  # can only enter the next era
 
 
-def replaced(items: tuple[T, ...], at: int, item: T) -> tuple[T, ...]:
+def replaced[T](items: tuple[T, ...], at: int, item: T) -> tuple[T, ...]:
     return (*items[:at], item, *items[at + 1 :])
 
 

@@ -29,7 +29,7 @@ class Result(NamedTuple):
     counterexample: list[str]  # a shortest path and its violation; empty if the invariant holds
 
 
-def explore(model: Model[S]) -> Result:
+def explore[S: Hashable](model: Model[S]) -> Result:
     """Visits all reachable states, or stops at the first violation."""
     parents: dict[S, S | None] = {model.start(): None}
     queue = deque(parents)
@@ -44,7 +44,7 @@ def explore(model: Model[S]) -> Result:
     return Result(len(parents), [])
 
 
-def path_to(state: S, model: Model[S], parents: dict[S, S | None]) -> list[str]:
+def path_to[S: Hashable](state: S, model: Model[S], parents: dict[S, S | None]) -> list[str]:
     path = []
     while (parent := parents[state]) is not None:
         path.append(next(step for step, after in model.steps(parent) if after == state))
@@ -52,7 +52,7 @@ def path_to(state: S, model: Model[S], parents: dict[S, S | None]) -> list[str]:
     return path[::-1]
 
 
-def check(
+def check[C, M: Enum, S: Hashable](
     model: Callable[[C, M | None], Model[S]],
     cases: Sequence[C],
     mistakes: Iterable[tuple[M, C]],
