@@ -80,8 +80,8 @@ public final class Bytes implements Comparable<Bytes> {
     return Arrays.copyOfRange(array, offset, offset + length);
   }
 
-  /// A copy in an array of exactly this length if necessary, so that a small slice does not retain
-  /// a large frame.
+  /// Returns these bytes in an array of exactly their length, and copies them only if necessary. A
+  /// small slice then does not keep a large frame in memory.
   public Bytes compact() {
     return length == array.length ? this : of(toArray());
   }
@@ -134,8 +134,8 @@ public final class Bytes implements Comparable<Bytes> {
     return hash;
   }
 
-  /// For logs and errors: other than printable characters appear as `\xNN`, and at most 64 bytes
-  /// are shown.
+  /// The text for logs and errors. Bytes that are not printable appear as `\xNN`, and at most 64
+  /// bytes are shown.
   @Override
   public String toString() {
     var text = new StringBuilder();
@@ -159,7 +159,8 @@ public final class Bytes implements Comparable<Bytes> {
     return new String(array, offset, length, StandardCharsets.UTF_8);
   }
 
-  /// The first key after all that begin with these bytes; null if there is none.
+  /// The smallest key that is greater than all keys with these bytes as their prefix; null if there
+  /// is none.
   public @Nullable Bytes endOfPrefix() {
     int kept = length();
     while (kept > 0 && at(kept - 1) == (byte) 0xff) {

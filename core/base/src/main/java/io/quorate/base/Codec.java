@@ -17,8 +17,8 @@ public interface Codec<T> {
     T read(WireReader in) throws MalformedException;
   }
 
-  /// A codec of two functions. The JIT compiler trusts the fields of a record, so it inlines the
-  /// functions of a constant.
+  /// A codec made of two functions. It is a record because the JIT compiler treats the fields of a
+  /// record as final, and so inlines the functions of a constant codec.
   record Of<T>(BiConsumer<T, WireWriter> writer, Reader<T> reader) implements Codec<T> {
     @Override
     public void write(T value, WireWriter out) {

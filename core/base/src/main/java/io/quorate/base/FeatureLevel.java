@@ -7,9 +7,9 @@ package io.quorate.base;
 /// carry the number, because a newer version may name a level that this list lacks. Numbers must
 /// never change.
 public enum FeatureLevel {
-  /// The feature level of a state, and sessions.
+  /// A state records its feature level, and clients may use sessions.
   SESSIONS(1),
-  /// Groups beside `default`.
+  /// A cluster may have other groups than `default`.
   GROUPS(2),
   /// Transactions across groups.
   TRANSACTIONS(3),
@@ -32,8 +32,8 @@ public enum FeatureLevel {
 
   /// A group may have its replicas on some of the nodes. Nodes may have zones, and be drained.
   PLACEMENT(11),
-  /// A store records its counted size. A node asks for room before it sends a large forwarded
-  /// response.
+  /// A store records the size that it has counted for its data. A node asks for memory at the
+  /// receiving node before it sends the large response to a forwarded call.
   ACCOUNTS(12),
   /// Long leases keep their remaining time when the leader changes.
   LEASE_TICKS(13),
@@ -48,8 +48,8 @@ public enum FeatureLevel {
   /// A replica with a full disk stops following, if the other voters suffice. A node may compact
   /// the revision of a large delete, to make room.
   FULL_DISKS(18),
-  /// Far nodes count acknowledgements and confirm reads themselves. A group may have a home in some
-  /// zones.
+  /// Nodes far from the leader count acknowledgements and confirm reads themselves. A group may
+  /// have a home in some zones.
   DISTANCES(19),
   /// A tree's ACLs may have the schemes `sasl` and `x509`. The password of a session names the
   /// connection that has handed it out.
@@ -81,8 +81,8 @@ public enum FeatureLevel {
   public static final int UNDERSTOOD = values()[values().length - 1].number;
 
   /// The number of the lowest level that another node must support, which is the highest level of
-  /// the previous release. Stored data may have any lower level, and rise to this one before they
-  /// take new commands. So code that proposes a command need not check for this level.
+  /// the previous release. Stored data may have any lower level, but are raised to this one before
+  /// they take new commands. So code that proposes a command need not check for this level.
   public static final int OLDEST_PEER = SEPARATE_ENGINES.number;
 
   /// The release with the level [#OLDEST_PEER].

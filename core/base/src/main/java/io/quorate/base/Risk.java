@@ -26,7 +26,7 @@ public enum Risk {
   /// An interrupted upload to this remote can destroy the file that it replaces.
   IN_PLACE_UPLOAD;
 
-  /// The error for a finding with this risk.
+  /// The error message with which a command refuses a step that has this risk.
   ///
   /// @param finding one or more sentences, without the last full stop
   public String refusal(String finding) {

@@ -101,7 +101,7 @@ public final class WireReader {
     return (int) value;
   }
 
-  /// Reads a length and as many bytes. The result shares the array of the source.
+  /// Reads a length, and then that many bytes. The result shares the array of the source.
   public Bytes bytes() throws MalformedException {
     return raw(size(1));
   }
@@ -125,12 +125,12 @@ public final class WireReader {
     }
   }
 
-  /// Reads a number and as many strings.
+  /// Reads a count, and then that many strings.
   public List<String> strings() throws MalformedException {
     return list(1, WireReader::string);
   }
 
-  /// Reads a size and as many items. The list cannot be changed.
+  /// Reads a count, and then that many items. The list cannot be changed.
   ///
   /// @param bytesEach see [#size]
   public <T> List<T> list(int bytesEach, Codec.Reader<T> item) throws MalformedException {

@@ -126,7 +126,7 @@ public final class WireWriter {
     list(strings, (each, out) -> out.string(each));
   }
 
-  /// Writes a size and as many items.
+  /// Writes the number of items, and then each item.
   public <T> void list(Collection<T> items, BiConsumer<T, WireWriter> item) {
     varint(items.size());
     for (var each : items) {

@@ -8,9 +8,10 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// What a group, a user, an address or a connection holds, including the accounts below it.
+/// The memory and the connections that a group, a user, an address or a connection holds, including
+/// those of the accounts below it.
 public final class Account {
-  /// A name, or the [Client] of an account on the last level.
+  /// The account's name, or its [Client] if the account is on the lowest level.
   private final Object key;
 
   private final @Nullable Account parent;
@@ -55,7 +56,7 @@ public final class Account {
     return level;
   }
 
-  /// Null above the last level.
+  /// The client of an account on the lowest level; null for all other accounts.
   @Nullable Client client() {
     return key instanceof Client client ? client : null;
   }

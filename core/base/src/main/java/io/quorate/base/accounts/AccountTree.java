@@ -4,19 +4,23 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.Map;
 
-/// The accounts of a node, and the one limit for the memory that its clients make it hold.
+/// The accounts of a node's callers, and the single limit for all memory that the node holds on
+/// behalf of clients.
 ///
-/// Anybody may use the first three quarters of the limit. The last quarter is divided equally on
-/// each level of the tree, and an account is *small* while it holds no more than its part.
+/// Any account may use the first three quarters of the limit. The last quarter is reserved for
+/// *small* accounts. It is divided equally on each level of the tree, and an account is small while
+/// it holds no more than its share.
 ///
-/// A part shrinks when further accounts appear, and together they could take all the memory. Each
-/// level therefore leaves a sixteenth of the limit to the levels above it. Many connections then
-/// cannot crowd out another address, nor many addresses another user, nor many users another group.
+/// Shares shrink when further accounts appear, but the earlier accounts keep what they hold, so
+/// together they could take all the memory. Each level therefore leaves a sixteenth of the limit to
+/// the levels above it. Many connections then cannot crowd out another address, nor many addresses
+/// another user, nor many users another group.
 public final class AccountTree {
   /// Stands for the group of a call whose caller is not known. No group can have this name.
   public static final String STRANGERS = "(strangers)";
 
-  /// The streams that wait for room are checked at most this often, because there may be many.
+  /// The least interval between two checks of the streams that wait for memory. There may be many
+  /// such streams.
   private static final long WAKE_NANOS = 5_000_000;
 
   /// The clock, the timers and the log of the node.
@@ -68,7 +72,8 @@ public final class AccountTree {
         });
   }
 
-  /// Counts a new connection. If there are too many, one of the account with the most is closed.
+  /// Counts a new connection. If there are too many, the account with the most connections loses
+  /// one.
   public Client connect(String address, Runnable close) {
     var client = new Client(this, address, close, true);
 
@@ -85,7 +90,7 @@ public final class AccountTree {
     return new Client(this, address, end, false).open(bytes);
   }
 
-  /// Its children are the accounts of the groups.
+  /// The root account. Its children are the accounts of the groups.
   public Account root() {
     return root;
   }
@@ -112,7 +117,7 @@ public final class AccountTree {
     onChange(replicatedBytes - before);
   }
 
-  /// The connections and forwarded calls that the node has ended to make room.
+  /// The number of connections and forwarded calls that the node has ended to make room.
   public long evicted() {
     return evictions.count();
   }
@@ -138,7 +143,7 @@ public final class AccountTree {
 
   /// @param held the bytes of all accounts
   private boolean fits(Charge charge, long more, long held) {
-    // Even the largest response fits into a node that holds little.
+    // A node that holds little memory admits any amount, so that even the largest response fits.
     if (held + more <= limit / 4 * 3 || held <= limit / 16) {
       return true;
     }
@@ -146,10 +151,12 @@ public final class AccountTree {
     return level > 0 && held + more <= limit - (level - 1) * (limit / 16);
   }
 
-  /// The highest level on which the account of a charge would stay small; 0 if there is none.
+  /// The level closest to the root on which the charge's account, or an ancestor of it, would still
+  /// be small with `more` bytes added; 0 if there is none.
   int highestSmallLevel(Charge charge, long more) {
     int level = 0;
-    // Each forwarded call is a client by itself, and would always be small.
+    // A forwarded call is a client by itself, so its own account would always be small and is
+    // skipped.
     var first = charge.client().isConnection() ? charge.account() : charge.account().parent();
 
     for (var each = first; each != null && each.level() > 0; each = each.parent()) {
@@ -164,7 +171,7 @@ public final class AccountTree {
     if (hasRoom(charge, more)) {
       return true;
     }
-    // Unread responses leave by themselves, or are evicted after their time.
+    // Unread responses do not count here: their clients read them, or are evicted after a timeout.
     if (highestSmallLevel(charge, more) > 0 && bytes() - unreadBytes > limit / 4 * 3) {
       evictions.evictLargest();
       return bytes() + more <= limit;

@@ -11,7 +11,7 @@ public final class Charge {
   /// For the work of the node itself. It counts nothing, and always has room.
   public static final Charge NONE = released();
 
-  /// A call without a deadline.
+  /// The deadline of a call that has none.
   public static final long NEVER = Long.MAX_VALUE;
 
   private final AccountTree tree;
@@ -58,7 +58,7 @@ public final class Charge {
     }
   }
 
-  /// Whether it still counts memory.
+  /// Whether the charge still has a holder, and so still counts memory.
   public boolean isOpen() {
     return holders > 0;
   }
@@ -85,12 +85,14 @@ public final class Charge {
     return !isOpen() || tree.hasRoom(this, more);
   }
 
-  /// Like [#hasRoom], for a call that begins. If its account is small, a large one makes way.
+  /// Like [#hasRoom], for a call that begins. If memory is short and the call's account is small,
+  /// the largest client may be evicted to make room.
   public boolean isAdmitted(long more) {
     return !isOpen() || tree.admits(this, more);
   }
 
-  /// Runs an action in a later task, when the call has room. It replaces an earlier action.
+  /// Runs an action in a later task, when the call has room. The action replaces any earlier one
+  /// that still waits.
   public void awaitRoom(long more, Runnable then) {
     if (isOpen()) {
       tree.await(this, more, then);
@@ -117,7 +119,8 @@ public final class Charge {
     }
   }
 
-  /// Like [#add], for responses. A negative number says that they have left.
+  /// Like [#add], for responses that the client has not read yet. A negative number says that they
+  /// have left the node.
   public void addUnread(long more) {
     if (isOpen() && more != 0) {
       unreadBytes += more;
@@ -132,7 +135,7 @@ public final class Charge {
     addUnread(-unreadBytes);
   }
 
-  /// Counts the call among those of its connection that wait for a turn, or no longer.
+  /// Sets whether the call waits for its turn. Its connection counts such calls.
   public void setWaiting(boolean isWaiting) {
     if (isOpen()) {
       client.addWaiting(isWaiting ? 1 : -1);

@@ -10,8 +10,8 @@ public final class Client {
     void setPaused(boolean isPaused);
   }
 
-  /// With this many waiting calls, a connection is not read until they all have run. Its further
-  /// calls then wait in its socket, where they cost the node nothing.
+  /// When this many calls of a connection wait, the node stops reading the connection until they
+  /// all have run. Further calls then wait in the socket, where they cost the node nothing.
   private static final int MOST_WAITING = 32;
 
   private final AccountTree tree;
@@ -23,7 +23,8 @@ public final class Client {
 
   private final boolean isConnection;
 
-  // Whose call was the last one. Until it is known whose a new call is, it counts for them too.
+  // The group and user of the last call. A new call is charged to them until its own caller is
+  // known.
   private String group = AccountTree.STRANGERS;
   private String user = "";
   private @Nullable Account last;
@@ -92,7 +93,8 @@ public final class Client {
     }
   }
 
-  /// A paused connection cannot report that its client reads.
+  /// Whether the node has stopped reading the connection. It then cannot learn whether the client
+  /// reads its responses.
   boolean isPaused() {
     return isPaused;
   }
@@ -118,7 +120,8 @@ public final class Client {
     return isConnection;
   }
 
-  /// Rises with each call that any client begins.
+  /// Orders the clients by their last call. The value comes from a counter that rises with each
+  /// call of any client.
   long usedAt() {
     return usedAt;
   }

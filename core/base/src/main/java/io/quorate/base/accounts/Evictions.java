@@ -54,7 +54,7 @@ final class Evictions {
     }
   }
 
-  /// A call has lacked room.
+  /// A call has lacked memory. Plans a search for clients that do not read their responses.
   void onShortage() {
     if (!isSweepPlanned) {
       isSweepPlanned = true;
@@ -92,8 +92,9 @@ final class Evictions {
     }
   }
 
-  /// Evicts the client that holds most, in a later task. Further ones follow until small accounts
-  /// have room again. Each waits for the memory of the one before it to become free.
+  /// Evicts the client that holds the most memory, in a later task. Further evictions follow until
+  /// small accounts have room again. Each eviction first waits for the memory of the previous one
+  /// to become free.
   void evictLargest() {
     if (!isChoosing) {
       isChoosing = true;
@@ -110,7 +111,7 @@ final class Evictions {
     }
   }
 
-  /// Evicts a connection of the address that has most.
+  /// Evicts a connection of the account that has the most connections.
   void reduceConnections(long most) {
     var victim = largest(account -> (long) account.connections());
     evict(

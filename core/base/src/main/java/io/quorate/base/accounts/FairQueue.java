@@ -7,15 +7,16 @@ import java.util.Map;
 import java.util.PriorityQueue;
 import org.jspecify.annotations.Nullable;
 
-/// Work that waits for its turn. On each level of the tree, the account that has used least comes
-/// next. The work of one connection keeps its order. An idle account saves no credit.
+/// A queue that shares the node's work fairly among accounts. On each level of the account tree,
+/// the account that has used least comes next. The work of one connection keeps its order. An idle
+/// account saves no credit.
 ///
 /// @param <T> a piece of work
 public final class FairQueue<T> {
   /// A piece of work whose turn has come.
   ///
-  /// @param isLate whether it has waited for half of the time that its call had left. It should
-  ///   then be refused, because its caller would probably cancel it before the answer
+  /// @param isLate whether the work has waited for half of the time that its call had left. It
+  ///   should then be refused, because its caller would probably cancel it before the answer
   public record Turn<T>(T work, long price, boolean isLate) {}
 
   private record Entry<T>(T work, long price, Charge charge, long lateAt) {}
@@ -30,13 +31,14 @@ public final class FairQueue<T> {
                 .thenComparingLong(lane -> lane.order));
     final ArrayDeque<Entry<T>> entries = new ArrayDeque<>(0);
 
-    /// What it has used, counted from the `floor` of its parent when it began to wait.
+    /// The lane's virtual time: the `floor` of its parent when the lane began to wait, plus the
+    /// prices of its work since.
     long used;
 
     /// Decides between lanes that have used the same.
     long order;
 
-    /// What the child had used that was served last.
+    /// The value of `used` that the most recently served child had when it was served.
     long floor;
 
     Lane(@Nullable Account account) {
@@ -47,7 +49,8 @@ public final class FairQueue<T> {
   private final Lane<T> root = new Lane<>(null);
   private final Map<Account, Lane<T>> lanes = new LinkedHashMap<>();
 
-  /// The only entry, which needs no lanes. That is the usual case.
+  /// The entry of a queue that has only one, which is the usual case. A single entry needs no
+  /// lanes.
   private @Nullable Entry<T> only;
 
   private long orders;

@@ -1,7 +1,8 @@
 package io.quorate.base.accounts;
 
-/// What clients cost a node. Work is counted and not timed, because a pause of the loop would be
-/// blamed on the wrong caller. One unit of work is about a microsecond of the loop.
+/// The memory and the work that clients cost a node. Work is estimated from counts instead of
+/// timed, because a pause of the node loop would be blamed on the wrong caller. One unit of work is
+/// about a microsecond of the loop.
 public final class Prices {
   /// The memory of a connection, without its calls.
   public static final long CONNECTION_BYTES = 8 << 10;
@@ -24,7 +25,8 @@ public final class Prices {
 
   private Prices() {}
 
-  /// The work of a call, a request of a stream or a response to a watcher with this size.
+  /// The units of work for a message of this size: a call, a request of a stream, or a response to
+  /// a watcher.
   public static long of(long bytes) {
     return CALL + bytes / BYTES_PER_UNIT;
   }

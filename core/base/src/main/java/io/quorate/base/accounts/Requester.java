@@ -7,7 +7,7 @@ public interface Requester {
   /// Whether the caller no longer waits. Any thread may ask.
   boolean isCancelled();
 
-  /// Who pays for the work, and until when it is of use.
+  /// The charge of the call, with the account that pays for the work and the call's deadline.
   default Charge charge() {
     return Charge.NONE;
   }
