@@ -23,7 +23,8 @@ import org.jspecify.annotations.Nullable;
 /// | 48–51 | checksum: CRC32C of the disk id, bytes 0–47 and the body |
 ///
 /// The checksum covers the position, so that old content of a reused file is not mistaken for a
-/// frame. It covers the disk id, so that data chosen by a client are not either.
+/// frame. It also covers the disk id, so that a client cannot write a value that passes for a
+/// frame.
 ///
 /// @param number of the frame
 /// @param offset in its segment
@@ -41,7 +42,7 @@ record Frame(long number, long offset, int previous, long proven, int checksum, 
   private static final VarHandle LONG =
       MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.BIG_ENDIAN);
 
-  /// Bytes on disk, up to the next sector.
+  /// The size on disk of a frame with a body of this length, rounded up to whole sectors.
   static long space(long bodyLength) {
     return (HEAD + bodyLength + SECTOR - 1) / SECTOR * SECTOR;
   }

@@ -22,7 +22,8 @@ public final class Journal {
   /// with records was durable.
   private static final long PROOF_DELAY = 50_000_000;
 
-  /// Delay in nanoseconds between the first frame after an end mark and the next end mark.
+  /// The delay in nanoseconds from the first frame after an end mark until the next end mark is
+  /// written. An end mark records the length of the journal in a separate file.
   private static final long MARK_DELAY = 1_000_000_000;
 
   private static final long NEVER = Long.MAX_VALUE;
@@ -54,16 +55,17 @@ public final class Journal {
 
   /// Compares the replayed items with the rest of the data directory, before any file is changed.
   public interface Check {
-    /// @param preceding the file before the first one that was replayed. It is deleted or lost.
-    ///   Null if the journal is whole
+    /// @param preceding the name of the segment file before the first one that was replayed, which
+    ///   is deleted or lost; null if the journal still begins with its first segment
     void run(@Nullable String preceding) throws DamageException;
   }
 
   /// Callbacks to the owner of the journal.
   public interface Listener {
-    /// A new segment begins. Append a checkpoint of each group with waiting items: everything that
-    /// it needs except decided entries. All other groups need one before their next item. Older
-    /// segments are deleted once no group needs them.
+    /// A new segment begins. The owner must now append a checkpoint of each group that has items
+    /// waiting for the flush. A checkpoint is everything that the group needs at a restart, except
+    /// decided entries. All other groups need one before their next item. Older segments are
+    /// deleted once no group needs them.
     void onNewSegment();
 
     /// [#durable()] has increased.
@@ -93,7 +95,7 @@ public final class Journal {
   private long proofDue = NEVER;
   private boolean isFrugal;
 
-  /// An erasure has ended the retention of the frames before this one.
+  /// Frames before this one are not kept as recent, because an erasure has to remove them.
   private long retainedFrom;
 
   private long marks;
@@ -126,7 +128,8 @@ public final class Journal {
     return open(disk, id, options, replay, _ -> {}, listener);
   }
 
-  /// The same with a further check. If that fails, all files stay as they are.
+  /// Opens and replays the journal, and runs a further check before any file is changed. If the
+  /// check fails, all files stay as they are.
   public static Journal open(
       Disk disk, DiskId id, Options options, Replay replay, Check check, Listener listener)
       throws DamageException {
@@ -205,7 +208,8 @@ public final class Journal {
     }
   }
 
-  /// Has the next [#flush] write an empty frame if no item waits. That shows how fast the disk is.
+  /// Makes the next [#flush] write an empty frame if no item waits, so that the owner can measure
+  /// how fast the disk is.
   public void probe() {
     proofDue = Math.min(proofDue, now);
   }
@@ -245,8 +249,9 @@ public final class Journal {
     }
   }
 
-  /// A segment grows to twice its checkpoints. If those were larger than a segment, each frame
-  /// would otherwise begin a new one, and write them again.
+  /// Whether the next frame should begin a new segment. A segment grows to at least twice the size
+  /// of its checkpoints. Otherwise, checkpoints larger than a segment would make each frame begin a
+  /// new segment and write them again.
   private boolean isSegmentFull() {
     var segment = segments.current();
     return !segment.hasRoomFor(Frame.space(pendingBytes())) && segment.end() >= 2 * checkpointBytes;
@@ -325,20 +330,21 @@ public final class Journal {
     }
   }
 
-  /// The first frame of the current segment.
+  /// The number of the first frame of the current segment.
   public long segmentStart() {
     return segments.current().firstFrame();
   }
 
-  /// Records from this frame on are kept for followers that lag a little, and for a continuous
-  /// backup: the current segment, the one before it, and more to reach [Options#retentionBytes].
+  /// The first *recent* frame. Recent records are kept for followers that lag a little, and for a
+  /// continuous backup. They are those of the current segment, of the one before it, and of as many
+  /// earlier ones as it takes to reach [Options#retentionBytes].
   public long recentStart() {
     var oldest = isFrugal ? segments.current() : segments.oldestRecent(retentionBytes);
     return Math.max(oldest.firstFrame(), retainedFrom);
   }
 
-  /// Begins to remove all present records from the files. One of the next frames begins a new
-  /// segment, and the earlier ones are deleted when they are released.
+  /// Begins an *erasure*, which removes all present records from the files. One of the next frames
+  /// begins a new segment, and the earlier segments are deleted when the groups have released them.
   public void beginErasure() {
     segments.beginErasure();
   }
@@ -348,7 +354,8 @@ public final class Journal {
     return segments.oldestClean() != null;
   }
 
-  /// The records before that segment are no longer recent. The groups have to [#release] them.
+  /// Stops keeping the records before the new segment of an erasure as recent. The groups then have
+  /// to [#release] them.
   public void endRetention() {
     retainedFrom = Objects.requireNonNull(segments.oldestClean()).firstFrame();
   }
@@ -363,14 +370,15 @@ public final class Journal {
     disk.forceDirectory(Segments.DIRECTORY);
   }
 
-  /// A *frugal* journal keeps no segment for followers or for reuse, because its disk needs the
-  /// space. The groups have to [#release] their frames anew.
+  /// Sets whether the journal is *frugal*. A frugal journal keeps no segment for followers or for
+  /// reuse, because its disk needs the space. The groups have to [#release] their frames anew.
   public void setFrugal(boolean isFrugalNow) {
     isFrugal = isFrugalNow;
     retire();
   }
 
-  /// Deletes the next segment of a frugal journal if the disk has no space at all, as a start does.
+  /// Deletes the prepared next segment if the journal is frugal and the disk has no free space at
+  /// all. A start of the node also deletes that segment if space is short.
   ///
   /// @return whether it has deleted one
   public boolean giveUpSpare() {
@@ -381,7 +389,7 @@ public final class Journal {
     return isFrugal;
   }
 
-  /// The size of the segments from the one with a frame on.
+  /// The total size of the segment that holds a frame and of all later segments.
   public long bytesFrom(long frame) {
     return segments.bytesFrom(frame);
   }
@@ -428,8 +436,8 @@ public final class Journal {
     }
   }
 
-  /// Writes and forces the waiting items, proves them by another frame, and closes the files. No
-  /// flush may be running.
+  /// Writes and forces the waiting items, and closes the files. An empty frame follows the items,
+  /// to prove to the next start that they were durable. No flush may be running.
   public void close() {
     require(!flushing, "closing the journal during a flush");
     if (pendingBytes() > 0) {

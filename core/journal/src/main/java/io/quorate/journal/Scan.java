@@ -75,9 +75,9 @@ final class Scan {
     forceTail();
   }
 
-  /// Runs last, so that a damaged directory stays unchanged for an investigation. The deletion must
-  /// be durable: otherwise a crash could bring back an unfinished file, which would later replace a
-  /// finished one.
+  /// Deletes the obsolete and unfinished files. This runs after all checks, so that a damaged
+  /// directory stays unchanged for an investigation. The deletion must be durable: otherwise a
+  /// crash could bring back an unfinished file, which would later replace a finished one.
   private void deleteRemains() {
     remains.forEach(disk::delete);
   }
@@ -102,7 +102,8 @@ final class Scan {
 
   private record Found(long number, Disk.File file) {}
 
-  /// The newest contiguous segments. Older ones were about to be deleted.
+  /// Opens the newest segments whose numbers have no gap. Segments before a gap were about to be
+  /// deleted.
   private List<Found> openAll() throws DamageException {
     var numbers = new ArrayList<Long>();
     for (var name : disk.list(Segments.DIRECTORY)) {
@@ -188,7 +189,7 @@ final class Scan {
     }
   }
 
-  /// Searches after the end for a frame that proves that there was more.
+  /// Searches beyond the last readable frame for a frame that proves that the journal was longer.
   private void checkDamage(Segment last, List<Found> rest) throws DamageException {
     checkDamage(last, last.file, last.number, last.end());
     for (var file : rest) {

@@ -88,8 +88,8 @@ final class Segment {
     return end;
   }
 
-  /// The length that the file had when it was opened, which is durable. It grows if frames come
-  /// before the next segment is ready; a crash may take back that growth.
+  /// The length that the file had when it was opened, which is durable. The file grows beyond it if
+  /// frames arrive before the next segment is ready, and a crash may undo that growth.
   long preparedBytes() {
     return preparedBytes;
   }

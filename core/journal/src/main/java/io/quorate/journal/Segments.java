@@ -27,12 +27,13 @@ final class Segments {
   private boolean prepared;
   private @Nullable String retired;
 
-  /// Whether the next segment is prepared only when the current one is full and the next one fits,
-  /// for lack of space.
+  /// Whether the preparation of the next segment is put off for lack of space. That segment is then
+  /// prepared only when the current one is full and the disk has room for it.
   private boolean isDeferring;
 
-  /// The files of earlier segments may hold erased records, and are not reused. It is [#UNKNOWN]
-  /// until a segment without old content is being prepared.
+  /// The number of the first segment that is free of erased records. The files of earlier segments
+  /// may hold such records, and are not reused. During an erasure, it is [#UNKNOWN] until a segment
+  /// without old content is being prepared.
   private long firstClean;
 
   Segments(Disk disk, Bytes diskId, long capacityBytes) {
@@ -92,8 +93,9 @@ final class Segments {
     return inUse.getLast();
   }
 
-  /// The newest segment before the current one from which on the completed segments have this size.
-  /// If there is none, the oldest segment. The small first segments count as one.
+  /// The oldest segment to keep, so that the completed segments from it on have at least `bytes`.
+  /// At least one completed segment is kept, and the small first segments count as one. If all
+  /// segments together are too small, this is the oldest one.
   Segment oldestRecent(long bytes) {
     var newestFirst = inUse.descendingIterator();
     var oldest = newestFirst.next();
@@ -124,7 +126,7 @@ final class Segments {
     return null;
   }
 
-  /// The size of the segments from the one with a frame on.
+  /// The total size of the segment that holds a frame and of all later segments.
   long bytesFrom(long frame) {
     long bytes = 0;
     for (var segment : inUse) {
@@ -137,8 +139,9 @@ final class Segments {
     return inUse.size();
   }
 
-  /// Prepares the next segment at a start, if it fits. Otherwise it deletes that segment, because
-  /// the storage needs space to open: several megabytes if it has many files or long keys.
+  /// Prepares the next segment at a start, if the disk has room for it. Otherwise deletes that
+  /// segment if it exists, because the storage engine needs space to open: several megabytes if it
+  /// has many files or long keys.
   void prepareNextIfRoom() {
     isDeferring = disk.space().free() < capacityBytes + SPARE_BYTES;
     if (isDeferring && prepared) {
@@ -147,9 +150,9 @@ final class Segments {
     prepareNext();
   }
 
-  /// Deletes the next segment if the disk has no space.
+  /// Deletes the prepared next segment if the disk has no space.
   ///
-  /// @return whether it has done so
+  /// @return whether it has deleted the segment
   boolean giveUpSpare() {
     if (!prepared || disk.space().free() >= SPARE_BYTES) {
       return false;
@@ -184,7 +187,8 @@ final class Segments {
         });
   }
 
-  /// A prepared segment may be a reused file, which still has its old records.
+  /// Overwrites a prepared segment with zeros, because it may be a reused file that still has its
+  /// old records.
   private void wipe(long number) {
     try (var file = disk.open(Segment.name(number))) {
       file.zeroFill(Frame.SECTOR, file.length(), true);
@@ -198,7 +202,8 @@ final class Segments {
     prepareNext();
   }
 
-  /// Whether an erasure waits for a [#roll], which also ends the deferring of the next segment.
+  /// Whether an erasure needs a call of [#roll]: to switch to the clean segment, or to resume a
+  /// preparation of that segment that was put off for lack of space.
   boolean wantsRoll() {
     return firstClean == UNKNOWN ? isDeferring : current().number < firstClean;
   }

@@ -5,11 +5,12 @@
 /// tail from damage. [Disk] is the port to the files.
 ///
 /// - After a crash, either all items of a frame exist or none.
-/// - A frame that cannot be read is a torn tail unless later data prove that it was complete.
-///   Otherwise it is damage: the node names file and offset, and takes part in no quorum.
+/// - A frame that cannot be read is a torn tail unless later data prove that it was complete. In
+///   that case it is damage: the node names file and offset, and takes part in no quorum.
 /// - [EndMark] records the length of the journal, so that a missing end is detected.
-/// - Each segment begins with a checkpoint of all groups. A segment is deleted when no group needs
-///   it. Its file is reused with its old content, except after [Journal#beginErasure].
+/// - In each segment, a group writes a checkpoint before its first item. A segment is deleted when
+///   no group needs it. Its file is reused with its old content, except after
+///   [Journal#beginErasure].
 ///
 /// `docs/decisions/0003-one-frame-per-flush.md` gives the reasons.
 @NullMarked
