@@ -31,7 +31,8 @@ public interface Consensus {
 
   Standing standing();
 
-  /// The leader lets an origin [count][Input.Counted] the acknowledgements of an entry. That origin
-  /// may know the decision first, so each later read index of this term is at least `index`.
+  /// Marks an entry at the leader. The entry's origin, which is the replica that has proposed it,
+  /// may then [count][Input.Counted] its acknowledgements itself. The origin may learn the decision
+  /// before the leader does, so each later read index of this term must be at least `index`.
   void mark(long index);
 }

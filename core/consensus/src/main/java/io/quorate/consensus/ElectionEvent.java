@@ -12,7 +12,7 @@ public sealed interface ElectionEvent {
   /// @param terms as [Protocol#describeTerm]
   String describe(Function<ReplicaId, String> names, LongFunction<String> terms);
 
-  /// The same with terms as plain numbers.
+  /// Describes the event in one line, with terms as plain numbers.
   default String describe(Function<ReplicaId, String> names) {
     return describe(names, term -> "term " + term);
   }
@@ -104,7 +104,8 @@ public sealed interface ElectionEvent {
     }
   }
 
-  /// This member hands leadership over, so that it can stop following.
+  /// This member hands leadership over, because its disk is full and it wants to stop following the
+  /// log.
   record DiskFull(ReplicaId to) implements ElectionEvent {
     @Override
     public String describe(Function<ReplicaId, String> names, LongFunction<String> terms) {

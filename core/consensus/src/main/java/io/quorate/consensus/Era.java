@@ -39,8 +39,9 @@ public record Era(
   ///
   /// @param electing the number of votes that elect a leader; 0 for a majority
   /// @param deciding the number of voters that decide an entry; 0 for a majority
-  /// @param leaseMillis how long a voter stays with a leader after each of its messages, by the
-  ///   voter's own clock, so that the leader may answer reads alone; 0 for no leader leases
+  /// @param leaseMillis how long a voter supports no other candidate after each message of its
+  ///   leader, by the voter's own clock, so that the leader may answer reads alone; 0 for no leader
+  ///   leases
   /// @param leaseDriftPpm the maximum clock drift that leader leases assume, in ppm; 0 without
   ///   leases
   /// @param leaderlessReads whether members other than the leader may answer read barriers
@@ -55,7 +56,8 @@ public record Era(
       int localReadsMillis) {
     public static final Options DEFAULT = new Options(0, 0, 0, 0, false);
 
-    /// A commit across groups takes three delays, and must end before it counts as abandoned.
+    /// The longest apply delay for local reads. A transaction across groups waits for this delay
+    /// three times, and must commit before it counts as abandoned.
     public static final int MAX_LOCAL_READS_MILLIS = 500;
 
     private static final int MAX_LEASE_MILLIS = 3_600_000;

@@ -16,8 +16,9 @@ public sealed interface Input {
   /// durable.
   record CaughtUp(Point decided) implements Input {}
 
-  /// A deciding quorum has [held][Standing#held] the log of this term's leader durably up to an
-  /// entry that the leader has [marked][Consensus#mark].
+  /// Tells a follower that it may decide up to `upTo`, because it has counted the acknowledgements
+  /// itself. The leader of `term` has [marked][Consensus#mark] that entry, and a deciding quorum
+  /// has durably [held][Standing#held] the leader's log up to it.
   record Counted(long term, long upTo) implements Input {}
 
   /// Transfers leadership if this member leads.

@@ -4,9 +4,9 @@ import java.util.Collection;
 
 /// Port that reports how long messages to other nodes take.
 ///
-/// A link delivers in order or breaks. So no message is repeated while it may still arrive: each
-/// wait for an answer is longer by [#underWayNanos]. These times are hints, and safety never
-/// depends on them.
+/// A link either delivers its messages in order or breaks. So a protocol repeats no message that
+/// may still arrive: it extends each timeout for an answer by [#underWayNanos]. These times are
+/// hints, and safety never depends on them.
 public interface Links {
   /// Links without any delay.
   Links INSTANT =
@@ -26,7 +26,7 @@ public interface Links {
   long roundTripNanos(long node);
 
   /// How long a message to a node and its answer may wait behind other data. It is 0 unless the
-  /// links with that node carry data now, so it ends soon after the node has failed.
+  /// links with that node carry data now, so it drops to 0 soon after the node has failed.
   long backlogNanos(long node);
 
   /// The longest backlog towards one of these members.

@@ -13,7 +13,7 @@ public interface Protocol {
     return "term " + writeTerm(term);
   }
 
-  /// The same without the noun.
+  /// A term as the protocol writes it, without the noun, such as `7`.
   default String writeTerm(long term) {
     return Long.toString(term);
   }
@@ -28,8 +28,9 @@ public interface Protocol {
   /// @throws IllegalArgumentException with a message that says why, and what to choose instead
   void requirePossible(Era era);
 
-  /// Rejects a new era. An era that an earlier version allowed can still be entered and restored if
-  /// it is [possible][#requirePossible].
+  /// Rejects an era that must not begin. This check may be stricter than the one for existing eras:
+  /// an era that an earlier version allowed can still be entered and restored if it is
+  /// [possible][#requirePossible].
   ///
   /// @throws IllegalArgumentException with a message that says why, and what to choose instead
   default void requireMayBegin(Era era) {

@@ -41,8 +41,8 @@ public final class Quorum {
   /// Returns the quorums of an era whose protocol allows one leader per term.
   ///
   /// Each voter votes once per term, so two electing quorums must overlap, or a term could have two
-  /// leaders. Earlier versions allowed eras with smaller electing quorums. These eras now need a
-  /// majority.
+  /// leaders. An era that an earlier version has stored may name a smaller electing quorum. That
+  /// quorum is raised to a majority here.
   public static Quorum ofElectedTerms(Era era) {
     var chosen = of(era);
     int majority = chosen.voters.size() / 2 + 1;

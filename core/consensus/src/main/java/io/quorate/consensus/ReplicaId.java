@@ -19,8 +19,9 @@ public record ReplicaId(long node, long era) implements Comparable<ReplicaId> {
     return byNode != 0 ? byNode : Long.compare(era, other.era);
   }
 
-  /// Each message is compared several times. The generated method goes through method handles,
-  /// which took 2 % of a busy node's time in its first minute.
+  /// Written out for speed, because the ids in each message are compared several times. The method
+  /// that a record generates goes through method handles, which costs 2 % of a busy node's time in
+  /// its first minute.
   @Override
   public boolean equals(Object other) {
     return other instanceof ReplicaId id && node == id.node && era == id.era;

@@ -18,7 +18,8 @@ public record Status(
   /// @param matched the index up to which the member is known to hold the leader's log durably
   /// @param silenceNanos the time since its last message
   public record Peer(ReplicaId id, String state, long matched, long silenceNanos) {
-    /// Whether it was heard within an election timeout, or its answers may wait behind other data.
+    /// Whether the member was heard within an election timeout. The timeout is extended by the time
+    /// for which its answers may wait behind other data on the links.
     public boolean answers(Self leader) {
       return silenceNanos
           < leader.timing().electionNanos() + leader.links().backlogNanos(id.node());

@@ -34,7 +34,7 @@ final class FollowerProgress {
   /// The decided index that the member was last told.
   long decidedTold;
 
-  /// While behind: the member's decided index.
+  /// The member's decided index, as it has reported it in the state `BEHIND`.
   long position;
 
   /// While probing: whether entries are in flight, and since when.

@@ -69,7 +69,7 @@ final class Lease {
 
   /// Extends the lease if enough voters have answered the round.
   ///
-  /// @param followed returns who has answered a round or a later one
+  /// @param followed tells for a round which members have answered it or a later one
   void confirm(Quorum quorum, LongFunction<Predicate<ReplicaId>> followed) {
     if (underWay && quorum.confirmsRead(followed.apply(round))) {
       underWay = false;

@@ -90,14 +90,15 @@ public final class Raft implements Consensus {
   private long term;
   private @Nullable ReplicaId vote;
 
-  /// Whether term or vote have changed since the last record of them.
+  /// Whether the term or the vote has changed since they were last journaled.
   private boolean hardChanged;
 
-  /// Whether the journal still holds a tail of another history that was dropped at the restart.
+  /// Whether the journal still holds entries that the restart has dropped from the log, because
+  /// they conflict with the decided entries.
   private boolean tailDropped;
 
-  /// Whether this member leads from the first step on, because the era names it. All others begin
-  /// as if they had voted for it.
+  /// Whether this member leads from its first step on, because the era names it as first leader.
+  /// All other members begin as if they had voted for it.
   private boolean leadsFirst;
 
   /// Whether another member should lead, see [Input.Impaired].
@@ -136,7 +137,8 @@ public final class Raft implements Consensus {
     tail.behind(decided).forEach(log::append);
     tailDropped = tail.isAnother(decided);
     if (log.last().term() > term) {
-      // A catch-up to this term was durable before the record of the term.
+      // The crash came after a catch-up into this term was durable, but before the term was
+      // journaled.
       setTerm(log.last().term(), null);
     }
   }
@@ -144,7 +146,7 @@ public final class Raft implements Consensus {
   @Override
   public void step(long now, List<Input> inputs, Effects out) {
     if (tailDropped) {
-      // Otherwise the next restart would join new entries to the dropped tail.
+      // Journals the drop. Otherwise the next restart would join new entries to the dropped ones.
       tailDropped = false;
       out.journal(new RaftRecord.Log(log.decided() + 1, List.of()));
     }

@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 final class RaftElection {
   private static final long NEVER = Long.MIN_VALUE;
 
-  /// Voters after this place share its [head start][#headStart].
+  /// All voters from this position in the era's list on use the same [head start][#headStart].
   private static final int LAST_PLACE = 8;
 
   private final Raft raft;
@@ -79,8 +79,9 @@ final class RaftElection {
     timer.expire(now);
   }
 
-  /// A pre-vote was refused for its old term. This member may have the only log that can win, so it
-  /// does not wait for another timeout. The pause lets it hear a leader, if there is one.
+  /// A pre-vote was refused because this member's term was outdated. The member may have the only
+  /// log that can win, so it tries again without waiting for another election timeout. A short
+  /// pause first lets it hear a leader, if there is one.
   void retryInNewTerm(long now) {
     timer.resumeAt(now + 2 * raft.self.timing().heartbeatNanos());
   }
@@ -103,9 +104,9 @@ final class RaftElection {
         || timer.hearsLeader(now, raft.leader());
   }
 
-  /// Whether this member refuses a candidate because it has a leader. The leader itself may become
-  /// a candidate: it does so after it had to step down for a higher term. A lease binds this member
-  /// even then.
+  /// Whether this member refuses a candidate because it has a leader. It does not refuse that
+  /// leader itself, which becomes a candidate after it had to step down for a higher term. While a
+  /// leader lease may be valid, however, the member refuses even its leader.
   private boolean refuses(ReplicaId candidate, long now) {
     return leaderIsAlive(now) && (timer.isBound(now) || !candidate.equals(raft.leader()));
   }
@@ -176,7 +177,8 @@ final class RaftElection {
         || voters.indexOf(other) < voters.indexOf(raft.self.id());
   }
 
-  /// A member does not give way repeatedly: the other candidate may not reach a quorum.
+  /// Whether this member may let another candidate go first. It does not do so repeatedly, because
+  /// the other candidate may be unable to reach a quorum.
   private boolean mayGiveWay(long now) {
     return gaveWay == NEVER
         || now - gaveWay >= 2 * raft.self.timing().electionNanos() + backlogNanos();
@@ -209,10 +211,11 @@ final class RaftElection {
     }
   }
 
-  /// About one election timeout. It grows with the place among the voters, so that members that
-  /// gave way to the same candidate do not start at the same time. Each step is longer than the
-  /// delay of a request for votes, which may be a tenth of the timeout. The head start stays below
-  /// two timeouts, so it ends before a member [may give way again][#mayGiveWay].
+  /// How long this member waits for a candidate with precedence: about one election timeout. The
+  /// time grows with the member's position among the voters, so that members that gave way to the
+  /// same candidate do not start at the same time. The step between two positions is longer than
+  /// the delay of a request for votes, which may be a tenth of the timeout. The head start stays
+  /// below two timeouts, so it ends before a member [may give way again][#mayGiveWay].
   private long headStart() {
     int place = Math.min(raft.era.voters().indexOf(raft.self.id()), LAST_PLACE);
     return raft.self.timing().electionNanos() / 20 * (14 + 3 * place);

@@ -63,8 +63,8 @@ final class RaftFollower {
 
   /// Whether the message contradicts an entry that is decided here. A leader holds everything
   /// decided before its term (R6). So a later leader has decided this entry, and the sender is
-  /// outdated, even if its term is the highest known here. Its entries must not follow another log
-  /// than its own (R4).
+  /// outdated, even if its term is the highest known here. The sender's entries must not be
+  /// appended to a log that differs from the sender's (R4).
   private boolean contradictsDecided(RaftMessage.Append append) {
     var log = raft.log;
     var previous = append.previous();
@@ -110,7 +110,8 @@ final class RaftFollower {
     decideUpTo(decide.upTo(), out);
   }
 
-  /// The marked entry is of this term, so counting its copies decides it (thesis 3.6.2).
+  /// Decides up to an entry whose acknowledgements this replica has counted itself. That is safe
+  /// because the leader has marked an entry of its own term (thesis 3.6.2).
   void onCounted(Input.Counted counted, Effects out) {
     if (counted.term() == raft.term()) {
       decideUpTo(counted.upTo(), out);
@@ -169,7 +170,8 @@ final class RaftFollower {
     reportPosition(out);
   }
 
-  /// Reports the progress of a catch-up at once. Under load, the leader's window moves on quickly.
+  /// Reports the progress of a catch-up to the leader at once, because under load the leader soon
+  /// drops the following entries from memory.
   private void reportPosition(Effects out) {
     var leader = raft.leader();
     if (behindInRound != NONE && leader != null) {

@@ -43,7 +43,8 @@ final class RaftLeader implements RaftRole {
   /// The index up to which the leader itself holds the log durably.
   private long matchedHere;
 
-  /// The latest round. All messages carry it, and answers return it.
+  /// The number of the latest round in which followers confirm this leadership, for reads and for
+  /// the lease. The leader's messages carry it, and the answers return it.
   private long round;
 
   private long now;
@@ -157,7 +158,8 @@ final class RaftLeader implements RaftRole {
     if (answer.decided() >= raft.log.base().index()) {
       peer.probe(Math.min(answer.decided(), raft.log.lastIndex()) + 1);
     } else if (answer.decided() > peer.position) {
-      // The member makes progress, but the window has moved on. It can continue at once.
+      // The member makes progress, but the leader has dropped further entries from memory
+      // meanwhile. Tell the member at once, so that it continues to fetch.
       peer.position = answer.decided();
       tellBehind(peer, out);
     }
@@ -313,8 +315,8 @@ final class RaftLeader implements RaftRole {
     }
   }
 
-  /// Asks a silent member for a sign of life. Acknowledgements wait for the member's disk, this
-  /// answer does not. So slow disks do not depose a leader.
+  /// Asks a silent member for a sign of life. Unlike an acknowledgement, the answer does not wait
+  /// for the member's disk. So slow disks do not make a leader step down.
   private void askForLife(FollowerProgress peer, Effects out) {
     if (now - peer.lastHeard >= 2 * heartbeat()) {
       out.send(peer.id, new RaftMessage.Confirm(raft.term(), round));
