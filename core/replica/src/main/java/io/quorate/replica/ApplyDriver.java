@@ -8,7 +8,8 @@ import io.quorate.replica.log.ReplicaLog;
 import io.quorate.replica.ports.StateMachine;
 import java.util.function.LongSupplier;
 
-/// Feeds the [Applier] with entries that are decided and durable, and has their effect flushed.
+/// Feeds the [Applier] with entries that are decided and durable, and flushes the state machine a
+/// little later.
 final class ApplyDriver {
   /// Nanoseconds that applied commands may wait before they are written to the storage. With few
   /// writes per second, a shorter delay costs more than the writes themselves.

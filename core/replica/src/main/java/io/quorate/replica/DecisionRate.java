@@ -1,7 +1,7 @@
 package io.quorate.replica;
 
-/// How fast a group has decided entries lately. A far member always lacks the entries of one round
-/// trip, so this rate says how much it may lack and still have caught up.
+/// Measures how fast a group has decided entries lately. A distant member always lacks the entries
+/// of one round trip, so this rate says how many entries it may lack and still count as caught up.
 final class DecisionRate {
   private static final long WINDOW_NANOS = 500_000_000;
 
@@ -17,7 +17,7 @@ final class DecisionRate {
     }
   }
 
-  /// Half as much again as the group decides in this time, because the rate varies.
+  /// Estimates how many entries the group decides within a time, plus 50 % because the rate varies.
   long entriesWithin(long nanos) {
     return (long) (1.5 * perNano * nanos);
   }

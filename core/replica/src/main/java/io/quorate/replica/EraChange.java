@@ -23,7 +23,7 @@ import java.util.Comparator;
 import java.util.List;
 
 /// Takes a replica into its first era, and from each era to the next. It makes all transitions of
-/// [ReplicaState], and sorts the messages of machines by their era.
+/// [ReplicaState], and delivers, holds back or drops each consensus message according to its era.
 final class EraChange {
   private final Participation replica;
   private final ReplicaPorts ports;
@@ -36,7 +36,7 @@ final class EraChange {
   private final EraAnnouncer announcer;
   private final EarlyMessages early;
 
-  /// The frame that holds the start of the era.
+  /// The journal frame that holds the start of the era.
   private long eraFrame;
 
   EraChange(
@@ -98,8 +98,8 @@ final class EraChange {
     catchUp.onBehind(firstSource(), era().base());
   }
 
-  /// A voter that is up and near, and if possible not the leader, which has more to do than the
-  /// others.
+  /// The member that a joining replica first asks for an image. The best is a voter that is up and
+  /// near, and is not the leader, which has more to do than the others.
   private ReplicaId firstSource() {
     return replica.others().stream()
         .max(
@@ -145,8 +145,8 @@ final class EraChange {
     }
   }
 
-  /// Takes decided entries from another replica. Those behind a stop-sign are left for the next
-  /// request, because they belong to another era.
+  /// Takes decided entries that were fetched from another replica. Entries after a stop-sign are
+  /// left for the next request, because they belong to another era.
   void onFetched(List<Entry> fetched) {
     int count = 1;
     while (count < fetched.size()
@@ -169,8 +169,8 @@ final class EraChange {
     return true;
   }
 
-  /// Journals the start of an era. The replica takes part once that is durable, and so is
-  /// everything before.
+  /// Journals the start of an era. The replica takes part once that record is durable, which
+  /// implies that all earlier records are durable too.
   private void start(Era next) {
     moveTo(next);
     eraFrame = log.writeCheckpoint(replica.consensus(), applier.decided());
@@ -217,6 +217,9 @@ final class EraChange {
     }
   }
 
+  /// Handles a message from a replica in another era. Tells the sender this era if the sender is
+  /// behind, and otherwise catches up from it.
+  ///
   /// @param base the sender holds the entries up to this index, if its era is the later one
   void onOtherEra(ReplicaId from, long era, long base) {
     if (era < era().number()) {

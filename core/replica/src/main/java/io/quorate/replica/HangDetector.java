@@ -14,10 +14,11 @@ record HangDetector(
     SlowDisks slowDisks,
     Participation replica,
     long timeoutNanos) {
-  /// Timeouts that the preparation of a command over many keys may take.
+  /// How many timeouts the preparation of a command that scans many keys may take.
   private static final int PREPARATION_TIMEOUTS = 10;
 
-  /// For how long the work that is under way has not answered; 0 if there is none.
+  /// For how long the running flush of the journal or the wait for storage has lasted; 0 if there
+  /// is neither.
   long delayNanos(long now) {
     long deadline = deadline();
     return deadline == Long.MAX_VALUE ? 0 : Math.max(0, now - (deadline - timeoutNanos));

@@ -15,22 +15,25 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Consumer;
 
-/// Lets the far origin of a write count the acknowledgements itself, so that the write takes one
-/// round trip instead of two. It works with every protocol, and uses no clock.
+/// Lets the *origin* of a write, which is the replica that has proposed it, count the
+/// acknowledgements itself if it is far from the leader. The write then takes one round trip
+/// instead of two. This works with every protocol, and uses no clock.
 ///
 /// 1. The leader *marks* an entry that it has appended for a far voter, and tells all voters.
 /// 2. Each voter, also the leader and the origin, tells the origin how far it durably
 ///    [holds][Standing#held] the log of that term.
 /// 3. The origin decides up to a marked entry that it holds, once a deciding quorum holds it too.
 ///
-/// This is the leader's own rule at another member. Every later leader has heard one of that quorum
-/// after its acknowledgement, and so keeps the entry and all before it. The origin may then know a
-/// decision before the leader does. So it never goes beyond a mark, and read indexes cover the
-/// marks. A leader appends no batch behind a stop-sign, so it marks none.
+/// The origin thus applies the same rule as the leader. Every later leader has heard a member of
+/// that quorum after its acknowledgement, and so keeps the entry and all before it. The origin may
+/// know a decision before the leader does. So it never decides beyond a marked entry, and the
+/// leader's read indexes cover all marked entries. A leader appends no batch after a stop-sign, so
+/// it marks no entry there.
 ///
-/// Nothing here is repeated. If a message is lost, the origin hears the decision from the leader.
+/// No message of this class is sent again. If one is lost, the origin hears the decision from the
+/// leader.
 final class OriginCounting {
-  /// What this voter owes to an origin: acknowledgements up to its last mark.
+  /// The acknowledgements that this voter owes to an origin: up to the origin's last marked entry.
   private static final class Debt {
     long marked;
     long told;
@@ -82,8 +85,8 @@ final class OriginCounting {
     }
   }
 
-  /// @param before the leadership before the step. Only if it has lasted are the journaled entries
-  ///   this leader's own
+  /// @param before the leadership before the step. The entries that the step has journaled are
+  ///   known to be this leader's own only if the leadership is still the same
   void afterStep(Leadership before) {
     if (!fresh.isEmpty() && before.equals(replica.leadership())) {
       fresh.forEach(this::mark);
@@ -131,7 +134,7 @@ final class OriginCounting {
     count();
   }
 
-  /// Forgets earlier terms.
+  /// Enters the term of a message if it is a later one, and forgets the state of earlier terms.
   ///
   /// @return false if the message is of an earlier term, or of another era
   private boolean enterTermOf(ReplicaMessage.OfCounting message) {
@@ -148,7 +151,8 @@ final class OriginCounting {
     return message.term() == term;
   }
 
-  /// How far this member holds the log of the term; 0 if it is in another one.
+  /// The index up to which this member holds the log of the term's leader; 0 if the member is in
+  /// another term or era.
   private long held() {
     var standing = replica.standing();
     if (standing == null || replica.era().number() != era || standing.term() != term) {
@@ -185,7 +189,7 @@ final class OriginCounting {
     }
   }
 
-  /// The leader has told the decision, so these entries need no counting.
+  /// Entries up to this index are decided, so their acknowledgements need not be counted any more.
   void onDecided(long index) {
     if (!ownMarks.isEmpty()) {
       ownMarks.headSet(index, true).clear();

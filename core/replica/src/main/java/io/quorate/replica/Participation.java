@@ -29,7 +29,8 @@ final class Participation {
   /// The highest term so far, with its leader if this replica has known one.
   private Leadership highest = Leadership.NONE;
 
-  /// Not a state: the node may withhold a replica in any state, and transitions continue meanwhile.
+  /// Whether the node keeps the replica from taking part. This is a flag beside the state, because
+  /// the node may withhold a replica in any state, and transitions continue meanwhile.
   private boolean isWithheld;
 
   /// @param restored the era in the journal; null if the group has not begun here
@@ -97,8 +98,8 @@ final class Participation {
     return machine.isMember() && !(state instanceof ReplicaState.Joining);
   }
 
-  /// Null unless the replica takes part in its era. One that is withheld may have lost its
-  /// promises.
+  /// The replica's standing; null unless it takes part in its era. A withheld replica has none,
+  /// because it may have lost the records of its promises.
   @Nullable Standing standing() {
     return state instanceof ReplicaState.Active && !isWithheld ? machine.standing() : null;
   }
@@ -138,7 +139,7 @@ final class Participation {
     isWithheld = isWithheldNow;
   }
 
-  /// Its term is the one that clients see.
+  /// The known leadership. Its term is the one that clients see, which includes the era.
   Leadership leadership() {
     return leadership;
   }
@@ -153,7 +154,7 @@ final class Participation {
     }
   }
 
-  /// E6, E8: terms never fall, and each has one leader.
+  /// Checks the invariants E6 and E8: terms never fall, and each term has at most one leader.
   private void checkOrder(Leadership now) {
     require(
         now.term() >= highest.term(),
@@ -172,8 +173,9 @@ final class Participation {
         now);
   }
 
-  /// Tells the listener of a new era. At its base, callers turn to its first leader at once. Its
-  /// machine then orders what they have sent.
+  /// Tells the listener of a new era. If the log is at the era's base, the era's first leader is
+  /// reported as the leader at once. Callers send it their proposals, which its consensus machine
+  /// orders when it has entered the era.
   void reportEra(long decided) {
     var era = era();
     listener.onEra(era);

@@ -40,7 +40,8 @@ import org.jspecify.annotations.Nullable;
 /// @param <R> the result of a command
 public final class Replica<R> {
 
-  /// Decided entries that a member may lack and still be in step, beyond those of a round trip.
+  /// How many decided entries a member may lack and still count as caught up, in addition to the
+  /// entries that are decided during one round trip.
   private static final long MAX_LAG = 256;
 
   private final ReplicaParts<R> parts;
@@ -77,11 +78,11 @@ public final class Replica<R> {
   /// Begins a replica that a later era has added. It starts from the image of another replica,
   /// because the log of a restored group lacks the initial state.
   ///
-  /// @param hasPredecessor whether the node had another replica of the group in this life. That one
-  ///   deletes its own data, once its last reader has finished
+  /// @param hasPredecessor whether the node has had another replica of the group since it started.
+  ///   That replica deletes its own data, once its last reader has finished
   public void join(boolean hasPredecessor) {
-    // A member that lags may be behind what this node has shown its clients, also in an earlier
-    // life.
+    // Refuses images from before this era. A lagging member may offer a state that is older than
+    // what this node has shown its clients, also before a restart.
     parts.catchUp.refuseImagesBefore(era().base());
     if (!hasPredecessor) {
       parts.stateMachine.deleteRemains();
@@ -99,7 +100,8 @@ public final class Replica<R> {
     return parts.participation.hasLeft();
   }
 
-  /// Whether the replica has a state: its group has begun here, in this life or an earlier one.
+  /// Whether the replica has a state, because its group has begun here, before or after the node's
+  /// last start.
   public boolean hasBegun() {
     return parts.participation.hasBegun();
   }
@@ -129,8 +131,8 @@ public final class Replica<R> {
 
   // Inputs, handled by the next step
 
-  /// Orders a batch if this replica leads, unless it has done so before. Otherwise the batch is
-  /// refused.
+  /// Appends a batch to the log if this replica leads, unless it has appended that batch before. A
+  /// replica that does not lead refuses the batch.
   public void propose(Payload.Batch batch) {
     wake();
     if (!parts.participation.takesRequests()) {
@@ -169,7 +171,8 @@ public final class Replica<R> {
     consensus().add(new Input.Transfer(to));
   }
 
-  /// Tells another member each decision at once, up to an index, while this replica leads.
+  /// Asks this replica, while it leads, to tell another member each decision at once, up to an
+  /// index.
   public void notifyPromptly(ReplicaId member, long upTo) {
     wake();
     if (parts.participation.takesRequests() && era().isMember(member)) {
@@ -177,7 +180,7 @@ public final class Replica<R> {
     }
   }
 
-  /// Decides an entry without an effect, if this replica leads.
+  /// Proposes a no-op entry, if this replica leads.
   public void proposeNoOp() {
     wake();
     consensus().add(new Input.Propose(new Payload.NoOp()));
@@ -199,7 +202,8 @@ public final class Replica<R> {
     }
     for (var member : era().members()) {
       if (member.node() == node) {
-        // The network reports each failed attempt to reach a node that is down.
+        // The network reports each failed attempt to reach a node that is down. These repeated
+        // reports must not wake the replica, unless that node is its leader.
         if (!isDown(member) || parts.participation.leadership().isLedBy(member)) {
           wake();
         }
@@ -254,8 +258,9 @@ public final class Replica<R> {
 
   // A full disk
 
-  /// Stops following, or follows again. A replica that does not follow acts as if it were cut off,
-  /// so its log does not grow. It only [catches up][CatchUp] with a group that has shrunk.
+  /// Stops following the group's log, or follows it again. A replica that does not follow acts as
+  /// if it were cut off, so its log does not grow. It [catches up][CatchUp] only if the group's
+  /// state has become clearly smaller than its own.
   public void follow(boolean isFollowingNow) {
     if (parts.isFollowing != isFollowingNow) {
       parts.isFollowing = isFollowingNow;
@@ -286,7 +291,7 @@ public final class Replica<R> {
     return parts.sleeper.isAsleep();
   }
 
-  /// The group has work, or may have.
+  /// Wakes the replica or keeps it awake, because the group has work or may have some.
   public void wake() {
     parts.sleeper.wake();
   }
@@ -316,8 +321,9 @@ public final class Replica<R> {
             || !consensus().knowsSilent(silentNodes()));
   }
 
-  /// Silence is a state, so a new era and a replica that wakes up learn it too. It wakes no
-  /// replica, because a false alarm would then start elections in all groups.
+  /// The nodes whose hosts are silent. The replica polls this set instead of getting events, so
+  /// that it also learns of a silence in a new era or after it wakes up. Silence wakes no replica,
+  /// because a false alarm would then start elections in all groups.
   private SortedSet<Long> silentNodes() {
     return parts.ports.liveness().silentNodes();
   }
@@ -337,8 +343,8 @@ public final class Replica<R> {
     return now >= parts.hangs.deadline(1);
   }
 
-  /// Whether journal or storage have not answered for this many election timeouts, although those
-  /// of a quorum do.
+  /// Whether the journal or the storage has not answered for this many election timeouts, although
+  /// the disks of a quorum do answer.
   public boolean hasHungFor(long now, int timeouts) {
     return now >= parts.hangs.deadline(timeouts);
   }
@@ -401,16 +407,17 @@ public final class Replica<R> {
 
   // Checkpoints
 
-  /// A new journal segment begins. A group with items that wait for it writes its checkpoint before
-  /// them. All others may do it later, but before their next item.
+  /// A new journal segment begins. If the group has items waiting for the flush, it writes its
+  /// checkpoint now, ahead of them. Otherwise it may write the checkpoint later, but before its
+  /// next item.
   public void onNewSegment() {
     if (parts.log.onNewSegment()) {
       writeCheckpointIfDue();
     }
   }
 
-  /// Writes everything that a start needs, except for decided entries, if the present segment lacks
-  /// it.
+  /// Writes a checkpoint if the present segment lacks one. A checkpoint is everything that a
+  /// restart needs, except for decided entries.
   ///
   /// @return whether the segment lacked it
   public boolean writeCheckpointIfDue() {
@@ -431,14 +438,15 @@ public final class Replica<R> {
     }
   }
 
-  /// The same, and flushes the state machine if only that keeps old entries.
+  /// Lets the journal delete what the replica need not keep. If old entries are kept only because
+  /// the state machine has not made them durable yet, flushes the state machine.
   public void trimLogOrFlush() {
     if (hasBegun()) {
       parts.log.trimOrFlush();
     }
   }
 
-  /// Whether the group has no checkpoint in the present segment, or still keeps older ones.
+  /// Whether the group has no checkpoint in the present segment, or still keeps older segments.
   public boolean needsCheckpoint() {
     return parts.log.needsCheckpoint();
   }
@@ -499,26 +507,27 @@ public final class Replica<R> {
     return inStep;
   }
 
-  /// Whether a peer of this leader answers, and lacks few entries. It gets them while the leader
-  /// hands over. Unlike [#membersInStep], this also holds while the group sleeps.
+  /// Whether a peer of this leader answers, and lacks so few entries that it can get them during a
+  /// leadership transfer. Unlike [#membersInStep], this also holds while the group sleeps.
   public boolean hasCaughtUp(Status.Peer peer) {
     return peer.answers(parts.settings.self()) && lacksFew(peer);
   }
 
-  /// A peer needs an image if an entry has left the journal before it was sent, however few entries
-  /// it lacks. That takes long, and the image may not fit on its disk.
+  /// Whether a peer lacks only a few entries, and can get them from the log. If the journal has
+  /// dropped an entry before it was sent, the peer needs an image, however few entries it lacks.
+  /// That takes long, and the image may not fit on its disk.
   private boolean lacksFew(Status.Peer peer) {
     long nextToSend = peer.matched() + entriesUnderWay(peer.id()) + 1;
     return nextToSend > decided() - MAX_LAG && nextToSend >= parts.index.first();
   }
 
-  /// Estimates the entries of one round trip to a member.
+  /// Estimates how many entries the group decides during one round trip to a member.
   private long entriesUnderWay(ReplicaId other) {
     return parts.rate.entriesWithin(parts.settings.self().links().roundTripNanos(other.node()));
   }
 
-  /// Whether the replica follows a leader of an era that names it, and has applied nearly
-  /// everything.
+  /// Whether the replica is a member of its era, follows a leader, and has applied nearly all
+  /// decided entries.
   public boolean isCurrent() {
     var leader = parts.participation.leadership().leader();
     return hasBegun()
@@ -530,7 +539,8 @@ public final class Replica<R> {
         && backlog() <= MAX_LAG;
   }
 
-  /// The decided entries that are not applied, except those that wait for the delay of local reads.
+  /// The number of decided entries that are not applied yet, except those that wait for the apply
+  /// delay of local reads.
   public long backlog() {
     return decided() - applied() - parts.applier.delayedEntries();
   }
@@ -565,13 +575,14 @@ public final class Replica<R> {
     return consensus().status();
   }
 
-  /// What this replica can vouch for in its era; null if it takes no part now.
+  /// The term and log position that this replica can report to others; null if it takes no part in
+  /// its era now.
   public @Nullable Standing standing() {
     return parts.isFollowing ? parts.participation.standing() : null;
   }
 
-  /// Reads some durable entries of the log, decided or not, and passes them on in the loop. There
-  /// are none at a gap, or behind the end.
+  /// Reads some durable entries of the log, decided or not, and passes them to `then` in the loop.
+  /// The list is empty if `from` lies in a gap of the log, or beyond its end.
   public void readLog(long from, Consumer<List<Entry>> then) {
     parts.reader.read(from, status().last(), then);
   }
@@ -581,14 +592,15 @@ public final class Replica<R> {
     return parts.index.holds(index);
   }
 
-  /// Like [#readLog], but it ends at the applied index. Later entries may be undecided, or void.
+  /// Like [#readLog], but ends at the applied index. Later entries may be undecided, or void
+  /// because they follow a stop-sign.
   ///
   /// @param maxBytes the read ends with the entry that reaches this size
   public void readApplied(long from, int maxBytes, Consumer<List<Entry>> then) {
     parts.reader.read(from, applied(), maxBytes, then);
   }
 
-  /// What stays readable when this replica is out of service.
+  /// The part of the log that stays readable after this replica has been taken out of service.
   public FormerLogs.Log formerLog() {
     return new FormerLogs.Log(parts.settings.group(), parts.index, parts.reader, applied());
   }

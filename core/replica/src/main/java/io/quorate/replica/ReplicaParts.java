@@ -267,7 +267,7 @@ final class ReplicaParts<R>
   @Override
   public void onAsleep() {
     readers.clear();
-    // A replica that is down will catch up from the journal.
+    // Drops the decided entries from memory. A replica that is down will catch up from the journal.
     participation.consensus().limitWindow(0);
     listener.onSleepChange();
   }
@@ -353,7 +353,8 @@ final class ReplicaParts<R>
   @Override
   public StateMachine.Installation begin(ReplicaMessage.Offer offer) {
     var directory = "%s-%s".formatted(offer.at().index(), settings.self().incarnation());
-    // An earlier replica on this node may have got the same image, and may delete it late.
+    // The name includes the era that has added this replica. An earlier replica on this node may
+    // have got the same image, and may delete its directory late.
     return stateMachine.install(
         settings.isDefault() ? directory : directory + "-" + participation.id().era());
   }

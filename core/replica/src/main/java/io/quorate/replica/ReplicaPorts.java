@@ -11,11 +11,11 @@ import java.util.function.LongSupplier;
 
 /// The environment of a replica.
 ///
-/// @param storage makes state machines durable and fills them
-/// @param reader reads journal and images
+/// @param storage the worker that makes state machines durable, and fills them from images
+/// @param reader the worker that reads the journal and images
 /// @param clock monotonic nanoseconds
 /// @param memory what the replica may hold in memory
-/// @param images the limits that it shares with the other replicas of the node
+/// @param images the limits for images, which the replica shares with the others on the node
 public record ReplicaPorts(
     Journal journal,
     Outbox outbox,

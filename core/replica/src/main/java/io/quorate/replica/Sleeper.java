@@ -14,21 +14,20 @@ import java.util.function.LongSupplier;
 /// Puts a replica to sleep when its group has nothing to do. While it sleeps, it takes no step and
 /// sends nothing.
 ///
-/// The leader falls asleep when every other member holds all entries, is down or is full, and tells
-/// them so. The clock of a consensus machine stands still during its sleep. So a woken leader still
-/// leads, and woken followers have just heard it.
+/// The leader falls asleep when every other member holds all entries, is down or has a full disk,
+/// and tells them so. The clock of a consensus machine stands still during its sleep. So a woken
+/// leader still leads, and woken followers act as if they had just heard it.
 ///
 /// Requests, messages and changes of links wake a replica. [Liveness] stands in for the heartbeats:
 ///
 /// - A follower wakes up when its leader is down.
-/// - A leader wakes up when it has lost its quorum, or when a member returns that it has left
-///   behind.
+/// - A leader wakes up when it has lost its quorum, or when a member that lacks entries returns.
 ///
 /// A follower that wakes up or cannot sleep wakes its leader. If a message about sleep is lost, the
 /// election timeout of a voter wakes the others. A learner calls no election, so it wakes the
 /// voters when it has lost its leader.
 ///
-/// A group with leader leases never sleeps, because they need real time.
+/// A group with leader leases never sleeps, because leases need a clock that keeps running.
 final class Sleeper {
   /// Election timeouts without a change, after which the leader falls asleep.
   private static final int PATIENCE_TIMEOUTS = 3;
@@ -94,7 +93,7 @@ final class Sleeper {
 
   // Waking up
 
-  /// The group has work, or may have.
+  /// Wakes the replica or keeps it awake, because the group has work or may have some.
   void wake() {
     if (isAsleep()) {
       wakeUp(0);
@@ -105,9 +104,10 @@ final class Sleeper {
 
   /// Whether a message ends the sleep.
   ///
-  /// The answers to its last heartbeats reach a leader when it already sleeps. They wait in the
-  /// consensus machine, or a group with distant members would never sleep. A request may wait with
-  /// them, but not for long: its sender cannot fall asleep, and so wakes the leader.
+  /// The answers to a leader's last heartbeats reach it when it already sleeps. They do not wake
+  /// it, but wait in the consensus machine. Otherwise a group with distant members would never
+  /// sleep. A request may wait with them, but not for long: its sender cannot fall asleep, and so
+  /// wakes the leader.
   boolean isWokenBy(ReplicaId from, ReplicaMessage message) {
     if (!isAsleep()) {
       return false;
@@ -163,8 +163,9 @@ final class Sleeper {
     return replica.leadership().isLedBy(self.id());
   }
 
-  /// A member that has slept through an election does not know this leader. A leader of Zab waits
-  /// for its followers to come, so no message of the protocol would wake that member.
+  /// Wakes the members that lag, and this leader too. A member that has slept through an election
+  /// does not know this leader. A leader of Zab waits for its followers to contact it, so no
+  /// message of the protocol would wake that member.
   private void wakeLagging() {
     for (var member : othersUp(replica.era())) {
       if (!isCurrent(member.node(), replica.status())) {
@@ -174,7 +175,8 @@ final class Sleeper {
     }
   }
 
-  /// The pause is that of a voter's elections.
+  /// Wakes the voters, so that this learner finds a leader. This is repeated once per election
+  /// timeout, the pace at which a voter would start elections.
   private void searchLeader(long now) {
     if (now >= nextSearch) {
       nextSearch = now + self.timing().electionNanos();
@@ -190,7 +192,8 @@ final class Sleeper {
     return isEnabled && replica.era().options().leaseMillis() == 0 && replica.isAtRest();
   }
 
-  /// Puts an idle leader to sleep, and tells the other members. Lets a lost learner search.
+  /// Puts an idle leader to sleep, and tells the other members. A learner that knows no leader
+  /// wakes the voters instead.
   void tick(long now) {
     if (isEnabled && replica.isLostLearner()) {
       searchLeader(now);
@@ -262,7 +265,8 @@ final class Sleeper {
     return Quorum.of(era).decides(voter -> !liveness.isDown(voter.node()));
   }
 
-  /// Whether a follower holds the same as its sleeping leader.
+  /// Whether a follower has the same leader, term and applied index as the leader's notice of
+  /// sleep.
   private static boolean matches(
       ReplicaMessage.Sleep sleep, ReplicaId from, Leadership leadership, long applied) {
     return leadership.isLedBy(from)

@@ -4,9 +4,10 @@ import io.quorate.consensus.ReplicaId;
 import io.quorate.replica.ports.Liveness;
 import java.util.List;
 
-/// How a replica acts if the disks of its group are slow. Slow service beats none, so a disk hangs
-/// only in comparison with the disks of a quorum, and an election waits for the flushes that it
-/// needs.
+/// Adapts a replica's timeouts if the disks of its group are slow, because slow service is better
+/// than none. A disk counts as hanging only if it is much slower than the disks of a quorum. And
+/// while no leader is known, the election timers run slower, so that an election has time for the
+/// flushes that it needs.
 final class SlowDisks {
   /// A disk hangs only if it takes this many times as long as the disks of a quorum.
   private static final int SLOWER_THAN_OTHERS = 3;
@@ -16,7 +17,7 @@ final class SlowDisks {
 
   private static final int MAX_STRETCH = 12;
 
-  /// Each look lets at least this much time pass, so that a deadline is reached.
+  /// Each call lets the timers advance by at least this much, so that they reach their deadline.
   private static final long MIN_STEP_NANOS = 1_000_000;
 
   private final ReplicaId self;
@@ -32,7 +33,8 @@ final class SlowDisks {
     this.timeoutNanos = electionTimeoutNanos;
   }
 
-  /// How long this replica's disk may take without being the odd one.
+  /// How long this replica's disk may take before it counts as much slower than the disks of the
+  /// other voters.
   long usualNanos(List<ReplicaId> voters) {
     if (!liveness.hasSlowDisks()) {
       return 0;
@@ -49,7 +51,7 @@ final class SlowDisks {
   }
 
   /// How much of the time since the last call the timers of the consensus machine must leave out.
-  /// It is 0 while a leader is known, so no lease ever lasts longer.
+  /// It is 0 while a leader is known, so this never prolongs a leader lease.
   long pausedNanos(long now, List<ReplicaId> voters, boolean isLed) {
     long elapsed = isStretching ? now - stretchedUntil : 0;
     long stretch = isLed || !liveness.hasSlowDisks() ? 1 : stretchOf(voters);

@@ -12,11 +12,12 @@ import java.util.TreeSet;
 ///
 /// - The replica that decides a stop-sign tells the members of both eras, so a change costs no
 ///   timeout.
-/// - Each message of an earlier era is answered.
-/// - A leader repeats it to members that have not entered its era. A learner, or a follower of
-///   Zab's leader, might otherwise never learn that the era has begun.
-/// - Any replica repeats it to the members until it knows an entry of the era, and one that is not
-///   a member never does. It may be the only one that knows that the stop-sign is decided.
+/// - A replica answers each message of an earlier era with its own era.
+/// - A leader repeats the announcement to members that have not entered its era. A learner, or a
+///   follower of Zab's leader, might otherwise never learn that the era has begun.
+/// - Any replica repeats the announcement to the members until it knows a decided entry of the era,
+///   because it may be the only one that knows that the stop-sign is decided. A replica that is not
+///   a member never learns such an entry, so it does not stop.
 public final class EraAnnouncer {
   /// The replica whose era is announced.
   public interface ReplicaAccess extends ReplicaMessage.Sender {

@@ -32,9 +32,9 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Holds everything that belongs to the era alone: a new era replaces this object as a whole.
 public final class EraConsensus {
-  /// Bytes of messages and proposals that may wait for the next step. No step takes place while a
-  /// slow disk still writes learnt entries. Messages beyond the limit are dropped, as if the
-  /// network had lost them.
+  /// The most bytes of messages and proposals that may wait for the next step. They pile up because
+  /// no step takes place while a slow disk still writes fetched entries. Messages beyond the limit
+  /// are dropped, as if the network had lost them.
   private static final long MAX_INPUT_BYTES = 64 << 20;
 
   /// Stands in for the consensus machine until the era is entered.
@@ -229,7 +229,8 @@ public final class EraConsensus {
     return isTime ? deadline + sleptNanos : deadline;
   }
 
-  /// The replica has slept, or has waited for slow disks. So no timer of the machine has advanced.
+  /// Leaves a time out of the machine's clock, so that its timers do not advance. The replica has
+  /// slept for that time, or has waited for slow disks.
   public void onSlept(long nanos) {
     sleptNanos += nanos;
   }

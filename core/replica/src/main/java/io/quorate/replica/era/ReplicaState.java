@@ -20,11 +20,11 @@ public sealed interface ReplicaState {
   /// The group has not begun here.
   record Created() implements ReplicaState {}
 
-  /// Waits for its first image.
+  /// The replica waits for its first image.
   record Joining() implements ReplicaState {}
 
-  /// Has a state, but does not take part in its era yet. A replica that is not a member of the era
-  /// stays here.
+  /// The replica has a state, but does not take part in its era yet. A replica that is not a member
+  /// of the era stays here.
   ///
   /// @param newVoters the voters that the era has added. They may know that this node's data
   ///   directory is an older copy, so the replica waits until they have answered this node
@@ -33,7 +33,7 @@ public sealed interface ReplicaState {
     public static final Waiting FOR_NOBODY = new Waiting(List.of(), 0);
   }
 
-  /// Its consensus machine takes part in the era.
+  /// The replica's consensus machine takes part in the era.
   record Active() implements ReplicaState {}
 
   /// A stop-sign is decided. The old machine may still finish its step.

@@ -3,9 +3,9 @@ package io.quorate.replica.ports;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// Reads a part of an image or a snapshot on a worker. Damage ends only that copy. The node goes
-/// on, because its groups may need its vote. It still stops if a command or a read needs the
-/// damaged data.
+/// Reads a part of an image or a snapshot on a worker. If the data are damaged, only that copy
+/// fails. The node goes on, because its groups may need its vote. It still stops if a command or a
+/// read needs the damaged data.
 ///
 /// @param <T> the part
 public final class CopyStep<T extends @Nullable Object> implements Runnable {
@@ -33,7 +33,7 @@ public final class CopyStep<T extends @Nullable Object> implements Runnable {
     return part;
   }
 
-  /// Null if the part could be read.
+  /// A description of the damage; null if the part could be read.
   public @Nullable String damage() {
     return damage;
   }

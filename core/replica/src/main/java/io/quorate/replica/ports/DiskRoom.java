@@ -3,9 +3,9 @@ package io.quorate.replica.ports;
 /// The free space on a node's disk, as it was last measured, and what one group may take of it. Any
 /// thread may ask for the sizes.
 public interface DiskRoom {
-  /// What the reserve is for. Each purpose has a *grant*, for all groups of the node together. Only
-  /// [#DELETES] and [#MARKERS] are [charged][DiskRoom#charge], because only they are taken by many
-  /// groups at once.
+  /// What the disk's reserve of free space is used for. Each purpose has a *grant*: the most space
+  /// that all groups of the node together may take for it. Only [#DELETES] and [#MARKERS] are
+  /// [charged][DiskRoom#charge], because only these grants are used by many groups at once.
   enum Purpose {
     /// The history of small deletes between two compactions, while puts are refused.
     DELETES(8),
@@ -17,11 +17,11 @@ public interface DiskRoom {
     /// has one copy under way at a time.
     VALUE_COPY(4),
 
-    /// The engine's markers for removed entries, until it has rewritten their files. This grant
-    /// shrinks with the free space, because removals have to go on until the last byte.
+    /// The tombstones that the engine keeps for removed entries until it has rewritten their files.
+    /// This grant shrinks with the free space, because removals have to go on until the last byte.
     MARKERS(4),
 
-    /// What copies leave for the journal and for the flushes of the engine.
+    /// The space that copies must leave free for the journal and for the flushes of the engine.
     FLUSHES(8);
 
     private final int divisor;
@@ -47,16 +47,17 @@ public interface DiskRoom {
 
   long freeBytes();
 
-  /// The *reserve* is for the journal, and for the work that frees space. A rewrite needs room for
-  /// its copy before it deletes the original.
+  /// The size of the *reserve*: free space that is kept for the journal, and for the work that
+  /// frees space. Such work needs it because a rewrite makes its copy before it deletes the
+  /// original.
   long reserveBytes();
 
   default long grantOf(Purpose purpose) {
     return (purpose == Purpose.MARKERS ? freeBytes() : reserveBytes()) / purpose.divisor;
   }
 
-  /// The part of a grant that is this group's, whatever the other groups take. Half of each grant
-  /// is divided in this way, so that no group can stop the others.
+  /// The part of a grant that is guaranteed to this group, whatever the other groups take. Half of
+  /// each grant is divided equally among the groups, so that no group can stop the others.
   default long shareOf(Purpose purpose) {
     return grantOf(purpose) / 2;
   }
@@ -89,12 +90,13 @@ public interface DiskRoom {
     return Math.max(0, -missingRoomBytes());
   }
 
-  /// How much more free space the disk needs before it has [room][#roomBytes]; negative if it has.
+  /// How much more free space the disk needs before it has [room][#roomBytes]; negative if it has
+  /// room.
   default long missingRoomBytes() {
     return reserveBytes() + reserveBytes() / 2 - freeBytes();
   }
 
-  /// The space for a copy that frees more when it is complete.
+  /// The space that a rewrite may take for its copy, if it frees more space when it is complete.
   default long rewritableBytes() {
     return freeBytes() - grantOf(Purpose.FLUSHES);
   }

@@ -5,8 +5,8 @@ import java.util.EnumMap;
 import java.util.Map;
 import java.util.TreeMap;
 
-/// Measures the free space on a node's disk, sets its reserve, and keeps the account of what the
-/// groups have taken from its grants.
+/// Measures the free space on a node's disk, sets the size of its reserve, and tracks what each
+/// group has taken from the grants of that reserve.
 public final class DiskSpace implements DiskRoom {
   /// The reserve for rewrites is this fraction of the disk, up to a maximum.
   private static final int REWRITE_PART = 10;
@@ -18,13 +18,15 @@ public final class DiskSpace implements DiskRoom {
   /// The whole reserve is at most this fraction of the disk.
   private static final int MAX_PART = 4;
 
-  /// The disk is measured again before writes of a byte per nanosecond could reach the reserve.
+  /// The shortest interval between two measurements. Above it, the interval is the time in which
+  /// writes of one byte per nanosecond would reach the reserve.
   private static final long MIN_INTERVAL_NANOS = 20_000_000;
 
   private static final long MAX_INTERVAL_NANOS = 1_000_000_000;
 
-  /// A disk counts as full for this long after it was, unless it has room. Rewrites move the free
-  /// space up and down, and each change may move leaders.
+  /// A disk still counts as full for this long after its free space was last below the reserve,
+  /// unless it has plenty of room again. Rewrites move the free space up and down, and each change
+  /// of the state may move leaders.
   private static final long FULL_NANOS = 3_000_000_000L;
 
   private final Disk disk;

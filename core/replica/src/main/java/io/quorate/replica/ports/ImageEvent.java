@@ -2,7 +2,7 @@ package io.quorate.replica.ports;
 
 import io.quorate.consensus.ReplicaId;
 
-/// A step on the way of an image to this replica, for the operator's log.
+/// An event in the transfer of an image to this replica, for the operator's log.
 public sealed interface ImageEvent {
   /// Why a replica takes an image instead of entries.
   enum Need {

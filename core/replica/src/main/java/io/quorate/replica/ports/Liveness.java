@@ -9,15 +9,15 @@ public interface Liveness {
   /// Whether a node has been silent for an election timeout. It may have ended, hang or be cut off.
   boolean isDown(long node);
 
-  /// The nodes whose hosts have stopped acknowledging while they led a group, and have sent nothing
-  /// since. This is known long before [#isDown]. The set never changes.
+  /// The nodes whose hosts have stopped acknowledging TCP data while they led a group, and have
+  /// sent nothing since. This is known long before [#isDown]. The returned set is immutable.
   SortedSet<Long> silentNodes();
 
   /// Whether a link to a node is open, and the node is not down.
   boolean isReachable(long node);
 
-  /// Whether a node has answered a hello since this node's start, or refuses connections. Until
-  /// then it may know that this node's data directory is an older copy.
+  /// Whether a node has answered this node's handshake since this node started, or refuses
+  /// connections. Until then, that node may know that this node's data directory is an older copy.
   boolean hasAnswered(long node);
 
   /// Whether the disk of a node is full, so that its replicas may have stopped following.
@@ -30,6 +30,6 @@ public interface Liveness {
   /// long.
   long diskDelayNanos(long node);
 
-  /// Whether a frame of a node has begun to arrive, and is not complete yet.
+  /// Whether a frame from a node has begun to arrive, and is not complete yet.
   boolean isReceivingFrom(long node);
 }

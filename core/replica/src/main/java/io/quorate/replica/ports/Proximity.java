@@ -2,7 +2,7 @@ package io.quorate.replica.ports;
 
 import io.quorate.consensus.Era;
 
-/// What follows for a replica from the distances between the nodes.
+/// Answers a replica's questions that depend on the round trips between the nodes.
 public interface Proximity {
   /// Whether no other voter of an era is up and much nearer to this node than the given one.
   boolean isAmongNearest(long node, Era era);

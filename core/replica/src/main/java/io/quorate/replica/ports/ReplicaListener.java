@@ -21,7 +21,7 @@ public interface ReplicaListener<R> {
   /// @param results one for each of its commands, in order
   void onApplied(BatchId id, List<@Nullable R> results);
 
-  /// This replica did not order a batch: nothing happened.
+  /// This replica has refused to append a batch to the log, so this attempt has no effect.
   void onRefused(BatchId id, Refusal why);
 
   /// A barrier that was asked for has its read index.

@@ -9,13 +9,14 @@ import java.util.function.LongFunction;
 /// The work of one replica that keeps failing or has to wait, with the last cause of each. The log
 /// and the node's status show it.
 public final class Setbacks {
-  /// One or two failures are usual, as when another node restarts.
+  /// Work is reported after this many failures in a row. One or two failures are usual, as when
+  /// another node restarts.
   public static final int NOTABLE_FAILURES = 3;
 
-  /// Stands for the name of a node in a cause.
+  /// The placeholder for the name of a node in the text of a cause.
   public static final String PEER = "PEER";
 
-  /// What is repeated or wished for.
+  /// The kinds of work that can fail or be blocked.
   public enum Work {
     CATCH_UP("catching up"),
     COPY("copying the files of this node"),
@@ -42,7 +43,7 @@ public final class Setbacks {
 
   /// An attempt has failed, and another one will follow.
   ///
-  /// @param peer the node for which the cause says [#PEER]
+  /// @param peer the node whose name replaces [#PEER] in the cause
   /// @return the number of failures in a row
   public int onFailure(Work work, String cause, long peer) {
     var last = present.get(work);
@@ -51,7 +52,7 @@ public final class Setbacks {
     return failures;
   }
 
-  /// No attempt can succeed for now. This shows at once.
+  /// No attempt can succeed for now. Unlike a failure, an obstacle is reported at once.
   public void onObstacle(Work work, String cause, long peer) {
     present.put(work, new Setback(0, true, cause, peer));
   }

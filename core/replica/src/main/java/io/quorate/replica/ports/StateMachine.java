@@ -54,7 +54,7 @@ public interface StateMachine<R> extends AutoCloseable {
     }
   }
 
-  /// The durable state. The journal need not keep earlier entries.
+  /// The state that is durable now. The journal need not keep the entries that it includes.
   Durable durableState();
 
   /// The id of the snapshot from which the group was restored, or 0. The same on all replicas of a
@@ -65,22 +65,23 @@ public interface StateMachine<R> extends AutoCloseable {
   /// its commands.
   long featureLevel();
 
-  /// About how many bytes of a disk a copy of the state takes.
+  /// The approximate disk space that a copy of the state takes, in bytes.
   long sizeBytes();
 
   /// A hint that a batch may be decided soon, so that the data it needs can be prefetched. The
   /// batch may also arrive without this call, or never.
   void expect(Iterable<Bytes> commands);
 
-  /// Whether a batch can be applied without waiting for slow storage or for memory. If not, `ready`
-  /// runs once, on the loop, when it is worth asking again.
+  /// Whether a batch can be applied without waiting for slow storage or for memory. If not,
+  /// `whenReady` runs once, on the loop, when it is worth asking again.
   ///
   /// @param responseNeeded whether callers on this node wait for the results
   boolean isReady(Iterable<Bytes> commands, boolean responseNeeded, Runnable whenReady);
 
-  /// Whether there is memory for the changes of a further command of a batch, because the batch as
-  /// a whole may need too much. If not, `ready` runs once, on the loop, when it is worth asking
-  /// again. Meanwhile, the state may be written with a part of the batch.
+  /// Whether there is memory for the changes of the next command of a batch. This is asked for each
+  /// command, because the batch as a whole may need too much. If not, `whenReady` runs once, on the
+  /// loop, when it is worth asking again. Meanwhile, the state may be written with a part of the
+  /// batch.
   ///
   /// @param responseNeeded whether a caller on this node waits for the result
   boolean hasRoom(Bytes next, boolean responseNeeded, Runnable whenReady);
@@ -96,8 +97,8 @@ public interface StateMachine<R> extends AutoCloseable {
   @Nullable R apply(Bytes command, boolean responseNeeded);
 
   /// An entry was applied completely, with or without commands. From now on the state may be
-  /// written as the state of `point`, together with the metadata that `kept` returns at that time
-  /// and the number of commands applied since.
+  /// written as the state of `point`, together with what `metadata` returns at that time and the
+  /// number of commands applied since.
   void onEntryApplied(Point point, Supplier<Bytes> metadata);
 
   /// Whether all applied changes were written to the storage, durably or not. If not, [#flush] is

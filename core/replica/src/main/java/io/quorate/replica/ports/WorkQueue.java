@@ -40,7 +40,7 @@ public final class WorkQueue implements Worker {
     runUntil(() -> isDone[0]);
   }
 
-  /// The same for a step with a result.
+  /// Begins a step with a result, and runs tasks until the step has delivered that result.
   public <T> T result(Consumer<Consumer<T>> step) {
     var results = new ArrayList<T>();
     step.accept(results::add);

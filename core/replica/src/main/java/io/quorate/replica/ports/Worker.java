@@ -9,8 +9,8 @@ public interface Worker {
   /// exception in a task stops the node.
   void run(Runnable task, Runnable then);
 
-  /// The same for a step of long work that no request waits for. A busy worker may delay it, and
-  /// run later tasks first.
+  /// Runs a step of long work that no request waits for, and then `then` in the loop. A busy worker
+  /// may delay the step, and run later tasks first.
   default void runGently(Runnable task, Runnable then) {
     run(task, then);
   }
