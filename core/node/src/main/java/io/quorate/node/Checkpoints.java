@@ -1,8 +1,8 @@
 package io.quorate.node;
 
 /// Writes the checkpoints of all groups after a new journal segment has begun, and lets the journal
-/// delete older segments. A few groups at a time, because the checkpoints of 1,000 groups at once
-/// would stop the node's loop.
+/// delete older segments. It handles a few groups at a time, because the checkpoints of 1,000
+/// groups at once would stall the node's loop.
 final class Checkpoints<R> {
   private static final int AT_ONCE = 16;
 
@@ -10,8 +10,8 @@ final class Checkpoints<R> {
 
   private final Node<R> node;
 
-  /// The place of the group that comes first in the next turn. So each has its turn, even if
-  /// segments fill up faster than all groups are done.
+  /// The list index of the group that comes first in the next turn. It rotates, so that each group
+  /// gets its turn even if a new segment begins before all groups are done.
   private int next;
 
   private boolean isUnderWay;

@@ -102,7 +102,8 @@ final class Connections {
     if (!node.table().isWithheld()) {
       node.group().sendToOthers(new GroupMessage.Ping());
     }
-    // On a narrow link, the heartbeat of a node may wait behind one long frame.
+    // A frame that is still arriving counts as a sign of life, because on a narrow link the
+    // heartbeat of a node may wait behind one long frame.
     node.members().nodes().keySet().stream()
         .filter(network::isReceivingFrom)
         .forEach(detector::onHeard);
@@ -386,7 +387,7 @@ final class Connections {
       if (suspicion == Suspicion.REFUSED) {
         admission.onUnreachable(other);
       } else if (suspicion == Suspicion.BROKEN) {
-        // Late, because a flush would delay the votes for the next leader.
+        // The save is delayed, because a flush now would delay the votes for the next leader.
         node.after(4 * node.timing().electionNanos(), peerDiskIds::saveDurable);
       }
       detector.onSuspicion(other, suspicion);

@@ -23,7 +23,8 @@ final class CutLinks {
   /// A link that has acknowledged data within this time works.
   private static final long UNACKNOWLEDGED_NANOS = 80_000_000;
 
-  /// Election timeouts for which a report holds. By then, the link has timed out or recovered.
+  /// For how many election timeouts a report is valid. By then, the link has timed out or
+  /// recovered.
   private static final int VALID_TIMEOUTS = 10;
 
   /// A leader accepts only one report of each follower in this time. A follower that loses packets
@@ -34,7 +35,7 @@ final class CutLinks {
   private final Network network;
   private final PeerLinks links;
 
-  /// As a witness: the reports that wait for a probe, by follower.
+  /// As a witness: the reports that wait until a probe of their follower returns, by follower.
   private final Map<Long, Map<Long, GroupMessage.CutOff>> probed = new TreeMap<>();
 
   /// As a leader: when the last report of each follower was accepted.

@@ -9,14 +9,16 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Consumer;
 
-/// Which nodes have a full or a slow disk. A node repeats its state to the others while its disk is
-/// one of the two, and says nothing otherwise. So the state of a node that is down soon expires.
+/// Tracks which nodes have a full or a slow disk. A node repeats its state to the others while its
+/// disk is full or slow, and says nothing otherwise. A state that is not repeated soon expires, as
+/// does that of a node that is down.
 public final class DiskStates {
   /// What to do about a full disk.
   public static final String REMEDY = "enlarge the disk, or delete keys and compact";
 
-  /// Election timeouts for which a disk counts as slow after a slow answer, unless a fast one
-  /// follows. An election may need a slow answer of each voter in turn.
+  /// For how many election timeouts a disk counts as slow after a slow answer, unless a fast one
+  /// follows. The time is long because an election may wait for the slow disk of each voter in
+  /// turn.
   private static final int SLOW_TIMEOUTS = 30;
 
   /// Election timeouts for which the state of another node is valid.
@@ -24,7 +26,7 @@ public final class DiskStates {
 
   private record Heard(GroupMessage.DiskState state, long at) {}
 
-  /// The log reports that a disk is no longer full after this time.
+  /// The log reports that a disk has recovered when the disk has not been full for this time.
   private static final long RECOVERY_NANOS = 30_000_000_000L;
 
   private final Node<?> node;
@@ -33,7 +35,7 @@ public final class DiskStates {
   private final long timeoutNanos;
   private final Map<Long, Heard> others = new TreeMap<>();
 
-  /// Replaced by each change.
+  /// The nodes with a full disk. The set is immutable, and each change replaces it.
   private SortedSet<Long> fullNodes = Collections.emptySortedSet();
 
   private GroupMessage.DiskState told = GroupMessage.DiskState.SOUND;
@@ -47,10 +49,11 @@ public final class DiskStates {
   private long lastFrame;
   private long lastFrameAt;
 
-  /// When each disk was last full, until the log has reported the end.
+  /// When the disk of each node was last full. An entry stays until the log has reported the
+  /// recovery.
   private final Map<Long, Long> lastFullAt = new TreeMap<>();
 
-  /// The delay of the work that is under way.
+  /// For how long the running work of the journal or the storage has not answered.
   private long delayNanos;
 
   DiskStates(Node<?> node, DiskSpace space, Consumer<GroupMessage> toOthers) {
@@ -134,7 +137,8 @@ public final class DiskStates {
     }
   }
 
-  /// Near its reserve, a disk is full again and again. The log reports that as one event.
+  /// Logs the disks that have not been full for a while. A disk near its reserve becomes full again
+  /// and again, and the wait lets the log report that as one event.
   private void logRecoveries(long now) {
     fullNodes.forEach(each -> lastFullAt.put(each, now));
     for (var last = lastFullAt.entrySet().iterator(); last.hasNext(); ) {
@@ -165,8 +169,9 @@ public final class DiskStates {
     }
   }
 
-  /// Whether the disk counts as slow, and has been idle for a while. Without a further flush, it
-  /// would delay elections long after it has recovered.
+  /// Whether the disk should be measured with an empty flush, because it counts as slow and has
+  /// been idle for a while. Without a further flush, it would count as slow, and so delay
+  /// elections, long after it has recovered.
   boolean needsProbe(long now) {
     return slowNanos > 0 && delayNanos == 0 && now - lastFrameAt >= timeoutNanos / 2;
   }
@@ -202,7 +207,7 @@ public final class DiskStates {
     return !fullNodes.isEmpty();
   }
 
-  /// The nodes that have only their reserve left. A node that is down is none of them.
+  /// The nodes that have only their reserve left. A node that is down is not included.
   public SortedSet<Long> fullNodes() {
     return fullNodes;
   }

@@ -17,16 +17,18 @@ import java.util.TreeSet;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
-/// How a node gets its ids. A founder has them from its flags. Any other node asks a running
-/// cluster to let it join, and starts again with the ids in the answer.
+/// Gets a node its node id and cluster id. A founder has them from its flags. Any other node asks a
+/// running cluster to let it join, and starts again with the ids in the answer.
 final class Enrolment {
   private static final long FIRST_PAUSE_NANOS = 250_000_000;
 
-  /// An operator who has added the node waits for it, so the pauses stay short.
+  /// The longest pause between two requests. It is short, because an operator who has added the
+  /// node waits for it.
   private static final long LAST_PAUSE_NANOS = 1_000_000_000;
 
-  /// The nodes of the flags may have left. After this silence of theirs, the nodes that connect to
-  /// this one are asked, too. Those may belong to another cluster, so the flags go first.
+  /// The nodes that the flags name may have left the cluster. If they are silent for this time, the
+  /// nodes that connect to this one are asked too. Those may belong to another cluster, so they are
+  /// not asked from the start.
   private static final long SILENCE_NANOS = 2_000_000_000;
 
   private final NodeSettings settings;
@@ -103,7 +105,8 @@ final class Enrolment {
     return hasOwnIds(found) ? found : found.reassign(ports.disk(), peers.self(), peers.cluster());
   }
 
-  /// The answer with which the node has joined in an earlier life; null if there is none.
+  /// The answer with which the node has joined the cluster before this start; null if there is
+  /// none.
   Join.@Nullable Accepted accepted() {
     return accepted;
   }
@@ -127,7 +130,7 @@ final class Enrolment {
     return isAsking ? lastAnswer : null;
   }
 
-  /// Asks all known nodes again and again, unless it does so already.
+  /// Begins to ask all known nodes repeatedly to let this node join, unless it asks already.
   ///
   /// @param isEmpty whether the node has still not taken part in any group
   void ask(DiskId disk, BooleanSupplier isEmpty) {

@@ -14,20 +14,22 @@ import java.util.stream.IntStream;
 /// and their dead entries in the storage that groups share.
 ///
 /// Each node does that for each deleted group, because it may have had a replica earlier. The file
-/// [#FILE] lists the finished ones, so a later life of the node repeats an interrupted erasure.
+/// [#FILE] lists the groups that are erased, so the node repeats an interrupted erasure after a
+/// restart.
 public final class Eraser {
   public static final SmallFile FILE = new SmallFile("erased");
 
   private static final long SECOND = 1_000_000_000;
 
-  /// The journal also loses the entries of all other groups. Healthy followers get this long to
-  /// read them.
+  /// An erasure also removes the entries of all other groups from the journal. It first waits this
+  /// long, so that healthy followers can read them.
   private static final long SHORT_GRACE = 3 * SECOND;
 
-  /// A node that has been down gets this long after its return.
+  /// If a node is down, an erasure waits this long after its return, so that it can catch up.
   private static final long RETURN_GRACE = 15 * SECOND;
 
-  /// This outlasts the restart of a node or of a continuous backup.
+  /// The longest wait before old segments are released, and the wait after a read by a continuous
+  /// backup. It outlasts the restart of a node or of that backup.
   private static final long LONG_GRACE = 180 * SECOND;
 
   /// The pause between two erasures, so that one covers many deletions.

@@ -11,7 +11,8 @@ public enum Fitness {
   /// Its journal or storage has not answered for seconds, although the disks of a quorum do.
   DISK_HANGS,
 
-  /// It has stopped following, because its disk is full and its group can go on without it.
+  /// It has stopped following the group's log, because its disk is full and its group can go on
+  /// without it.
   DISK_FULL,
 
   /// It has known no leader for longer than an election takes. Its state can still be read.

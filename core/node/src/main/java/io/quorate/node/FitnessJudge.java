@@ -2,8 +2,8 @@ package io.quorate.node;
 
 import io.quorate.replica.Replica;
 
-/// Decides the [Fitness] of one replica. A short stall changes nothing, because clients that go
-/// elsewhere lose their streams and their places in queues.
+/// Decides the [Fitness] of one replica. A short stall does not make a replica unfit, because
+/// clients that move to another node lose their streams and their places in queues.
 final class FitnessJudge {
   /// Election timeouts after which a disk counts as hanging. Leadership moves after one.
   static final int HANG_TIMEOUTS = 3;
@@ -35,7 +35,8 @@ final class FitnessJudge {
     return become(Fitness.GONE);
   }
 
-  /// A leader was known until now, even if the replica has slept.
+  /// Records that a leader was known until now. That also covers a time in which the replica has
+  /// slept, and so was not checked.
   void onLed(long now) {
     lastLedAt = now;
   }
@@ -63,8 +64,9 @@ final class FitnessJudge {
     return become(isBehind ? Fitness.BEHIND : Fitness.FIT);
   }
 
-  /// A disk that has hung must be fast for a while. One that takes seconds for each flush would
-  /// otherwise count as sound at the start of each.
+  /// Whether the disk counts as hanging. A disk that has hung must be fast for a while before it
+  /// counts as sound again. Otherwise a disk that takes seconds for each flush would count as sound
+  /// at the start of each flush.
   private boolean hangs(long now) {
     if (replica.diskDelayNanos(now) > timeoutNanos / 2) {
       lastSlowAt = now;

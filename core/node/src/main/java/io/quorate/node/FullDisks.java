@@ -17,8 +17,8 @@ import java.util.function.Predicate;
 
 /// Decides how each group continues while some of its members have a full disk.
 ///
-/// Only a leader knows which voters are in step, so each leader gives a *verdict* on its group, and
-/// repeats it to all nodes:
+/// Only a leader knows which voters are *in step*, that is, answer and lack few entries. So each
+/// leader gives a *verdict* on its group, and repeats it to all nodes:
 ///
 /// - If the voters that have room and are in step can elect and decide, the group *spares* its full
 ///   members. They stop following, and the group keeps growing. A full leader hands over first.
@@ -28,11 +28,13 @@ import java.util.function.Predicate;
 /// A verdict expires. So a full voter follows again when the others have lost their quorum. Safety
 /// does not depend on any of this, because a replica that stops following only loses messages.
 public final class FullDisks {
-  /// Election timeouts for which a verdict holds. That is enough for an election among the others.
+  /// For how many election timeouts a verdict is valid. That is enough for an election among the
+  /// voters that have room.
   private static final int VALID_TIMEOUTS = 3;
 
-  /// @param leader the node that has given it
-  /// @param spared the full nodes that it has counted; empty if the group refuses growth
+  /// @param leader the node that has given the verdict
+  /// @param spared the nodes with a full disk that may stop following; empty if the group refuses
+  ///   growth
   /// @param sizeBytes the size of the leader's replica
   private record GrowthDecision(long leader, long at, Set<Long> spared, long sizeBytes) {}
 
@@ -40,13 +42,14 @@ public final class FullDisks {
   private final DiskStates disks;
   private final long timeoutNanos;
 
-  /// By the number of the group.
+  /// The valid verdicts, by the number of the group.
   private final Map<Integer, GrowthDecision> verdicts = new TreeMap<>();
 
-  /// The groups led here whose voters with room were not in step at the last look.
+  /// The groups that this node leads, and whose voters with room were not in step at the last
+  /// check.
   private Set<Integer> doubted = new TreeSet<>();
 
-  /// The full nodes at the last look.
+  /// The nodes that had a full disk at the last check.
   private SortedSet<Long> judged = new TreeSet<>();
 
   private long judgesAt = Long.MAX_VALUE;
@@ -145,7 +148,8 @@ public final class FullDisks {
     }
   }
 
-  /// A leader sleeps only while all members with room that are up hold all entries.
+  /// Tests whether a member has room on its disk and is in step. In a sleeping group, it is enough
+  /// that the member is up, because a leader sleeps only while all such members hold all entries.
   private Predicate<ReplicaId> inStepWithRoom(Group<?> group) {
     var replica = group.replica();
     if (replica.isAsleep()) {
@@ -155,8 +159,8 @@ public final class FullDisks {
     return member -> hasRoom(member) && inStep.contains(member);
   }
 
-  /// Whether the voters with room have been out of step for more than a moment. They are so after
-  /// each election, and when their group wakes up.
+  /// Whether the voters with room have been out of step for more than a moment. They are briefly
+  /// out of step after each election, and when their group wakes up.
   private boolean isLasting(int group, long now, Set<Integer> doubtedNow) {
     doubtedNow.add(group);
     var last = verdicts.get(group);
@@ -212,7 +216,8 @@ public final class FullDisks {
     }
   }
 
-  /// Whether the successor of this node may still need its vote.
+  /// Whether this node has just handed leadership over and knows no new leader yet, so that its
+  /// successor may still need its vote.
   private boolean isElecting(Group<?> group) {
     return node.handOvers().isLeavingFullDisk(group)
         && group.replica().isFollowing()
@@ -230,9 +235,10 @@ public final class FullDisks {
                 .start(group, voter, Reason.FULL_DISK, new ElectionEvent.DiskFull(voter)));
   }
 
-  /// A node learns from `default` that a replica has moved away or should join again, and both free
-  /// its disk. It also needs `default` to serve the groups that cannot spare it. So a node with
-  /// other groups follows `default` for as long as that costs little.
+  /// Whether this node keeps following `default` although its disk is full. From `default`, a node
+  /// learns that a replica has moved away or should join again, and both free its disk. It also
+  /// needs `default` to serve the groups that cannot spare it. So a node with other groups follows
+  /// `default` for as long as that takes little space.
   private boolean needsDirectory() {
     var space = disks.space();
     long growth = node.group().replica().sizeBytes() - defaultBytes;

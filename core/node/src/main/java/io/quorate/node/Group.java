@@ -147,8 +147,8 @@ public final class Group<R> {
     stopIfLeft();
   }
 
-  /// Calls fail once the replica has applied the stop-sign that removes it. No later one could
-  /// succeed.
+  /// Fails all calls once the replica has applied the stop-sign that removes it from the group,
+  /// because no call could succeed after that.
   private void stopIfLeft() {
     if (!isStopped && replica.hasLeft() && replica.applied() >= replica.era().base()) {
       leave();
@@ -163,7 +163,7 @@ public final class Group<R> {
     }
   }
 
-  /// The one answer whether this replica is fit to serve.
+  /// Whether this replica is fit to serve, or why not. All parts of the node ask here.
   public Fitness fitness() {
     return judge.fitness();
   }
@@ -185,13 +185,13 @@ public final class Group<R> {
     checkFitness(clock.getAsLong());
   }
 
-  /// Sets who knows whether the replica of a node is [Fitness#CORRUPT].
+  /// Sets the test for whether the replica on a node is [Fitness#CORRUPT].
   public void judgeDataBy(LongPredicate isCorruptNow) {
     isCorrupt = isCorruptNow;
   }
 
-  /// Called in each round while the replica is awake. One that sleeps has a leader, and lacks
-  /// nothing.
+  /// Updates the replica's fitness. Called in each round while the replica is awake. A sleeping
+  /// replica needs no check, because it has a leader and lacks no entries.
   void checkFitness(long now) {
     if (judge.look(now, leader.isKnown(), isCorrupt.test(self.node()), awaitsDefault)) {
       fitnessListeners.forEach(Runnable::run);
@@ -199,7 +199,9 @@ public final class Group<R> {
     replica.offerImages(fitness() != Fitness.CORRUPT || !hasSoundMajority());
   }
 
-  /// Without one, no other voter may have the state that a lagging replica needs.
+  /// Whether a majority of the voters is up and not corrupt. Without such a majority, even a
+  /// corrupt replica offers images, because no other voter may have the state that a lagging
+  /// replica needs.
   private boolean hasSoundMajority() {
     var voters = replica.voters();
     return voters.stream()
@@ -219,7 +221,8 @@ public final class Group<R> {
 
   // For the services
 
-  /// Fails a call after [#stop].
+  /// Whether the group takes calls. If so, wakes the replica. After [#stop], fails the call
+  /// instead.
   private boolean isOpen(Callback<?> callback) {
     if (isStopped) {
       callback.onFailure(CallFailure.STOPPED);
@@ -234,7 +237,8 @@ public final class Group<R> {
     propose(command, Charge.NONE, callback);
   }
 
-  /// The same for a client. If many commands wait, the accounts of their charges take turns.
+  /// Proposes a client's command. If many commands wait, the accounts that they are charged to take
+  /// turns.
   public void propose(Bytes command, Charge charge, Callback<R> callback) {
     if (isOpen(callback)) {
       proposals.submit(clock.getAsLong(), command, charge, callback);
@@ -277,9 +281,9 @@ public final class Group<R> {
     return localReads.await(callback);
   }
 
-  /// Runs an action at once, unless this node leads and has not applied an entry that another node
-  /// may have acknowledged. The action then waits for a barrier. It also runs if the barrier fails,
-  /// because it needs only this node's state.
+  /// Runs an action at once, unless this node leads and may not have applied an entry that another
+  /// node has already acknowledged to a client. In that case the action waits for a read barrier.
+  /// It also runs if the barrier fails, because it needs only this node's state.
   public void whenLeaderIsCurrent(Runnable action) {
     var standing = isLeader() ? replica.standing() : null;
     if (standing == null
@@ -298,8 +302,8 @@ public final class Group<R> {
     reads.awaitDecisions();
   }
 
-  /// The age of this node's state, in nanoseconds: the state includes every write that was
-  /// completed this time ago. Empty if no barrier has succeeded since the start.
+  /// The staleness of this node's state, in nanoseconds: the state includes every write that was
+  /// completed at least this long ago. Empty if no barrier has succeeded since the start.
   public OptionalLong stateAgeNanos() {
     var age = barrierAgeNanos();
     return age.isEmpty()
@@ -307,7 +311,7 @@ public final class Group<R> {
         : OptionalLong.of(Math.max(0, age.getAsLong() - localReads.validNanos()));
   }
 
-  /// The time since the latest barrier began whose index is applied.
+  /// The time since the start of the latest barrier whose read index this node has applied.
   public OptionalLong barrierAgeNanos() {
     var current = barriers.current();
     return current == null ? OptionalLong.empty() : OptionalLong.of(current.until(clocks.get()));
@@ -318,8 +322,8 @@ public final class Group<R> {
     return timeoutNanos;
   }
 
-  /// Asks the lessor about a lease, on whichever node it is. The answer reflects everything that
-  /// was completed before this call.
+  /// Asks the lessor, which keeps the time of the group's leases, about a lease. The lessor may be
+  /// on any node. The answer reflects everything that was completed before this call.
   ///
   /// @param renew whether the lease's whole TTL begins again
   /// @param authority says who renews, in an encoding that the lessor knows; empty without a user
@@ -370,13 +374,14 @@ public final class Group<R> {
     electionListener = listener;
   }
 
-  /// Sets who takes a member out of the group while this replica leads, so that it can join again
-  /// empty. The member repeats its request.
+  /// Sets who handles a member's request to rejoin, while this replica leads. The listener takes
+  /// the member out of the group, so that it can join again empty. The member repeats its request.
   public void onRejoinRequest(Consumer<ReplicaId> listener) {
     rejoinListener = listener;
   }
 
-  /// Whether this replica has made that request, and has received no image since.
+  /// Whether this replica has asked to leave the group and join it again empty, because an image
+  /// fits on its disk only without the present state. False once it receives an image.
   boolean wantsToRejoin() {
     return wantsToRejoin;
   }
@@ -445,7 +450,8 @@ public final class Group<R> {
     }
   }
 
-  /// Sets who learns until when each request wants the leaders to stay.
+  /// Sets a listener for the requests to keep all leaders where they are. It gets the time until
+  /// which each request holds.
   void onKeepLeaders(LongConsumer listener) {
     keepListener = listener;
   }
@@ -455,8 +461,9 @@ public final class Group<R> {
     leadersStayUntil = Math.max(leadersStayUntil, clock.getAsLong() + nanos);
   }
 
-  /// The requests that this replica has got as the leader since the last call: a batch of writes
-  /// counts one more for each [#LOAD_BYTES], and reads that share a barrier count once.
+  /// Returns and resets the load that this replica has had as the leader since the last call. A
+  /// batch of writes counts as one request, plus one for each [#LOAD_BYTES]. Reads that share a
+  /// barrier count as one.
   long takeLeaderLoad() {
     long taken = leaderLoad;
     leaderLoad = 0;
@@ -468,7 +475,7 @@ public final class Group<R> {
     replica.propose(batch);
   }
 
-  /// Until then, a node has asked to keep the leaders of all groups.
+  /// The time until which nodes have asked to keep the leaders of all groups where they are.
   long leadersStayUntil() {
     return leadersStayUntil;
   }
@@ -623,7 +630,9 @@ public final class Group<R> {
       electionListener.accept(event);
     }
 
-    /// A node without `default` would not know its other replicas, so `default` never rejoins.
+    /// If an image fits on the disk only without the present state, asks to leave the group and
+    /// join it again empty. `default` never does so, because a node without it would not know its
+    /// other replicas.
     @Override
     public void onImage(ImageEvent event) {
       wantsToRejoin =

@@ -44,20 +44,20 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param <R> the result of a command
 public final class GroupTable<R> {
-  /// The memory of requests that wait for a group, and of their commands.
+  /// The memory budget for requests that wait for a group, including their commands.
   private static final long REQUEST_BYTES = 160 << 20;
 
   /// The memory of entries that wait to be applied. Later ones are read back from the journal.
   private static final long UNAPPLIED_BYTES = 32 << 20;
 
-  /// The memory of messages that wait for their era.
+  /// The memory budget for messages of an era that their replica has not entered yet.
   private static final long EARLY_BYTES = 8 << 20;
 
-  /// The undecided entries of all groups may take as much memory as the entries of this many full
-  /// groups.
+  /// The undecided entries of all groups together may take this many times the limit of one group.
   private static final int FULL_GROUPS = 4;
 
-  /// If more groups are awake, they share the memory for decided entries of this many.
+  /// Each group keeps a window of decided entries in memory. If more groups than this are awake,
+  /// they share the memory of this many full windows.
   private static final int FULL_WINDOWS = 32;
 
   /// What the groups need from their node.
@@ -77,7 +77,7 @@ public final class GroupTable<R> {
 
     Distances distances();
 
-    /// A group beside `default` is open now.
+    /// A group other than `default` has been opened.
     void onOtherGroup();
   }
 
@@ -94,7 +94,7 @@ public final class GroupTable<R> {
   private final DiskSpace space;
   private final ImageLimits images;
 
-  /// What earlier lives of the node have journaled, by group. Empty after the start.
+  /// What the node has journaled before this start, by group. Empty once the groups are open.
   private final Map<Integer, JournalHistory> histories = new TreeMap<>();
 
   /// The open groups, by number.
@@ -111,7 +111,7 @@ public final class GroupTable<R> {
   /// Groups that are out of service, and may still have data here.
   private final Map<Integer, Group<R>> retired = new TreeMap<>();
 
-  /// The numbers of the groups of which this life has deleted a replica.
+  /// The numbers of the groups whose replica the node has deleted since it started.
   private final BitSet deleted = new BitSet();
 
   private @Nullable Group<R> ofDefault;
@@ -137,7 +137,7 @@ public final class GroupTable<R> {
 
   // The start of the node
 
-  /// Takes an item that an earlier life has journaled.
+  /// Takes an item that the node has journaled before this start.
   void replay(long frame, int number, int type, Bytes content) throws MalformedException {
     histories.computeIfAbsent(number, this::emptyHistory).add(frame, type, content);
   }
@@ -146,15 +146,15 @@ public final class GroupTable<R> {
     return new JournalHistory(settings.protocols().apply(number));
   }
 
-  /// Compares all stored states with the journal. No store is opened before, because that creates
-  /// what is missing, and deletes what seems to be left over.
+  /// Compares all stored states with the journal. This must run before any store is opened, because
+  /// opening a store creates what is missing, and deletes what seems to be left over.
   void requireStates(@Nullable String precedingFile) throws DamageException {
     histories.computeIfAbsent(Node.DEFAULT_GROUP, this::emptyHistory);
     stateMachines.requireContinuedBy(node.id(), histories, precedingFile);
   }
 
   /// Opens `default` and all groups in the journal. A new segment of the journal must contain a
-  /// checkpoint of each, so this cannot wait for the directory of groups.
+  /// checkpoint of each group, so this cannot wait until the directory of groups is known.
   ///
   /// @param own the replica of `default`
   /// @param era the era with which it begins, unless the journal knows it
@@ -175,7 +175,7 @@ public final class GroupTable<R> {
     histories.clear();
   }
 
-  // Groups beside the default one
+  // Groups other than `default`
 
   /// Begins this node's replica of a group's first era.
   ///
@@ -201,7 +201,8 @@ public final class GroupTable<R> {
     return made;
   }
 
-  /// Takes the replica of another group out of service. Its data stay until [#delete].
+  /// Takes the replica of a group other than `default` out of service. Its data stay until
+  /// [#delete].
   public void retire(int number) {
     require(number != Node.DEFAULT_GROUP, "the default group cannot be deleted");
     var closed = byNumber.remove(number);
@@ -215,8 +216,8 @@ public final class GroupTable<R> {
     }
   }
 
-  /// Deletes the data of a retired group. Before this call, the directory must be durable without
-  /// the replica, because no start can open it afterwards.
+  /// Deletes the data of a retired group. The replica's removal from the directory of groups must
+  /// be durable before this call, because a restart could not open the replica afterwards.
   ///
   /// @param then runs when the journal has recorded the deletion durably
   public void delete(int number, Runnable then) {
@@ -240,8 +241,8 @@ public final class GroupTable<R> {
   }
 
   /// Deletes the data of all groups up to a number that are neither open nor retired. A crash may
-  /// have undone their removal after the journal had forgotten them. All replicas of the durable
-  /// directory must be open.
+  /// have undone the removal of their data after the journal had forgotten them. All replicas that
+  /// the durable directory of groups places on this node must be open.
   public void deleteRemains(int lastNumber) {
     var kept = new TreeSet<>(byNumber.keySet());
     kept.addAll(retired.keySet());
@@ -287,9 +288,10 @@ public final class GroupTable<R> {
     return known;
   }
 
-  /// Takes the groups of this node's directory or of another one, and fences the replicas of
-  /// deleted groups. Such a replica takes no part and serves no call, until the directory retires
-  /// it. Otherwise the returning voters of a recovered group would form a quorum.
+  /// Learns which groups exist or are deleted, from this node's directory of groups or from another
+  /// node's, and fences the replicas of deleted groups. A fenced replica takes no part and serves
+  /// no call, until this node's directory retires it. Otherwise the old voters of a group that was
+  /// recovered without them could return and form a quorum.
   public void learn(KnownGroups more) {
     int deletions = known.deletions();
     known = known.with(more);
@@ -305,7 +307,8 @@ public final class GroupTable<R> {
     }
   }
 
-  /// Tells some nodes which groups are deleted. A node that connects anew hears it in the hello.
+  /// Tells some nodes which groups are deleted. A node that connects anew learns that in the
+  /// handshake.
   void tellDeletions(LongPredicate isMeant) {
     if (known.deletions() > 0) {
       ofDefault().sendToOthers(new GroupMessage.Existing(known), isMeant);
@@ -390,7 +393,8 @@ public final class GroupTable<R> {
     return Math.min(most, FULL_WINDOWS * most / Math.max(1, awake().size()));
   }
 
-  /// Until this time, clients count as using several groups, so each group has a smaller window.
+  /// Until this time, the node's clients count as using several groups, so each group may have
+  /// fewer bytes of proposals in flight.
   public void shareUntil(long time) {
     sharedUntil = time;
   }

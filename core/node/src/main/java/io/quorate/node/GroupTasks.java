@@ -7,9 +7,10 @@ import java.util.function.Consumer;
 
 /// Runs the background tasks of one group on this node, until the group stops.
 ///
-/// Most tasks say whether they are needed. They are asked when the group has applied entries or has
-/// another leadership, and after each of their runs. So a task that is not needed has no timer. Two
-/// runs of a task never overlap. A task that chooses its own times has a [Timer].
+/// Most tasks have a condition that says whether they are needed. It is checked when the group has
+/// applied entries, when its leadership has changed, and after each run of the task. So a task that
+/// is not needed has no timer. Two runs of a task never overlap. A task that chooses its own times
+/// has a [Timer].
 public final class GroupTasks {
   /// The pause after a run that has not reached its goal.
   public static final long RETRY_NANOS = 1_000_000_000;
@@ -104,8 +105,8 @@ public final class GroupTasks {
     whenever(isNeeded, _ -> run.run());
   }
 
-  /// Adds a task that runs at intervals while it is needed. Each interval that has begun ends with
-  /// a run.
+  /// Adds a task that runs at intervals while it is needed. An interval that has begun ends with a
+  /// run, even if the task is not needed any more.
   public void every(long intervalNanos, BooleanSupplier isNeeded, Runnable run) {
     whenever(
         isNeeded,

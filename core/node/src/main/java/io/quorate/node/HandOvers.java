@@ -8,22 +8,25 @@ import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.Map;
 
-/// Starts the hand-overs of the groups that this node leads, and decides when a further attempt may
-/// follow. Each attempt stops the writes of its group for a moment.
+/// Starts the hand-overs (leadership transfers) of the groups that this node leads, and decides
+/// when a further attempt may follow. Each attempt stops the writes of its group for a moment.
 ///
 /// Other classes only find a [Reason], and [LeaderChoice] ranks the successors. A hand-over that an
 /// operator asks for, or that precedes a stop, waits for nothing and is not repeated.
 public final class HandOvers {
   /// Why a group is handed over.
   enum Reason {
-    /// [LeaderSpread] has found a better place. A failure pauses these for 15 to 60 seconds.
+    /// [LeaderSpread] has found a better node for the leader. After a failure, such hand-overs
+    /// pause for 15 to 60 seconds.
     BALANCE,
 
-    /// [SickLeader] leaves this node. Bad links may well make that fail, so the pause after a
-    /// failure begins at only one election timeout.
+    /// [SickLeader] moves the leaders off this node, because it is slow or badly connected. Bad
+    /// links may well make that fail, so the pause after a failure begins at only one election
+    /// timeout.
     SICKNESS,
 
-    /// [FullDisks] leaves this node. The group grows meanwhile, so there is no pause.
+    /// [FullDisks] moves the leader off this node, because its disk is full. The group grows
+    /// meanwhile, so there is no pause after a failure.
     FULL_DISK
   }
 
@@ -109,7 +112,8 @@ public final class HandOvers {
     node.groups().forEach(each -> each.replica().setbacks().onEnd(Work.HAND_OVER));
   }
 
-  /// Counts the planned hand-overs as failed once they have taken too long.
+  /// Whether the planned hand-overs have ended. Those that have taken too long count as failed, and
+  /// so as ended.
   boolean havePlannedEnded() {
     planned.keySet().removeIf(group -> !group.isLeader());
     if (planned.isEmpty()) {

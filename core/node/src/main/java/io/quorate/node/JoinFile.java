@@ -8,8 +8,8 @@ import io.quorate.node.peers.Join;
 import io.quorate.node.peers.SmallFile;
 import org.jspecify.annotations.Nullable;
 
-/// The file in which a node keeps that it is not a founder. It is written before the node's
-/// identity changes, so a crash between the two does no harm.
+/// The file that records that a node is not a founder, but joins a running cluster. It is written
+/// before the node's identity changes, so a crash between the two does no harm.
 ///
 /// @param accepted the answer to its request to join; null while it waits for one
 record JoinFile(Join.@Nullable Accepted accepted) {

@@ -10,9 +10,9 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Predicate;
 
-/// Says where a group should be led: in its leader zone, and otherwise near a quorum, but not on a
-/// slow node. Each planned change of leader asks here. Elections do not, so a zone that is down
-/// delays none.
+/// Says where a group's leader should be: in the group's leader zone, and otherwise near a quorum,
+/// but not on a slow node. Each planned change of leader uses this class. Elections do not, so a
+/// zone that is down delays no election.
 public final class LeaderChoice {
   /// The wishes of the operator.
   public interface Preference {
@@ -51,8 +51,8 @@ public final class LeaderChoice {
     return isWellPlaced(group, other) && isWellEnough(other);
   }
 
-  /// Whether a node suits a group with a margin. A move that only balances the leaders needs that
-  /// margin, because a small change would otherwise move the group away again.
+  /// Whether a node suits a group's leader by a clear margin. A move that only balances the leaders
+  /// needs that margin, because a small change would otherwise move the leader away again.
   boolean suitsClearly(Group<?> group, long other) {
     return isWellPlaced(group, other)
         && node.health().of(other) == State.HEALTHY
@@ -70,9 +70,9 @@ public final class LeaderChoice {
         : !node.distances().isRemote(other, group.replica().era());
   }
 
-  /// The voter that should take over from this node, among those that pass a test: if possible one
-  /// that lacks few entries, reaches the most voters, suits and is warm, and then the most
-  /// up-to-date one.
+  /// The voter that should take over from this node, among those that pass a test. In this order,
+  /// it prefers a voter that lacks few entries, reaches the most voters, suits the group, has a JVM
+  /// that is warmed up, and has the most up-to-date log.
   public Optional<ReplicaId> successor(Group<?> group, Predicate<ReplicaId> isCandidate) {
     var replica = group.replica();
     var status = replica.status();

@@ -12,7 +12,8 @@ final class LeaderLoads {
   private final Map<Integer, Double> byGroup = new TreeMap<>();
   private long measuredAt;
 
-  /// Ends an interval.
+  /// Ends an interval of measurement, and updates the moving average of each group that this node
+  /// leads.
   void measure(long now, List<? extends Group<?>> groups) {
     double seconds = Math.max(1, now - measuredAt) / 1e9;
     measuredAt = now;

@@ -21,13 +21,13 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Every node counts the groups that each node leads. If it leads at least two more than another
 /// voter, it hands over one of them, and counts again a little later. So leaders move only until
-/// the numbers differ by one, and never back and forth. The group `default` counts, but stays where
-/// it is, because operators place it.
+/// the numbers differ by one, and never back and forth. The group `default` is counted, but its
+/// leader is not moved, because operators place it.
 ///
-/// With placement, no node sees all leaders. So each tells the others its own number, and their
-/// load. If the busiest node has stayed much busier than another voter, it hands over a group whose
-/// load is about half of the difference. A busy group moves for the sake of the numbers only if
-/// that also evens out the load.
+/// With placement, no node sees all leaders. So each node tells the others how many groups it
+/// leads, and the load of those groups. If the busiest node has stayed much busier than another
+/// voter, it hands over a group whose load is about half of the difference. A busy group moves to
+/// even out the numbers only if that also evens out the load.
 ///
 /// Before all that, a group leaves a node that does not [suit][LeaderChoice#suits] it, and no group
 /// is handed to such a node. That also holds for `default`. A sick node gives up its groups at
@@ -37,24 +37,26 @@ import org.jspecify.annotations.Nullable;
 /// stayed, many groups that wake up together would meet on one node, and would have to move while
 /// their clients wait.
 ///
-/// A new leader gives each short lease its full TTL again. So a group stays while one of its leases
-/// is running out.
+/// A new leader gives each short lease its full TTL again. So a group keeps its leader while one of
+/// its leases is running out.
 final class LeaderSpread<R> {
-  /// Election timeouts that links have to last before leaders move. A node that has just returned
-  /// may fail again, or be stopped for the next step of a rolling restart.
+  /// For how many election timeouts the links must be stable before leaders move. A node that has
+  /// just returned may fail again, or be stopped for the next step of a rolling restart.
   private static final int QUIET_TIMEOUTS = 5;
 
   /// How long leaders stay after a disk has hung. A disk that hangs again and again would otherwise
   /// stop the writes of the same groups each time.
   private static final long TROUBLE_NANOS = 60_000_000_000L;
 
-  /// The groups that may leave an unsuited node in one turn.
+  /// The most groups that a node hands over at once because it does not suit them or is sick.
   private static final int MAX_RETURNS = 16;
 
-  /// A smaller load is not worth a hand-over, and does not prevent one.
+  /// A group with a smaller load is not worth moving to even out the load. Its load does not keep
+  /// it from moving to even out the numbers either.
   private static final long MIN_LOAD = 100;
 
-  /// For this many turns, the node must have been the busiest. That is about half a minute.
+  /// A node hands a group over because of its load only when it has been the busiest for this many
+  /// turns. That is about half a minute.
   private static final int BUSY_TURNS = 20;
 
   static final String LEASE_RUNS_OUT = "a lease is running out, and a new leader would renew it";
@@ -81,7 +83,7 @@ final class LeaderSpread<R> {
     this.sickLeader = new SickLeader(node);
   }
 
-  /// Later calls do nothing.
+  /// Starts the periodic checks. Later calls do nothing.
   void begin() {
     if (!hasBegun) {
       hasBegun = true;
@@ -90,8 +92,9 @@ final class LeaderSpread<R> {
     }
   }
 
-  /// A hand-over usually lasts an election timeout at most. The random part lets nodes take turns,
-  /// so that they rarely choose the same target at the same time.
+  /// Plans the next turn after one to two election timeouts. A hand-over usually lasts one at most.
+  /// The random part lets nodes take turns, so that they rarely choose the same target at the same
+  /// time.
   private void waitForNext() {
     long timeout = node.timing().electionNanos();
     node.after(timeout + node.random().nextLong(timeout), this::turn);
@@ -201,9 +204,12 @@ final class LeaderSpread<R> {
     return node.now() - time >= QUIET_TIMEOUTS * node.timing().electionNanos();
   }
 
-  /// A new leader waits, because its predecessor may have handed over in order to stop.
+  /// Hands over the groups for which this node is outside of the leader zone, or far from a quorum.
+  /// A new leader first waits a while, because its predecessor may have handed over in order to
+  /// stop.
   ///
-  /// @param mayMove false while an operator's move keeps the leaders. A leader zone still applies
+  /// @param mayMove false while the leaders are to stay after an operator's move. Groups still
+  ///   return to their leader zone then
   private void leaveUnsuitedNode(boolean mayMove) {
     var choice = node.leaderChoice();
     int left = MAX_RETURNS;
@@ -249,8 +255,9 @@ final class LeaderSpread<R> {
     return report == null || !node.isReachable(other) ? -1 : report.load();
   }
 
-  /// Nodes within a quarter of the highest load count too, because the busiest one may have no
-  /// group that can move.
+  /// Whether this node is among the busiest, and much busier than the least busy one. Nodes within
+  /// a quarter of the highest load count too, because the busiest one may have no group that can
+  /// move.
   private boolean isBusiest() {
     long here = loads.total();
     var others =
@@ -267,6 +274,8 @@ final class LeaderSpread<R> {
     return there >= 0 && here - there >= Math.max(2 * MIN_LOAD, here / 3);
   }
 
+  /// Hands a group over to a much less busy node.
+  ///
   /// @return whether it has handed a group over
   private boolean relieve() {
     long here = loads.total();
@@ -314,7 +323,9 @@ final class LeaderSpread<R> {
     }
   }
 
-  /// A report may be a few seconds old. The groups on this node show more recent hand-overs.
+  /// The number of groups that another node leads. With placement, this is the higher of its report
+  /// and of what this node sees. A report may be a few seconds old, and the groups on this node
+  /// show more recent hand-overs.
   private long ledByOther(long other) {
     long seen = led(other, false);
     var report = reports.get(other);
@@ -334,7 +345,8 @@ final class LeaderSpread<R> {
         .count();
   }
 
-  /// Chooses a group that is in use if this node leads more of those than the other one does.
+  /// Chooses a group to hand over to a node; null if none may move. Prefers a group that is awake
+  /// if this node leads more of those than the other node does, and otherwise one that sleeps.
   private @Nullable Group<R> choose(long to) {
     boolean prefersAsleep = led(node.id(), true) <= led(to, true);
     Group<R> found = null;

@@ -46,7 +46,7 @@ public final class Node<R> implements Scheduler {
   /// The group that etcd clients see.
   public static final int DEFAULT_GROUP = 1;
 
-  /// Why a life of the node ends by itself.
+  /// Why a node ends its run by itself.
   public enum End {
     /// The node has joined a cluster. It must start again, with its new ids.
     JOINED,
@@ -57,8 +57,9 @@ public final class Node<R> implements Scheduler {
 
   /// What the node can do for clients.
   public enum Service {
-    /// Other voters may still report that the node's data are an older copy. This lasts at most an
-    /// election timeout from the start, and no client should be let in before.
+    /// The node has just started, and other voters may still report that its data directory is an
+    /// older copy. This lasts at most an election timeout, and no client should be let in
+    /// meanwhile.
     UNCONFIRMED,
 
     SERVING,
@@ -81,7 +82,7 @@ public final class Node<R> implements Scheduler {
     Map<Integer, StateMachine.Stored> inspect(long node, Map<Integer, String> directories)
         throws DamageException;
 
-    /// Checks that the journal continues each stored state, and changes no file.
+    /// Checks that the journal continues each stored state without a gap, and changes no file.
     ///
     /// @param histories by the numbers of the groups, with one for `default`
     /// @param precedingFile see [Journal.Check]
@@ -109,9 +110,10 @@ public final class Node<R> implements Scheduler {
     /// exclusive. Called by the storage worker.
     void deleteRemains(int from, int to);
 
-    /// Removes the dead data of such groups from all files. Called by the storage worker.
+    /// Removes the dead data of the deleted groups in a range of numbers from all files. Called by
+    /// the storage worker.
     ///
-    /// @param done is told on any thread whether it has succeeded
+    /// @param done is called on any thread, with whether the erasure has succeeded
     void erase(int from, int to, Consumer<Boolean> done);
   }
 
@@ -160,8 +162,8 @@ public final class Node<R> implements Scheduler {
     this.turns = new NodeTurns(this, connections, startup, timers);
   }
 
-  /// Opens the data directory, replays the journal and begins a new life. Links to other nodes may
-  /// be opened afterwards.
+  /// Opens the data directory, replays the journal and begins a new incarnation of the node. Links
+  /// to other nodes may be opened afterwards.
   ///
   /// @throws DamageException if journal or store are damaged: the node must not take part in any
   ///   group. The files are unchanged if some are missing, or are older copies
@@ -211,7 +213,8 @@ public final class Node<R> implements Scheduler {
     }
   }
 
-  /// Calls a listener in the loop when this life of the node has to end.
+  /// Calls a listener in the loop when the node has to stop or restart, because it was removed or
+  /// has joined a cluster.
   public void onEnd(Consumer<End> listener) {
     endListeners.add(listener);
   }
@@ -222,7 +225,8 @@ public final class Node<R> implements Scheduler {
 
   // Other nodes
 
-  /// Takes the nodes of the directory, once the cluster has been changed.
+  /// Takes the cluster's nodes from the replicated directory. They replace the founders once the
+  /// members of the cluster have changed.
   public void follow(Roster roster) {
     connections.follow(roster);
   }
@@ -232,8 +236,8 @@ public final class Node<R> implements Scheduler {
     connections.joinHandler = handler;
   }
 
-  /// For this time, no node hands groups over just to spread their leaders. The request may not
-  /// reach every node.
+  /// Asks all nodes not to hand groups over just to spread their leaders, for this time. The
+  /// request may not reach every node.
   public void keepLeaders(long nanos) {
     group().keepLeaders(nanos);
   }
@@ -302,7 +306,7 @@ public final class Node<R> implements Scheduler {
     return diskStates;
   }
 
-  /// How the groups go on while disks are full.
+  /// Decides how the groups go on while disks are full.
   public FullDisks fullDisks() {
     return fullDisks;
   }
@@ -346,13 +350,15 @@ public final class Node<R> implements Scheduler {
     return connections.peers.members();
   }
 
-  /// Whether a node has the role of a learner. A voter that is still catching up has not.
+  /// Whether a node has the role of a learner. A node that is meant to vote, but is still catching
+  /// up, does not count.
   public boolean isLearner(long node) {
     var roster = connections.peers.roster();
     return roster == null ? group().replica().isLearner(node) : roster.learners().contains(node);
   }
 
-  /// Whether a node may lack groups for good.
+  /// Whether the cluster uses placement, so that a node may permanently have no replica of some
+  /// groups.
   boolean usesPlacement() {
     var roster = connections.peers.roster();
     return roster != null && roster.usesPlacement();
@@ -373,8 +379,8 @@ public final class Node<R> implements Scheduler {
     return leaderSpread.loadHandOvers();
   }
 
-  /// Whether the node was started to join a cluster, and has not joined yet. Its ids mean nothing
-  /// then.
+  /// Whether the node was started to join a cluster, and has not joined yet. Its node id and
+  /// cluster id mean nothing then.
   public boolean isWithoutIds() {
     return connections.enrolment.isWithoutIds();
   }
@@ -385,7 +391,8 @@ public final class Node<R> implements Scheduler {
     return why == null ? diskFault() : why;
   }
 
-  /// All groups share the disk, and `default` never sleeps.
+  /// Why the disk keeps the node from serving; null if it does not. It is enough to ask `default`,
+  /// because all groups share the disk and `default` never sleeps.
   private @Nullable String diskFault() {
     return switch (group().fitness()) {
       case DISK_HANGS -> "its disk does not answer: use another node";
@@ -424,12 +431,12 @@ public final class Node<R> implements Scheduler {
     return connections.peerDiskIds.disk();
   }
 
-  /// Whether every member supports a feature level, as its last hello said.
+  /// Whether every member supports a feature level, according to its last handshake.
   public boolean allSupport(long level) {
     return members().nodes().keySet().stream().allMatch(node -> supports(node, level));
   }
 
-  /// The same for one node.
+  /// Whether one node supports a feature level, according to its last handshake.
   public boolean supports(long node, long level) {
     return connections.handshake.supports(node, level);
   }
@@ -439,8 +446,8 @@ public final class Node<R> implements Scheduler {
     return connections.admission.refusedBy();
   }
 
-  /// Whether this node waits until more than half of the other voters have admitted it. Only before
-  /// it first takes part.
+  /// Whether this node waits until more than half of the other voters have admitted it. A node
+  /// waits for that only before it first takes part.
   public boolean isAwaitingAdmission() {
     return startup.isAwaitingAdmission();
   }
@@ -484,7 +491,8 @@ public final class Node<R> implements Scheduler {
     return connections.transport.damagedFrames();
   }
 
-  /// Handles all queued events. After a stall it only asks to be called again.
+  /// Handles all queued events. If the loop has stalled, it handles none and asks to be called
+  /// again, so that the sockets are read before any timeout fires.
   ///
   /// @return whether to call it again at once, after reading the sockets
   public boolean turn() {

@@ -17,7 +17,7 @@ final class NodeTurns {
   private final Startup startup;
   private final Timers timers;
 
-  /// The place of the group that applies its entries first in the next round.
+  /// The list index of the group that applies its entries first in the next round.
   private int firstToApply;
 
   private boolean hasNewDurable;
@@ -121,8 +121,8 @@ final class NodeTurns {
     shrinkJournalIfNeeded();
   }
 
-  /// On a disk that has used up its reserve, only the journal can free space without taking some
-  /// first.
+  /// Makes the journal delete its reusable and recent segments while the disk has nearly used up
+  /// its reserve. On such a disk, only the journal can free space without taking some first.
   private void shrinkJournalIfNeeded() {
     boolean isNeeded = !node.diskStates().space().hasReserveLeft();
     if (isNeeded != node.journal().isFrugal()) {
@@ -135,8 +135,8 @@ final class NodeTurns {
     }
   }
 
-  /// Applies entries of all groups for one slice of time. If it is over too early, the next round
-  /// continues with the next group.
+  /// Applies entries of all groups for one slice of time. If the slice ends before all groups have
+  /// had their turn, the next round continues with the next group.
   private void applyEntries() {
     long start = node.now();
     long left = APPLY_SLICE_NANOS;

@@ -14,7 +14,7 @@ import java.util.TreeMap;
 
 /// Measures a node's links: their [Distances], [Backlogs] and [Lags].
 final class PeerLinks implements Links {
-  /// A link is full if its backlog is longer than this many ticks.
+  /// A link counts as full, that is saturated, if its backlog is longer than this many ticks.
   private static final int FULL_TICKS = 3;
 
   /// The shortest retransmission timeout of TCP.
@@ -109,9 +109,10 @@ final class PeerLinks implements Links {
     }
   }
 
-  /// A link that is full of the cluster's own data has no lag. Another leader would fill its links
-  /// too, and the hand-over would send values twice. A link that loses packets builds up a backlog
-  /// too. But it stalls again and again, whereas the acknowledgements on a full link keep coming.
+  /// The lag of the link to a node. It counts as 0 if the link is full of the cluster's own data,
+  /// because another leader would fill its links too, and the hand-over would send values twice. A
+  /// link that loses packets also builds up a backlog, but its lag does count. It is recognized by
+  /// its repeated stalls, whereas the acknowledgements on a full link keep coming.
   private long lagOf(long now, long other) {
     long lag = network.lagNanos(other);
     if (backlogs.nanos(other) > FULL_TICKS * tickNanos) {

@@ -43,7 +43,8 @@ public final class Questions<A> {
   private Source<A> source = (_, _) -> {};
   private long lastNumber;
 
-  /// @param incarnation the node's, so that answers to an earlier life do not count
+  /// @param incarnation the node's incarnation, so that answers to questions from before a restart
+  ///   do not count
   Questions(
       ReplicaId self,
       long incarnation,
@@ -57,7 +58,7 @@ public final class Questions<A> {
     this.answer = answer;
   }
 
-  /// Until this call, the node does not answer.
+  /// Sets the source of this node's answers. Until this call, the node does not answer.
   public void answerWith(Source<A> own) {
     source = own;
   }
@@ -68,7 +69,7 @@ public final class Questions<A> {
   }
 
   /// Asks some replicas, which may include this one. Calls back once: when all have answered, when
-  /// the time is up, or when the number is asked again.
+  /// the time is up, or when another question with the same number is asked.
   ///
   /// @param attempts how often the question is sent within the time
   /// @param then takes the answers that have come, by node

@@ -14,13 +14,16 @@ import org.jspecify.annotations.Nullable;
 /// Chooses new leaders for the groups that this node leads while it is [sick][SickNodes].
 ///
 /// A group goes only to a voter that serves it clearly better, and never leaves its leader zone.
-/// Unlike other planned moves, this one waits for no quiet moment, because a lossy link has none.
+/// Unlike other planned moves, this one does not wait until the links are stable, because a lossy
+/// link never is.
 ///
-/// A request to [keep the leaders][Node#keepLeaders] holds only if it came during the sickness. So
-/// an operator can make a sick node the leader, but an earlier move prolongs no outage.
+/// A request to [keep the leaders][Node#keepLeaders] holds only if it came while this node was
+/// already sick. So an operator can make a sick node the leader, but a request from before the
+/// sickness does not prolong an outage.
 final class SickLeader {
-  /// A new leader renews all short leases. So only one sickness in this time may move a group with
-  /// a lease that is running out.
+  /// A new leader renews all short leases, so frequent moves could keep a lease from expiring.
+  /// Within this time, only one period of sickness may therefore move groups with a lease that is
+  /// running out.
   private static final long RENEWAL_NANOS = 600_000_000_000L;
 
   /// A hand-over with its reason.

@@ -18,8 +18,8 @@ import org.jspecify.annotations.Nullable;
 ///
 /// - A founder begins its first era when the other founders have admitted it.
 /// - An empty node that meets a running cluster founds no other one, and asks to join instead.
-/// - A node with data first listens to the other voters. An older copy of a data directory lacks
-///   the latest promises of its node, and one of them may know that.
+/// - A node with data first listens to the other voters. If its data directory is an older copy, it
+///   lacks the node's latest promises, and one of those voters may know that.
 final class Startup {
   private final NodeSettings settings;
   private final GroupTable<?> groups;
@@ -140,9 +140,12 @@ final class Startup {
     }
   }
 
-  /// Learners do not count for the admission, because what they store may be lost without harm.
+  /// Begins the first era once the other voters have admitted this node, or asks to join if the
+  /// node has met a running cluster. Learners do not count for the admission, because what they
+  /// store may be lost without harm.
   private void found(long now) {
-    // A restored node has data, and may meet the cluster that it is to replace.
+    // A node that was restored from a snapshot does not ask to join: it has data, and may meet the
+    // cluster that it is to replace.
     boolean isEmpty = replica().era().origin() == 0;
     boolean isExpected = guard.disownedReason() != null || guard.sign() != null;
     if (isEmpty && (admission.isExcluded() || isExpected)) {
@@ -162,8 +165,9 @@ final class Startup {
     }
   }
 
-  /// Any of the other founders may belong to a running cluster. A sole founder has no node to ask,
-  /// so it waits for the hellos of the members that its lost data directory may have had.
+  /// The earliest time at which this node may found a cluster. It waits for the other founders,
+  /// because any of them may belong to a running cluster. A sole founder has no node to ask. It may
+  /// have lost its data directory, so it waits whether members of its former cluster connect to it.
   private long foundsAt() {
     if (otherVoters.isEmpty()) {
       return startedAt + settings.start().listenNanos();
@@ -192,7 +196,9 @@ final class Startup {
     return isLeaving() ? Node.Service.LEAVING : Node.Service.SERVING;
   }
 
-  /// A node whose successors do not vote yet is the only one that can serve.
+  /// Whether clients should move to other nodes because this one leaves the cluster. That holds
+  /// only once a voter that stays is reachable. Until its successors vote, this node is the only
+  /// one that can serve.
   private boolean isLeaving() {
     var roster = peers.roster();
     return roster != null
@@ -230,7 +236,8 @@ final class Startup {
     return replica().isJoining() ? "it has just joined, and is still catching up" : null;
   }
 
-  /// A member of a cluster that was replaced finds no quorum, and its data are old.
+  /// Whether this node knows no leader and reaches no majority of the voters. That is the case for
+  /// a member of a cluster that was replaced, whose data are old.
   private boolean isCutOff() {
     var voters = replica().voters();
     return groups.ofDefault().leadership().leader() == null

@@ -21,10 +21,11 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /// The commands that this node's callers propose to one group. Gathers them into batches, sends
-/// each batch to the leader, and completes the callers when this node has applied it.
+/// each batch to the leader, and gives the callers their results when this node has applied it.
 ///
 /// A batch is sent again only to a new leader, after a refusal, or if the leader says that it lacks
-/// the batch. A slow link or log is no reason, because copies would make it slower.
+/// the batch. It is not sent again just because a link or the log is slow, since duplicates would
+/// slow them down further.
 ///
 /// Usually one batch is in flight, and commands that arrive meanwhile form the next one. Full
 /// batches do not wait for each other, nor do small ones while the round trip to the leader is
@@ -48,11 +49,13 @@ public final class Proposals<R> {
 
   private static final int MAX_IN_FLIGHT_BATCHES = 256;
 
-  /// The limit while clients use other groups too, because their commands wait behind these bytes
-  /// on the links and in the journal. A larger command is in flight alone.
+  /// The limit for bytes in flight while clients use other groups too. It is lower because the
+  /// commands of those groups wait behind these bytes on the links and in the journal. A command
+  /// that exceeds it is in flight alone.
   private static final long SHARED_IN_FLIGHT_BYTES = 256 << 10;
 
-  /// The leader is asked this often about a batch that this node has not applied.
+  /// The interval at which this node asks the leader whether it has a batch that is not applied
+  /// here yet.
   private static final long CHECK_NANOS = 500_000_000;
 
   /// A refused batch is sent again after this time, which doubles up to [#CHECK_NANOS].
@@ -65,8 +68,9 @@ public final class Proposals<R> {
     /// Finds out whether the leader has a batch. If not, [Proposals#onMissing] follows.
     void check(ReplicaId leader, Payload.Batch batch);
 
-    /// The longer of the round trips to the leader, and from there to its quorum. The delay of
-    /// local reads is added, because a batch stays in flight until it is applied.
+    /// The round trip from this node to the leader, or from the leader to its quorum, whichever is
+    /// longer. The apply delay of local reads is added, because a batch stays in flight until it is
+    /// applied.
     long roundTripNanos(ReplicaId leader);
 
     /// Whether the clients of this node use several groups at present.
@@ -82,13 +86,13 @@ public final class Proposals<R> {
 
     long backoff = BACKOFF_NANOS;
 
-    /// When to send it, or to ask about it.
+    /// When to send the batch, or to ask the leader whether it has the batch.
     long dueAt;
 
-    /// Whether the present leader may have got it.
+    /// Whether the batch was sent to the present leader, which may therefore have it.
     boolean isUnderWay;
 
-    /// Whether the leader was asked about it since it was last sent.
+    /// Whether the leader was asked about the batch since the batch was last sent.
     boolean isChecked;
 
     SentBatch(Payload.Batch batch, List<Waiting<R>> commands) {
@@ -110,8 +114,8 @@ public final class Proposals<R> {
   private final LeaderTracker leader;
   private final Route route;
 
-  /// The commands without a result that no client's account counts. If there is no room, new ones
-  /// are refused.
+  /// The memory budget for pending commands that are not charged to a client's account. If it is
+  /// used up, further such commands are refused.
   private final SharedBudget.Part room;
 
   private final WaitingCommands<R> waiting = new WaitingCommands<>();
@@ -160,7 +164,7 @@ public final class Proposals<R> {
     return failures;
   }
 
-  /// @param charge whose command it is
+  /// @param charge the client's account that pays for the command
   public void submit(long now, Bytes command, Charge charge, Callback<R> call) {
     if (charge.isOpen() || takeRoom(command, call)) {
       var next = new Waiting<>(command, charge.isOpen() ? charge.retain() : Charge.NONE, call, now);
@@ -172,7 +176,8 @@ public final class Proposals<R> {
     }
   }
 
-  /// Like [#submit], for a command of the node that overtakes those that are held.
+  /// Like [#submit], for a command of the node itself. It is sent even while other commands are
+  /// held.
   public void submitUrgent(long now, Bytes command, Callback<R> call) {
     if (takeRoom(command, call)) {
       waiting.addLast(new Waiting<>(command, Charge.NONE, call, now));
@@ -190,7 +195,8 @@ public final class Proposals<R> {
     return true;
   }
 
-  /// The memory of a client's command counts until now, even if its call has ended.
+  /// Releases the memory of a finished command. A client's command stays charged to its account up
+  /// to this point, even if the client's call has ended earlier.
   private void freeRoom(Waiting<R> done) {
     if (done.charge.isOpen()) {
       done.charge.release();
@@ -236,7 +242,8 @@ public final class Proposals<R> {
     return inFlight.size() < MAX_IN_FLIGHT_BATCHES && inFlightBytes < windowBytes();
   }
 
-  /// A small window would leave a long link idle.
+  /// The limit for bytes in flight. The lower limit does not apply if the round trip is long,
+  /// because it would leave the link idle.
   private long windowBytes() {
     return route.isShared() && !Distances.isFar(roundTripNanos())
         ? SHARED_IN_FLIGHT_BYTES
@@ -317,8 +324,8 @@ public final class Proposals<R> {
     }
   }
 
-  /// The state was replaced by a newer one. The results of batches that it already contains are
-  /// lost, so their callers cannot get them.
+  /// An image from another replica has replaced the state. The calls of batches that the image
+  /// already contains fail with an unknown outcome, because an image carries no results.
   public void onInstalled(Predicate<BatchId> mayTakeEffect) {
     for (var flight : List.copyOf(inFlight.values())) {
       if (!mayTakeEffect.test(flight.batch.id())) {
@@ -338,8 +345,8 @@ public final class Proposals<R> {
     return flight;
   }
 
-  /// The replica that was asked did not order a batch. The batch stays, because an earlier attempt
-  /// may still be ordered.
+  /// The replica to which a batch was sent has refused to order it. The batch stays in flight and
+  /// is sent again, because an earlier attempt may still be ordered.
   public void onRefused(long now, BatchId id, Refusal why) {
     var flight = inFlight.get(id.number());
     if (flight != null && id.incarnation() == incarnation) {
@@ -350,7 +357,9 @@ public final class Proposals<R> {
     }
   }
 
-  /// The leader lacks a batch. The answer to a question from before its last copy says nothing.
+  /// The leader has answered that it lacks a batch, so the batch is sent again. The answer is
+  /// ignored unless the leader was asked since the batch was last sent, because an answer to an
+  /// earlier check does not show whether the latest transmission has arrived.
   public void onMissing(long now, BatchId id) {
     var flight = inFlight.get(id.number());
     if (flight != null && id.incarnation() == incarnation && flight.isChecked) {
@@ -365,7 +374,8 @@ public final class Proposals<R> {
     while (!waiting.isEmpty() && now - waiting.oldest().start >= timeoutNanos) {
       failUnsent(waiting.removeOldest(), CallFailure.NO_LEADER_IN_TIME);
     }
-    // A later batch may hold older commands, because callers take turns.
+    // All batches are checked, not only the first. Callers take turns, so a later batch may hold
+    // older commands.
     for (var number = firstOverdue(now); number != null; number = firstOverdue(now)) {
       for (var command : requireNonNull(remove(number)).commands) {
         failures++;
