@@ -7,7 +7,8 @@ import io.quorate.store.cluster.users.Policy;
 import java.util.List;
 
 /// The metadata of the cluster, as a store has applied them. Only the store of `default` has
-/// groups, a plan and users. An image may replace what the methods return, so do not keep it.
+/// groups, a plan and users. Do not keep the objects that the methods return, because installing an
+/// image replaces them.
 public interface ClusterView {
   /// The nodes of the cluster, by id; empty until the directory is created.
   List<NodeEntry> directory();

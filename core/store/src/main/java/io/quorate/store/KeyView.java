@@ -6,8 +6,8 @@ import io.quorate.store.state.KvReads;
 import io.quorate.store.storage.StoreDisk;
 import io.quorate.store.storage.mvcc.Meta;
 
-/// The keys of a store, as it has applied them. An image may replace what the methods return, so do
-/// not keep it.
+/// The keys of a store, as it has applied them. Do not keep the objects that the methods return,
+/// because installing an image replaces them.
 public interface KeyView {
   /// The revision of the last write that changed something; 1 if there was none.
   long revision();
@@ -15,7 +15,7 @@ public interface KeyView {
   /// The compacted revision: older versions cannot be read any more. -1 before any compaction.
   long compacted();
 
-  /// The two revisions above, and those that a restore has skipped.
+  /// The newest and the compacted revision, and the revisions that a restore has skipped.
   Meta.Revisions revisions();
 
   GroupKind kind();

@@ -87,8 +87,8 @@ public final class KvStore implements StateMachine<Outcome>, KeyView, LeaseView,
     return open(ports, limits, DiskRoom.UNLIMITED, directory);
   }
 
-  /// The same for a store whose background work keeps within the room of a disk. The owner has to
-  /// call [StoreDisk#retryWaitingWork].
+  /// Opens or creates a store whose background work keeps within the free space of a disk. The
+  /// owner has to call [StoreDisk#retryWaitingWork].
   public static KvStore open(
       StorePorts ports, StoreLimits limits, DiskRoom disk, String directory) {
     var stored = ports.engines().open(directory);
@@ -208,14 +208,14 @@ public final class KvStore implements StateMachine<Outcome>, KeyView, LeaseView,
     state.retire(false);
   }
 
-  /// Leases expire, and transactions across groups have to be finished. For both the leader has to
-  /// stay awake.
+  /// A group with leases or unfinished transactions across groups may not sleep. Its leader has to
+  /// stay awake to expire the leases and to finish the transactions.
   @Override
   public boolean maySleep() {
     return leases().ttls().isEmpty() && transactions().isIdle();
   }
 
-  /// Later reads fail, because clients may still have open calls.
+  /// Deletes the store. Clients may still have open calls, whose later reads fail.
   @Override
   public void delete() {
     isDeleted = true;
@@ -225,7 +225,8 @@ public final class KvStore implements StateMachine<Outcome>, KeyView, LeaseView,
     state.retire(true);
   }
 
-  /// The group continues on other nodes. So reads after [#delete] tell their callers to try again.
+  /// Records that the group continues on other nodes. Reads after [#delete] then tell their callers
+  /// to try again.
   public void markMoved() {
     whyDeleted = Failure.REPLICA_MOVED;
   }
@@ -372,15 +373,15 @@ public final class KvStore implements StateMachine<Outcome>, KeyView, LeaseView,
     }
   }
 
-  /// An image in the format of snapshot files.
+  /// Takes an image of the state in the format of snapshot files.
   ///
-  /// @param raise gives its revisions, which must not be lower than those of the store
+  /// @param raise maps the store's revisions to those of the image, which must not be lower
   public void imageOfChanges(UnaryOperator<Meta.Revisions> raise, Consumer<Image> taken) {
     state.storeImage(raise, taken::accept);
   }
 
   /// Takes a snapshot in the file format. Its state includes everything applied before this call.
-  /// The caller has to measure it before reading it.
+  /// The caller has to measure the snapshot's size before reading it.
   ///
   /// @param cluster the cluster id to record in the file
   /// @param then is called on the loop, unless the store is deleted
@@ -388,7 +389,8 @@ public final class KvStore implements StateMachine<Outcome>, KeyView, LeaseView,
     snapshot(cluster, Protection.NONE, UnaryOperator.identity(), then);
   }
 
-  /// The same with other revisions, which must not be lower than those of the store.
+  /// Takes a snapshot whose revisions are changed by `raise`. They must not be lower than those of
+  /// the store.
   public void snapshot(
       long cluster,
       Protection protection,

@@ -5,8 +5,8 @@ import io.quorate.store.cluster.users.CommandAuthorizer;
 import io.quorate.store.etcd.lease.LeaseObserver;
 import io.quorate.store.etcd.lease.Leases;
 
-/// The leases of a store, as it has applied them. An image may replace what the methods return, so
-/// do not keep it.
+/// The leases of a store, as it has applied them. Do not keep the objects that the methods return,
+/// because installing an image replaces them.
 public interface LeaseView {
   Leases leases();
 
@@ -17,6 +17,7 @@ public interface LeaseView {
 
   void observeLeases(LeaseObserver by);
 
-  /// No lease expires while the group is closed.
+  /// Whether and how the group follows a running etcd, from which it takes over. No lease expires
+  /// while the group is closed to clients for that reason.
   Following following();
 }

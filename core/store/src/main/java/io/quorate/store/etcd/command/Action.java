@@ -8,12 +8,13 @@ import java.util.Set;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
-/// The decoded request of a [Command] that names keys or leases. It states them here. The checks of
-/// rights, the waits for locks and backups, and the fetching of keys rely on that alone.
+/// The decoded request of a [Command] that names keys or leases, which it declares through this
+/// interface. The checks of rights, the waits for locks and backups, and the fetching of keys rely
+/// on that declaration alone.
 ///
 /// Each action implements one of four kinds: [Writing], [OfPart], [Naming] or [Loading].
 public sealed interface Action {
-  /// Stands for a request that is malformed, or that names no key and no lease that exists.
+  /// Stands for a request that is malformed, or that names neither a key nor an existing lease.
   Action NONE = new Naming() {};
 
   /// The action of a decoded request; [#NONE] if the request is no action.
@@ -24,7 +25,8 @@ public sealed interface Action {
   /// Reports the keys that are read when it is applied.
   void declareReads(Reads reads);
 
-  /// Adds the leases that it revokes, or to which it may attach keys or a session. 0 means none.
+  /// Adds the leases that the action revokes, or to which it may attach keys or a session. The id 0
+  /// means no lease.
   default void declareLeases(Set<Long> leases) {}
 
   /// The keys at which it may meet the lock of a transaction across groups.
@@ -57,11 +59,12 @@ public sealed interface Action {
     void valueOf(Bytes key);
   }
 
-  /// Changes keys at once. So it waits while a backup pauses writes.
+  /// An action that changes keys as soon as it is applied. So it waits while a backup pauses
+  /// writes.
   non-sealed interface Writing extends Action {}
 
-  /// Checks a group's part of a transaction across groups. A backup pauses the start of the whole
-  /// transaction instead.
+  /// An action that checks a group's part of a transaction across groups. It does not wait for a
+  /// backup, which pauses the start of the whole transaction instead.
   non-sealed interface OfPart extends Action {
     TransactionPart part();
 
@@ -81,13 +84,13 @@ public sealed interface Action {
     }
   }
 
-  /// May name keys or leases, but needs no key fetched, and no backup waits for it.
+  /// An action that may name keys or leases, but needs no key fetched. No backup waits for it.
   non-sealed interface Naming extends Action {
     @Override
     default void declareReads(Reads reads) {}
   }
 
-  /// Fills a restored group, which has no clients, locks or backups yet.
+  /// An action that fills a restored group, which has no clients, locks or backups yet.
   non-sealed interface Loading extends Action {}
 
   /// Adds the leases that the puts of an operation name.

@@ -16,8 +16,8 @@ import org.jspecify.annotations.Nullable;
 
 /// What a [Subject] works with: the storage, the other subjects, and the command that is applied.
 ///
-/// A subject may get those that are opened before it. If it needs a later one, it declares an
-/// interface, which the later one provides.
+/// A subject may get the subjects that are opened before it. If it needs a later one, it declares
+/// an interface, which the later one provides.
 public final class ApplyContext {
   /// The locks of transactions across groups. Each method gives the holder; null if there is none.
   public interface Locks {
@@ -26,7 +26,7 @@ public final class ApplyContext {
     @Nullable TransactionId lockOnLease(long id);
   }
 
-  /// The changes of a command that scans many keys, which a reader has computed before.
+  /// The changes of a command that scans many keys, which a worker has computed in advance.
   public interface PreparedWrite {
     Outcome apply();
   }
@@ -43,7 +43,7 @@ public final class ApplyContext {
   /// the whole entry is applied.
   private long entryResponseBytes;
 
-  /// @param observers outlive this state, which an image may replace
+  /// @param observers the store's observers. They outlive this state, which an image may replace
   public ApplyContext(Storage storage, Registry observers) {
     this.storage = storage;
     this.observers = observers;
@@ -103,20 +103,22 @@ public final class ApplyContext {
     return kind;
   }
 
-  /// Is called when the feature level has risen, or a restore may have brought a marker.
+  /// Derives the group's kind from its marker keys again. Called when the feature level has risen,
+  /// or a restore may have brought a marker key.
   public void updateKind() {
     kind = GroupKind.of(keys(), storage.featureLevel());
   }
 
-  /// A write may have changed the [MachineHead]. No such write makes or ends a tree, because
-  /// earlier versions would apply the next commands differently.
+  /// Updates the group's kind after a write that may have changed the [MachineHead]. Such a write
+  /// never turns a group into a tree or back, because earlier versions would then apply the next
+  /// commands differently.
   public void onHeadWritten() {
     if (kind != GroupKind.TREE) {
       kind = GroupKind.ofOtherThanTree(keys(), storage.featureLevel());
     }
   }
 
-  /// The command writes the mark of a tree.
+  /// Makes the group a tree of znodes, because the command writes the marker key of a tree.
   public void becomeTree() {
     kind = GroupKind.TREE;
   }
@@ -160,7 +162,8 @@ public final class ApplyContext {
     return storage.limits().responseBytes() - entryResponseBytes;
   }
 
-  /// What a reader has computed for the command; null if there is no result of this class.
+  /// What a worker has computed in advance for the command; null if there is no result of this
+  /// class.
   public <T> @Nullable T prepared(Class<T> type) {
     return type.isInstance(prepared) ? type.cast(prepared) : null;
   }

@@ -4,22 +4,22 @@ import io.quorate.base.Codec;
 import io.quorate.store.storage.mvcc.KeyRange;
 import java.util.List;
 
-/// What a command says about who has sent it.
+/// The sender of a command and its rights, as the command carries them.
 ///
 /// @param version the version of the policy which allowed the command
 /// @param user the user's id; 0 if authentication was off
 /// @param writable the ranges that the user may write, if the command names a lease
 public record Authority(long version, long user, boolean isRoot, List<KeyRange> writable) {
-  /// A client of a cluster that never had users.
+  /// The authority of any client in a cluster that never had users.
   public static final Authority ANONYMOUS = new Authority(0, 0, false, List.of());
 
-  /// A node itself. No policy applies to its commands.
+  /// The authority of a node itself. No policy applies to its commands.
   public static final Authority NODE = new Authority(0, 0, true, List.of());
 
   private static final long MAX_RANGE_BYTES = 256 << 10;
 
-  /// Starts with twice the version, plus one if a user follows. [#NODE] is just 1. Versions without
-  /// users ignore this number.
+  /// The encoding starts with a number: twice the policy's version, plus one if a user follows.
+  /// [#NODE] is just 1. Releases that do not support users ignore this number.
   public static final Codec<Authority> CODEC =
       Codec.of(
           (authority, out) -> {
@@ -44,7 +44,8 @@ public record Authority(long version, long user, boolean isRoot, List<KeyRange> 
     return isRoot && user == 0;
   }
 
-  /// Whether the rules for sessions and leases apply.
+  /// Whether the sender is a user without the role `root`, to whom the access rules for sessions
+  /// and leases apply.
   public boolean isRestricted() {
     return user != 0 && !isRoot;
   }

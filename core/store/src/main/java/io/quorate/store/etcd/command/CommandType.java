@@ -32,7 +32,7 @@ public final class CommandType {
     return row.mayComeFromClients;
   }
 
-  /// Whether its action is of a kind. This needs no decoding.
+  /// Whether the commands of this type have an action of the given kind. This needs no decoding.
   public boolean is(Class<? extends Action> kind) {
     return kind.isAssignableFrom(row.actionClass);
   }

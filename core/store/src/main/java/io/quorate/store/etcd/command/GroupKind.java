@@ -11,7 +11,7 @@ public enum GroupKind {
   /// Keys as in etcd.
   PLAIN,
 
-  /// The znodes of ZooKeeper's clients. A tree stays one.
+  /// The znodes of ZooKeeper's clients. A group that is a tree never changes its kind.
   TREE,
 
   /// The log of a user's state machine, see [MachineHead].
@@ -20,7 +20,8 @@ public enum GroupKind {
   public static final Bytes TREE_MARK = Bytes.utf8("quorate/zookeeper");
   public static final Bytes TREE_MARK_VALUE = Bytes.utf8("a tree of znodes, format 1");
 
-  /// Below its feature level, a marker is a key like any other.
+  /// The kind that the marker keys give a group. Below the feature level of a kind, its marker is a
+  /// key like any other.
   public static GroupKind of(Keys keys, long featureLevel) {
     var mark =
         FeatureLevel.TREES.isReachedAt(featureLevel) ? keys.live(TREE_MARK, Keys.NEWEST) : null;

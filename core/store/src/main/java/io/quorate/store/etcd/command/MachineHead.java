@@ -27,7 +27,8 @@ public final class MachineHead {
         : compactable(KeyValues.value(keys.keyValue(KEY, version)));
   }
 
-  /// The same for the value of the head. An unreadable value keeps all revisions.
+  /// The latest revision that may be compacted, according to the value of the head key. An
+  /// unreadable value keeps all revisions.
   public static long compactable(Bytes head) {
     int length = Math.min(head.length(), KEEP_BYTES);
     var line = KEEP.matcher(new String(head.array(), head.offset(), length, ISO_8859_1));

@@ -87,24 +87,25 @@ public final class Subject<S> {
       this.decoder = decoder;
     }
 
-    /// The request names keys or leases, so it is an action of this class.
+    /// Declares that the request names keys or leases, and which class of action it is.
     public Row<R> withKeys(Class<? extends Action> requestClass) {
       actionClass = requestClass;
       return this;
     }
 
-    /// The handler returns the outcome.
+    /// Ends the declaration with a handler that returns the outcome.
     public CommandType answers(BiFunction<S, R, Outcome> method) {
       return with((context, request) -> method.apply(context.get(type), request));
     }
 
-    /// The handler returns the failure, or null if the command has taken effect.
+    /// Ends the declaration with a handler that returns a failure, or null if the command has taken
+    /// effect.
     public CommandType changes(BiFunction<S, R, @Nullable Failure> method) {
       return with(
           (context, request) -> context.doneUnless(method.apply(context.get(type), request)));
     }
 
-    /// The handler cannot fail.
+    /// Ends the declaration with a handler that cannot fail.
     public CommandType runs(BiConsumer<S, R> method) {
       return changes((state, request) -> {
         method.accept(state, request);

@@ -20,8 +20,8 @@ import java.util.function.Function;
 import java.util.function.LongSupplier;
 
 /// Decides when the next commands can be applied. It delays them while there is too little memory,
-/// while data they need is being fetched from the engine, while the reader prepares a command that
-/// scans many keys, and in the few cases in which the [DeleteWriter] needs that.
+/// while data they need is being fetched from the engine, while a worker prepares a command that
+/// scans many keys, and in the few cases in which the [DeleteWriter] needs a delay.
 public final class ApplyGate {
   /// Progress of fetching the data for the next batch.
   private Fetching fetching = Fetching.NOTHING;
@@ -33,9 +33,9 @@ public final class ApplyGate {
 
   private enum Fetching {
     NOTHING,
-    /// Waits for what was fetched when the batch was announced.
+    /// Waits for the prefetch that began when the batch was announced.
     IN_PROGRESS,
-    /// The rest has been fetched as well.
+    /// The data that the prefetch did not cover have been requested as well.
     FETCHED
   }
 
@@ -135,8 +135,8 @@ public final class ApplyGate {
     return false;
   }
 
-  /// This group applies no command until the preparation is done. The preparations of all groups
-  /// take turns, so other groups are not held up.
+  /// Computes the result of a command on a worker. This group applies no command until that is
+  /// done. The preparations of all groups take turns, so other groups are not held up.
   private void prepare(Function<StoreView, Object> work, LongSupplier heldBytes, Runnable ready) {
     require(!isPreparing, "another command is being prepared");
     isPreparing = true;

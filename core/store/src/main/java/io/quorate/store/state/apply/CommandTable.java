@@ -30,7 +30,7 @@ import org.jspecify.annotations.Nullable;
 
 /// All subjects of a store, and their commands by number.
 public final class CommandTable {
-  /// In the order in which they are opened.
+  /// All subjects, in the order in which they are opened.
   static final List<Subject<?>> SUBJECTS =
       List.of(
           Alarms.SUBJECT,
@@ -47,8 +47,9 @@ public final class CommandTable {
           Follower.SUBJECT,
           Tree.SUBJECT);
 
-  /// The commands that a group refuses while it follows an etcd, or waits for its floor. The end of
-  /// a transaction is not among them, because the deletion of a group needs it.
+  /// The commands that a group refuses while it follows a running etcd, or while it waits after a
+  /// restore for the revision at which it continues (its floor). The command that ends a
+  /// transaction is not among them, because the deletion of a group needs it.
   static final List<CommandType> OF_SERVED_GROUPS =
       Stream.concat(
               Stream.of(

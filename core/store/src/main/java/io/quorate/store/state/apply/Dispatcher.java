@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
 /// Passes each command to its subject, if its sender, its session and the kind of the group allow
 /// it.
 public final class Dispatcher {
-  /// Is told of the changes of keys that this node has proposed in its own name, such as the expiry
+  /// Observes the changes of keys that this node has proposed in its own name, such as the expiry
   /// of a lease.
   public interface OwnChanges {
     void onChange(CommandType type, long firstRevision, long lastRevision);
@@ -118,7 +118,9 @@ public final class Dispatcher {
         : type == LeaseCommands.EXPIRE || type == Tree.SWEEP;
   }
 
-  /// A group serves no clients while it follows an etcd, or waits for its floor.
+  /// Why the group refuses a command of a client; null if it does not. A group serves no clients
+  /// while it follows a running etcd, or while it waits after a restore for the revision at which
+  /// it continues (its floor).
   private @Nullable Failure refusalWhileClosed(Command command) {
     boolean isFollowing = follower.state().phase().isClosed();
     boolean awaitsFloor =

@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
 /// It reads the engine's latest state, which is current for every key that is not in the memtables.
 /// All groups share its worker, so it reads in short steps.
 public final class Fetcher {
-  /// How many requests are combined.
+  /// The most requests that are combined into one read.
   private static final int MAX_BATCH = 64;
 
   /// Maximum size of the values in memory at a time. Values beyond it are read when they are
@@ -174,7 +174,7 @@ public final class Fetcher {
     return versions;
   }
 
-  /// The worker uses it during a step, the loop in between.
+  /// The state of one combined read. The worker uses it during a step, and the loop between steps.
   private final class Read {
     final ArrayDeque<ToLongFunction<EngineKeys>> scans = new ArrayDeque<>();
     final List<KeyToFetch> keys = new ArrayList<>();
@@ -198,8 +198,9 @@ public final class Fetcher {
       return scans.isEmpty() && versions.size() == keys.size();
     }
 
-    /// Needs no snapshot. A value is missing only if its key has changed, and then the cache
-    /// ignores the result.
+    /// Reads the versions and values of the next keys. This needs no snapshot of the engine: a
+    /// value is missing only if its key has changed meanwhile, and then the cache ignores the
+    /// result.
     private void fetch(EngineKeys from, int end) {
       int start = versions.size();
       versions.addAll(versions(from, keys.subList(start, end)));

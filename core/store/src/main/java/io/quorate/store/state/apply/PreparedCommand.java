@@ -53,8 +53,9 @@ public record PreparedCommand(
   }
 
   /// @param state contains everything applied before
-  /// @param slice a larger delete becomes pending
-  /// @param budget for the response
+  /// @param slice a delete that exceeds this size becomes a pending one, whose changes are written
+  ///   later
+  /// @param budget limits the size of the response
   /// @param responseNeeded whether a local caller waits for the response
   static PreparedCommand of(
       Bytes command,

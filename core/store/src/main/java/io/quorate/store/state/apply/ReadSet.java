@@ -152,9 +152,10 @@ public final class ReadSet implements Action.Reads {
     }
   }
 
-  /// Whether a transaction would succeed now, as far as memory tells. A compare-and-swap reads the
-  /// key if it fails, and that value need not be fetched otherwise. If an earlier command makes it
-  /// fail after all, the value is in the memtable, or is read when it is needed.
+  /// Whether a transaction would succeed now, as far as the keys in memory tell. A compare-and-swap
+  /// reads its key only if it fails, so that value need not be fetched for one that will succeed.
+  /// If an earlier command makes it fail after all, the value is in the memtable, or is read when
+  /// it is needed.
   private boolean willSucceed(Request.Txn txn) {
     for (var compare : txn.compares()) {
       if (!compare.keys().isSingle()

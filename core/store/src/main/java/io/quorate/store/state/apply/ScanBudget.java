@@ -13,7 +13,8 @@ final class ScanBudget {
   /// Reading a value of this size takes as long as scanning a key.
   private static final int VALUE_BYTES = 8 << 10;
 
-  /// The same for a key, whose bytes a scan passes several times.
+  /// This many bytes of a key take as long as scanning a further key, because a scan passes over
+  /// them several times.
   private static final int KEY_BYTES = 512;
 
   private final Layers layers;
@@ -48,7 +49,7 @@ final class ScanBudget {
     }
   }
 
-  /// How many keys the position of a walk counts as.
+  /// How many keys the current entry of a scan counts as, depending on its size.
   static int cost(Keys.Walk at, boolean withValue) {
     return 1 + at.key().length() / KEY_BYTES + (withValue ? at.version().size() / VALUE_BYTES : 0);
   }

@@ -14,13 +14,14 @@ import java.util.function.BiPredicate;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// The engines of a node's groups, except for `default`: see [io.quorate.store.storage.groups].
+/// The storage engines of a node's groups, except for `default`: see
+/// [io.quorate.store.storage.groups].
 ///
 /// Thread-safe as far as an [Engine] is.
 public final class GroupEngines {
-  /// Which groups migrate to a separate engine.
+  /// The limits for migrating a group from the shared engine to a separate engine of its own.
   ///
-  /// @param largeBytes the size of the entries, without value files, from which a group does
+  /// @param largeBytes a group migrates once its entries reach this size, not counting value files
   /// @param stepBytes how much one step of a migration copies
   /// @param maxSeparate no migration begins on a node with this many separate engines, because all
   ///   engines share the memory for write buffers
@@ -31,8 +32,9 @@ public final class GroupEngines {
     static final Limits NO_MIGRATION = new Limits(Long.MAX_VALUE, 0, 0);
   }
 
-  /// Less space is left to the engine's own compactions, because reclaiming it also rewrites data
-  /// of other groups.
+  /// The least size of deleted data for which the shared engine is defragmented. Smaller amounts
+  /// are left to the engine's own compactions, because reclaiming them also rewrites data of other
+  /// groups.
   static final long MIN_RECLAIMED_BYTES = 64 << 10;
 
   private static final String SHARED = "1";
@@ -44,24 +46,25 @@ public final class GroupEngines {
 
   private final DirtyFlag dirty = new DirtyFlag();
 
-  /// Where the open stores are.
+  /// The locations of the stores that are open.
   private final List<Location> inUse = Collections.synchronizedList(new ArrayList<>());
 
-  /// Engines whose groups stay where they are.
+  /// Creates an instance that never migrates a group to a separate engine.
   public GroupEngines(Engines engines) {
     this(engines, Limits.NO_MIGRATION, _ -> {});
   }
 
-  /// @param engines creates the shared engine at its first use. The engine stays open until their
-  ///   owner closes it, so it can reclaim the space of the last group
+  /// @param engines creates the shared engine at its first use. That engine stays open until the
+  ///   owner of `engines` closes it, so it can reclaim space even after the last group is deleted
   /// @param log takes a line about a migration, on any thread
   public GroupEngines(Engines engines, Limits limits, Consumer<String> log) {
     this.engines = engines;
     this.separate = new SeparateEngines(engines, limits, log);
   }
 
-  /// Opens the stored groups for [Engines#openToRead] and [Engines#list] alone, and changes no
-  /// file. The caller has to [#close] the result before any other use of these engines.
+  /// Returns a read-only view of the stored groups, which supports only [Engines#openToRead] and
+  /// [Engines#list], and changes no file. The caller has to [#close] it before any other use of
+  /// these engines.
   public GroupEngines toRead() {
     var reading = new GroupEngines(engines);
     var stored = engines.openToRead(SHARED);
@@ -75,7 +78,7 @@ public final class GroupEngines {
     return exists;
   }
 
-  /// The engine with the entries of a directory, for messages.
+  /// The name of the database that holds the entries of a group's directory, for messages.
   public String databaseOf(int group, String directory) {
     var location = new Location(group, directory);
     var marker = shared().get(Family.META, location.marker());
@@ -96,7 +99,7 @@ public final class GroupEngines {
     return of(group, DiskRoom.UNLIMITED);
   }
 
-  /// @param disk a migration waits for room on it
+  /// @param disk a migration of the group waits until this disk has room
   public Engines of(int group, DiskRoom disk) {
     return new OfGroup(group, disk);
   }
@@ -110,9 +113,10 @@ public final class GroupEngines {
     }
   }
 
-  /// The same, and then removes their dead entries from the files of the shared engine.
+  /// Deletes the remains of the groups with numbers from `from` to `to` (exclusive), and then
+  /// removes their dead entries from the files of the shared engine.
   ///
-  /// @param done is told false if that fails, or if a reader still keeps one of their stores open
+  /// @param done gets false if that fails, or if a reader still keeps one of their stores open
   public void erase(int from, int to, Consumer<Boolean> done) {
     var start = Location.prefixOf(from);
     var end = Location.prefixOf(to);
@@ -136,8 +140,8 @@ public final class GroupEngines {
     return all;
   }
 
-  /// Removes the directories in a range of prefixes. Their markers go last, so that a start after a
-  /// crash finds the rest.
+  /// Removes the directories in a range of prefixes. Their markers are removed last, so that a
+  /// start after a crash still finds what is left to remove.
   private void remove(Bytes from, Bytes to) {
     var shared = shared();
     long bytes = shared.bytesOnDisk(from, to);
