@@ -237,8 +237,8 @@ public final class ServiceWiring {
     return ofDefault.store().groups();
   }
 
-  /// The methods of `default` and of the whole cluster, checked, and routed by the group that a
-  /// call names.
+  /// Builds the API for clients: the methods of `default` and of the whole cluster. Each call has
+  /// its rights checked, and is routed by the group that it names.
   private RpcMethods ofAll() {
     var served = ofDefault.services();
 
@@ -293,7 +293,8 @@ public final class ServiceWiring {
         UrlGroups.of(routed, served.store(), ClientApi::named), ClientApi::named, true);
   }
 
-  /// Watches would fall silent, and leases would expire. Their clients continue at another node.
+  /// Ends the open streams if the node is out of service, so that their clients continue at another
+  /// node. Otherwise watches would fall silent, and leases would expire.
   private void endStreamsIfOut() {
     var why = node.outOfService();
     if (why != null) {
@@ -457,8 +458,8 @@ public final class ServiceWiring {
     return node.members().label(replica.node());
   }
 
-  /// Adds the warnings of the process to the node's status. The node does not know files and
-  /// certificates. Called before the first client connects.
+  /// Adds the warnings of the process to the node's status. They come from outside, because the
+  /// node knows nothing of files and certificates. Called before the first client connects.
   public void warnOf(Supplier<List<String>> ofProcess) {
     warnings = ofProcess;
   }
@@ -508,8 +509,8 @@ public final class ServiceWiring {
     return forwarder;
   }
 
-  /// Whether the node has got all votes that its role gives it. A rollout should wait for that
-  /// before it stops the next node.
+  /// Whether the node is in service, and has all the replicas and votes that its role gives it. A
+  /// rollout should wait for that before it stops the next node.
   public boolean isSettled() {
     return node.outOfService() == null && members.hasItsRole();
   }

@@ -101,13 +101,15 @@ public final class ApiMethod<Q> {
     return this;
   }
 
-  /// The handler also gets calls that require a leader while none is known.
+  /// Lets calls reach the handler even if they require a leader and none is known. By default, they
+  /// fail.
   public ApiMethod<Q> withoutLeader() {
     heedsLeader = false;
     return this;
   }
 
-  /// The method also answers while its group follows an etcd, because it is for operators.
+  /// Lets the method answer while its group follows a running etcd and refuses other clients. This
+  /// is for the methods of operators.
   public ApiMethod<Q> whileFollowing() {
     servesWhileFollowing = true;
     return this;
@@ -119,14 +121,16 @@ public final class ApiMethod<Q> {
     return this;
   }
 
-  /// Like [#aboutReplica], except for owners. Their clients expect the home on each node.
+  /// Like [#aboutReplica], except for the calls of a user about its home group. These may be
+  /// forwarded, because that user's clients expect to find the home group on every node.
   public ApiMethod<Q> aboutReplicaUnlessAtHome() {
     isAboutReplica =
         metadata -> !GroupDirectory.meansHome(metadata.groupName(), metadata.caller().home());
     return this;
   }
 
-  /// Sets the group whose replica a request needs, for a method that the metadata do not route.
+  /// Sets how to find the group whose replica a request needs, for a method whose group is not
+  /// chosen by the call's metadata.
   public ApiMethod<Q> needsReplica(Needs<Q> ofRequest) {
     needs = ofRequest;
     return this;
@@ -138,8 +142,8 @@ public final class ApiMethod<Q> {
     return limitingItself();
   }
 
-  /// The stream continues while its caller has no room, because its responses are small, or because
-  /// its service asks for room itself.
+  /// Lets the stream continue while its caller's account has no memory left. This is for streams
+  /// whose responses are small, or whose service asks for memory itself.
   public ApiMethod<Q> limitingItself() {
     limitsItself = true;
     return this;
@@ -157,7 +161,8 @@ public final class ApiMethod<Q> {
     return this;
   }
 
-  /// Times a method of the cluster, or a stream whose service times its requests.
+  /// Lets calls count as slow although by default they would not. This is for a method of the
+  /// cluster, or a stream whose service times its requests.
   public ApiMethod<Q> timed() {
     isTimed = true;
     return this;
@@ -249,7 +254,7 @@ public final class ApiMethod<Q> {
     return paths;
   }
 
-  /// Whether a call needs a replica, and any replica will do.
+  /// Whether a call may be forwarded to another node: it needs a replica, and any replica will do.
   public boolean mayBeForwarded(Rpc.Metadata metadata) {
     return scope.isRouted() ? !isAboutReplica.test(metadata) : needs != null;
   }
@@ -296,7 +301,7 @@ public final class ApiMethod<Q> {
     return !right.equals(Right.OPEN);
   }
 
-  /// What a request needs.
+  /// The rights that a request needs.
   public Demand demand(Rpc.Metadata metadata, Bytes request, int maxTxnOps) {
     try {
       return right.of(new Right.Call<>(metadata, request, reader, maxTxnOps));
@@ -305,12 +310,13 @@ public final class ApiMethod<Q> {
     }
   }
 
-  /// What a stream needs before its first request.
+  /// The rights that a stream needs before its first request.
   public Demand demandToOpen(Rpc.Metadata metadata) {
     return Objects.requireNonNull(toOpen, "the method is unary").of(metadata);
   }
 
-  /// The status of a denial. etcd's locks and elections have no codes of their own (etcd-L3).
+  /// The error for a denied call. For etcd's locks and elections it has no status code of its own,
+  /// as in etcd (etcd-L3).
   public RpcError errorOf(Failure denial) {
     boolean hasCode = !name().startsWith("v3");
     return hasCode ? RpcError.of(denial) : RpcError.of(denial).withoutCode();
@@ -330,8 +336,8 @@ public final class ApiMethod<Q> {
     return groups != null;
   }
 
-  /// The groups that a call concerns: at least one name. It is empty if the request should name a
-  /// group, but does not.
+  /// The names of the groups that a call concerns. The list has at least one name, which is the
+  /// empty string if the request should name a group, but does not.
   public List<String> groupsOf(Rpc.Metadata metadata, Bytes bytes, GroupDirectory directory) {
     if (groups == null) {
       return List.of(scope == Scope.CLUSTER ? GroupEntry.DEFAULT : metadata.groupName());

@@ -10,8 +10,8 @@ public final class CallTimer {
   /// For calls that are not timed. It never runs.
   public static final CallTimer NONE = new CallTimer(() -> 0, SlowCalls.Thresholds.NEVER);
 
-  /// Phases count as [Phase#OTHER] if they end within this part of the lower threshold. So a fast
-  /// call needs no array.
+  /// The lower threshold is divided by this number. Phases that end within the resulting time from
+  /// the call's start count as [Phase#OTHER], so a fast call needs no array.
   private static final int UNRECORDED_PART = 20;
 
   /// The log shows these names in lower case.
@@ -35,7 +35,7 @@ public final class CallTimer {
   private long enteredAt;
   private long forwardedTo;
 
-  /// Null unless it runs.
+  /// The present phase; null unless the timer runs.
   private @Nullable Phase phase;
 
   private long @Nullable [] nanos;
@@ -85,7 +85,7 @@ public final class CallTimer {
     }
   }
 
-  /// @return whether it has run, and the call was slow
+  /// @return whether the timer was running, and the call was slow
   public boolean stop() {
     if (phase == null) {
       return false;

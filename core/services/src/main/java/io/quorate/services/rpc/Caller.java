@@ -24,7 +24,7 @@ public interface Caller {
   /// Counts the memory that the call makes the node hold.
   Charge charge();
 
-  /// Bills work beyond the request itself, such as an event, at the [Gate].
+  /// Charges the caller at the [Gate] for work beyond the request itself, such as an event.
   ///
   /// @param later runs when the caller's turn has come, unless this method returns true
   /// @return whether the work may run now

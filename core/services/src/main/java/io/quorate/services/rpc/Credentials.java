@@ -43,7 +43,8 @@ public record Credentials(
     return isTrusted() ? this : new Credentials(token, null, address, true, tenantUser);
   }
 
-  /// See [#tenantUser]. It has no use beside a token.
+  /// Adds the CN of a certificate as [#tenantUser], unless there is a token, which takes
+  /// precedence.
   public Credentials orTenantUser(String name) {
     return token != null ? this : new Credentials(null, commonName, address, isVouchedFor, name);
   }

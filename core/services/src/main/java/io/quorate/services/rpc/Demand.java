@@ -10,12 +10,12 @@ import java.util.function.BiPredicate;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/// What a request needs while authentication is on.
+/// The rights that a request needs while authentication is on.
 ///
 /// @param suffices returns whether a user without the role `root` may make such a request at all;
 ///   null if it needs no user
 /// @param uses the groups and keys that it touches
-/// @param answer what its answer needs
+/// @param answer what happens to its answer if the policy changes meanwhile
 /// @param invalid why the request fails for every caller; null if it is valid
 public record Demand(
     @Nullable Predicate<User> suffices, List<Use> uses, Answer answer, @Nullable Failure invalid) {
@@ -36,7 +36,8 @@ public record Demand(
     REPEATED
   }
 
-  /// The use of a group. It needs some permission there, even without keys.
+  /// A request's use of a group. The caller needs some permission in that group, even if the
+  /// request names no keys.
   ///
   /// @param admits whether a user's rights suffice for the group with a number
   public record Use(
@@ -51,7 +52,7 @@ public record Demand(
     }
   }
 
-  /// An empty range needs the right to its first key.
+  /// Whether the allowed keys cover all ranges. An empty range needs the right to its first key.
   static boolean covers(KeySet allowed, List<KeyRange> ranges) {
     for (var range : ranges) {
       if (range.isEmpty() ? !allowed.contains(range.from()) : !allowed.covers(range)) {
@@ -90,7 +91,8 @@ public record Demand(
     return new Demand(suffices, uses, Answer.REPEATED, invalid);
   }
 
-  /// Whether the request names keys. Only then a signed token needs the newest revision (etcd-A6).
+  /// Whether the request names keys. Only then must a signed token be from the newest revision of
+  /// the policy (etcd-A6).
   public boolean hasKeys() {
     return uses.stream().anyMatch(use -> !use.read.isEmpty() || !use.written.isEmpty());
   }

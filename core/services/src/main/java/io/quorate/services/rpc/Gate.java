@@ -4,15 +4,15 @@ import io.quorate.base.accounts.Charge;
 import io.quorate.base.accounts.FairQueue;
 import io.quorate.node.Node;
 
-/// Lets callers take turns on the node's loop. Each turn of the loop has a slice of work for them,
-/// so consensus and timers never wait long. While nothing waits and the slice lasts, work runs at
-/// once.
+/// Lets callers take turns on the node's loop. Each turn of the loop does only a limited *slice* of
+/// their work, so consensus and timers never wait long. Work runs at once if no other work waits
+/// and the slice is not used up.
 public final class Gate {
-  /// The work of one turn, see [io.quorate.base.accounts.Prices].
+  /// The size of a slice, in the units of work of [io.quorate.base.accounts.Prices].
   private static final long SHARED_SLICE = 1_000;
 
-  /// The same while all calls come from one user in one group, who then has no neighbour to
-  /// protect.
+  /// The larger slice that applies while all calls come from one user in one group, because no
+  /// other caller needs protection then.
   private static final long LONE_SLICE = 10_000;
 
   private static final long SHARED_FOR_NANOS = 1_000_000_000;
@@ -28,7 +28,8 @@ public final class Gate {
   private final Node<?> node;
   private final FairQueue<Waiting> queue = new FairQueue<>();
 
-  /// They go first, for up to half of each slice, because a late renewal costs a lease.
+  /// The waiting renewals of leases. They go first, for up to half of each slice, because a late
+  /// renewal may let a lease expire.
   private final FairQueue<Waiting> renewals = new FairQueue<>();
 
   private String lastGroup = "";
@@ -42,7 +43,7 @@ public final class Gate {
     this.node = node;
   }
 
-  /// Learns who is calling.
+  /// Notes the group and user of a call, to find out whether several callers share the node.
   public void onCall(String group, String user) {
     if (!group.equals(lastGroup) || !user.equals(lastUser)) {
       sharedUntil = node.now() + SHARED_FOR_NANOS;
@@ -54,7 +55,7 @@ public final class Gate {
     }
   }
 
-  /// Bills work that may run now.
+  /// Counts work against the present slice, if the work may run now.
   ///
   /// @return false if it has to [#await] its turn
   public boolean passes(long price) {

@@ -4,7 +4,8 @@ import io.quorate.base.Bytes;
 import io.quorate.base.accounts.Charge;
 import java.util.function.Consumer;
 
-/// A reply whose response takes another way. All else goes straight to the client.
+/// A reply that passes its response to a function instead of the client. Errors, metadata and all
+/// else go straight to the wrapped reply.
 ///
 /// @param onResponse answers `reply`, at once or later
 public record InterceptedReply(Rpc.Reply reply, Consumer<Bytes> onResponse) implements Rpc.Reply {

@@ -40,7 +40,8 @@ public final class KeyUses {
     return read(keys).write(keys);
   }
 
-  /// Both branches of a transaction count, also the branches of nested ones.
+  /// Adds the keys of an operation. Both branches of a transaction count, also the branches of
+  /// nested ones.
   public KeyUses add(Request.Op op) {
     switch (op) {
       case Request.Range range -> read(range.keys());

@@ -12,7 +12,7 @@ public record MethodTable<S>(List<Row<S>> rows) {
 
   /// Adds a method to an API.
   public interface Binder<S> {
-    /// @param group the one whose leader a call may require
+    /// @param group the group whose leader a call may require
     void bind(S service, Group<?> group, RpcMethods rpcs);
   }
 

@@ -7,7 +7,7 @@ import io.quorate.store.cluster.users.User;
 import io.quorate.store.etcd.request.Request;
 import io.quorate.store.etcd.request.Validation;
 
-/// Computes what a request needs while authentication is on (etcd-A8 to A14; etcd-L10).
+/// Computes the rights that a request needs while authentication is on (etcd-A8 to A14; etcd-L10).
 ///
 /// Rights to sessions and leases are not here. They depend on the state of the group, which checks
 /// them when it applies the command.
@@ -40,8 +40,8 @@ public interface Right<Q> {
   /// Any user. The service limits its answer to the groups that the caller may use.
   Right<Object> OWN_GROUPS = _ -> Demand.ANY_USER.repeated();
 
-  /// The keys of an operation. As in etcd, an invalid one gets its own error, even without a user
-  /// (etcd-8).
+  /// The rights to the keys that an operation reads and writes. As in etcd, an invalid operation
+  /// fails with its validation error, even if the call has no user (etcd-8).
   Right<Request.Op> KEYS =
       call -> {
         Request.Op op = call.request();
@@ -69,7 +69,7 @@ public interface Right<Q> {
     }
   }
 
-  /// Computes what a stream needs before its first request.
+  /// Computes the rights that a stream needs before its first request.
   interface ToOpen {
     ToOpen ROOT = _ -> Demand.ROOT;
     ToOpen OWNER = metadata -> Demand.toMaintain(metadata.groupName());

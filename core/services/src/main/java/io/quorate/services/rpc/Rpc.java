@@ -19,7 +19,7 @@ public interface Rpc {
   /// The request's metadata.
   ///
   /// @param requiresLeader whether the call fails at once if no leader is known (`hasleader: true`)
-  /// @param consistency the consistency level of reads; null if the request itself says it
+  /// @param consistency the consistency level of reads; null if the request's own fields choose it
   /// @param sequence the place of a write in its session; null if it has none
   /// @param group the name of the group; null for the default one
   /// @param isGroupOfUrl whether the listen URL has named the group. Only the node that the client
@@ -71,12 +71,12 @@ public interface Rpc {
       return new Metadata(true, consistency, sequence, group, isGroupOfUrl, credentials, caller);
     }
 
-    /// The same for another group.
+    /// These metadata with another group.
     public Metadata in(@Nullable String name) {
       return new Metadata(requiresLeader, consistency, sequence, name, false, credentials, caller);
     }
 
-    /// The same for a call at a listen URL that names a group.
+    /// These metadata for a call at a listen URL that names a group.
     ///
     /// @throws IllegalArgumentException with a message for the client if the call names another
     ///   group

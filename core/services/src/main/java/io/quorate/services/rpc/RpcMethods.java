@@ -17,7 +17,7 @@ public record RpcMethods(Map<String, Rpc> unary, Map<String, StreamRpc> streams)
     this(new TreeMap<>(), new TreeMap<>());
   }
 
-  /// The same methods, each behind a step that knows its declaration.
+  /// Returns these methods, each wrapped by a function that also gets the method's declaration.
   public RpcMethods map(
       Function<String, ApiMethod<?>> declared,
       BiFunction<ApiMethod<?>, Rpc, Rpc> ofUnary,
@@ -33,7 +33,7 @@ public record RpcMethods(Map<String, Rpc> unary, Map<String, StreamRpc> streams)
     return unary.containsKey(method) || streams.containsKey(method);
   }
 
-  /// Lets the new calls of a method fail while there is a reason.
+  /// Makes new calls of a method fail while `reason` returns an error.
   public void refuseWhile(String method, Supplier<@Nullable RpcError> reason) {
     unary.computeIfPresent(
         method,

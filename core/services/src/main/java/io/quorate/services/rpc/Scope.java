@@ -2,11 +2,11 @@ package io.quorate.services.rpc;
 
 /// Who serves a method, and which group its calls concern.
 public enum Scope {
-  /// The group that the metadata name.
+  /// The group that the call's metadata name serves the call.
   GROUP,
   /// Like [#GROUP]. A node that is out of service still answers, in the group `default`.
   DIAGNOSTIC,
-  /// The group `default`, whatever the metadata name.
+  /// The group `default` serves the call, whichever group the metadata name.
   CLUSTER,
   /// Like [#CLUSTER], but the call is about the group that the metadata name.
   ABOUT_GROUP;

@@ -5,8 +5,8 @@ import io.quorate.api.errors.WriteLimits;
 
 /// The id of a session as clients know it: three hexadecimal numbers, separated by hyphens.
 ///
-/// @param origin the cluster id, whose lower bits are flipped by the session's random *salt*. So no
-///   other cluster repeats the id, even if it has the same cluster id
+/// @param origin the cluster id, with its lower bits flipped by the session's random *salt*. So no
+///   other cluster gives out the same session id, even if it has the same cluster id
 /// @param group the number of the group
 /// @param number the session's id in the group's store
 
@@ -58,7 +58,8 @@ public record SessionId(long origin, long group, long number) {
   /// @param acknowledged the client needs no answers up to this number
   public record Sequence(SessionId session, long number, long acknowledged) {
 
-    /// Keeps the open numbers of a session below [Long#MAX_VALUE].
+    /// The highest acknowledged number. It keeps the numbers of a session's unacknowledged requests
+    /// below [Long#MAX_VALUE].
     private static final long MAX_ACKNOWLEDGED =
         Long.MAX_VALUE - WriteLimits.MAX_UNACKNOWLEDGED - 1;
 

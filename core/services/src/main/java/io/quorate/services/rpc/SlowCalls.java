@@ -64,7 +64,7 @@ public final class SlowCalls {
 
   /// Takes a call that [CallTimer#stop] has found slow.
   ///
-  /// @param call is asked at once, or never
+  /// @param call describes the call. It is invoked within this method, or not at all
   public void add(CallTimer timer, Supplier<CallSummary> call) {
     count++;
     long now = node.now();
@@ -92,7 +92,8 @@ public final class SlowCalls {
     slowestNanos = 0;
   }
 
-  /// Leaves out the phases below a hundredth of the call.
+  /// The log text for a slow call. It leaves out the phases that took less than a hundredth of the
+  /// call.
   private String describe(CallTimer timer, CallSummary call) {
     var phases = new StringJoiner(", ");
     for (var phase : Phase.values()) {

@@ -30,7 +30,7 @@ public interface StreamRpc {
 
   /// A stream of watchers. Each of them needs a right of its own.
   interface Watchers extends Requests {
-    /// Replaces [#onRequest] for a watcher that the client may not create.
+    /// Called instead of [#onRequest] for a watcher that the client may not create.
     void onRefused(Failure why);
 
     /// Cancels the watchers that have lost their right.
@@ -47,8 +47,8 @@ public interface StreamRpc {
     /// Allows one more request. It never arrives within this call.
     void requestNext();
 
-    /// Whether the client keeps up. Responses that are sent although it does not are buffered
-    /// outside the heap, so there should be few.
+    /// Whether the client keeps up with the responses. Responses that are sent while it does not
+    /// are buffered outside the heap, so there should be few of them.
     boolean isReady();
 
     void send(Bytes response);
