@@ -13,7 +13,7 @@ import java.util.TreeMap;
 
 /// The files of one archive, among those of a directory or a bucket.
 ///
-/// @param prefix the beginning of its files' names; empty if 0.7.0 has begun the archive
+/// @param prefix the beginning of its files' names; empty if version 0.7.0 began the archive
 public record Archive(ArchiveId id, String prefix, ReadableFiles files, Compression compression) {
   private static final int VERSION = 1;
   private static final int DIGITS = 10;
@@ -61,8 +61,8 @@ public record Archive(ArchiveId id, String prefix, ReadableFiles files, Compress
     out.u8(VERSION);
   }
 
-  /// @throws ArchiveException if it is another version. That is no damage, so nothing may replace
-  ///   the file
+  /// @throws ArchiveException if the file has another format version. That is not damage, so
+  ///   nothing may replace the file
   static void checkVersion(WireReader in) throws MalformedException {
     int version = in.u8();
     if (version != VERSION) {

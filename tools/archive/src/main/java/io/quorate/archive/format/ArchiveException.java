@@ -2,7 +2,7 @@ package io.quorate.archive.format;
 
 import java.util.List;
 
-/// An archive does not allow what was asked. The message is for the operator.
+/// A request cannot be fulfilled from an archive. The message is for the operator.
 
 public final class ArchiveException extends RuntimeException {
   private final boolean needsChoice;
@@ -16,9 +16,9 @@ public final class ArchiveException extends RuntimeException {
     this.needsChoice = needsChoice;
   }
 
-  /// Several things fit what was asked.
+  /// An error for an ambiguous request, which lists the choices.
   ///
-  /// @param choices a line for each, which begins with the option that selects it
+  /// @param choices one line for each choice, which begins with the option that selects it
   public static ArchiveException ofChoice(String why, List<String> choices) {
     return new ArchiveException(
         "%s. Choose one:\n  %s".formatted(why, String.join("\n  ", choices)), true);

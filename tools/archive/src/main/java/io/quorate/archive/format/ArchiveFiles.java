@@ -19,10 +19,10 @@ public interface ArchiveFiles extends ReadableFiles {
     }
   }
 
-  /// Makes the content of a file durable that another process has written.
+  /// Forces to disk a file that another process has written.
   void force(String name) throws IOException;
 
-  /// The new name is durable afterwards.
+  /// Renames a file durably.
   void rename(String from, String to) throws IOException;
 
   /// Deletes a file durably, if it exists.

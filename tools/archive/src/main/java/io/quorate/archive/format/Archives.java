@@ -13,7 +13,8 @@ import java.util.regex.Pattern;
 
 /// Finds the archives that share a directory or a bucket.
 public final class Archives {
-  /// Follows an id in the name of an empty file. It gives that id to the files without a prefix.
+  /// The suffix of an empty file that is named after an archive id. That file assigns the id to the
+  /// files without a prefix.
   private static final String ID_OF_UNPREFIXED = ".id";
 
   private static final Pattern ID_FILE = Pattern.compile("(" + ArchiveId.FORM + ")\\.id");
@@ -25,7 +26,7 @@ public final class Archives {
 
   private Archives() {}
 
-  /// The archives in the order of their ids, after one that 0.7.0 has begun.
+  /// Lists the archives in the order of their ids. An archive that version 0.7.0 began comes first.
   public static List<Archive> in(ReadableFiles files, Compression compression) throws IOException {
     var names = files.list().keySet();
     Set<String> ids = new TreeSet<>();

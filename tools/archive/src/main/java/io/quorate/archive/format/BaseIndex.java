@@ -44,7 +44,8 @@ public record BaseIndex(long cluster, long time, List<Part> parts) {
     return parts.stream().filter(part -> part.group.equals(group)).findFirst();
   }
 
-  /// The end of a base whose snapshots have this length.
+  /// Encodes the end of a base file: this index and its offset, which is the length of the
+  /// snapshots before it.
   public Bytes encodeAt(long offset, Compression compression) {
     var out = new WireWriter();
     out.raw(Frames.encode(CODEC.encode(this), compression));

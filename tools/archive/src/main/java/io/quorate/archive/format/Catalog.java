@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param generations oldest first
 /// @param stretches oldest first
-/// @param heads those of the log files, by their numbers
+/// @param heads the heads of the log files, by their numbers
 /// @param lastNumber the highest number of a log file or a base; 0 if there is none
 
 public record Catalog(
@@ -37,7 +37,8 @@ public record Catalog(
     return read(archive, onChecked);
   }
 
-  /// Files may seem to be missing if a running command deletes a generation meanwhile.
+  /// Reads the catalog, and tries again if files have disappeared meanwhile. A running command may
+  /// be deleting a generation, whose files would be reported as missing.
   private static Catalog read(Archive archive, @Nullable LongConsumer onChecked)
       throws IOException {
     var listing = archive.files().list();

@@ -59,7 +59,7 @@ public record FileHead(
     }
   }
 
-  /// The content of an index, with which a reader need not fetch each log file.
+  /// Encodes the index file. It lists the heads, so that a reader need not fetch each log file.
   public static Bytes encodeIndex(Collection<FileHead> heads, Compression compression) {
     return Frames.encode(INDEX.encode(List.copyOf(heads)), compression);
   }

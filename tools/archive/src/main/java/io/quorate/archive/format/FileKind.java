@@ -4,18 +4,18 @@ package io.quorate.archive.format;
 /// suffix of the kind.
 public enum FileKind {
   LOG(".log"),
-  /// Has the number of the log file with which its generation begins.
+  /// A base. It has the number of the log file with which its generation begins.
   BASE(".base"),
   /// A base that is being saved or uploaded.
   PART(".base.part"),
   /// The [FileHead]s of an uploaded archive. Its number is 0.
   INDEX(".index"),
 
-  // Only the names of the following files matter.
+  // The following kinds are markers: only the name of such a file matters.
 
   /// The generations before this number are being deleted.
   EXPIRING(".expiring"),
-  /// The last command in the directory has written this archive. Its number is 0.
+  /// Marks the archive that the last command in this directory has written. Its number is 0.
   CURRENT(".current"),
   /// An operator asks for a new base. Its number is 0.
   WANTED(".wanted"),

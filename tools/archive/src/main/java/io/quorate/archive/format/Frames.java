@@ -149,8 +149,9 @@ public final class Frames implements Closeable {
     return isIntact && header.packed >= 0 && header.unpacked >= 0 ? header : null;
   }
 
-  /// Whether the invalid frame that [#next] has met is the torn end of the file. Each frame of a
-  /// log is durable before the next one is written, so a frame that has a successor is damaged.
+  /// Whether the invalid frame that [#next] has met is a torn write at the end of the file. Each
+  /// frame of a log is durable before the next one is written, so an invalid frame that has a
+  /// successor is damage instead.
   boolean isAtTornEnd() throws IOException {
     if (isUnreadable) {
       return false;

@@ -15,7 +15,8 @@ public record Generation(
     return base.time();
   }
 
-  /// The time of the last such moment. It includes the log of later generations in the stretch.
+  /// The time of the last moment that can be restored from it. That includes the log of later
+  /// generations in the stretch.
   public long until() {
     if (log == null) {
       return from();

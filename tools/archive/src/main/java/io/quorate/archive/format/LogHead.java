@@ -6,13 +6,15 @@ import io.quorate.base.Codec;
 /// The first frame of a log file. With it, a command can continue the archive from this file alone.
 ///
 /// @param number the number in the name of the file
-/// @param chain the number of the first file of its chain
-/// @param previousLength the valid bytes of the previous file. A torn frame may follow them
+/// @param chain the number of the first file of its chain, which is a series of log files without a
+///   gap in the entries
+/// @param previousLength the length of the valid part of the previous file. A torn frame may follow
+///   that part
 /// @param newestBase the number of the newest complete base, so that its loss is noticed; 0 if
 ///   there is none
 /// @param time the time of the last mark before this file. After a step of the clock, it is what
 ///   the new clock would have shown
-/// @param positions those before the first mark of this file
+/// @param positions the positions of the groups before the first mark of this file
 public record LogHead(
     Origin origin,
     long number,

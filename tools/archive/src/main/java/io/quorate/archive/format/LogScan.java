@@ -38,7 +38,7 @@ final class LogScan {
   /// See [Positions#endedRevision].
   private long endedRevision;
 
-  /// @param sizes those of the log files, by their numbers
+  /// @param sizes the sizes of the log files, by their numbers
   /// @param indexed heads that need not be read
   /// @param onChecked see [Catalog#check]; null to skip the checksums within the files
   LogScan(
@@ -99,7 +99,8 @@ final class LogScan {
     lastNumber = number;
   }
 
-  /// The heads of 0.7.0 forget a group that has ended, so only the marks have its last revision.
+  /// Reads the marks of the previous file if a group has ended in it. A head that version 0.7.0
+  /// wrote omits such a group, so only the marks have its last revision.
   private void findEndedGroups(Positions next) throws IOException {
     int created = next.lastGroup() - groups.lastGroup();
     if (head != null
@@ -175,7 +176,8 @@ final class LogScan {
 
   /// The valid part of a file.
   ///
-  /// @param head has the positions after the marks; null if it is damaged
+  /// @param head the file's head, with its positions advanced past the marks; null if the head is
+  ///   damaged
   /// @param damage null if the file is intact, or only its end is torn
   private record Marks(
       @Nullable LogHead head, int count, long until, long length, @Nullable String damage) {}

@@ -8,7 +8,8 @@ import java.util.List;
 /// A frame of a log file: a moment that can be restored, with the entries since the previous one.
 ///
 /// @param time in milliseconds since 1970. All entries were decided before it
-/// @param lagMillis how long ago the slowest group was last known to have no further entries
+/// @param lagMillis how far the archive lagged: the time since the slowest group was last known to
+///   have no further entries
 /// @param lastGroup the highest number that a group is known to have had
 /// @param ended groups that are deleted. Their last entries may be missing. The archive now has all
 ///   entries that any other group decided before those deletions
@@ -17,7 +18,7 @@ public record Mark(
   /// Consecutive entries of one group.
   ///
   /// @param end the position of the last entry
-  /// @param featureLevel a replay needs at most this level
+  /// @param featureLevel the highest feature level that a replay of the entries may need
   /// @param entries in [io.quorate.consensus.Entry#LIST_CODEC]; empty if there are none
   public record Chunk(int group, Position end, long featureLevel, Bytes entries) {
     private static final Codec<Chunk> CODEC =

@@ -32,7 +32,7 @@ public final class MarkReader implements Closeable {
         .willRead(wanted.keySet().stream().map(each -> archive.name(FileKind.LOG, each)).toList());
   }
 
-  /// Null at the end.
+  /// The next mark; null at the end.
   public @Nullable Mark next() throws IOException, DamagedFileException {
     while (frames == null || !frames.hasNext()) {
       if (!files.hasNext()) {

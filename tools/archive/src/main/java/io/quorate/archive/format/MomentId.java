@@ -8,8 +8,8 @@ import java.util.regex.Pattern;
 ///
 /// @param base the number of that base
 /// @param group the number of one group; 0 for all groups
-/// @param revision that group ends at this revision, which it has reached by the point; 0 for all
-///   groups
+/// @param revision the revision at which that group is restored, and which it has reached by the
+///   point; 0 for all groups
 
 public record MomentId(ArchiveId archive, long base, LogPoint point, int group, long revision) {
   private static final Pattern TEXT =

@@ -6,14 +6,15 @@ import java.util.Map;
 import java.util.NavigableMap;
 import java.util.TreeMap;
 
-/// How far the marks of a chain have got in each group that has not ended.
+/// For each group that has not ended, the log position up to which the marks of a chain reach.
 public final class Positions {
   /// No group has this number. In a head, its entry stands for all groups that have ended.
   private static final int ENDED = 0;
 
   private final NavigableMap<Integer, Position> groups = new TreeMap<>();
 
-  /// The highest revision that is known of each group. Its last position may have none.
+  /// The highest known revision of each group. It is kept separately, because the revision of the
+  /// group's last position may be unknown.
   private final Map<Integer, Long> revisions = new TreeMap<>();
 
   private int lastGroup;
@@ -80,7 +81,7 @@ public final class Positions {
     return endedRevision;
   }
 
-  /// @param revision the highest one of the groups that have ended before these positions
+  /// @param revision the highest revision of the groups that have ended before these positions
   public void raiseEndedRevision(long revision) {
     endedRevision = Math.max(endedRevision, revision);
     knowsEndedGroups = true;

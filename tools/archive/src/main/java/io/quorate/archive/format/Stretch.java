@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param files by their numbers
 /// @param end the point after its last mark
-/// @param positions those at its end
+/// @param positions the positions of the groups at its end
 /// @param damage why the stretch ends before its chain; null if it does not
 
 public record Stretch(
@@ -19,7 +19,8 @@ public record Stretch(
   /// @param until the time in the next head, which is that of the file's last mark
   /// @param length its valid bytes
   public record File(FileHead head, long until, long length) {
-    /// 0.7.0 has sealed a file when the clock had moved by a minute in either direction.
+    /// Version 0.7.0 sealed a file when the clock had moved by a minute in either direction. So the
+    /// times in such a file may lie up to this far outside the range that the heads show.
     private static final long OLD_RANGE_MILLIS = 120_000;
 
     /// Whether the file records a step of the clock: it has no marks, but the next head has another

@@ -37,7 +37,7 @@ import org.jspecify.annotations.Nullable;
 
 /// Installs the base of a generation, and applies its marks in their order.
 public final class ArchiveReplay implements Closeable {
-  /// Follows the groups that the replay was asked for.
+  /// Receives the events of the groups that the replay was asked for.
   interface Observer {
     Observer NONE = new Observer() {};
 
@@ -52,7 +52,7 @@ public final class ArchiveReplay implements Closeable {
     default void onDeleted(ReplayedGroup group, Arrival arrival) {}
   }
 
-  /// The mark that has brought an entry.
+  /// Describes the mark with which an entry reached the archive.
   ///
   /// @param before the time of the previous moment that can be restored
   /// @param pointBefore the point of that moment
@@ -63,9 +63,10 @@ public final class ArchiveReplay implements Closeable {
   /// @param revision the revision that the group had after it; 0 if it is unknown
   private record Waiting(Entry entry, long revision, Arrival arrival) {}
 
-  /// What the replays of an archive have in common.
+  /// The dependencies that all replays of an archive share.
   public record Ports(Workspace.Factory workspaces, Progress progress) {
-    /// A file that the retention has deleted during a replay looks like damage, but is none.
+    /// Warns if the retention has deleted the generation during a replay. Its missing files then
+    /// look like damage, but are not.
     ///
     /// @return whether the generation has expired
     boolean warnIfExpired(Catalog catalog, Generation generation) throws IOException {
@@ -87,23 +88,24 @@ public final class ArchiveReplay implements Closeable {
   private final Observer observer;
   private final Workspace workspace;
 
-  /// By their numbers. A deleted group stays until it has [ended][Mark#ended].
+  /// The replayed groups, by their numbers. A deleted group stays until it has [ended][Mark#ended].
   private final NavigableMap<Integer, ReplayedGroup> groups = new TreeMap<>();
 
   private final NavigableMap<Integer, Deque<Waiting>> waiting = new TreeMap<>();
 
-  /// The directory that [#groups] follows.
+  /// The directory of groups that [#groups] currently reflects.
   private GroupDirectory directory = GroupDirectory.EMPTY;
 
   private @Nullable MarkReader marks;
 
-  /// The point of the mark that is being applied, or else of the last one.
+  /// The point of the mark that is being applied. Between two marks, it is that of the last one.
   private LogPoint point;
 
   private long time;
   private long lagMillis;
 
-  /// The log does not record the flags of the nodes, so the base tells for its whole generation.
+  /// Whether the cluster demanded client certificates. The log does not record the flags of the
+  /// nodes, so the value in the base holds for its whole generation.
   private boolean needsCertificate;
 
   ArchiveReplay(Ports ports, Generation generation, Selection selection, Observer observer)
@@ -119,7 +121,7 @@ public final class ArchiveReplay implements Closeable {
 
   // The base
 
-  /// Has to be called first.
+  /// Loads the selected groups from the base. This must be called first.
   void installBase() throws IOException, DamagedFileException {
     try {
       directory = install(ClusterPlan.DEFAULT_GROUP, GroupEntry.DEFAULT, null).store().groups();
@@ -136,7 +138,8 @@ public final class ArchiveReplay implements Closeable {
     }
   }
 
-  /// A base is saved after its first log file has begun. An older one that was copied in its place
+  /// Fails if the base ends before its log begins. A base is saved after its first log file has
+  /// begun, so such a base is an older one that was copied in its place. Without this check, it
   /// would pass for the state of a later moment.
   private void requireBaseMeetsLog() throws IOException, DamagedFileException, MalformedException {
     try (var head = new MarkReader(generation.archive(), generation.files(), point.file(), point)) {
@@ -291,7 +294,8 @@ public final class ArchiveReplay implements Closeable {
     }
   }
 
-  /// An entry of one group may allow one of another, so it repeats until none is allowed.
+  /// Applies the waiting entries whose causes are applied. An entry of one group may unblock an
+  /// entry of another, so this repeats until no entry can be applied.
   private void applyWaiting(Causes causes) throws DamagedFileException {
     boolean hasMoved = true;
     while (hasMoved) {
@@ -390,8 +394,8 @@ public final class ArchiveReplay implements Closeable {
     return marks == null || generation.log() == null ? time : marks.time();
   }
 
-  /// Whether the base has entries that the marks so far lack. The state then has writes of later
-  /// moments.
+  /// Whether the base has entries that the marks applied so far lack. The replayed state then
+  /// contains writes of later moments.
   boolean isBaseAhead() {
     var logged = requireNonNull(marks).positions().groups();
     return groups.values().stream()
@@ -415,7 +419,8 @@ public final class ArchiveReplay implements Closeable {
         .toList();
   }
 
-  /// Those with deleted groups and groups that are being restored, by their numbers.
+  /// All replayed groups by their numbers, including deleted groups and groups that are being
+  /// restored.
   Map<Integer, ReplayedGroup> all() {
     return Collections.unmodifiableMap(groups);
   }
@@ -429,7 +434,8 @@ public final class ArchiveReplay implements Closeable {
     return directory.lastNumber();
   }
 
-  /// The moment that a group shows. It is earlier than [#time] if entries wait for their causes.
+  /// The time that the state of a group corresponds to. It is earlier than [#time] if entries of
+  /// the group still wait for their causes.
   public long timeOf(ReplayedGroup group) {
     var queue = waiting.get(group.number());
     return queue == null ? time : queue.getFirst().arrival.before;

@@ -39,7 +39,8 @@ import org.jspecify.annotations.Nullable;
 /// | names a restored group | that group has all its data |
 /// | follows the data of a restored group | that group has its name |
 ///
-/// No entry waits for itself, because each cause was decided before its effect was proposed.
+/// Entries cannot wait for each other in a cycle, because each cause was decided before its effect
+/// was proposed.
 final class Causes {
   private final Map<Integer, ReplayedGroup> groups;
   private final ReplayedGroup ofDefault;
@@ -88,7 +89,8 @@ final class Causes {
     };
   }
 
-  /// Whether a group passes a test. One that is not created yet passes none.
+  /// Whether a group passes a test. A group that is not created yet fails every test, and one that
+  /// has ended or is left out passes every test.
   private boolean holds(int number, Predicate<ReplayedGroup> test) {
     var group = groups.get(number);
     return group == null ? number <= ofDefault.store().groups().lastNumber() : test.test(group);
@@ -98,8 +100,9 @@ final class Causes {
     return holds(number, group -> group.applied() >= MemtableFlusher.entryAt(position));
   }
 
-  /// The session tells this even if the decision was forgotten before the base. The id of a session
-  /// is the position of the command that opened it.
+  /// Whether the coordinator has decided a transaction. The transaction's session knows that even
+  /// if the decision was forgotten before the base. The id of a session is the position of the
+  /// command that opened it.
   private boolean isDecided(TransactionId id) {
     return hasApplied(id.coordinator(), id.session())
         && holds(

@@ -22,8 +22,8 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/// Finds the archived changes of some keys, by a replay of their group. The log alone does not tell
-/// them, because a transaction may fail, and a delete names a range or a lease.
+/// Finds the archived changes of some keys, by a replay of their group. The log alone does not show
+/// which keys changed, because a transaction may fail, and a delete names a range or a lease.
 public final class Changes implements ArchiveReplay.Observer {
   public enum Kind {
     PUT,
@@ -34,8 +34,8 @@ public final class Changes implements ArchiveReplay.Observer {
 
   /// @param time the time of the first mark that has the change
   /// @param before the time of the last mark that lacks it
-  /// @param allBefore the moment of that mark
-  /// @param groupBefore the state of the group just before the change
+  /// @param allBefore the id of the moment of that mark, for all groups
+  /// @param groupBefore the id of the group's state just before the change
   public record Change(
       long time,
       long before,
@@ -59,7 +59,8 @@ public final class Changes implements ArchiveReplay.Observer {
   /// The changes of the present entry, without their times.
   private final List<Event> events = new ArrayList<>();
 
-  /// The first revision of that entry whose changes only the history has; 0 if there is none.
+  /// The first revision of the present entry whose write event was incomplete, so that the changes
+  /// must be read from the store's history; 0 if there is none.
   private long unlistedFrom;
 
   private boolean hasReplayed;
@@ -71,7 +72,8 @@ public final class Changes implements ArchiveReplay.Observer {
     this.receiver = receiver;
   }
 
-  /// Passes on the changes in their order. It warns of the times that it has to leave out.
+  /// Passes the changes to the receiver in their order. Warns about the periods that the archive
+  /// does not cover.
   ///
   /// @throws ArchiveException if the archive does not know the group
   public static void find(
@@ -136,7 +138,7 @@ public final class Changes implements ArchiveReplay.Observer {
     }
   }
 
-  /// @return the number of the log file up to which it has got
+  /// @return the number of the last log file that the replay has reached
   private long replay(ArchiveReplay.Ports ports, Catalog catalog, Generation from, LogPoint until)
       throws IOException {
     try (var opened = new ArchiveReplay(ports, from, new Selection(query.group, 0), this)) {
@@ -154,7 +156,8 @@ public final class Changes implements ArchiveReplay.Observer {
     }
   }
 
-  /// The keys that a restore loads are no changes.
+  /// Begins to observe the group's writes only here, because the keys that a restore loads do not
+  /// count as changes.
   @Override
   public void onNamed(ReplayedGroup group) {
     hasGroup = true;

@@ -24,14 +24,14 @@ import java.util.TreeMap;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/// The state of one moment, which becomes an ordinary backup.
+/// The replayed state of one moment of an archive, which can be written as an ordinary backup.
 public final class Extraction implements Closeable {
   /// Takes the bytes of a snapshot file.
   public interface Sink {
     void take(StoreSnapshot.Chunk chunk) throws IOException;
   }
 
-  /// An idle group is asked only every few seconds, so a smaller lag is usual.
+  /// An idle group is polled only every few seconds, so a lag below this is normal.
   static final long USUAL_LAG_MILLIS = 15_000;
 
   /// The next mark usually follows within this time.
@@ -50,7 +50,8 @@ public final class Extraction implements Closeable {
   /// See [#continueAbove].
   private long othersRevision;
 
-  /// @param id its revision ends the selected group, unless it is 0
+  /// @param id the moment. Unless its revision is 0, the replay of the selected group ends at that
+  ///   revision
   private Extraction(
       ArchiveReplay.Ports ports,
       Catalog catalog,
@@ -111,7 +112,8 @@ public final class Extraction implements Closeable {
     throw moments.before(candidates.getLast().first().point(), why);
   }
 
-  /// Whether the index of a base shows that it is too new, which saves reading the base.
+  /// Whether the index of a base shows that the group is already past the revision. That saves
+  /// reading the base.
   private static boolean hasPassed(Generation generation, @Nullable String group, long revision) {
     return group != null
         && revision != 0
@@ -122,7 +124,8 @@ public final class Extraction implements Closeable {
   private boolean reaches(@Nullable String group) throws IOException {
     boolean isOwnBase = generation.number() <= id.base();
     try {
-      // An older base may need later marks for a revision that the id's own base has.
+      // From an older base, the replay may need marks after the id's point to reach a revision that
+      // the id's own base already contains.
       replay.advance(
           id.hasAllGroups() || generation.number() >= id.base() ? id.point() : LogPoint.END,
           () -> false);
@@ -187,7 +190,7 @@ public final class Extraction implements Closeable {
   }
 
   private void reportDoubts() {
-    // The replay has done without a newer base, which is missing or damaged.
+    // Reports each newer base that the replay had to do without, because it is missing or damaged.
     catalog.problems().stream()
         .filter(each -> each.file() > generation.number() && each.file() <= replay.point().file())
         .filter(each -> each.kind() == FileKind.BASE)
@@ -249,8 +252,8 @@ public final class Extraction implements Closeable {
     return id.hasAllGroups() && generation.number() > id.base() ? replay.markTime() : replay.time();
   }
 
-  /// Makes [#highestRevision] also pass all revisions of another archive, because its cluster may
-  /// have been restored from this one.
+  /// Raises [#highestRevision] to cover all revisions of another archive too, because the cluster
+  /// of that archive may have been restored from this one.
   public void continueAbove(Catalog other) {
     if (other.open() == null && !other.problems().isEmpty()) {
       ports
@@ -284,9 +287,9 @@ public final class Extraction implements Closeable {
 
   /// Writes the snapshot of a group.
   ///
-  /// @param bump if it is above 0, the snapshot has a revision that is this much above all archived
-  ///   revisions of the group and its successors, and no history. If it is empty, the restore will
-  ///   continue at the floor
+  /// @param bump if it is above 0, the snapshot has no history, and its revision is this much above
+  ///   all archived revisions of the group and its successors. If it is empty, the restore will
+  ///   continue at the revision floor
   /// @return the revision of the snapshot
   public long write(ReplayedGroup group, OptionalLong bump, Sink sink) throws IOException {
     endTransactions();
@@ -317,7 +320,8 @@ public final class Extraction implements Closeable {
   private Meta.Revisions revisionsOf(ReplayedGroup group, OptionalLong bump) {
     var found = group.store().revisions();
     if (bump.isEmpty()) {
-      // The cluster has given the revisions of the appended commits to other writes.
+      // The commits that endTransactions has appended got revisions that the cluster gave to other
+      // writes. So a gap follows the last archived revision.
       long archived = archivedRevisions.getOrDefault(group.number(), found.newest());
       return archived < found.newest() ? found.openGapAfter(archived) : found;
     }
@@ -342,8 +346,9 @@ public final class Extraction implements Closeable {
     return highest;
   }
 
-  /// Commits the prepares that a decision names, and drops the others. A single group keeps its
-  /// state, and a restore drops its prepares.
+  /// Ends the open transactions across groups: commits each prepared transaction whose decision is
+  /// archived, and drops the others. If only one group is extracted, this does nothing, and the
+  /// restore drops its prepared transactions.
   public void endTransactions() {
     if (hasEndedTransactions || !replay.hasAllGroups()) {
       return;

@@ -15,7 +15,7 @@ import java.util.List;
 
 /// Finds the id of a moment, or says why there is none or more than one.
 public final class Moments {
-  /// A moment that a time leads to.
+  /// A moment that matches the requested time.
   ///
   /// @param time when its mark was written
   /// @param next when the following mark was written
@@ -56,11 +56,12 @@ public final class Moments {
     return beginnings;
   }
 
-  /// The last mark. The operator has to name an earlier moment than that if files are damaged,
-  /// because it loses writes that another copy of the files may have.
+  /// The id of the last mark. If the newest files are damaged, this fails, and the operator has to
+  /// name an earlier moment. Restoring that moment loses writes which another copy of the files may
+  /// still have.
   public MomentId latest() {
     var newest = all().getLast();
-    // The files of 0.7.0 have the same names in each cluster, so a copy may mix them.
+    // Version 0.7.0 gives the files of each cluster the same names, so a copy may mix them.
     if (all().stream().anyMatch(each -> each.base().cluster() != newest.base().cluster())) {
       throw ArchiveException.ofChoice(
           "the files belong to several clusters",
@@ -115,7 +116,7 @@ public final class Moments {
     }
   }
 
-  /// @return whether later marks with that time are still before the base
+  /// @return whether the base is still newer than any later mark with that time
   private boolean findInFile(
       Generation generation, Stretch.File file, long time, boolean wasBeforeBase, List<Found> found)
       throws IOException {
@@ -191,7 +192,8 @@ public final class Moments {
         .formatted(id, catalog.problems().isEmpty() ? "" : " (%s)".formatted(problems()));
   }
 
-  /// An error that names the last moment before a point, from a generation that does not reach it.
+  /// Builds an error that suggests the last restorable moment before a point. That moment is the
+  /// end of the newest generation that does not reach the point.
   ArchiveException before(LogPoint point, String why) {
     return all().reversed().stream()
         .filter(each -> each.last().point().isBefore(point))

@@ -1,6 +1,6 @@
 package io.quorate.archive.replay;
 
-/// Hears how far a replay is.
+/// Receives the progress and the warnings of a replay.
 public interface Progress {
   /// The parts of the work, in their order.
   enum Step {
@@ -9,7 +9,7 @@ public interface Progress {
     SNAPSHOT
   }
 
-  /// It is called often.
+  /// Reports the progress within a step. It is called often.
   ///
   /// @param done how many bytes of the step are done
   void onProgress(Step step, long done, long total);
@@ -17,6 +17,7 @@ public interface Progress {
   /// Something that the operator should know, although the work continues.
   void warn(String line);
 
-  /// The work continues without a damaged or missing file, so the command must not report success.
+  /// Reports a damaged or missing file. The work continues without it, so the command must not
+  /// report success.
   void onDamage(String line);
 }

@@ -24,13 +24,13 @@ public final class ReplayedGroup {
   private final WorkQueue work;
   private final TailReplay tail;
 
-  /// The era of the next entry. Only its members' batches take effect.
+  /// The era of the next entry. Only batches that a member of this era has proposed take effect.
   private Era era;
 
   private long lastRevision = Long.MAX_VALUE;
   private boolean isNamed;
 
-  /// The revisions before the commands of the last entry.
+  /// The revision of the store before each command of the last entry.
   private final NavigableSet<Long> commandStarts = new TreeSet<>();
 
   /// @param first the era of a store that has applied nothing; null for `default`, whose base
@@ -62,12 +62,13 @@ public final class ReplayedGroup {
     return tail.applied().index();
   }
 
-  /// Its restore has finished, or it has needed none.
+  /// Records that the group has its name: its restore has finished, or it needed none.
   void onNamed() {
     isNamed = true;
   }
 
-  /// Drops all commands after the one that reaches a revision, but none of the group's restore.
+  /// Makes the replay drop all commands after the one that reaches a revision. The commands that
+  /// restore the group are never dropped.
   void endAt(long revision) {
     lastRevision = revision;
   }
@@ -76,8 +77,8 @@ public final class ReplayedGroup {
     return isNamed && store.revision() >= lastRevision;
   }
 
-  /// The revision before the command of the last entry that has written a revision. One command of
-  /// a tree may write several. Empty if no command of that entry has written it.
+  /// The revision of the store before the command that wrote the given revision. One command of a
+  /// tree may write several revisions. Empty if no command of the last entry wrote it.
   OptionalLong revisionBefore(long written) {
     var start = commandStarts.lower(written);
     return start == null ? OptionalLong.empty() : OptionalLong.of(start);

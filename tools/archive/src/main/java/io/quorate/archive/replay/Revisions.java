@@ -27,7 +27,8 @@ final class Revisions {
   private final String name;
   private final long revision;
 
-  /// A line for each group that has had the revision, by its number.
+  /// For each group that has had the revision, the line that offers it to the operator, by the
+  /// group's number.
   private final Map<Integer, String> choices = new TreeMap<>();
 
   private @Nullable MomentId found;
@@ -57,8 +58,9 @@ final class Revisions {
     return generation.base().partOf(name).filter(part -> part.revision() <= revision).isPresent();
   }
 
-  /// Whether the name belongs to the same group from a base to the end of the following generation.
-  /// The log may learn of a new group only after the next base, which already has that group.
+  /// Whether the name is sure to belong to the same group from a base to the end of the following
+  /// generation. The following generation counts too, because the log may record a new group only
+  /// after the next base, which already has that group.
   boolean keepsItsGroup(Generation generation) {
     var log = generation.log();
     if (log == null || name.equals(GroupEntry.DEFAULT)) {
@@ -69,7 +71,8 @@ final class Revisions {
     return lastGroup == generation.files().firstEntry().getValue().head().lastGroup();
   }
 
-  /// The beginning of the next generation, after some that are skipped.
+  /// The point at which a later generation begins: the next one, after `skipped` generations are
+  /// left out.
   private LogPoint endOf(Generation generation, int skipped) {
     return catalog.generations().stream()
         .filter(each -> each.number() > generation.number())

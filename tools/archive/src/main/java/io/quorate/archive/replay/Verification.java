@@ -19,9 +19,10 @@ import org.jspecify.annotations.Nullable;
 
 /// Replays generations of an archive, and compares the result with the next base.
 public final class Verification {
-  /// The marks that were applied to one base, with the revisions that the cluster had there.
+  /// The range of marks that were replayed on one base, and whose revisions matched those of the
+  /// cluster.
   ///
-  /// @param lagMillis that of the last mark
+  /// @param lagMillis the lag of the last mark
   /// @param compared the number of groups whose whole state has matched that in the next base
   public record Interval(
       long generation, long from, long until, MomentId last, long lagMillis, int compared) {}
@@ -38,10 +39,10 @@ public final class Verification {
   private final List<Interval> intervals = new ArrayList<>();
   private final Set<String> problems = new LinkedHashSet<>();
 
-  /// The oldest intact base so far; null if there is none.
+  /// The oldest intact base that has been verified so far; null if there is none.
   private @Nullable Generation next;
 
-  /// Its groups by their numbers.
+  /// The state of each group in that base, by the group's number.
   private Map<Integer, Recorded> recorded = new TreeMap<>();
 
   private Verification(ArchiveReplay.Ports ports, Catalog catalog) {
@@ -49,8 +50,8 @@ public final class Verification {
     this.catalog = catalog;
   }
 
-  /// It begins with the newest generation. So an older one can also cover the log of a damaged
-  /// base.
+  /// Verifies the wanted generations, the newest first. In that order, the replay of an older
+  /// generation can also cover the log of a damaged base.
   ///
   /// @param isWanted takes the number of a generation
   public static Result of(ArchiveReplay.Ports ports, Catalog catalog, LongPredicate isWanted)
@@ -126,7 +127,8 @@ public final class Verification {
 
     @Override
     public void onOpened(ReplayedGroup group) {
-      // A replay cannot stop within an entry.
+      // A base that was taken within an entry cannot be compared, because a replay cannot stop
+      // there.
       if (isInBase && group.store().durableState().appliedCommands() == 0) {
         ofOwnBase.put(group.number(), new Recorded(group.applied(), group.hash()));
       }

@@ -5,8 +5,8 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.util.List;
 
-/// Port to the storage off the host. Thread-safe. An upload that is interrupted leaves the file in
-/// the bucket as it was.
+/// Port to the remote storage that holds the copy of an archive. Thread-safe. An upload that is
+/// interrupted leaves the file in the bucket as it was.
 public interface Bucket extends ReadableFiles {
   /// Creates or replaces a file with the first bytes of a stream.
   void put(String name, InputStream content, long length) throws IOException;

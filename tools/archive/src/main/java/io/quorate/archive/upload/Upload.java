@@ -23,8 +23,8 @@ import java.util.function.Consumer;
 /// Keeps a copy of an archive in a bucket, and expires the copy by generation.
 ///
 /// Its calls block. One thread repeats [#sendLog], and another one [#sendRest], so that a large
-/// base does not delay the newest marks. It never replaces a file with a shorter one, and deletes
-/// none because the directory has lost it.
+/// base does not delay the newest marks. It never replaces a file with a shorter one, and never
+/// deletes a file from the bucket just because the directory has lost it.
 public final class Upload {
   private final Archive local;
   private final Archive copy;
@@ -36,13 +36,15 @@ public final class Upload {
   /// The sizes of the files in the bucket, by their names. The lock of this object guards it.
   private final Map<String, Long> uploaded = new TreeMap<>();
 
-  /// The heads of the log files in both places. The same lock guards them.
+  /// The heads of the log files in the directory and in the bucket. The lock of this object guards
+  /// them too.
   private final NavigableMap<Long, FileHead> heads = new TreeMap<>();
 
   /// [#sendLog] uploads the log files from this one on, and [#sendRest] those before it.
   private volatile long tail;
 
-  /// The newest base in the bucket that has led to the end of the archive; 0 if none has.
+  /// The newest base in the bucket from which the end of the archive has been restorable; 0 if
+  /// there is none.
   private volatile long restorableBase;
 
   private long indexed;
@@ -80,7 +82,7 @@ public final class Upload {
   }
 
   /// Deletes the temporary files of interrupted uploads. A base that cannot be opened counts as
-  /// empty, so that it is uploaded again: 0.8.0 could leave one that is cut short.
+  /// empty, so that it is uploaded again. Version 0.8.0 could leave a truncated base.
   private void forgetInterrupted(Catalog ofCopy) throws IOException {
     var unusable = new TreeSet<>(uploaded(FileKind.BASE));
     ofCopy.generations().forEach(each -> unusable.remove(each.number()));
@@ -118,7 +120,8 @@ public final class Upload {
     return isRestorable(end, logs);
   }
 
-  /// The log may name a base that is not uploaded yet. Readers must not take that for a loss.
+  /// Puts an empty placeholder into the bucket for each base that is not uploaded yet. The log may
+  /// already name such a base, and readers must not take it for lost.
   private void announce(Set<Long> bases) throws IOException {
     for (long number : bases) {
       if (sizeOf(FileKind.BASE, number) < 0 && sizeOf(FileKind.PART, number) < 0) {
@@ -159,7 +162,7 @@ public final class Upload {
         send(FileKind.LOG, number, logSize);
         return true;
       }
-      // A base without its first log file would count as damage.
+      // A base is uploaded only after its first log file, or readers would report damage.
       var baseSize = bases.get(number);
       if (baseSize != null
           && sizeOf(FileKind.LOG, number) >= 0
@@ -208,7 +211,7 @@ public final class Upload {
   }
 
   /// Forgets the files that somebody else has deleted or shortened, so that they are uploaded
-  /// again. It belongs to the thread of [#sendRest].
+  /// again. Only the thread of [#sendRest] may call this.
   public void compareWithBucket() throws IOException {
     Map<String, Long> before;
     synchronized (this) {

@@ -23,21 +23,26 @@ import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// Keeps an archive up to date: writes a mark in each second, saves a new base when one is due, and
-/// deletes old generations. All generations of a chain share its log files, so the old generation
-/// continues while a new base is saved.
+/// Keeps an archive up to date: writes a mark (a restore point) every second, saves a new base (a
+/// snapshot of all groups) when one is due, and deletes old generations. A generation is a base and
+/// the log that follows it.
+///
+/// A chain is a series of log files without a gap in the entries. All generations of a chain share
+/// its log files, so the old generation continues while a new base is saved.
 public final class Archiver {
-  /// @param retentionMillis each moment of this time stays restorable
+  /// @param retentionMillis how far back in time every moment stays restorable
   /// @param baseMillis the longest time between two bases
   public record Settings(long retentionMillis, long baseMillis, Limits limits) {}
 
   /// @param fileMillis a log file is sealed at this age
   /// @param fileBytes a log file is sealed at this size
-  /// @param minLogBytes a log that has outgrown its base causes a new base only from this size on
+  /// @param minLogBytes a log that has grown larger than its base triggers a new base, but only if
+  ///   it is also larger than this
   public record Limits(long markMillis, long fileMillis, long fileBytes, long minLogBytes) {
     public static final Limits DEFAULT = new Limits(1_000, 60_000, 64 << 20, 256 << 20);
 
-    /// The newest log file is uploaded again whenever it has grown, so it should stay small.
+    /// The limits for an archive that is uploaded. The newest log file is uploaded again whenever
+    /// it has grown, so it should stay small.
     public static final Limits UPLOADED = new Limits(1_000, 60_000, 8 << 20, 256 << 20);
 
     /// The time between two listings of the directory.
@@ -46,7 +51,8 @@ public final class Archiver {
     }
   }
 
-  /// The pause after a base has failed. It doubles, because each attempt pauses the writes briefly.
+  /// The first pause after saving a base has failed. The pause doubles with each failure, because
+  /// each attempt briefly blocks the cluster's writes.
   private static final long FIRST_PAUSE_MILLIS = 1_000;
 
   private static final long MAX_PAUSE_MILLIS = 600_000;
@@ -93,10 +99,10 @@ public final class Archiver {
 
   /// Begins an archive, or continues the one that the files hold.
   ///
-  /// @param onOtherCluster takes the reason if the archive is not that of the cluster. The archiver
-  ///   has stopped then
-  /// @param onRemoved runs if the directory has lost the whole archive. The archiver has stopped
-  ///   then too
+  /// @param onOtherCluster is called with the reason if the archive belongs to another cluster than
+  ///   the one that answers. The archiver has already stopped by then
+  /// @param onRemoved runs if all files of the archive have disappeared from the directory. The
+  ///   archiver has already stopped by then
   Archiver(
       Archive archive,
       ArchiveFiles files,
@@ -164,7 +170,8 @@ public final class Archiver {
     return new LogReaders(source, loop, new Events(), null, loop.elapsed(), endedRevision);
   }
 
-  /// A clock that is behind the last mark has stepped. One that is ahead looks like a pause.
+  /// Creates readers that continue at the end of the existing archive. If the clock is behind the
+  /// last mark, it has stepped back. A step forward cannot be told from a pause of the command.
   private LogReaders readAfter(Stretch open) {
     long pause = clock.now() - open.until();
     if (pause <= -WallClock.MIN_STEP_MILLIS) {
@@ -178,18 +185,19 @@ public final class Archiver {
     return new LogReaders(source, loop, new Events(), open.positions(), markedAt, 0);
   }
 
-  /// The first call on the loop.
+  /// Starts archiving. This must be the first call on the loop.
   void start() {
     readers.start();
     tick();
   }
 
-  /// Whether it has changed the archive. It does so only for the archive's own cluster.
+  /// Whether this archiver has changed the archive. It writes only if the cluster that answers is
+  /// the archive's own.
   boolean hasWritten() {
     return hasWritten;
   }
 
-  /// Any thread may ask.
+  /// The latest status. Any thread may call this.
   Status status() {
     return status;
   }
@@ -209,7 +217,7 @@ public final class Archiver {
             end);
   }
 
-  /// Writes the entries that have arrived. No further call to the cluster begins.
+  /// Writes the entries that have arrived, and stops. No further call to the cluster begins.
   void stop() {
     if (!isStopped) {
       mark();
@@ -232,7 +240,8 @@ public final class Archiver {
 
   // The log
 
-  /// @return false if entries still wait
+  /// Writes the next mark, with the entries that have arrived since the last one.
+  /// @return false if no mark could be made or written, so that any entries still wait
   private boolean mark() {
     long step = clock.follow();
     if (step != 0) {
@@ -307,7 +316,8 @@ public final class Archiver {
     warn(what);
   }
 
-  /// All groups may fail at once, several times in a second.
+  /// Logs a warning, but at a limited rate, because all groups may fail at once, several times a
+  /// second.
   private void warn(String what) {
     if (loop.elapsed() >= nextWarningAt) {
       nextWarningAt = loop.elapsed() + WARNING_MILLIS;
@@ -370,7 +380,8 @@ public final class Archiver {
     }
   }
 
-  /// The chain continues, because the next base needs only the log files that follow it.
+  /// Asks for a new base if the inspection has found damage. The chain continues, because the next
+  /// base needs only the log files that follow it.
   private void onInspected(@Nullable String damage) {
     if (damage != null) {
       failures++;

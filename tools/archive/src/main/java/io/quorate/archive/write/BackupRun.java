@@ -22,15 +22,15 @@ import org.jspecify.annotations.Nullable;
 public final class BackupRun {
   /// Port to the locks in the directory.
   public interface Locks {
-    /// Holds a lock until the command ends. Throws if another command holds it. It creates the
-    /// directory and the lock again if they were removed.
+    /// Takes a lock and holds it until the command ends. Throws if another command holds it.
+    /// Creates the directory and the lock again if they were removed.
     void take(String name) throws IOException;
   }
 
   public static final String LOCK_SUFFIX = ".lock";
 
-  /// Guards an archive whose files have no prefix. 0.7.0 knows only this lock, and would overwrite
-  /// the log files of a second writer.
+  /// The lock for an archive whose files have no prefix. Version 0.7.0 knows only this lock, and
+  /// would overwrite the log files of a second writer.
   public static final String UNPREFIXED_LOCK = "lock";
 
   private static final long PAUSE_MILLIS = 1_000;
@@ -69,7 +69,8 @@ public final class BackupRun {
     this.suffix = suffix;
   }
 
-  /// The first call on the loop.
+  /// Asks the cluster for its id, and then opens its archive. This must be the first call on the
+  /// loop.
   ///
   /// This and later actions on the loop throw [UncheckedIOException] if no archive can be opened.
   public void start() {
@@ -138,7 +139,8 @@ public final class BackupRun {
     }
   }
 
-  /// Gives an id to an archive of 0.7.0. Its files keep their names, which have no prefix.
+  /// Gives the archive an id if version 0.7.0 wrote it without one. Its files keep their names,
+  /// which have no prefix.
   private Archive identified(Archive archive) throws IOException {
     if (archive.prefix().isEmpty()) {
       locks.take(UNPREFIXED_LOCK);
@@ -151,7 +153,8 @@ public final class BackupRun {
     return new Archive(id, "", files, compression);
   }
 
-  /// The new archive has another id, so a copy of the old one in a bucket stays as it is.
+  /// Begins a new archive after the files of the old one have disappeared. The new archive gets
+  /// another id, so a copy of the old one in a bucket stays as it is.
   private void onRemoved(Archive archive) {
     loop.warn("the files of the archive %s are gone, so a new one begins".formatted(archive.id()));
     failures = status().failures() + 1;
@@ -172,7 +175,7 @@ public final class BackupRun {
     }
   }
 
-  /// Any thread may ask.
+  /// The latest status. Any thread may call this.
   public Status status() {
     var present = archiver;
     return (present == null ? Status.NONE : present.status()).withFailures(failures);

@@ -17,7 +17,8 @@ import java.util.function.LongSupplier;
 public final class BaseWriter {
   private static final int FRAME_BYTES = 1 << 20;
 
-  /// The file is forced in steps, because one large flush would delay the marks.
+  /// The file is forced to disk after this many bytes, because one large flush at the end would
+  /// delay the marks.
   private static final long FORCE_BYTES = 32 << 20;
 
   private final Archive archive;
@@ -53,7 +54,7 @@ public final class BaseWriter {
     }
   }
 
-  /// The snapshot of a group is complete.
+  /// Ends the snapshot of a group, after all its bytes have been added.
   public void endSnapshot(String group) throws IOException {
     writeFrame();
     parts.add(
@@ -91,14 +92,14 @@ public final class BaseWriter {
     }
   }
 
-  /// All snapshots are complete.
+  /// Writes the index and makes the file durable, after all snapshots have ended.
   public void finish() throws IOException {
     append(
         new BaseIndex(archive.id().cluster(), time, parts).encodeAt(length, archive.compression()));
     file.force();
   }
 
-  /// Lets the next [#add] fail. The loop may call this at any time.
+  /// Makes the next [#add] fail. The loop may call this at any time.
   void abandon() {
     isAbandoned = true;
   }

@@ -18,7 +18,8 @@ import org.jspecify.annotations.Nullable;
 /// The complete generations of an archive. It deletes only whole ones, the oldest first, and never
 /// the last intact one.
 final class Generations {
-  /// @param ageMark its time as [Ages] counts it
+  /// @param ageMark the time of the base on the scale of [Ages], which leaves out steps of the
+  ///   clock
   record Base(long number, long time, long ageMark, long bytes) {}
 
   private final Archive archive;
@@ -37,8 +38,8 @@ final class Generations {
     this.files = files;
     this.loop = loop;
     for (var each : catalog.generations()) {
-      // The base was taken during its first log file. Its end keeps the generation before it
-      // longer.
+      // The base was taken while its first log file was written. Dating it at the end of that file
+      // errs on the side of keeping the previous generation longer.
       long ageMark = ages.beginningOf(each.number() + 1);
       bases.add(new Base(each.number(), each.from(), ageMark, each.baseBytes()));
       if (each.log() == null) {
@@ -56,7 +57,7 @@ final class Generations {
     return bases.peekLast();
   }
 
-  /// 0 if there is no base.
+  /// The number of the oldest base; 0 if there is no base.
   long oldestNumber() {
     return bases.isEmpty() ? 0 : bases.getFirst().number;
   }
@@ -83,7 +84,8 @@ final class Generations {
     return bases.stream().skip(1).filter(each -> !damaged.contains(each.number)).findFirst();
   }
 
-  /// Deletes the generations that no moment from an [age mark][Base#ageMark] on needs.
+  /// Deletes the generations that are not needed to restore any moment at or after `keptFrom`,
+  /// which is an [age mark][Base#ageMark].
   void trim(long keptFrom) throws IOException {
     while (secondIntact().filter(next -> next.ageMark <= keptFrom).isPresent()) {
       loop.info("the retention deletes generation " + bases.removeFirst().number);
@@ -91,7 +93,8 @@ final class Generations {
     deleteOlder();
   }
 
-  /// The newest writes are worth more than the oldest ones, so a full disk shortens the retention.
+  /// Deletes the oldest generation if a later one is intact. The newest writes are worth more than
+  /// the oldest ones, so a full disk shortens the retention.
   void makeRoom() throws IOException {
     if (secondIntact().isPresent()) {
       long dropped = bases.removeFirst().number;
@@ -102,8 +105,9 @@ final class Generations {
     }
   }
 
-  /// The bases go first, so that a crash leaves no generation without its log. The oldest one
-  /// becomes the marker that tells readers why files are missing, because a rename needs no space.
+  /// Deletes the files before the oldest generation that is kept. The bases go first, so that a
+  /// crash leaves no generation without its log. The oldest base is renamed to the marker that
+  /// tells readers why files are missing, because a rename needs no disk space.
   private void deleteOlder() throws IOException {
     var listing = files.list();
     long first = oldestNumber();

@@ -11,11 +11,12 @@ import org.jspecify.annotations.Nullable;
 
 /// Polls the log of one group, with one call at a time.
 final class GroupReader {
-  /// A busy group is read in few large calls, which cost its nodes less than many small ones.
+  /// The pause between two calls. With it, a busy group is read in a few large calls, which cost
+  /// its nodes less than many small ones.
   private static final long PAUSE_MILLIS = 200;
 
-  /// A call waits as long as its group has been idle, within these limits. A node that hangs is
-  /// noticed only after the wait.
+  /// A call waits for new entries for as long as its group has been idle, within these limits. A
+  /// node that hangs is noticed only after that wait.
   private static final long MIN_WAIT_MILLIS = 1_000;
 
   private static final long MAX_WAIT_MILLIS = 10_000;
@@ -25,10 +26,10 @@ final class GroupReader {
   private final Loop loop;
   private final int group;
 
-  /// Null until a node has told where the log ends.
+  /// How far the log has been read; null until a node has reported where the log ends.
   private @Nullable Position position;
 
-  /// Which node to ask. 0 leaves the choice to the client, and the following ones name each node.
+  /// Which node to ask. 0 leaves the choice to the client, and n selects the n-th node.
   private int turn;
 
   private int goneAnswers;
@@ -38,7 +39,8 @@ final class GroupReader {
   private boolean isBehind;
   private boolean isStopped;
 
-  /// The number of deleted groups that were known when the last barrier began; -1 before the first.
+  /// The number of deleted groups that were known when the last barrier (a linearizable read of the
+  /// log) began; -1 before the first barrier.
   private int barrierDeletions = -1;
 
   /// The applied index after that barrier.
@@ -74,12 +76,13 @@ final class GroupReader {
     return isBehind;
   }
 
-  /// When a replica last had no further entry.
+  /// The last time at which a replica reported that this reader had all its entries.
   long currentAt() {
     return currentAt;
   }
 
-  /// Whether it has read all that the group decided before this many deletions were known.
+  /// Whether this reader has all entries that its group decided before the given number of group
+  /// deletions was known.
   boolean hasPassed(int deletions) {
     return barrierDeletions == deletions && position != null && position.index() >= barrierIndex;
   }
@@ -112,7 +115,8 @@ final class GroupReader {
         this::onFailure);
   }
 
-  /// `default` never sleeps. Its short calls cause a mark in each second.
+  /// How long the next call waits for entries. The group `default` never sleeps, and always gets
+  /// the shortest wait, so that its answers cause a mark every second.
   private long waitMillis() {
     return group == ClusterPlan.DEFAULT_GROUP
         ? MIN_WAIT_MILLIS
@@ -132,7 +136,7 @@ final class GroupReader {
     loop.after(PAUSE_MILLIS, this::poll);
   }
 
-  /// @param deletions the number that was known when the call began
+  /// @param deletions the number of deleted groups that were known when the call began
   private void onResponse(ReadLogResponse response, int deletions) {
     if (isStopped || !all.isOwnCluster(response.getHeader())) {
       return;
@@ -146,7 +150,9 @@ final class GroupReader {
     }
   }
 
-  /// The node that has the entry may be out of reach for the one that has answered.
+  /// Handles the answer that the next entry is gone. It counts as a gap only after each node has
+  /// been asked, because the node that answered may be unable to reach one that still has the
+  /// entry.
   private void onGone() {
     isInDoubt = true;
     if (++goneAnswers > source.nodes()) {
@@ -188,7 +194,9 @@ final class GroupReader {
     loop.after(isBehind && hasMoved ? 0 : PAUSE_MILLIS, this::poll);
   }
 
-  /// A node cannot compare the checksum of an entry that its journal has dropped.
+  /// Whether two positions have the same index but different revisions, which reveals another log.
+  /// The checksum is not enough, because a node cannot compare it for an entry that its journal has
+  /// dropped.
   private static boolean contradicts(Position known, Position answered) {
     return known.index() == answered.index()
         && known.revision() != 0

@@ -20,7 +20,7 @@ final class Inspection {
   private static final long STEP_BYTES = 8 << 20;
   private static final int STEP_FILES = 100;
 
-  /// A rest is this many times as long as the pass before it.
+  /// The rest after a pass lasts this many times as long as the pass took.
   private static final int REST_FACTOR = 10;
 
   /// A file, and the size that it must have at least.
@@ -70,7 +70,7 @@ final class Inspection {
     return null;
   }
 
-  /// Checks the next frames, unless it rests.
+  /// Checks the next frames, unless the inspection is resting between two passes.
   ///
   /// @return a sentence about a damaged file; null if it has found none
   @Nullable String checkSomeFrames(Generations.Base base, LogWriter log) {

@@ -16,10 +16,11 @@ import org.jspecify.annotations.Nullable;
 
 /// Reads the logs of all groups for one chain, and collects their entries for the next mark.
 ///
-/// A deleted group takes its last entries with it, and other groups may depend on those. So a mark
-/// says that a group has [ended][Mark#ended] only after all other groups have passed a barrier.
+/// When a group is deleted, its last entries may never be read, and entries of other groups may
+/// depend on them. So a mark says that a group has [ended][Mark#ended] only after all other groups
+/// have been read up to a barrier (a linearizable read) that began after the deletion.
 final class LogReaders {
-  /// What the archiver has to know.
+  /// The events that the readers report to the archiver.
   interface Listener {
     /// Whether a response comes from the archived cluster. If not, the command ends.
     boolean isOwnCluster(ResponseHeader header);
@@ -35,12 +36,13 @@ final class LogReaders {
     void onMuchWaiting();
   }
 
-  /// The size of the entries that may wait for a mark, and of those that may be on their way.
+  /// The limit for the bytes of entries that wait for a mark, and also for those that calls in
+  /// flight may return.
   private static final int MAX_BYTES = 16 << 20;
 
   private static final int MIN_SHARE = 16 << 10;
 
-  /// A busy group is often behind for a shorter time.
+  /// A group counts as far behind after this time. A busy group is often behind for a shorter time.
   private static final long FAR_BEHIND_MILLIS = 2_000;
 
   private final Source source;
@@ -55,7 +57,8 @@ final class LogReaders {
   private long waitingBytes;
   private boolean hasNews;
 
-  /// Null until `default` has answered, in a new chain.
+  /// The positions at the last mark. In a new chain, this is null until the group `default` has
+  /// answered.
   private @Nullable Positions marked;
 
   /// The applied index of `default` that [#lastGroup] and [#isRestoring] come from; -1 at first.
@@ -82,7 +85,8 @@ final class LogReaders {
     this.endedRevision = endedRevision;
   }
 
-  /// Begins with `default`, so that no other group is read from a foreign cluster.
+  /// Starts to read the group `default`. The other groups follow after its answer, so that none of
+  /// them is read from a foreign cluster.
   void start() {
     read(
         ClusterPlan.DEFAULT_GROUP,
@@ -107,16 +111,18 @@ final class LogReaders {
     return requireNonNull(marked);
   }
 
-  /// Whether a base may begin now. It needs the position of each group, because a large group would
-  /// never be caught up if its reading began after the base. And it would lack a group that is
-  /// being restored, whose first entries may be in earlier files.
+  /// Whether a base may begin now. The log position of each group must be known, because the reader
+  /// of a large group would never catch up if it began after the base. And no group may be in the
+  /// middle of a restore, because the base would lack that group, whose first entries may be in
+  /// earlier log files.
   boolean allowBase() {
     return directoryIndex > 0
         && !isRestoring
         && readers.values().stream().allMatch(GroupReader::hasPosition);
   }
 
-  /// Whether a base would have writes that the next marks lack.
+  /// Whether the reader of some group lags so far that a new base would contain writes that the
+  /// next marks lack.
   boolean isFarBehind() {
     return readers.values().stream()
         .anyMatch(each -> each.isBehind() && loop.elapsed() - each.currentAt() > FAR_BEHIND_MILLIS);
@@ -126,8 +132,9 @@ final class LogReaders {
     return isRestoring;
   }
 
-  /// Null if no node has answered since the last mark. After a pause, no mark is made before it is
-  /// clear that no group has a gap, because the archive would seem to cover the pause.
+  /// Builds the next mark, or returns null if no node has answered since the last one. After a
+  /// pause, it also returns null until it is clear that no group has a gap, because the archive
+  /// would otherwise seem to cover the pause.
   @Nullable Mark nextMark(long time) {
     if (!hasNews
         || (!isMuchWaiting() && readers.values().stream().anyMatch(GroupReader::isInDoubt))) {
@@ -144,7 +151,7 @@ final class LogReaders {
         havePassed ? List.copyOf(deleted) : List.of());
   }
 
-  /// The result of [#nextMark] is written.
+  /// Records that the result of [#nextMark] has been written.
   void onMarked(Mark mark) {
     marked().add(mark);
     deleted.removeAll(mark.ended());
@@ -159,7 +166,8 @@ final class LogReaders {
     return waitingBytes >= MAX_BYTES / 2;
   }
 
-  /// False while the marks cannot be written.
+  /// Whether the readers may fetch more entries. It is false once entries have piled up because the
+  /// marks cannot be written.
   boolean hasRoom() {
     return waitingBytes < MAX_BYTES;
   }
@@ -169,7 +177,7 @@ final class LogReaders {
     return deletions;
   }
 
-  /// How many bytes a reader may ask for. Those that are behind share a budget of their own.
+  /// How many bytes a reader may ask for. The readers that are behind share a budget of their own.
   int shareOf(GroupReader reader) {
     long sharing =
         reader.isBehind()
@@ -240,7 +248,8 @@ final class LogReaders {
     listener.onFailure("cannot read the log of %s: %s".formatted(describe(group), why));
   }
 
-  /// A reader knows no names, because a name can pass to another group.
+  /// Names a group for a message, by its number. The readers do not know the names of groups,
+  /// because a name can pass to another group.
   static String describe(int group) {
     return group == ClusterPlan.DEFAULT_GROUP ? "the group default" : "group number " + group;
   }

@@ -26,7 +26,7 @@ final class LogWriter {
   private final ArchiveFiles files;
   private final Ages ages;
 
-  /// The durable bytes of the files of the present chain.
+  /// The durable length of each file of the present chain, by its number.
   private final NavigableMap<Long, Long> lengths = new TreeMap<>();
 
   /// The number of the newest file; 0 if there is none.
@@ -37,7 +37,7 @@ final class LogWriter {
 
   private long markedAt;
 
-  /// The steps of the clock that no file records yet.
+  /// The sum of the clock steps, in milliseconds, that no file records yet.
   private long step;
 
   /// Null unless marks may be appended to the newest file.
@@ -88,7 +88,7 @@ final class LogWriter {
     return chain != 0;
   }
 
-  /// The next file begins a new chain.
+  /// Ends the present chain, so that the next file begins a new one.
   void endChain() {
     chain = 0;
   }
@@ -97,7 +97,8 @@ final class LogWriter {
     step += millis;
   }
 
-  /// The time for the next mark. Between two steps of the clock, each mark has a time of its own.
+  /// The time for the next mark. Unless the clock steps, it is later than that of the previous
+  /// mark, so no two marks share a time.
   long timeOfNextMark(long now) {
     return hasChain() ? Math.max(now, markedAt + step + 1) : now;
   }
@@ -110,8 +111,8 @@ final class LogWriter {
         || markedAt - begunAt >= limits.fileMillis();
   }
 
-  /// Seals the present file, and begins the next one. A step of the clock needs [a file without
-  /// marks][Stretch.File#isStep] before that.
+  /// Seals the present file, and begins the next one. If the clock has stepped, it first writes
+  /// [a file without marks][Stretch.File#isStep], which records the step.
   void roll(LogHead.Origin origin, long newestBase, long now, Positions positions)
       throws IOException {
     if (step != 0 && hasChain()) {
@@ -137,7 +138,7 @@ final class LogWriter {
     markedAt = time;
   }
 
-  /// The mark is durable afterwards.
+  /// Appends a mark, and forces it to disk.
   void append(Mark mark) throws IOException {
     lengths.put(number, length() + write(Mark.CODEC.encode(mark)));
     markedAt = mark.time();

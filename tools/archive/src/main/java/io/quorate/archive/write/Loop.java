@@ -5,7 +5,7 @@ public interface Loop {
   /// The wall clock, in milliseconds since 1970. It may step.
   long now();
 
-  /// A monotonic clock in milliseconds. Any thread may ask.
+  /// A monotonic clock in milliseconds. Any thread may read it.
   long elapsed();
 
   void after(long millis, Runnable action);
@@ -14,6 +14,6 @@ public interface Loop {
 
   void warn(String line);
 
-  /// The command cannot continue.
+  /// Ends the command with an error, because it cannot continue.
   void fail(String why);
 }

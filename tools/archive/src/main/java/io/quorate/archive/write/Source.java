@@ -10,7 +10,8 @@ public interface Source {
   /// The number of nodes that can be asked.
   int nodes();
 
-  /// @param node counts the nodes, and wraps around; empty for any node
+  /// Reads the next entries of a group's log.
+  /// @param node the index of the node to ask, modulo the number of nodes; empty for any node
   /// @param failed takes the reason
   void read(
       OptionalInt node,

@@ -3,15 +3,16 @@ package io.quorate.archive.write;
 import io.quorate.archive.format.Archive;
 import org.jspecify.annotations.Nullable;
 
-/// The state of a running command, for its metrics and its upload. Times are milliseconds since
-/// 1970, and 0 if there is none.
+/// The state of a running `quorate backup run`, for its metrics and its upload. Times are
+/// milliseconds since 1970, and 0 if there is none.
 ///
-/// @param markTime all groups can be restored as they were at this time
+/// @param markTime the newest time to which all groups can be restored
 /// @param baseTime the time of the newest base
 /// @param bytes the size of the archive
-/// @param unverifiedMillis the age of the last moment that a verification has passed, or else of
-///   the archive
-/// @param end null until this command has written a moment that can be restored
+/// @param unverifiedMillis how much of the archive is unverified: the time from the point that the
+///   last successful verification reached to the newest mark. If no verification has succeeded, the
+///   time counts from the beginning of the archive
+/// @param end the newest moment that can be restored; null until this command has written one
 
 public record Status(
     long markTime,
@@ -41,9 +42,10 @@ public record Status(
 
   /// The newest moment that can be restored.
   ///
-  /// @param file the log file in which it ends
+  /// @param file the number of the log file that holds the moment's mark
   /// @param length the size of that file up to the moment
-  /// @param firstBase this base and each later one leads to the moment without known damage
-  /// @param elapsed the reading of [Loop#elapsed] up to which the moment has all writes
+  /// @param firstBase the number of the oldest base from which the moment can be restored without
+  ///   known damage. Each later base works too
+  /// @param elapsed a reading of [Loop#elapsed]. The moment contains all writes up to that time
   public record End(Archive archive, long file, long length, long firstBase, long elapsed) {}
 }

@@ -2,7 +2,8 @@ package io.quorate.archive.write;
 
 import java.util.function.LongSupplier;
 
-/// Reads the wall clock only when asked to, so that a step never goes unnoticed.
+/// The wall clock, derived from the monotonic clock. It adopts changes of the real wall clock only
+/// when asked to, so that a step never goes unnoticed.
 
 final class WallClock {
   /// A smaller change is followed silently, like the drift of the clock.
