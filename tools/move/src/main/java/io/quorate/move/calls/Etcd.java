@@ -25,7 +25,8 @@ import java.util.regex.Pattern;
 
 /// The etcd from which the data move.
 public final class Etcd implements AutoCloseable {
-  /// Each read may name any key. This one is unlikely to have a value.
+  /// The lowest possible key. It also serves the reads for which any key will do, because it is
+  /// unlikely to have a value.
   public static final ByteString FIRST_KEY = ByteString.copyFrom(new byte[1]);
 
   /// How long a page of keys may take, on either side.
@@ -62,7 +63,8 @@ public final class Etcd implements AutoCloseable {
     return cluster;
   }
 
-  /// Quorate may have taken over the address, so each answer is checked.
+  /// Fails if an answer comes from another cluster. Each answer is checked, because Quorate may
+  /// have taken over the address.
   public void check(MemberClient member, ResponseHeader header) {
     if (cluster == 0) {
       cluster = header.getClusterId();
@@ -77,7 +79,8 @@ public final class Etcd implements AutoCloseable {
     return members.atOne(this::revisionAt);
   }
 
-  /// The newest revision. Afterwards, the member has applied all that etcd had committed.
+  /// Reads the newest revision with a linearizable read. Afterwards, the member has applied all
+  /// that etcd had committed.
   public long revisionAt(MemberClient member) {
     return count(member, 0).getHeader().getRevision();
   }
@@ -145,8 +148,9 @@ public final class Etcd implements AutoCloseable {
     }
   }
 
-  /// Counts the times at which etcd may have been restored: no member has answered, or the Raft log
-  /// has become shorter. A restored etcd has the same id, and may have a higher revision.
+  /// Counts the occasions on which etcd may have been restored from a backup: no member has
+  /// answered, or the Raft log has become shorter. The cluster id and the revision cannot show
+  /// that, because a restored etcd has the same id, and may have a higher revision.
   public int interruptions() {
     long index = atCurrentMember(MemberClient::status).getRaftIndex();
     long outage = members.lastOutage();
@@ -191,8 +195,9 @@ public final class Etcd implements AutoCloseable {
     return response.getMembersList();
   }
 
-  /// Also calls the present members from now on, so that a command outlasts the replacement of all
-  /// members that the operator has named. It never changes from TLS to plain text.
+  /// Adds etcd's current members to those that are called, so that a command survives the
+  /// replacement of all members that the operator has named. It never changes from TLS to plain
+  /// text.
   public void findMembers() {
     var named = members.side().settings.urls();
     members.useAlso(
@@ -210,8 +215,8 @@ public final class Etcd implements AutoCloseable {
     return alarmsIn(atCurrentMember(MemberClient::status));
   }
 
-  /// The status has the alarms as text. The call that lists them would enter the Raft log, and
-  /// would need a quorum.
+  /// Parses the alarms from the error texts of a status. The call that lists alarms is avoided,
+  /// because it would enter the Raft log, and would need a quorum.
   public static List<AlarmMember> alarmsIn(StatusResponse status) {
     return status.getErrorsList().stream()
         .flatMap(error -> ALARM.matcher(error).results())

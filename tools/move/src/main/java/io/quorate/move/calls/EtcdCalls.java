@@ -7,12 +7,12 @@ import io.quorate.api.TxnRequest;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// All that a move may send to etcd. [MemberClient] refuses anything else.
+/// The list of all calls that a move may send to etcd. [MemberClient] refuses anything else.
 ///
-/// A member that cannot apply an entry of the Raft log crashes, and so does each restart of it. So
-/// a call that enters the log must be known to etcd 3.4, whichever version the called member has.
-/// That rules out `Auth/AuthStatus`. `docs/guides/move-a-running-etcd.md` lists what each call
-/// costs.
+/// A member of etcd that cannot apply an entry of the Raft log crashes, and crashes again at each
+/// restart. So a call that enters the log must be known to etcd 3.4, whichever version the called
+/// member has. That rules out `Auth/AuthStatus`. `docs/guides/move-a-running-etcd.md` lists what
+/// each call costs.
 public final class EtcdCalls {
   /// The calls that only read, and leave no entry in the Raft log.
   public static final List<String> READS =

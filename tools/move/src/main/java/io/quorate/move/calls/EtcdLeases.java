@@ -11,7 +11,7 @@ import java.util.TreeSet;
 
 /// Reads the leases of etcd. Its watches do not report them.
 public final class EtcdLeases {
-  /// Each lease needs a call of its own.
+  /// How many calls run in parallel. Each lease needs a call of its own.
   private static final int CALLS_AT_ONCE = 256;
 
   private EtcdLeases() {}
@@ -26,8 +26,8 @@ public final class EtcdLeases {
     return ids;
   }
 
-  /// @param known TTLs that need no call. A client may have granted such an id again with another
-  ///   TTL, so the cut-over passes none
+  /// @param known TTLs by lease id, which are taken without a call. A client may have granted such
+  ///   an id again with another TTL, so the cut-over passes an empty map
   /// @return the granted TTL of each lease, by its id
   public static Map<Long, Long> read(Etcd etcd, MemberClient member, Map<Long, Long> known) {
     var ttls = new TreeMap<Long, Long>();

@@ -37,8 +37,8 @@ public final class EtcdUsers {
     });
   }
 
-  /// Whether a member has other users than those of an earlier state. It needs no quorum to show a
-  /// change that its metric counts.
+  /// Whether the users at a member differ from an earlier state. A change that the member's metric
+  /// counts is found even without a quorum.
   public static boolean haveChanged(MemberClient member, State known) {
     if (known.isListed) {
       return hashOfList(member) != known.hash;
@@ -75,7 +75,8 @@ public final class EtcdUsers {
         .getLong();
   }
 
-  /// Tries a login without a name, which fails before it enters the Raft log.
+  /// Whether authentication is on. It tries a login without a name, which fails before it enters
+  /// the Raft log.
   public static boolean isEnabled(MemberClient member) {
     try {
       var _ =

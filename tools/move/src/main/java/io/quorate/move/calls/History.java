@@ -48,7 +48,7 @@ public record History(Position from, List<KeyChange> changes, Position to) {
       return to;
     }
 
-    /// Ignores a change that it has had.
+    /// Adds a change, unless its position has already been passed.
     public void add(KeyChange change) {
       var position = Position.of(change.version());
       if (!position.isAfter(to)) {
@@ -63,7 +63,7 @@ public record History(Position from, List<KeyChange> changes, Position to) {
       to = position;
     }
 
-    /// No change up to this position is missing.
+    /// Declares that no change up to this position is missing.
     public void reach(Position position) {
       to = position.isAfter(to) ? position : to;
     }

@@ -28,7 +28,8 @@ import java.util.function.Function;
 /// The Java client does not fit here, because a move needs calls at one member, and fields that the
 /// client hides.
 public final class MemberClient implements AutoCloseable {
-  /// A new token may have expired, or be outdated by a change of users, before its first use.
+  /// How often one call may log in. Once is not enough, because a new token may expire, or be
+  /// outdated by a change of users, before its first use.
   private static final int MAX_LOGINS = 3;
 
   private final Side side;
@@ -64,7 +65,8 @@ public final class MemberClient implements AutoCloseable {
     if (side.isEtcd) {
       requests.forEach(request -> EtcdCalls.require(method, request));
     } else if (method.getFullMethodName().startsWith("etcdserverpb.")) {
-      // If the URL led to etcd, the call could change its users. etcd refuses this call.
+      // If the URL led to etcd, the real call could change etcd's users. So a call that only
+      // Quorate accepts goes first.
       var _ = call(EtcdMoveGrpc.getStateMethod(), MoveStateRequest.getDefaultInstance());
     }
     return withLogin(token -> link.call(method, requests, headersWith(token), timeout));
@@ -143,7 +145,8 @@ public final class MemberClient implements AutoCloseable {
     }
   }
 
-  /// Without a token, the name in the client certificate counts as the user.
+  /// Whether a login may cure a failure. A call without a token can fail with an unknown user,
+  /// because the name in the client certificate then counts as the user.
   private static boolean needsLogin(MoveException e, String token) {
     return e.is(
             Failure.INVALID_TOKEN, Failure.OLD_TOKEN, Failure.USER_EMPTY, Failure.PERMISSION_DENIED)

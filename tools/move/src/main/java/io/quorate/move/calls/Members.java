@@ -17,7 +17,7 @@ import java.util.stream.Stream;
 /// The members of one side. Work goes to the member that has answered last, and to the others if it
 /// fails. So all work must be safe to repeat. Two threads may use this class.
 public final class Members implements AutoCloseable {
-  /// Outlasts an election, and the restart of a member.
+  /// How long failed work is retried. This outlasts an election, and the restart of a member.
   public static final Duration PATIENCE = Duration.ofSeconds(20);
 
   /// The pause after all members have failed.
@@ -30,7 +30,8 @@ public final class Members implements AutoCloseable {
   private volatile int current;
   private volatile long lastOutage;
 
-  /// Until then, a failure is more likely a wrong option than a fault, and is reported at once.
+  /// Whether any member has ever answered. Until then, a failure is more likely a wrong option than
+  /// a fault, and is reported at once.
   private volatile boolean hasAnswered;
 
   /// @param headers the metadata of each call
@@ -45,8 +46,8 @@ public final class Members implements AutoCloseable {
     return side;
   }
 
-  /// Uses these members after those that the operator has named, in place of those of the last
-  /// call.
+  /// Sets the discovered members, which are tried after those that the operator has named. They
+  /// replace those of the previous call of this method.
   void useAlso(List<Url> found) {
     var before = connections;
     connections =
@@ -69,7 +70,7 @@ public final class Members implements AutoCloseable {
     return connections;
   }
 
-  /// Changes whenever no member has answered.
+  /// The last time at which no member answered.
   long lastOutage() {
     return lastOutage;
   }
@@ -114,12 +115,14 @@ public final class Members implements AutoCloseable {
     }
   }
 
-  /// Another cluster may have got the address of a former member.
+  /// Whether a member has refused the login. The other members are still tried, because another
+  /// cluster may have got the address of a former member.
   private static boolean refusesLogin(MoveException e) {
     return e.is(Failure.AUTH_FAILED, Failure.PERMISSION_DENIED, Failure.USER_EMPTY);
   }
 
-  /// Prefers an answer to silence, and an answer that may pass to a refused login.
+  /// Picks the failure to report. It prefers an answer to silence, and a transient error to a
+  /// refused login.
   private static MoveException mostTelling(List<MoveException> failures) {
     return Collections.max(
         failures,
@@ -127,7 +130,8 @@ public final class Members implements AutoCloseable {
             .thenComparing(each -> each.isTransient() && !isLasting(each)));
   }
 
-  /// Such a member will not serve the call soon, so its failure says little about the others.
+  /// Whether the member will not serve the call soon. Its failure then says little about the other
+  /// members.
   private static boolean isLasting(MoveException e) {
     return e.is(Failure.NOT_FOR_LEARNER, Failure.UNKNOWN_METHOD);
   }

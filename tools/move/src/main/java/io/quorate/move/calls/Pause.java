@@ -13,8 +13,8 @@ import java.util.TreeMap;
 /// Stops the writes of etcd with the alarm `CORRUPT`, which also stops the expiry of leases, and
 /// survives restarts.
 ///
-/// Each attempt raises the alarm for a member id of its own. So it cannot be taken for a real one,
-/// and an attempt that ends late cannot lift the pause of the next one.
+/// Each attempt raises the alarm for a made-up member id of its own. So the alarm cannot be taken
+/// for a real one, and an attempt that ends late cannot lift the pause of the next one.
 public record Pause(Etcd etcd, long id) {
   /// The first half of each id: "quor" in ASCII.
   private static final long MARK = 0x71756f72L;
@@ -24,7 +24,7 @@ public record Pause(Etcd etcd, long id) {
   /// @param leases the TTL of each lease, by its id
   public record Frozen(long revision, Map<Long, Long> leases) {}
 
-  /// @param token that of the move in the phase `PAUSED`
+  /// @param token the token that the move has in the phase `PAUSED`
   public static Pause of(Etcd etcd, long token) {
     return new Pause(etcd, MARK << Integer.SIZE | Integer.toUnsignedLong((int) token));
   }
@@ -52,8 +52,8 @@ public record Pause(Etcd etcd, long id) {
         .toList();
   }
 
-  /// Reads the leases at the member that has applied the alarm, because no member waits for the
-  /// others before it lists them.
+  /// Raises the alarm, and returns the frozen state. The leases are read at the member that has
+  /// applied the alarm, because a member lists its leases without catching up with the others.
   public Frozen begin() {
     return etcd.atCurrentMember(member -> {
       var _ = change(member, AlarmRequest.AlarmAction.ACTIVATE);
@@ -65,7 +65,7 @@ public record Pause(Etcd etcd, long id) {
     var _ = etcd.atCurrentMember(member -> change(member, AlarmRequest.AlarmAction.DEACTIVATE));
   }
 
-  /// @param member has just shown the right cluster id
+  /// @param member a member that has just answered with the right cluster id
   private AlarmResponse change(MemberClient member, AlarmRequest.AlarmAction action) {
     return member.call(
         MaintenanceGrpc.getAlarmMethod(),

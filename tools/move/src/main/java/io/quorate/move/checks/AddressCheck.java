@@ -32,7 +32,8 @@ record AddressCheck(Side etcd, Target target, List<NodeFacts> nodes, Findings fi
     return Url.parse(url).filter(each -> each.path().equals(path())).isPresent();
   }
 
-  /// Several nodes may take over the same loopback address, each on its own host.
+  /// Checks that some node takes over an old URL of etcd. All nodes are looked at, because several
+  /// may take over the same loopback address, each on its own host.
   private void checkSuccessor(Url old) {
     boolean isTaken = false;
     for (var node : nodes) {

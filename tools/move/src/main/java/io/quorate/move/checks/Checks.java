@@ -21,7 +21,7 @@ import java.util.TreeSet;
 
 /// Everything that can be checked before a cut-over. The checks change nothing in etcd.
 public final class Checks {
-  /// More names would make a line unreadable.
+  /// The most user names that a finding lists. More would make its line unreadable.
   private static final int MAX_NAMES = 10;
 
   private static final String AUTHENTICATION_IS_OFF =
@@ -64,8 +64,8 @@ public final class Checks {
     return findings;
   }
 
-  /// The checks before the first copy. A group that follows serves no keys, but a backup of all
-  /// groups contains them, so the nodes must already keep out whom etcd keeps out.
+  /// Runs the checks before the first copy: the nodes must already refuse the clients that etcd
+  /// refuses. A group that follows etcd serves no keys, but a backup of all groups contains them.
   public Findings beforeCopy() {
     if (!target.isDefault()
         && etcd.atCurrentMember(EtcdUsers::isEnabled)
@@ -119,7 +119,8 @@ public final class Checks {
     }
   }
 
-  /// A group without an owner has the users of the cluster, so those of etcd are not copied.
+  /// Compares the authentication of both sides, for a group other than `default`. A group without
+  /// an owner uses the users of the cluster, so those of etcd are not copied.
   private void checkLogins() {
     boolean isOnInEtcd = etcd.atCurrentMember(EtcdUsers::isEnabled);
     boolean isOnInQuorate = QuorateUsers.isEnabled(target.members());
@@ -144,7 +145,8 @@ public final class Checks {
     }
   }
 
-  /// A program keeps its login across the cut-over only if it uses the full name already.
+  /// Reports the users that have no counterpart `NAME@GROUP` in etcd. A program keeps its login
+  /// across the cut-over only if it already uses that full name.
   private void checkFullNames() {
     var names = new UserListing(etcd.members()::call).names();
     var renamed =

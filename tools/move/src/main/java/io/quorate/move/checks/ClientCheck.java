@@ -20,8 +20,11 @@ import java.util.Collections;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Compares what clients meet at the members of etcd and at the nodes: who is admitted, the limits,
-/// and the APIs. etcd reports few of its flags, so the check tries them with calls that only read.
+/// Checks that Quorate's nodes will treat clients as etcd's members do. It compares whether a
+/// client needs a certificate, the limits of requests, the storage quota, and the APIs that are
+/// served.
+///
+/// etcd reports few of its flags, so the check finds their effects with calls that only read.
 ///
 /// @param voters the addresses of all members that serve clients, because their flags may differ
 record ClientCheck(
@@ -39,7 +42,9 @@ record ClientCheck(
     attempt("the APIs in use", Risk.UNCHECKED, this::checkApis);
   }
 
-  /// @param risk null if a difference would only make calls fail
+  /// Runs one check, and reports it as not compared if it cannot be completed.
+  /// @param risk the risk of leaving the check out; null if a difference would only make calls
+  ///   fail, so that a warning is enough
   private void attempt(String subject, @Nullable Risk risk, Runnable check) {
     try {
       if (voters.isEmpty() || nodes.isEmpty()) {
@@ -59,7 +64,8 @@ record ClientCheck(
     compareAdmission(etcd, voters.stream().map(OldAddress::url).toList(), quorate, nodes, findings);
   }
 
-  /// One URL of etcd that demands a certificate counts, because the others may be local ones.
+  /// Compares whether both sides admit clients without a certificate. etcd counts as demanding one
+  /// if any of its URLs does, because its other URLs may be local ones.
   static void compareAdmission(
       Side etcd, List<Url> urls, Side quorate, List<NodeFacts> nodes, Findings findings) {
     boolean etcdAdmits = urls.stream().allMatch(url -> admitsStrangers(etcd, url));
@@ -91,7 +97,8 @@ record ClientCheck(
     }
   }
 
-  /// A server that has just gone down must not count as one that refuses.
+  /// Whether a server admits clients without a certificate. After a refusal, this tries again with
+  /// the certificate, because a server that has just gone down must not count as one that refuses.
   private static boolean admitsStrangers(Side side, Url url) {
     if (side.refusal(url, url.host(), false).isEmpty()) {
       return true;
@@ -126,8 +133,8 @@ record ClientCheck(
     }
   }
 
-  /// etcd counts the operations, but never runs them, because a transaction without a condition
-  /// succeeds.
+  /// A transaction that tests the limit of operations. They are in its failure branch, so etcd
+  /// counts them but never runs them: a transaction without a condition always succeeds.
   private static TxnRequest transactionOf(int operations) {
     var read =
         RequestOp.newBuilder().setRequestRange(RangeRequest.newBuilder().setKey(Etcd.FIRST_KEY));
@@ -159,7 +166,8 @@ record ClientCheck(
     return false;
   }
 
-  /// The smallest quota counts in etcd, because its member raises the alarm for all.
+  /// Warns of nodes whose quota is below etcd's. The smallest quota among etcd's members counts,
+  /// because that member raises the alarm for the whole cluster.
   private void checkQuota() {
     long ofEtcd = voters.stream().mapToLong(ClientCheck::quotaOf).min().orElseThrow();
     var smaller = nodes.stream().filter(node -> node.quota() > 0 && node.quota() < ofEtcd).toList();
@@ -173,7 +181,8 @@ record ClientCheck(
     }
   }
 
-  /// Before 3.6, the status lacks the quota. A negative one means no limit.
+  /// The quota of a member in bytes. Before etcd 3.6, the status lacks it, so it is read from the
+  /// metrics. A negative quota means no limit.
   private static long quotaOf(OldAddress member) {
     long quota = member.status().getDbSizeQuota();
     if (quota == 0) {
@@ -184,7 +193,8 @@ record ClientCheck(
     return quota < 0 ? Long.MAX_VALUE : quota;
   }
 
-  /// Quorate has all of etcd's gRPC calls that clients need, but no v2 API.
+  /// Looks for keys in etcd's v2 API, and for nodes that lack the JSON gateway. The gRPC calls need
+  /// no check, because Quorate has all that clients need. It has no v2 API.
   private void checkApis() {
     int before = findings.count();
     for (var member : voters) {

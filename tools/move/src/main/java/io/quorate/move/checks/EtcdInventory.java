@@ -16,15 +16,15 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 
 /// Accounts for each member of etcd by its id. Either the member was seen at an address, where a
-/// cut-over waits for its end, or the operator has named it as one that can never serve again.
+/// cut-over waits for it to stop, or the operator has declared that it can never serve again.
 ///
 /// The advertised URLs alone would not do. By default, all members advertise `localhost`.
 public final class EtcdInventory implements AutoCloseable {
-  /// What the operator has named.
+  /// The members and URLs that the operator has told the command to ignore.
   ///
   /// @param members names, or ids in hexadecimal
-  /// @param urls each counts as naming a member if that member advertises no other URL, and if no
-  ///   other member advertises it
+  /// @param urls URLs to ignore. Such a URL also stands for a member if that member advertises no
+  ///   other URL, and if no other member advertises it
   public record Ignored(List<String> members, List<String> urls) {}
 
   /// An address at which a member was seen.
@@ -119,7 +119,8 @@ public final class EtcdInventory implements AutoCloseable {
         .toList();
   }
 
-  /// A member that was removed may still answer, and then counts too.
+  /// Probes a URL, and records the member that answers there. A member that was removed from etcd
+  /// may still answer, and then counts too.
   ///
   /// @return why no member was seen at the URL
   private Optional<String> look(String text) {
@@ -147,8 +148,9 @@ public final class EtcdInventory implements AutoCloseable {
     }
   }
 
+  /// Adds the finding for one member: it was seen, it is ignored, or it cannot be seen.
   /// @param advertised the URLs of the member that were tried
-  /// @param errors loses those that a problem mentions
+  /// @param errors the error of each URL that failed. Those that this finding covers are removed
   private void account(
       long id,
       List<String> advertised,
@@ -225,7 +227,8 @@ public final class EtcdInventory implements AutoCloseable {
       names.put(id, words[2]);
       Url.parse(words[0]).ifPresent(url -> watch(new OldAddress(url, migration), id));
     }
-    // The ignored URLs cannot be checked, because the first command has not stored its own.
+    // The ignored URLs cannot be validated here, because the first command did not store the URLs
+    // that it knew.
     requireKnownMembers();
   }
 

@@ -8,7 +8,8 @@ import java.util.stream.Stream;
 
 /// What the checks before a cut-over have found.
 ///
-/// @param passed only what was checked. What could not be checked is a warning or a problem
+/// @param passed the checks that ran and passed. A check that could not run is a warning or a
+///   problem
 /// @param problems each forbids the cut-over
 /// @param accepted the risks whose findings are only warnings
 @SuppressWarnings("AnnotateFormatMethod") // the module does not depend on those annotations
@@ -30,7 +31,8 @@ public record Findings(
     problems.add(String.format(Locale.ROOT, format, values));
   }
 
-  /// A finding that widens access or leaves data behind.
+  /// Adds a finding that widens access or leaves data behind. It is a problem, unless the operator
+  /// has accepted its risk.
   void risk(Risk risk, String format, Object... values) {
     var finding = String.format(Locale.ROOT, format, values);
     if (accepted.contains(risk)) {

@@ -18,7 +18,7 @@ import java.util.stream.Stream;
 
 /// What a node of Quorate has said about itself.
 ///
-/// @param urls those that it advertises, first those with TLS
+/// @param urls the URLs that it advertises, those with TLS first
 /// @param quota in bytes, for the group of the move
 /// @param hasGateway whether it serves the API as JSON
 record NodeFacts(
@@ -44,8 +44,9 @@ record NodeFacts(
     return nodes;
   }
 
-  /// Prefers a URL with TLS, where the certificate of the node can be seen. A node may also
-  /// advertise URLs that it has not taken over yet.
+  /// Asks one node, at the first of its URLs that answers. URLs with TLS are tried first, because
+  /// they show the node's certificate. A node may also advertise URLs that it has not taken over
+  /// yet.
   private static NodeFacts ask(Member member, Target target) {
     var urls =
         Url.parseAll(member.getClientURLsList()).stream()
@@ -75,7 +76,8 @@ record NodeFacts(
     return Url.parseAll(report.getUrlsList()).stream().anyMatch(each -> each.port() == url.port());
   }
 
-  /// The gateway refuses this request because of its method. Without it, the path is unknown.
+  /// Whether a server has the JSON gateway. The gateway refuses this request because of its HTTP
+  /// method, whereas a server without the gateway answers 404.
   static boolean hasGateway(MemberClient server) {
     return server.get("/v3/maintenance/status").status() != 404;
   }

@@ -15,7 +15,7 @@ public final class OldAddress implements AutoCloseable {
   public enum Holder {
     /// Connections are refused.
     NOBODY,
-    /// A member of the etcd of the move.
+    /// A member of the etcd cluster that is being moved.
     ETCD,
     QUORATE,
     ANOTHER_CLUSTER,
@@ -44,7 +44,7 @@ public final class OldAddress implements AutoCloseable {
     return connection;
   }
 
-  /// What etcd has told the last [#probe] that has reached it.
+  /// The status that etcd returned to the last [#probe] that reached it.
   public StatusResponse status() {
     return status;
   }
@@ -54,9 +54,10 @@ public final class OldAddress implements AutoCloseable {
     return lastError;
   }
 
-  /// Also keeps a stream open at etcd. An etcd that shuts down closes its port first, and serves
-  /// its open streams for some more seconds. The stream also stays with etcd if the address moves
-  /// to Quorate.
+  /// Finds out who answers at the URL. If it is etcd, this also keeps a stream open there to see
+  /// when etcd has really stopped: an etcd that shuts down closes its port first, and serves its
+  /// open streams for some more seconds. The stream also stays connected to etcd if the address
+  /// moves to Quorate.
   public Holder probe() {
     try {
       var answer = connection.status();

@@ -1,4 +1,5 @@
-/// The dry run: finds the members of etcd, and compares what clients will meet on both sides.
+/// The dry run: finds the members of etcd, and checks that Quorate will treat their clients as they
+/// do.
 @NullMarked
 package io.quorate.move.checks;
 

@@ -16,18 +16,20 @@ import java.util.Optional;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
-/// The result of a comparison of all keys. The hashes of both sides are of no use for it, because
-/// they differ.
+/// The result of comparing all keys of etcd and of the group. The hashes that both sides offer
+/// cannot be used for that, because they differ even for equal keys.
 ///
 /// @param keys the number of equal keys before the first difference
 public record Comparison(long revision, long keys, Optional<String> difference) {
   /// How often a compaction may overtake the comparison of one page.
   private static final int MAX_COMPACTIONS = 3;
 
-  /// Each page of the group sets the range of the read at etcd, because etcd walks through all keys
-  /// of a range, whatever the limit is. After a compaction, the remaining pages are compared at a
-  /// later revision. The earlier pages are still equal then, because the group takes etcd's
-  /// changes.
+  /// Compares both sides page by page. Each page is read from the group first, and its key range
+  /// bounds the read at etcd, because etcd walks through all keys of a range, whatever the limit
+  /// is.
+  ///
+  /// After a compaction, the remaining pages are compared at a later revision. The earlier pages
+  /// are still equal then, because the group applies etcd's changes.
   ///
   /// @param revisions gives a revision that the group has
   public static Comparison of(Etcd etcd, Target target, LongSupplier revisions, ProgressLog log) {
@@ -77,7 +79,7 @@ public record Comparison(long revision, long keys, Optional<String> difference) 
     return index < page.size() ? page.get(index) : null;
   }
 
-  /// Shows no value, because it may be a secret.
+  /// Describes a difference. The text shows no value of a key, because it may be a secret.
   private static String describe(
       @Nullable KeyValue expected, @Nullable KeyValue found, ProgressLog log) {
     if (expected == null || (found != null && isBefore(found, expected))) {

@@ -33,7 +33,7 @@ final class Downloads {
     return rest.isNegative() ? Duration.ZERO : rest;
   }
 
-  /// The snapshot has all that etcd has written before this call.
+  /// Downloads a snapshot, which contains everything that etcd wrote before this call.
   Scratch.Snapshot next() {
     var member = migration.etcd().atCurrentMember(each -> each);
     var clock = migration.clock();

@@ -25,7 +25,8 @@ public final class Feeder implements AutoCloseable {
   private final Clock clock;
   private final Tail tail;
 
-  /// The group is waiting for this revision, and has taken no change since that time.
+  /// The revision that the group has to reach. The next field is the time since which the group has
+  /// waited for it without getting a change.
   private long awaited;
 
   private long awaitedSince;
@@ -65,7 +66,7 @@ public final class Feeder implements AutoCloseable {
     awaited = revision;
   }
 
-  /// Passes on all that etcd has now.
+  /// Passes on all changes up to etcd's current revision.
   ///
   /// @return the revision that the group has then
   public long catchUp() {
@@ -81,7 +82,8 @@ public final class Feeder implements AutoCloseable {
     }
   }
 
-  /// @param revision was read at etcd after the state of the group
+  /// Fails if etcd is behind the copy in the group.
+  /// @param revision a revision of etcd that was read after the state of the group
   void requireNotBehind(long revision) {
     long copied = target.state().position().revision();
     if (revision < copied) {
@@ -91,7 +93,8 @@ public final class Feeder implements AutoCloseable {
     }
   }
 
-  /// Passes on what the watch does not tell. This is also the sign of life that `status` shows.
+  /// Passes on what the watch does not report: the leases and the compacted revision. This call is
+  /// also the heartbeat that `status` shows.
   void report() {
     var known = target.refresh();
     long revision = etcd.revision();

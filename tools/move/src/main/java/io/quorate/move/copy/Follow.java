@@ -21,18 +21,19 @@ import java.time.Duration;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
 
-/// Keeps the group equal to etcd until the group opens. It only reads from etcd, and ends only for
-/// a cause that needs a person.
+/// Copies etcd into the group, and keeps the copy up to date until a cut-over opens the group to
+/// clients. It only reads from etcd, and fails only for a cause that an operator has to resolve.
 public final class Follow {
   private static final Duration REPORT_INTERVAL = Duration.ofSeconds(2);
 
-  /// The pause between two looks at the members and users of etcd.
+  /// The pause between two checks of etcd's members and users.
   private static final Duration LOOK_INTERVAL = Duration.ofSeconds(10);
 
-  /// The same if the users must be listed, because that burdens etcd's log.
+  /// The pause between those checks if the users must be listed. It is longer, because listing them
+  /// adds entries to etcd's Raft log.
   private static final Duration LISTING_INTERVAL = Duration.ofMinutes(1);
 
-  /// The pause after a failure, and between two looks at a cut-over.
+  /// The pause after a failure, and between two polls while a cut-over runs.
   private static final Duration PAUSE = Duration.ofSeconds(1);
 
   private final Migration migration;
@@ -56,7 +57,7 @@ public final class Follow {
     this.downloads = new Downloads(migration);
   }
 
-  /// Tries all options before a group is taken for good.
+  /// Checks the options against both sides before a group is permanently assigned to the move.
   ///
   /// @param exists whether the group exists. If not, it is created
   public void prepare(boolean exists) {
@@ -78,7 +79,7 @@ public final class Follow {
     }
   }
 
-  /// Returns when the group is open.
+  /// Follows etcd, and returns when a cut-over has opened the group.
   public void run() {
     while (true) {
       try {
@@ -91,7 +92,8 @@ public final class Follow {
           }
         }
       } catch (MoveException e) {
-        // Two commands that both copy would overtake each other endlessly.
+        // Being overtaken is harmless only if a cut-over did it. Two commands that both copy would
+        // overtake each other endlessly.
         boolean isCutOver = e.is(Failure.OVERTAKEN) && target.state().phase() == Phase.FOLLOWING;
         if (e.isTransient() || e.is(Failure.COMPACTED)) {
           log.say("waiting: " + e.getMessage());
@@ -105,7 +107,8 @@ public final class Follow {
     }
   }
 
-  /// The group cannot take back changes. In the phase `COPYING`, it no longer claims to follow.
+  /// Gives up a copy that has diverged from etcd, because the group cannot take back changes. The
+  /// group returns to the phase `COPYING`, so that it does not claim to follow etcd.
   private MoveException giveUpCopy(MoveException difference) {
     try {
       target.change(Phase.COPYING);
@@ -129,7 +132,8 @@ public final class Follow {
     }
   }
 
-  /// The watch begins before the snapshot, so no change lies between them.
+  /// Copies a snapshot of etcd into the group, and then follows etcd. The watch begins before the
+  /// snapshot is taken, so no change is lost between them.
   private void copyAndFollow() {
     var delay = downloads.delay();
     if (delay.isPositive()) {
@@ -187,7 +191,7 @@ public final class Follow {
     hasCopiedUsers = true;
   }
 
-  /// Ends only with an exception.
+  /// Passes etcd's changes on to the group in an endless loop, which only an exception ends.
   private void follow(Feeder feeder) {
     var _ = verify(feeder);
     followMembersAndUsers();
@@ -225,7 +229,8 @@ public final class Follow {
     }
   }
 
-  /// The group stores the URLs of etcd, because later commands use them by default.
+  /// Updates the URLs of etcd's members, and the copy of its users. The group stores the URLs,
+  /// because later commands use them by default.
   private void followMembersAndUsers() {
     etcd.findMembers();
     var was = target.state().source();
@@ -242,8 +247,9 @@ public final class Follow {
     }
   }
 
-  /// Only a snapshot has the hashes of passwords. A list of the users does not show that a password
-  /// has changed, so in that case each start of this command copies them.
+  /// Copies etcd's users again if they have changed. That takes a snapshot, because only a snapshot
+  /// has the password hashes. If changes can be detected only by listing the users, a new password
+  /// goes unnoticed, so each start of this command copies them.
   private void followUsers() {
     var source = target.state().source();
     var users = EtcdUsers.read(etcd, source.users());
@@ -254,7 +260,7 @@ public final class Follow {
       log.say("The users or roles of etcd have changed. The next snapshot will copy them.");
       return;
     }
-    // No cut-over may rely on users that are half copied.
+    // Clears the stored hash during the copy, so that no cut-over relies on half-copied users.
     target.change(Phase.FOLLOWING, source.withUsers(0));
     try (var snapshot = downloads.next()) {
       copyUsers(snapshot.read("checking", _ -> {}).users());

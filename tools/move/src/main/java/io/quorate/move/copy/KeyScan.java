@@ -43,7 +43,7 @@ final class KeyScan {
         : Etcd.FIRST_KEY;
   }
 
-  /// Reads the next page, and stays before it.
+  /// Reads the next page, without advancing the scan.
   RangeResponse peek(long revision) {
     try {
       return group.apply(request.setRevision(revision).build());
@@ -55,7 +55,7 @@ final class KeyScan {
     }
   }
 
-  /// Continues after the result of [#peek].
+  /// Advances the scan past a page that [#peek] has returned.
   void pass(RangeResponse page) {
     hasMore = page.getMore();
     if (hasMore) {

@@ -27,8 +27,9 @@ import java.util.zip.CRC32C;
 /// It relies on etcd having continued the history that the group has, so [Follow] compares both
 /// sides afterwards.
 ///
-/// The snapshot has no trace of a key that was deleted before its compaction. So each key whose
-/// version the snapshot lacks is deleted first, in a revision that the compaction hides.
+/// The snapshot has no trace of a key that was deleted before etcd's last compaction. So each key
+/// of the group whose version the snapshot lacks is deleted first, in a revision that the
+/// compaction hides from clients.
 final class SnapshotCopy {
   private record Done(Bytes key, boolean isDelete) {}
 
@@ -36,8 +37,8 @@ final class SnapshotCopy {
   /// into a request with the default `--max-request-bytes`.
   private static final int LARGE_PART_BYTES = 1 << 20;
 
-  /// A large part follows only after one that took less than this time. On a narrow link, it would
-  /// time out.
+  /// A large part is sent only if the previous part took less than this time, because it would time
+  /// out on a slow link.
   private static final Duration QUICK_PART = Duration.ofMillis(500);
 
   private final Target target;
@@ -127,7 +128,8 @@ final class SnapshotCopy {
     return true;
   }
 
-  /// The comparison that follows would find the result of a collision.
+  /// Hashes a version of a key. A collision does no silent harm, because the comparison after the
+  /// copy would find the resulting difference.
   private static long hash(Bytes key, long revision) {
     var checksum = new CRC32C();
     checksum.update(key.asByteBuffer());
@@ -154,7 +156,9 @@ final class SnapshotCopy {
     return keys;
   }
 
-  /// The added deletes take positions in this revision, so its own changes get later ones.
+  /// Adds a change to the first revision that the group lacks, unless the group has it. The change
+  /// is renumbered, because the added deletes take positions in that revision before its own
+  /// changes.
   private void addToGap(KeyChange change) {
     var was = change.version();
     if (doneInGap.add(new Done(change.key(), was.isDelete()))) {

@@ -105,7 +105,7 @@ final class Tail implements AutoCloseable {
     private Position last = Position.START;
 
     /// Whether a response was too large. Only then does a watch ask for fragments, because etcd
-    /// needs quadratic time to cut them: minutes for 100,000 deletes.
+    /// needs quadratic time to split a response: minutes for 100,000 deletes.
     private boolean needsFragments;
 
     private volatile long newest;
@@ -140,8 +140,8 @@ final class Tail implements AutoCloseable {
       pieces.clear();
     }
 
-    /// Begins at the last complete revision, and not after it. Up to 3.4.33 and 3.5.15, a
-    /// compaction drops the deletes of its own revision, and a watch from there would miss them
+    /// Opens a watch at the last complete revision, and not after it. Up to etcd 3.4.33 and 3.5.15,
+    /// a compaction drops the deletes of its own revision, and a watch from there would miss them
     /// without an error.
     private Watch begin(MemberClient member) {
       long revision = etcd.revisionAt(member);
@@ -188,7 +188,8 @@ final class Tail implements AutoCloseable {
       }
     }
 
-    /// An event does not tell its position within its revision, so the events are counted.
+    /// Turns the events of a response into changes. An event does not carry its position within its
+    /// revision, so the events are counted.
     private void take(WatchResponse response) {
       for (var event : response.getEventsList()) {
         var kv = event.getKv();

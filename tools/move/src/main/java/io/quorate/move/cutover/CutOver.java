@@ -28,8 +28,9 @@ import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
-/// Pauses etcd, copies the rest, has etcd stopped, and opens the group. Each phase is stored in the
-/// group before its step begins, so that a repeated command knows what may have happened.
+/// Pauses etcd's writes, copies the remaining changes, runs the operator's command that stops etcd,
+/// and opens the group to clients. Each phase is stored in the group before its step begins, so
+/// that a repeated command knows what may have happened.
 ///
 /// | phase | etcd | next phase | when |
 /// | --- | --- | --- | --- |
@@ -43,7 +44,7 @@ import org.jspecify.annotations.Nullable;
 /// The group serves only in the phase `OPEN`. Any other failure in the phase `STOPPING` leaves the
 /// phase as it is, because some members of etcd may be gone.
 public final class CutOver implements AutoCloseable {
-  /// The pause between two looks at the old addresses. Writes wait meanwhile.
+  /// The pause between two probes of etcd's addresses. It is short, because writes wait meanwhile.
   private static final Duration LOOK_INTERVAL = Duration.ofMillis(10);
 
   /// How long a member may need to apply the pause, and a node to bind an old address.
@@ -69,15 +70,16 @@ public final class CutOver implements AutoCloseable {
     this.roster = new EtcdInventory(migration, ignored);
   }
 
-  /// Lets etcd write again. The group leaves the cut-over first, so no command can open it
-  /// afterwards. The pauses are listed before that, so none of a later attempt is lifted.
+  /// Lets etcd accept writes again. The group leaves the cut-over first, so that no command can
+  /// open it afterwards. The pauses are listed before that, so that the pause of a later attempt is
+  /// not lifted.
   public static void undo(Etcd etcd, Target target) {
     boolean mustFence = target.state().phase() != Phase.COPYING;
     List<Pause> pauses;
     try {
       pauses = Pause.all(etcd);
     } finally {
-      // Also if etcd is down, because it needs its ports back.
+      // The group leaves the cut-over even if etcd is down, because etcd needs its ports back.
       if (mustFence) {
         target.change(Phase.FOLLOWING);
       }
@@ -130,7 +132,8 @@ public final class CutOver implements AutoCloseable {
     return roster.watched().stream().map(EtcdInventory.Watched::address).toList();
   }
 
-  /// After a kill in the pause, etcd first serves again, because the comparison may take minutes.
+  /// Runs the checks, and pauses etcd. If an earlier command was killed during its pause, that
+  /// pause is lifted first, because the comparison of the keys may take minutes.
   private PauseGuard begin() {
     if (target.state().phase() == Phase.PAUSED || !Pause.all(etcd).isEmpty()) {
       undo(etcd, target);
@@ -148,7 +151,7 @@ public final class CutOver implements AutoCloseable {
 
   /// Takes the move from `FOLLOWING` to `STOPPING`.
   private PauseGuard pause(Feeder feeding) {
-    // The same calls follow in the pause, and are then quicker.
+    // A warm-up: the same calls follow during the pause, and are then quicker.
     var _ = etcd.members().atOne(member -> EtcdLeases.read(etcd, member, new TreeMap<>()));
     var _ = feeding.catchUp();
     target.change(Phase.PAUSED, target.state().source().withAddresses(roster.encode()));
@@ -176,8 +179,9 @@ public final class CutOver implements AutoCloseable {
     return guard;
   }
 
-  /// This is the last check that can end the cut-over without stopping etcd. A member that has gone
-  /// down meanwhile serves again only after it has caught up.
+  /// Fails unless a member shows the pause or has gone. This is the last check that can end the
+  /// cut-over without stopping etcd. A member that has gone down meanwhile is harmless, because it
+  /// serves again only after it has caught up.
   private void requirePaused(EtcdInventory.Watched watched) {
     var address = watched.address();
     BooleanSupplier isPaused =
@@ -194,7 +198,8 @@ public final class CutOver implements AutoCloseable {
     }
   }
 
-  /// Needs no answer of Quorate, because only this process could take this attempt further.
+  /// Rolls back a failed attempt. It lifts the pause without waiting for an answer of Quorate,
+  /// which is safe because only this process could continue the attempt.
   private void giveUp(Pause pause) {
     try {
       pause.end();
@@ -236,7 +241,8 @@ public final class CutOver implements AutoCloseable {
         guard.checkEachMember().ifPresent(this::abandon);
       }
     } finally {
-      // Also after a breach, or the command could stop an etcd that was started again.
+      // Waits for the stop command even after a breach of the pause. Otherwise it could later stop
+      // an etcd that was started again.
       while (exit.isEmpty()) {
         exit = command.await(LAG);
       }
@@ -248,8 +254,9 @@ public final class CutOver implements AutoCloseable {
     }
   }
 
-  /// All members must be gone in the same round, because one may be started again meanwhile. The
-  /// first round is the one that has followed the end of the stop command.
+  /// Waits until every member of etcd has stopped. All must be gone in the same round of probes,
+  /// because one may be started again meanwhile. The first round is the one that followed the end
+  /// of the stop command.
   private void awaitEndOfEtcd(PauseGuard guard, Duration stopTimeout) {
     long start = clock.nanos();
     while (true) {
@@ -272,8 +279,8 @@ public final class CutOver implements AutoCloseable {
     }
   }
 
-  /// The group leaves the cut-over, because a repeated command could not learn of the breach from a
-  /// stopped etcd.
+  /// Fails the cut-over after a breach of the pause. The group returns to the phase `FOLLOWING`,
+  /// because a repeated command could not learn of the breach from a stopped etcd.
   private void abandon(String breach) {
     try {
       target.change(Phase.FOLLOWING);

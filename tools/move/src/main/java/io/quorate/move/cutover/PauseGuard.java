@@ -19,9 +19,9 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 
-/// Notices if etcd changes while it should be paused. The alarm does not stop changes of users or
-/// members, and an operator may disarm it. A result is called a breach, and is worded for a
-/// message.
+/// Notices if etcd changes while it should be paused. That can happen because the alarm that pauses
+/// etcd does not stop changes of users or members, and because an operator may disarm it. Such a
+/// change is called a *breach*, and the checks return it as the text for a message.
 final class PauseGuard {
   private static final String NEW_USERS =
       "the users or roles of etcd have changed during the cut-over";
@@ -38,7 +38,7 @@ final class PauseGuard {
   /// Whether the hash of the users comes from their list. See [EtcdUsers].
   private boolean listsUsers;
 
-  /// @param leases the ids of those that the group has
+  /// @param leases the ids of the leases that the group has
   PauseGuard(Migration migration, EtcdInventory roster, Feeder feeder, Set<Long> leases) {
     this.etcd = migration.etcd();
     this.target = migration.target();
@@ -47,7 +47,7 @@ final class PauseGuard {
     this.leases = leases;
   }
 
-  /// Asks a member that knows all committed changes. Fails if there is none.
+  /// Looks for a breach at a member that knows all committed changes. Fails if there is none.
   Optional<String> checkWithQuorum() {
     if (target.getsUsers()) {
       var users = EtcdUsers.read(etcd, copiedUsers());
@@ -60,8 +60,9 @@ final class PauseGuard {
         member -> checkStatus(member.status()).or(() -> checkLeasesAndMembers(member)));
   }
 
-  /// Probes each address, and asks the members that still answer. A member shows its own state also
-  /// without a quorum. Each must have applied the pause before, or it would seem to have left it.
+  /// Probes each address, and looks for a breach at the members that still answer. A member shows
+  /// its own state even without a quorum. Each member must already have applied the pause, or it
+  /// would seem to have left it.
   Optional<String> checkEachMember() {
     for (var watched : roster.watched()) {
       var address = watched.address();
@@ -93,8 +94,8 @@ final class PauseGuard {
         : Optional.empty();
   }
 
-  /// Looks for the changes that make no revision. A learner answers none of these calls, but it
-  /// acknowledges no change either.
+  /// Looks for the changes that create no revision: those of leases, members and users. A learner
+  /// answers none of these calls, but it acknowledges no change either.
   private Optional<String> inspect(OldAddress address) {
     var status = address.status();
     if (status.getIsLearner()

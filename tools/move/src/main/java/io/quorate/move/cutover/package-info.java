@@ -1,4 +1,4 @@
-/// The change from etcd to the group, in which the two never serve together.
+/// The switch from etcd to the group, during which the two never serve at the same time.
 @NullMarked
 package io.quorate.move.cutover;
 
