@@ -1,19 +1,19 @@
 package io.quorate.api.errors;
 
-/// What follows from the failure of a write that was sent.
+/// What a client can conclude from the failure of a write that it has sent.
 public enum Consequence {
-  /// It has had no effect, and a repetition would fail too.
+  /// The write has had no effect, and a retry would fail too.
   REFUSED,
-  /// It has had no effect. Another node or a later attempt may succeed.
+  /// The write has had no effect. Another node or a later attempt may succeed.
   REFUSED_FOR_NOW,
-  /// It may have taken effect. Another node or a later attempt may answer.
+  /// The write may have taken effect. Another node or a later attempt may answer.
   UNANSWERED,
-  /// It may have taken effect, and no node can tell any more.
+  /// The write may have taken effect, and no node can tell any more.
   FORGOTTEN,
-  /// It took effect, but its result is lost.
+  /// The write took effect, but its result is lost.
   APPLIED;
 
-  /// What a status code says by itself.
+  /// The consequence that a status code implies if nothing else is known about the error.
   public static Consequence of(Code code) {
     return switch (code) {
       case UNAVAILABLE, DEADLINE_EXCEEDED, CANCELLED, UNKNOWN, INTERNAL -> UNANSWERED;

@@ -18,7 +18,8 @@ import org.jspecify.annotations.Nullable;
 /// etcd's clients match on etcd's exact messages. Errors that etcd does not have begin with
 /// `quorate`.
 ///
-/// Responses carry the names, and sessions store them. So the names must never change.
+/// Responses carry the names of these constants, and sessions store them. So the names must never
+/// change.
 public enum Failure {
   EMPTY_KEY(Code.INVALID_ARGUMENT, "etcdserver: key is not provided"),
   KEY_NOT_FOUND(Code.INVALID_ARGUMENT, "etcdserver: key not found"),
@@ -107,7 +108,7 @@ public enum Failure {
       Code.OUT_OF_RANGE,
       FORGOTTEN,
       "quorate: the client has acknowledged this number, so the answer is no longer stored"),
-  /// The request of this number never takes effect.
+  /// The request with this sequence number will never take effect.
   GIVEN_UP(Code.ABORTED, "quorate: the request was cancelled before it took effect"),
   TOO_MANY_UNACKNOWLEDGED(
       Code.RESOURCE_EXHAUSTED,
@@ -218,7 +219,8 @@ public enum Failure {
       "quorate: the ranges that this user may write take up more than 256 KiB, which is too much"
           + " for a request with a lease: grant prefixes instead"),
 
-  /// The node checks the call again. Clients see this only if that happens too often.
+  /// A node that meets this error authorizes the call again. Clients see it only if that happens
+  /// too often.
   POLICY_CHANGED(
       Code.UNAVAILABLE,
       REFUSED_FOR_NOW,
@@ -298,7 +300,7 @@ public enum Failure {
       Code.RESOURCE_EXHAUSTED,
       APPLIED,
       "quorate: the write took effect, but its response would exceed the size limit of this node"),
-  /// A call that writes before it reads, such as that for a lock, may have taken effect.
+  /// The call may have taken effect if it writes before it reads, as a call for a lock does.
   REPLICA_MOVED(
       Code.UNAVAILABLE, "quorate: the group has left this node during the call: try again"),
   REPLACED_MEANWHILE(
@@ -345,7 +347,7 @@ public enum Failure {
   NOT_ELECTED(Code.UNKNOWN, REFUSED, "election: not leader"),
   LEADER_KEY_MISSING(Code.UNKNOWN, REFUSED, "\"leader\" field must be provided"),
 
-  // A node sends these with a text that describes the case.
+  // A node sends the following errors with a text that describes the specific case.
 
   /// A request whose error has no name of its own, and that would fail again.
   INVALID_REQUEST(Code.INVALID_ARGUMENT, "quorate: the request is not valid"),
@@ -367,7 +369,8 @@ public enum Failure {
       "quorate: the group has too many leases for the memory of this node: revoke some, let keys"
           + " share a lease, or give the nodes a larger heap"),
   TOO_MANY_BACKUPS(Code.RESOURCE_EXHAUSTED, "quorate: this node is sending too many backups"),
-  /// It has this code because etcd's Go client gives a watch up after `RESOURCE_EXHAUSTED`.
+  /// The code is `UNAVAILABLE`, because etcd's Go client gives up a watch after
+  /// `RESOURCE_EXHAUSTED`.
   EVICTED(Code.UNAVAILABLE, "quorate: the node has ended this call, because it is short of memory"),
   REPLICA_DAMAGED(Code.DATA_LOSS, "quorate: the replica is damaged"),
   DEFRAGMENTATION_FAILED(Code.UNKNOWN, "quorate: the defragmentation has failed"),
@@ -382,7 +385,7 @@ public enum Failure {
   TIMED_OUT_DISCONNECTED(
       Code.UNAVAILABLE, "etcdserver: request timed out, possibly due to connection lost"),
   STOPPED(Code.UNAVAILABLE, "etcdserver: server stopped"),
-  /// The cause follows the text.
+  /// The node appends the cause to this text.
   OUT_OF_SERVICE(Code.UNAVAILABLE, REFUSED_FOR_NOW, "etcdserver: this node is out of service"),
   NO_REPLICA(
       Code.UNAVAILABLE,
@@ -396,7 +399,7 @@ public enum Failure {
   UNKNOWN_METHOD(Code.UNIMPLEMENTED, "Method not found"),
   MESSAGE_TOO_LARGE(Code.RESOURCE_EXHAUSTED, "gRPC message exceeds maximum size"),
 
-  // The client finds these itself, and has its own sentences for them.
+  // The client detects the following errors itself, and words its own messages for them.
 
   UNREACHABLE(Code.UNAVAILABLE, REFUSED_FOR_NOW, "quorate: cannot connect"),
   NO_ANSWER(Code.DEADLINE_EXCEEDED, "quorate: the node did not answer in time"),
@@ -412,7 +415,7 @@ public enum Failure {
 
   private final Code code;
 
-  /// Null if the status code says it.
+  /// Null if the consequence follows from the status code.
   private final @Nullable Consequence consequence;
 
   private final String text;
@@ -434,7 +437,7 @@ public enum Failure {
     return name == null ? withText(text) : BY_NAME.get(name);
   }
 
-  /// The failure with the longest text that begins a message.
+  /// The failure whose text is the longest prefix of a message; null if there is none.
   private static @Nullable Failure withText(String message) {
     return Arrays.stream(values())
         .filter(each -> each.begins(message))

@@ -34,8 +34,8 @@ public final class WriteLimits {
   /// How far the number of a session's command may be above the acknowledged one.
   public static final int MAX_UNACKNOWLEDGED = 128;
 
-  /// Memory for the stored answers of all sessions. Above it, only commands that need none are
-  /// applied.
+  /// Memory for the stored answers of all sessions. Above it, only commands that need no stored
+  /// answer are applied.
   public static final long MAX_ANSWER_BYTES = 64 << 20;
 
   /// Longer responses to commands of a session are cut. Every replica computes the response, so the

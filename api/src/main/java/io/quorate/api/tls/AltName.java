@@ -35,7 +35,8 @@ record AltName(Der element) {
     return host.toLowerCase(Locale.ROOT).replaceFirst("\\.$", "");
   }
 
-  /// Empty if the host is a name. An address may have brackets and a zone.
+  /// Parses a host as an IP address, which may have brackets and a zone. Empty if the host is a
+  /// name.
   static Optional<InetAddress> addressOf(String host) {
     var bare = host.replaceFirst("^\\[(.*)]$", "$1").replaceFirst("%.*", "");
     try {

@@ -17,7 +17,8 @@ import javax.net.ssl.X509TrustManager;
 
 /// The trusted certificates, and the search for paths that lead to them. Safe for threads.
 public final class Authorities {
-  /// Bounds the work for a stranger whose certificates all name each other as issuers.
+  /// Limits the search for paths, because an attacker could send certificates that all name each
+  /// other as issuers.
   private static final int MOST_STEPS = 32;
 
   private static final int MOST_REMEMBERED = 1_024;
@@ -27,8 +28,8 @@ public final class Authorities {
   private final List<X509Certificate> trusted;
   private final String advice;
 
-  /// Signatures that were correct. A node verifies each chain again on its loop, and this makes the
-  /// second time cheap.
+  /// The signatures that were found correct. A node verifies each chain a second time on its loop,
+  /// and this cache makes that cheap.
   private final Set<Link> verified = ConcurrentHashMap.newKeySet();
 
   /// @param trusted empty for the CAs of the JDK
@@ -98,7 +99,8 @@ public final class Authorities {
         .map(each -> Stream.concat(path.stream(), Stream.of(each)).toList());
   }
 
-  /// Begins at the trusted end, so that no work is done with a key that a stranger has chosen.
+  /// Whether all signatures of a path are correct. The check begins at the trusted end, so that no
+  /// work is done with a key that an attacker has chosen.
   private boolean isSigned(List<X509Certificate> path) {
     for (int i = path.size() - 1; i > 0; i--) {
       var link = new Link(path.get(i - 1), path.get(i));

@@ -11,7 +11,7 @@ import javax.net.ssl.SSLPeerUnverifiedException;
 import javax.net.ssl.SSLSession;
 import org.jspecify.annotations.Nullable;
 
-/// Reads the names and dates in certificates, and puts them into words.
+/// Reads the names and dates in certificates, and formats them for messages.
 public final class Certificates {
   private static final int DIGITAL_SIGNATURE = 0;
   private static final int MOST_SHOWN = 200;
@@ -34,7 +34,8 @@ public final class Certificates {
     }
   }
 
-  /// Of several common names, the last one counts, as in etcd.
+  /// The common name of a certificate; null if it has none. Of several, the last one counts, as in
+  /// etcd.
   public static @Nullable String commonName(X509Certificate certificate) {
     try {
       var subject = new LdapName(certificate.getSubjectX500Principal().getName());
@@ -120,7 +121,8 @@ public final class Certificates {
     return "the certificate \"%s\"".formatted(printable(certificate.getSubjectX500Principal()));
   }
 
-  /// Text from a stranger, cut and without control characters, so that it fits a line of the log.
+  /// Shortens untrusted text and replaces its control characters, so that it fits into one line of
+  /// the log.
   public static String printable(Object value) {
     var text = value.toString().replaceAll("[\\p{Cc}\\p{Zl}\\p{Zp}]", "?");
     return text.length() > MOST_SHOWN ? text.substring(0, MOST_SHOWN) + "…" : text;

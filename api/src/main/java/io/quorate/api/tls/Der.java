@@ -15,7 +15,7 @@ final class Der {
   /// The bits of a tag that hold its number.
   private static final int NUMBER = 0x1f;
 
-  /// Marks a length that is followed by its own bytes.
+  /// The bit that marks the long form of a length, in which further bytes hold the length.
   private static final int LONG_FORM = 0x80;
 
   private static final int MOST_LENGTH_BYTES = 3;

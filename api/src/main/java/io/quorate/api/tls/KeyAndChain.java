@@ -66,7 +66,8 @@ public record KeyAndChain(PrivateKey key, List<X509Certificate> chain) {
     }
   }
 
-  /// A file may still have the expired certificate of an issuer beside the renewed one.
+  /// Builds the chain of a certificate from those in a file. A valid issuer is preferred, because
+  /// the file may still have the expired certificate of an issuer beside the renewed one.
   private static List<X509Certificate> chainOf(X509Certificate leaf, List<X509Certificate> all) {
     var chain = new ArrayList<>(List.of(leaf));
     for (int i = 0; i < chain.size(); i++) {

@@ -167,7 +167,8 @@ final class PathRules {
     }
   }
 
-  /// Policies decide only if a CA demands one. That is rare, and the JDK checks it.
+  /// Checks the certificate policies, which matter only if a CA demands one. That is rare, so the
+  /// check is left to the JDK.
   private static void checkPolicies(List<X509Certificate> path) throws Refusal {
     var issued = path.subList(0, path.size() - 1);
     if (issued.stream().allMatch(each -> each.getExtensionValue(POLICY_CONSTRAINTS) == null)) {

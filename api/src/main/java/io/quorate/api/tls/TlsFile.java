@@ -78,7 +78,8 @@ public final class TlsFile {
 
   /// The first private key, in PKCS#1, SEC1 or PKCS#8.
   ///
-  /// @param partner supplies the algorithm and curve for the first two forms
+  /// @param partner the public key of the certificate, which supplies the algorithm and curve for
+  ///   the first two forms
   /// @return empty if the key is of another algorithm than the partner
   Optional<PrivateKey> privateKey(PublicKey partner) {
     var blocks = PemBlock.allOf(name, content);

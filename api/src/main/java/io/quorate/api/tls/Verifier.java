@@ -18,14 +18,15 @@ import javax.net.ssl.SSLEngine;
 import javax.net.ssl.X509ExtendedTrustManager;
 import org.jspecify.annotations.Nullable;
 
-/// Decides whether the certificate of the other end is accepted, and says why not. Nodes and
-/// clients use it at both ends of all connections. Safe for threads.
+/// Decides whether the certificate of the other end is accepted, and explains a refusal. Nodes and
+/// clients use it at both ends of all connections. Thread-safe.
 ///
-/// One path to a trusted certificate must meet the [PathRules], and have no revoked certificate.
+/// At least one path to a trusted certificate must meet the [PathRules], and have no revoked
+/// certificate.
 public final class Verifier extends X509ExtendedTrustManager {
-  /// What a verdict rests on.
+  /// The conditions under which an accepted certificate stays accepted.
   ///
-  /// @param certificates those whose revocation ends it
+  /// @param certificates the acceptance ends if one of these is revoked
   /// @param end when the first certificate of the path expires
   public record Acceptance(Set<X509Certificate> certificates, Instant end) {}
 
@@ -39,8 +40,8 @@ public final class Verifier extends X509ExtendedTrustManager {
     this(authorities, List.of(), List.of(), List.of());
   }
 
-  /// @param allowedNames common names of which a certificate needs one; empty for any
-  /// @param allowedHosts hosts of which a certificate must be valid for one; empty for any
+  /// @param allowedNames a certificate must have one of these common names; empty to allow any
+  /// @param allowedHosts a certificate must be valid for one of these hosts; empty to allow any
   public Verifier(
       Authorities authorities,
       List<X509CRL> revoked,
@@ -84,7 +85,8 @@ public final class Verifier extends X509ExtendedTrustManager {
     throw refusals.element();
   }
 
-  /// A path ends at the first trusted certificate. The revocation of a CA above it counts too.
+  /// Accepts a path unless a certificate is revoked. A path ends at the first trusted certificate,
+  /// but the revocation of a CA above that one counts too.
   private Acceptance accept(List<X509Certificate> sent, List<X509Certificate> path) throws Refusal {
     var all = new LinkedHashSet<>(path);
     var top = Optional.of(path.get(path.size() - 1));
