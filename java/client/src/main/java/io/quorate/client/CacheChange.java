@@ -21,7 +21,8 @@ public final class CacheChange implements AutoCloseable {
   private final SharedCache<?> cache;
   private final CacheProtocol<?> protocol;
 
-  /// Null stands for all keys. The hold is missing if the eviction has failed.
+  /// The hold on each evicted key. The key null stands for all keys. The hold is empty if the
+  /// eviction has failed.
   private final Map<@Nullable String, Optional<Hold>> holds = new LinkedHashMap<>();
 
   /// What [#expectPut] has read, by the same keys.
@@ -39,7 +40,7 @@ public final class CacheChange implements AutoCloseable {
     begin(Objects.requireNonNull(key, "the key is null"));
   }
 
-  /// The same for all keys.
+  /// Removes the values of all keys. No program stores new ones until this change is closed.
   public void clear() {
     begin(null);
   }

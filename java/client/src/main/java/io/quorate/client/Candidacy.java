@@ -53,7 +53,7 @@ public final class Candidacy implements AutoCloseable {
         isFailing = false;
         term.lead(leadership);
       } catch (InterruptedException e) {
-        // The loop's condition decides.
+        // The condition of the loop decides whether the candidacy continues.
       } catch (QuorateException e) {
         if (stands()) {
           if (!isFailing) {
@@ -89,7 +89,7 @@ public final class Candidacy implements AutoCloseable {
           awaitEnd();
         }
       } catch (InterruptedException e) {
-        // Lost or closed.
+        // The leadership was lost, or the candidacy was closed.
       } catch (QuorateException e) {
         if (leadership.isHeld()) {
           throw e;
@@ -109,8 +109,9 @@ public final class Candidacy implements AutoCloseable {
       }
     }
 
-    /// The listener has returned, so its work runs elsewhere and does not notice an interrupt. The
-    /// leadership therefore lasts through the JVM's shutdown.
+    /// Waits for the end of the leadership. The listener has returned, so its work runs on other
+    /// threads, which do not notice an interrupt. The leadership therefore lasts through the JVM's
+    /// shutdown.
     private void awaitEnd() {
       synchronized (Candidacy.this) {
         while (!isOver && !isClosed) {
@@ -125,7 +126,8 @@ public final class Candidacy implements AutoCloseable {
   }
 
   private final class ClientEvents implements Shell.Dependent {
-    /// A leader is interrupted by the loss of its lock, and a candidate's wait fails.
+    /// Closing the client needs no action here: the loss of its lock interrupts a leader, and the
+    /// wait of a candidate fails.
     @Override
     public CompletableFuture<Done> onClose() {
       return ended;

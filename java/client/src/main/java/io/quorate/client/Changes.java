@@ -36,7 +36,7 @@ public record Changes(List<Node> nodes, List<Group> groups, int groupCount) {
   /// @param isUp whether it has answered the node that was asked
   /// @param votingGroups the number of groups in which it votes
   /// @param currentGroups the number of groups whose leader it follows
-  /// @param receivedBytes the bytes of images that it has received since its start
+  /// @param receivedBytes the bytes that it has received in snapshot transfers since its start
   /// @param storedBytes an estimate of the size of its data in all groups
   public record Node(
       Member member,

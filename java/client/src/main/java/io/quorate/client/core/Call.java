@@ -17,12 +17,12 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// The attempts of one request, until its first response or the task's deadline. This is the one
-/// retry policy of the client.
+/// Sends one request to the nodes, with retries, until its first response or the task's deadline.
+/// This is the only retry policy of the client.
 ///
 /// A request is only sent on a connection that is ready. After a transient failure, the next
 /// endpoint is tried at once, and the same one after a growing pause. If a node is silent, the next
-/// one is tried in addition. The first attempt continues, because the request may only be slow.
+/// one is tried in parallel. The first attempt continues, because the request may only be slow.
 ///
 /// The endpoints of the group's [Route] come first, and the others follow in circular order.
 ///
@@ -33,7 +33,7 @@ public final class Call<Q, A> {
   /// How a request may be repeated.
   public enum Kind {
     READ(false, true),
-    /// Too expensive to run at two nodes at a time.
+    /// A read that is too expensive to run at two nodes at a time.
     LONG_READ(false, false),
     /// Repeated only if it certainly had no effect.
     WRITE(true, false),
@@ -103,13 +103,14 @@ public final class Call<Q, A> {
   private boolean isSettled;
   private @Nullable Exchange<Q, A> answered;
 
-  /// The last failure of a request that was sent. It says more than a failed connection to another
-  /// node, for example that there is no leader. A node that is out of service does not replace it.
+  /// The last failure of a request that was sent. It is reported in preference to a failed
+  /// connection to another node, because it says more, for example that there is no leader. The
+  /// error of a node that is out of service does not replace it.
   private @Nullable CallError reported;
 
   private @Nullable CallError unreachable;
 
-  /// @param request is asked for each attempt
+  /// @param request supplies the request anew for each attempt
   public Call(Task task, Kind kind, MethodDescriptor<Q, A> method, Supplier<Q> request) {
     this.task = task;
     this.loop = task.core().loop();
@@ -131,9 +132,9 @@ public final class Call<Q, A> {
     return this;
   }
 
-  /// A node without a leader refuses the call, so that it goes to another node. The call is
-  /// repeated until its deadline, because other calls also outlast an election: they wait at the
-  /// node.
+  /// Makes a node without a leader refuse the call, so that it goes to another node. The call is
+  /// then repeated until its deadline, so that it outlasts an election like other calls, which wait
+  /// at the node.
   Call<Q, A> requiringLeader() {
     return with(Headers.HAS_LEADER, "true");
   }
@@ -155,19 +156,19 @@ public final class Call<Q, A> {
     return this;
   }
 
-  /// A healthy node may hold the request back for this time.
+  /// Declares that a healthy node may hold the request for this long before it answers.
   public Call<Q, A> waitingAtNode(long nanos) {
     waitAtNode = nanos;
     return this;
   }
 
-  /// Further requests follow on the [#exchange].
+  /// Keeps the stream open, so that further requests can follow on the [#exchange].
   Call<Q, A> keepingOpen() {
     keepsSending = true;
     return this;
   }
 
-  /// The response may come from a group that the client believes to be deleted.
+  /// Accepts a response even from a group that the client believes to be deleted.
   Call<Q, A> acceptingOutdated() {
     acceptsOutdated = true;
     return this;
@@ -179,13 +180,14 @@ public final class Call<Q, A> {
     return this;
   }
 
-  /// @param reader finds the failure in a first response that stands for one
+  /// @param reader extracts the failure from a first response that is really a refusal
   Call<Q, A> refusedBy(Function<A, Optional<CallError>> reader) {
     refusalIn = reader;
     return this;
   }
 
-  /// This call is the login, and so needs none. It tries this endpoint first.
+  /// Marks this call as the login itself, so that it waits for no login. It tries the given
+  /// endpoint first.
   Call<Q, A> loggingInAt(int endpoint) {
     isLogin = true;
     first = endpoint;
@@ -214,7 +216,8 @@ public final class Call<Q, A> {
     advance();
   }
 
-  /// The time of a wait for a lock, or of a cancelled call, says nothing about the cluster.
+  /// Adds the call to the client's metrics. Waits for locks and cancelled calls are left out,
+  /// because their duration says nothing about the cluster.
   private void count(boolean hasFailed) {
     if (waitAtNode == 0 && !task.isCancelled()) {
       var counter = kind.isWrite ? task.core().writes() : task.core().reads();
@@ -278,8 +281,9 @@ public final class Call<Q, A> {
     }
   }
 
-  /// The second attempt need not wait for a first node that has fallen silent. Further ones do
-  /// wait, because two silent nodes more likely mean that the group is electing a leader.
+  /// The time at which the next attempt may start. The second attempt starts early if the first
+  /// node has fallen silent. Further ones do not, because two silent nodes more likely mean that
+  /// the group is electing a leader.
   private long nextStart() {
     var only = targets.size() == 1 ? newest : null;
     boolean mayHurry = kind.mayOverlap && waitAtNode == 0 && endpoints.count(task.view()) > 1;
@@ -352,7 +356,8 @@ public final class Call<Q, A> {
     return unreachable != null ? unreachable : CallError.late(endpoints.get(awaited).address());
   }
 
-  /// Adds what the attempts have found. A failed login has the diagnosis of its own call.
+  /// Adds a diagnosis from all attempts to an error. A failed login keeps the diagnosis of its own
+  /// call.
   private CallError explain(CallError why) {
     if (!why.isTransient() || why.isOverload() || !why.diagnosis().isEmpty()) {
       return why;
@@ -397,7 +402,7 @@ public final class Call<Q, A> {
     /// The end of the running attempt, or the earliest start of the next one.
     private long due;
 
-    /// What the last attempt that has ended has found.
+    /// What the last finished attempt has shown about the endpoint.
     private Finding found = Finding.NOTHING;
 
     /// The start of the wait for a connection or an answer.
@@ -422,7 +427,8 @@ public final class Call<Q, A> {
           .with(exchange == null ? Effect.NONE : Effect.UNKNOWN);
     }
 
-    /// A node's own word counts until it says something else, or cannot be connected to.
+    /// What is known about this endpoint, for the diagnosis. What the node has reported itself
+    /// counts until it reports something else, or cannot be connected to.
     Finding finding() {
       boolean isOverdue = isRunning() && !awaitsLogin && loop.nanos() - waitsSince >= patience / 2;
       if (isOverdue && exchange == null) {
@@ -445,7 +451,8 @@ public final class Call<Q, A> {
       endpoints.avoid(index);
     }
 
-    /// Without another endpoint, only a new connection can cancel a write that is stuck on its way.
+    /// Replaces the connection if a write seems stuck in it and there is no other endpoint. Only a
+    /// new connection can then deliver the cancellation of that write.
     void replaceStuckConnection() {
       if (kind == Kind.IDEMPOTENT_WRITE
           && exchange != null
@@ -533,8 +540,9 @@ public final class Call<Q, A> {
       return Math.min(due, task.deadline());
     }
 
-    /// Lets an overloaded node refuse what it cannot answer in time. The time is rounded up, so the
-    /// client gives up before the node does, and HTTP/2 can compress the header.
+    /// The value of the timeout header, which lets an overloaded node refuse what it cannot answer
+    /// in time. It is rounded up, so that the client gives up before the node does, and so that
+    /// HTTP/2 can compress the header.
     private String timeoutText() {
       long millis = (Math.max(0, endsAt() - loop.nanos()) / Loop.MILLISECOND / 100 + 2) * 100;
       return millis <= MOST_TIMEOUT_UNITS
@@ -598,7 +606,8 @@ public final class Call<Q, A> {
       long pause = Math.min(MIN_PAUSE << Math.min(++failures, 10), patience);
       long now = loop.nanos();
       due = now + pause - loop.random(pause / 2);
-      // Once a node has answered, the settings are right, and a node's certificate may be renewed.
+      // A TLS failure is retried only if some node has answered before. The client's settings are
+      // then right, and the node's certificate may yet be renewed.
       boolean mayRepeat = !isMisconfigured || task.core().wasAnswered();
       boolean awaitsLeader =
           found == Finding.LEADERLESS && metadata.containsKey(Headers.HAS_LEADER);
@@ -622,7 +631,8 @@ public final class Call<Q, A> {
       advance();
     }
 
-    /// A node refuses a waiting call whenever its token ends. That may happen any number of times.
+    /// Whether the call may log in once more. There is no limit while a call waits at a node,
+    /// because the node refuses it whenever its token ends, which may happen any number of times.
     private boolean mayLogInAgain() {
       return loop.nanos() - startedAt < waitAtNode || logins++ < MAX_LOGINS;
     }

@@ -118,7 +118,8 @@ public record CallError(
     return status.getCode() == code;
   }
 
-  /// Such a node knows nothing about the request or the cluster.
+  /// Whether the node was out of service. Its error then says nothing about the request or the
+  /// cluster.
   boolean isOutOfService() {
     return reason == Failure.OUT_OF_SERVICE || reason == Failure.NO_REPLICA;
   }

@@ -11,7 +11,8 @@ final class Cancellations {
   private final Set<Promise<Done>> waiters = new LinkedHashSet<>();
   private int unfinished;
 
-  /// The last failure of a cancellation. A call that waits in vain fails with it.
+  /// The last failure of a cancellation. A call that times out while it waits for the cancellations
+  /// fails with this error.
   private CallError obstacle = CallError.late("the cluster");
 
   void add(Promise<?> cancellation) {

@@ -27,7 +27,8 @@ public final class ClientCore {
   /// The longest wait for the cluster when the client or its program ends.
   public static final long FAREWELL = 3 * Loop.SECOND;
 
-  /// Many programs release their locks right at the start of their shutdown.
+  /// How long an exit waits for locks to be released. Many programs release them right at the start
+  /// of their shutdown.
   private static final long RELEASE_WAIT = 200 * Loop.MILLISECOND;
 
   private final Loop loop;
@@ -39,7 +40,7 @@ public final class ClientCore {
   private final CallCounter writes = new CallCounter();
   private final Scope all = new Scope(null);
 
-  /// The work that holds keys on leases, or waits for that.
+  /// The scope of the work that holds keys on leases, such as locks, or waits to get them.
   private final Scope holding = new Scope(all);
 
   private final Map<String, GroupState> groups = new LinkedHashMap<>();
@@ -122,7 +123,7 @@ public final class ClientCore {
     return known != null ? known : groups.computeIfAbsent(name, each -> new GroupState(this, each));
   }
 
-  /// Whether it has not tried to connect yet, except for its first list of the members.
+  /// Whether the client has not tried to connect yet, except for its first list of the members.
   public boolean isUnused() {
     return endpoints.areUnused() || !firstList.hasEnded();
   }
@@ -180,13 +181,14 @@ public final class ClientCore {
     leases.remove(lease);
   }
 
-  /// The program is about to end. The client keeps working, and keeps its locks.
+  /// Prepares for the end of the program. The client keeps working, and keeps its locks.
   public Promise<Done> prepareExit() {
     return farewell(TrustedLease::prepareExit);
   }
 
-  /// The last step of an exit. Revokes the unused leases, and reports each lease that has keys, now
-  /// or later. Those must stay until the process has ended, because a job may run until then.
+  /// The last step of an exit. Revokes the unused leases, and reports each lease that has keys or
+  /// gets some later. Those leases must stay until the process has ended, because a job that holds
+  /// a lock may run until then.
   public Promise<Done> finishExit(Consumer<TrustedLease> listener) {
     return (leasesWithKeys().isEmpty() ? Promise.done() : begin(View.DEFAULT).sleep(RELEASE_WAIT))
         .then(done -> {

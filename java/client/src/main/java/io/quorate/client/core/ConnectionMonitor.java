@@ -35,7 +35,8 @@ public final class ConnectionMonitor {
         .handle(done -> report(Optional.empty()), why -> report(Optional.of(why)));
   }
 
-  /// A user who may not read the probe's key lists the members, which needs a quorum as well.
+  /// Makes the linearizable read. A user who may not read the probe's key lists the members
+  /// instead, which needs a quorum as well.
   private Promise<Done> read(Task attempt) {
     if (isKeyDenied) {
       var request = MemberListRequest.newBuilder().setLinearizable(true).build();

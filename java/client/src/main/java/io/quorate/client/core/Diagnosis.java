@@ -7,8 +7,8 @@ import java.util.Optional;
 /// Explains a failed call from what its attempts have found at the endpoints. One attempt's error
 /// says little: a refused connection may be one node of three, or the last one.
 ///
-/// It claims "no quorum" only with the word of a node. A client that reaches too few nodes may be
-/// cut off itself.
+/// It claims "no quorum" only if a node's own answer supports that, because a client that reaches
+/// too few nodes may be cut off itself.
 final class Diagnosis {
 
   /// What a call knows about one endpoint.

@@ -1,6 +1,6 @@
 package io.quorate.client.core;
 
-/// The result of work that has no other.
+/// The result of work that returns no value.
 public enum Done {
   DONE
 }

@@ -17,7 +17,8 @@ final class Endpoint {
   /// TCP repeats a lost handshake ever more rarely, so a new attempt begins after this time.
   private static final long REDIAL_INTERVAL = Loop.SECOND;
 
-  /// A node is not suspected of silence sooner than this, or than some usual answer times.
+  /// A node counts as silent only after this time, or after a multiple of its usual answer time if
+  /// that is longer.
   private static final long MIN_SILENCE = 150 * Loop.MILLISECOND;
 
   private static final int SILENT_ANSWER_TIMES = 4;
@@ -28,7 +29,8 @@ final class Endpoint {
   private final String url;
   private final Set<Promise<Transport.Connection>> waiters = new LinkedHashSet<>();
 
-  /// The oldest and the newest attempt. The oldest one stays, because it may only be slow.
+  /// The oldest and the newest attempt to connect. The oldest one stays, because it may only be
+  /// slow.
   private final Deque<Dial> dials = new ArrayDeque<>();
 
   private Transport.@Nullable Connection connection;
@@ -71,7 +73,7 @@ final class Endpoint {
     lastProbe = -Loop.FOREVER;
   }
 
-  /// A call that does not wait by design was answered after this time.
+  /// Records the answer time of a call, which must not be one that waits at the node by design.
   void onAnswerTime(long nanos) {
     usualNanos = usualNanos == 0 ? nanos : usualNanos + (nanos - usualNanos) / 8;
   }
@@ -99,7 +101,8 @@ final class Endpoint {
     }
   }
 
-  /// Returns true once in each interval without an answer, so that all groups share the probes.
+  /// Returns whether the caller may probe this endpoint. While the endpoint does not answer, that
+  /// is true once per interval, so that all groups share the probes.
   boolean claimProbe(long interval) {
     boolean isDue = loop.nanos() >= lastProbe + interval;
     if (isDue) {

@@ -8,8 +8,8 @@ import java.util.function.IntPredicate;
 
 /// The endpoints of a client, and the one that calls try first if their [Route] has none.
 ///
-/// An endpoint keeps its index for good. One that is dropped is called only by a view that names
-/// it. At least one endpoint is always in use.
+/// An endpoint never changes its index. A dropped endpoint is called only by a view that names it.
+/// At least one endpoint is always in use.
 final class Endpoints {
   static final int NONE = -1;
 

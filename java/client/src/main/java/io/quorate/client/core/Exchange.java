@@ -59,7 +59,7 @@ public final class Exchange<Q, A> implements Transport.Receiver<A> {
     return all;
   }
 
-  /// Whether this failure of the call may be over after a login. The next attempt then logs in.
+  /// Whether a new login may cure this failure of the call. If so, the next attempt logs in.
   boolean recoversByLogin(CallError why) {
     return login.recovers(pass, why);
   }
@@ -109,7 +109,8 @@ public final class Exchange<Q, A> implements Transport.Receiver<A> {
     return next;
   }
 
-  /// The same within the deadline of a task, for a call without effect.
+  /// Returns the next response within the deadline of a task. The call must be one that changes
+  /// nothing.
   public Promise<Optional<A>> next(Task task) {
     Promise<Optional<A>> result =
         task.promise(() -> CallError.late(task.core().endpoints().get(endpoint).address()));

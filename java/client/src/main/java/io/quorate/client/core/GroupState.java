@@ -111,12 +111,14 @@ public final class GroupState {
     return true;
   }
 
-  /// The history of an etcd continues in a group of Quorate, which may have any number.
+  /// Forgets the group's number after a migration from etcd. The history of the etcd continues in a
+  /// group of Quorate, which may have any number.
   void forgetNumber() {
     number = -1;
   }
 
-  /// The upper half of a term counts the changes of members and protocols.
+  /// The era of a header. It is the upper half of the term, which counts the changes of members and
+  /// protocols.
   private static long eraIn(ResponseHeader header) {
     return header.getRaftTerm() >>> Integer.SIZE;
   }
@@ -127,7 +129,7 @@ public final class GroupState {
   }
 
   /// Ends the history if the group is behind the revision, era or number that the client has seen.
-  /// This reveals other data where [ClusterIdentity] cannot.
+  /// This detects replaced data in the cases that [ClusterIdentity] misses.
   void verifyHistory(Task task) {
     verifyHistory(task, ByteString.EMPTY);
   }
@@ -163,7 +165,8 @@ public final class GroupState {
     return task.call(Call.Kind.READ, KVGrpc.getRangeMethod(), request).acceptingOutdated().start();
   }
 
-  /// A linearizable read has shown a state before one that the client had seen.
+  /// Ends the history, because a linearizable read has shown an older state than the client had
+  /// seen.
   void onRevisionFallen(long revision, long seen) {
     endHistory(
         "the data were replaced: the newest revision is %s, but was %s before"
@@ -181,7 +184,8 @@ public final class GroupState {
             why + ". Earlier revisions no longer apply: read the current state"));
   }
 
-  /// Other responses show no data, or have the header of another group.
+  /// The header of a response that concerns this group's data. It is null for other responses,
+  /// which show no data, or have the header of another group.
   static @Nullable ResponseHeader header(Object response) {
     if (response instanceof RangeResponse range) {
       return range.getHeader();

@@ -2,8 +2,8 @@ package io.quorate.client.core;
 
 import java.util.function.Consumer;
 
-/// The data of a group between its creation or restore and its end. Revisions, leases and sessions
-/// have a meaning in one history only.
+/// One lifetime of a group's data, from its creation or restore to its deletion or replacement.
+/// Revisions, leases and sessions are meaningful only within one history.
 public final class History {
   /// Is cancelled when the history ends.
   private final Task life;
@@ -14,7 +14,8 @@ public final class History {
     this.life = life;
   }
 
-  /// The highest revision that a response or event has shown. Sequential reads see it.
+  /// The highest revision that a response or event has shown. Sequential reads see at least this
+  /// revision.
   long seenRevision() {
     return seenRevision;
   }

@@ -19,7 +19,8 @@ import java.util.stream.Stream;
 
 /// Reads at the consistency level of a task's view, and writes with or without a session.
 public final class KeyValueCalls {
-  /// A sequential read that takes longer may wait for a revision of another history.
+  /// After this time, a sequential read checks the group's history. The read may be waiting for a
+  /// revision that belongs to data which have been replaced.
   private static final long SUSPICIOUS_WAIT = 500 * Loop.MILLISECOND;
 
   /// Encoding a deeper transaction could overflow the stack of the loop.

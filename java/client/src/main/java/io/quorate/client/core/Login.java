@@ -23,7 +23,7 @@ final class Login {
 
   /// The result of a login.
   ///
-  /// @param number tells results without a token apart
+  /// @param number counts the logins, so that results without a token can be told apart
   /// @param token empty if authentication is off
   record Pass(long number, String token) {
     static final Pass NONE = new Pass(0, "");
@@ -42,7 +42,7 @@ final class Login {
     this.core = core;
   }
 
-  /// @param password without a user, a token that the client cannot renew
+  /// @param password the password; if the user is empty, a token, which the client cannot renew
   void use(String user, String password) {
     if (user.isEmpty()) {
       pass = new Pass(pass.number + 1, password);
@@ -65,7 +65,7 @@ final class Login {
     return !attempt.hasEnded();
   }
 
-  /// Whether a failure may be over after a login. If so, the pass is not used again.
+  /// Whether a new login may cure a failure. If so, the pass is not used again.
   ///
   /// @param sent the pass of the call that failed
   boolean recovers(Pass sent, CallError why) {

@@ -12,10 +12,11 @@ import java.util.function.Function;
 /// members periodically, and soon after an endpoint has failed.
 ///
 /// Only a linearizable list drops endpoints, because a node that is cut off may list members that
-/// have left. Its list can still add the address of a node that has a quorum.
+/// have left. The list of such a node is still used to add addresses, because one of them may lead
+/// to a node with a quorum.
 ///
-/// A given address stays unless a member has advertised it. It may be the address of a load
-/// balancer, or the only one within the client's reach.
+/// An address that the program has configured is never dropped, unless a member has once advertised
+/// it. It may be the address of a load balancer, or the only one that the client can reach.
 final class MemberFollower {
   /// The shortest time between two lists that failures cause.
   private static final long MIN_PAUSE = Loop.SECOND;
@@ -27,7 +28,7 @@ final class MemberFollower {
   private final long interval;
   private final Function<String, Optional<String>> addressOfUrl;
 
-  /// The given addresses that no member has advertised.
+  /// The configured addresses that no member has advertised.
   private final Set<String> unadvertised;
 
   private Loop.Timer timer = Loop.Timer.NONE;
@@ -45,7 +46,7 @@ final class MemberFollower {
     this.unadvertised = new LinkedHashSet<>(endpoints.addresses());
   }
 
-  /// @return ends with the first list
+  /// @return a promise that ends when the first listing of the members has ended
   Promise<Done> begin() {
     endpoints.onFailure(this::onFailure);
     return refresh();

@@ -14,14 +14,15 @@ final class NearestEndpoint {
   /// A call that takes at most this long proves that no other endpoint is much nearer.
   private static final long FAST = 15 * Loop.MILLISECOND;
 
-  /// The time until the next measurement: at first and after a failure, and otherwise.
+  /// The time until the next measurement: short at first and after a failure, otherwise long.
   private static final long SOON = 5 * Loop.SECOND;
 
   private static final long LATER = 120 * Loop.SECOND;
 
   private static final long PROBE_TIMEOUT = 3 * Loop.SECOND;
 
-  /// The fastest of these counts. The first one also waits for the connection.
+  /// The number of probes per endpoint. The fastest counts, because the first one also waits for
+  /// the connection.
   private static final int PROBES = 4;
 
   private final ClientCore core;
@@ -37,7 +38,7 @@ final class NearestEndpoint {
 
   /// A call that was free to choose its endpoint has been answered.
   ///
-  /// @param hasMovedOn whether another endpoint has failed it first
+  /// @param hasMovedOn whether the call failed at another endpoint first
   void onAnswer(long tookNanos, boolean hasMovedOn) {
     long now = core.loop().nanos();
     if (hasMovedOn || dueAt == Loop.FOREVER) {
@@ -85,7 +86,8 @@ final class NearestEndpoint {
         });
   }
 
-  /// Any user may make this call. If it is linearizable, a node without a quorum fails it.
+  /// Lists the members, as a probe that any user may send. If it is linearizable, a node without a
+  /// quorum fails it.
   private Promise<?> listMembers(int index, boolean isLinearizable) {
     var request = MemberListRequest.newBuilder().setLinearizable(isLinearizable).build();
     return core.begin(View.DEFAULT.only(index).within(PROBE_TIMEOUT))

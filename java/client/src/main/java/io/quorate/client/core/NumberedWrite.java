@@ -14,10 +14,12 @@ import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 
-/// A write with a number of a [Session]. It is repeated at any node, and takes effect at most once.
-/// Before it fails, it is *settled*: it is cancelled, unless it has taken effect. If no node
-/// answers that in time, the outcome is unknown, and the write is among the [Cancellations] of its
-/// groups.
+/// A write that carries a sequence number of a [Session]. It can be repeated at any node, and takes
+/// effect at most once.
+///
+/// Before the write fails, it is *settled*: the client asks the cluster to cancel it, unless it has
+/// taken effect. If no node answers that in time, the outcome is unknown, and the write joins the
+/// [Cancellations] of its groups.
 public final class NumberedWrite {
   /// A quarter of a write's time is kept for settling it, but no more than this.
   private static final long MAX_SETTLING = 2 * Loop.SECOND;
@@ -68,8 +70,8 @@ public final class NumberedWrite {
     return once(task, method, request, needs, why -> false, true);
   }
 
-  /// The same, but also writes plainly if the caller may open no session: if it lacks the right,
-  /// has reached a limit, or the group is a tree.
+  /// Makes a write take effect once, but falls back to a plain write if the caller may not open a
+  /// session: if it lacks the right, has reached a limit, or the group is a tree.
   static <Q, A> Promise<A> onceIfPossible(
       Task task, MethodDescriptor<Q, A> method, Q request, Needs needs) {
     return once(task, method, request, needs, NumberedWrite::forbidsSessions, true);
@@ -82,7 +84,7 @@ public final class NumberedWrite {
         || why.reason() == Failure.WRITE_IN_TREE;
   }
 
-  /// @param allowsPlainWrite judges the failure to open a session
+  /// @param allowsPlainWrite decides whether a failure to open a session permits a plain write
   private static <Q, A> Promise<A> once(
       Task task,
       MethodDescriptor<Q, A> method,
@@ -119,7 +121,7 @@ public final class NumberedWrite {
         .with(Headers.SESSION, session.id() + "/" + number + "/" + session.acknowledged());
   }
 
-  /// Sends the write until it has a final answer. Otherwise settles it.
+  /// Sends the write until it has a final answer. If none comes, it settles the write.
   public <Q, A> Promise<A> send(Task task, MethodDescriptor<Q, A> method, Q request, Needs needs) {
     var persistent = task.persistent();
     long settling = Math.min((task.deadline() - task.now()) / 4, MAX_SETTLING);
@@ -157,8 +159,9 @@ public final class NumberedWrite {
         });
   }
 
-  /// Any node can drive a transaction across groups. So the refusal of one node, such as for its
-  /// full disk, is final only when the transaction is settled.
+  /// Whether a refused commit may still take effect. Any node can drive a transaction across
+  /// groups, so the refusal of one node, such as for its full disk, is final only when the
+  /// transaction is settled.
   private static boolean mayBeDrivenElsewhere(
       Call<?, ?> call, MethodDescriptor<?, ?> method, CallError why) {
     return method.equals(TransactionsGrpc.getCommitMethod())

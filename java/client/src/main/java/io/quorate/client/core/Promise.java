@@ -10,8 +10,8 @@ import org.jspecify.annotations.Nullable;
 
 /// A result that comes later, on the loop. The first outcome counts.
 ///
-/// Callbacks run within the call that completes it. So a loop must not be a chain of [#then], which
-/// would grow with each round.
+/// Callbacks run within the call that completes the promise. So a loop must not be written as a
+/// chain of [#then], which would grow with each round.
 public final class Promise<T> {
   private final List<Runnable> callbacks = new ArrayList<>(2);
   private @Nullable T value;

@@ -31,13 +31,14 @@ public final class RangeCopy {
     return revision;
   }
 
-  /// No key has changed up to this revision.
+  /// Advances the revision of the copy. The caller knows that no key has changed up to that
+  /// revision.
   synchronized void advanceTo(long reached) {
     revision = Math.max(revision, reached);
   }
 
   /// @param events all events of one or more revisions
-  /// @return the same with the previous state of each key
+  /// @return the same events, each with the previous state of its key
   synchronized List<Event> apply(List<Event> events) {
     var changes = new ArrayList<Event>();
     for (var event : events) {

@@ -28,7 +28,8 @@ public final class RangeFollower {
     /// The result of [#isCurrent] has changed.
     void onCurrent(boolean isCurrent);
 
-    /// The first failure in a row to load or watch the range. The follower keeps trying.
+    /// Loading or watching the range has failed. Only the first of consecutive failures is
+    /// reported, and the follower keeps trying.
     void onFailure(CallError why);
   }
 
@@ -113,8 +114,7 @@ public final class RangeFollower {
     return copy;
   }
 
-  /// Whether the copy has all writes that were completed at least the maximum age ago. Any thread
-  /// may ask.
+  /// Whether the copy has all writes that are older than the maximum age. Any thread may call this.
   public boolean isCurrent() {
     return timeLeft() > 0;
   }
@@ -129,7 +129,7 @@ public final class RangeFollower {
     var sent = Instants.now(task.core().loop());
     var history = task.group().history();
     long known = isOfThisHistory() ? copy.revision() : 0;
-    // The user may have the right to read this range only.
+    // The probe reads a key of the range, because the user may have no right to read others.
     var probe = RangeRequest.newBuilder().setKey(range.getKey()).setCountOnly(true).build();
     return task.read(KVGrpc.getRangeMethod(), probe)
         .then(response -> {
@@ -169,7 +169,8 @@ public final class RangeFollower {
     }
   }
 
-  /// Writes to other keys raise the store's revision without an event.
+  /// Asks the watch for its progress while a sync waits, because writes to other keys raise the
+  /// store's revision without an event.
   private void requestProgress() {
     progressRetry.cancel();
     if (watch != null && !awaited.isEmpty()) {
@@ -298,7 +299,8 @@ public final class RangeFollower {
     }
   }
 
-  /// Revisions of the old history mean nothing now. The next load satisfies all who wait.
+  /// Forgets the awaited revisions, because those of an ended history mean nothing. The next load
+  /// satisfies all waiters.
   private void onHistoryEnd() {
     confirmed = null;
     awaited.replaceAll((promise, revision) -> 0L);

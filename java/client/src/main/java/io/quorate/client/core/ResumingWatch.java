@@ -15,7 +15,8 @@ import org.jspecify.annotations.Nullable;
 /// A watch that continues at another node when its node fails, until its task is cancelled. The
 /// task's deadline applies to its beginning only.
 ///
-/// It leaves a node that forwards it when the group's [Route] has a replica to call.
+/// If its node only forwards the watch, it moves to a node with a replica once the group's [Route]
+/// knows one.
 public final class ResumingWatch {
 
   /// Receives the events of a watch.
@@ -30,7 +31,8 @@ public final class ResumingWatch {
 
     default void onInterruption(CallError why) {}
 
-    /// @param oldest the oldest revision that is left if the next one is compacted; otherwise 0
+    /// @param oldest if the watch has ended because of a compaction, the oldest revision that is
+    ///   left; otherwise 0
     void onEnd(CallError why, long oldest);
   }
 
@@ -97,7 +99,8 @@ public final class ResumingWatch {
     open(attempts, true);
   }
 
-  /// @param mayMove false for the second try, because nodes may disagree about the replicas
+  /// @param mayMove whether the watch may move on to a replica. It is false for the second try,
+  ///   because nodes may disagree about the replicas
   private void open(Task attempts, boolean mayMove) {
     var request =
         WatchRequest.newBuilder()
@@ -221,8 +224,9 @@ public final class ResumingWatch {
       taken.whenEnded(this::readNext);
     }
 
-    /// Only a watch that has just heard its progress may move. Any other may lag, and a compaction
-    /// may have removed the revisions that are on their way.
+    /// Moves the watch to a node with a replica, if the idle check has found one. This is safe only
+    /// right after a progress notification. At other times the watch may lag, and a compaction may
+    /// have removed the revisions that are still on their way.
     private void moveToReplica() {
       if (equals(leg) && isMoving && hasShorterWay(exchange)) {
         leaveNode();
@@ -276,7 +280,8 @@ public final class ResumingWatch {
       }
     }
 
-    /// Repeats the request, because a server ignores it while the watch lags.
+    /// Asks the server for the progress, and repeats the request, because a server ignores it while
+    /// the watch lags.
     void requestProgress() {
       progressRetry.cancel();
       if (isProgressRequested) {
@@ -303,7 +308,8 @@ public final class ResumingWatch {
       timers.after(IDLE_CHECK, this::checkIdle);
     }
 
-    /// A healthy node may ignore a request for progress, so a read decides.
+    /// Tests with a read whether the node is alive. An unanswered request for progress proves
+    /// nothing, because a healthy node may ignore it.
     private void probeNode() {
       int other = task.core().endpoints().find(task.view(), 0, each -> each != exchange.endpoint());
       if (other != Endpoints.NONE) {

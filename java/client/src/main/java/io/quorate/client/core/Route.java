@@ -7,8 +7,9 @@ import java.util.function.IntPredicate;
 
 /// The endpoints that have a replica of a group. The calls of the group try them first.
 ///
-/// A node that has forwarded a call names the replicas in the response. So the route is empty until
-/// a call is forwarded, and the first call after a move corrects it. It never adds an endpoint.
+/// A node that has forwarded a call names the replicas in the response, as a *hint*. So the route
+/// is empty until a call is forwarded, and the first call after the replicas have moved corrects
+/// it. A route never adds an endpoint to the client.
 ///
 /// Calls pass over a replica whose endpoint is in doubt. If that leaves none, other nodes forward
 /// the calls, and probes in the background find out when a replica answers again.
@@ -28,7 +29,7 @@ final class Route {
   /// call, so weak reads do not go back in time when the client changes to it.
   private List<Integer> replicas = List.of();
 
-  /// See [Endpoints#moves], at the time of the hint.
+  /// The value of [Endpoints#moves] when the hint arrived.
   private int moves;
 
   /// @param view names the group
@@ -38,7 +39,9 @@ final class Route {
     this.view = view;
   }
 
-  /// @param forwarder is left out even if it has one of the URLs, as a load balancer may
+  /// Adopts the hint of a forwarded call.
+  /// @param forwarder the endpoint that has forwarded the call. It is left out even if it has one
+  ///   of the URLs, as a load balancer may
   /// @param urls the client URLs of the replicas
   void onForwarded(int forwarder, List<String> urls) {
     replicas =

@@ -10,7 +10,8 @@ import org.jspecify.annotations.Nullable;
 final class Scope {
   private final @Nullable Scope parent;
 
-  /// Includes the waits of all scopes below, so a scope without waits is garbage.
+  /// The waits of this scope and of all scopes below it. A parent holds no reference to its
+  /// children, so a scope without waits can be garbage collected.
   private final Set<Consumer<CallError>> waits = new LinkedHashSet<>();
 
   private @Nullable CallError reason;

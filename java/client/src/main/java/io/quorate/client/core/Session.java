@@ -4,7 +4,7 @@ import io.quorate.api.errors.WriteLimits;
 import io.quorate.api.quorate.AcknowledgeRequest;
 import io.quorate.api.quorate.SessionsGrpc;
 
-/// The numbers of one session. `docs/reference/sessions.md` describes the protocol.
+/// The sequence numbers of one session. `docs/reference/sessions.md` describes the protocol.
 final class Session {
   private static final long IDLE = 5 * Loop.SECOND;
 
@@ -14,13 +14,15 @@ final class Session {
   private final String id;
   private final Task background;
 
-  /// Which of the last numbers have ended. At most [#MAX_OPEN] are open, so each has a place.
+  /// A ring buffer of which recent numbers have ended. At most [#MAX_OPEN] are open, so each has a
+  /// slot.
   private final boolean[] hasEnded = new boolean[MAX_OPEN];
 
   private long last;
   private long acknowledged;
 
-  /// The acknowledged number when the last write began. That write has told it to the store.
+  /// The number that was acknowledged when the last write began. That write has carried it to the
+  /// store.
   private long told;
 
   private boolean isAcknowledgementPlanned;
@@ -70,8 +72,9 @@ final class Session {
     }
   }
 
-  /// The next write acknowledges the last answers. If none follows a burst, a call of its own does,
-  /// so that an idle session keeps at most one answer in the store.
+  /// Acknowledges the last answers with a call of its own. Usually the next write does that. This
+  /// call is for a burst that no write follows, so that an idle session keeps at most one answer in
+  /// the store.
   private void acknowledge() {
     isAcknowledgementPlanned = false;
 

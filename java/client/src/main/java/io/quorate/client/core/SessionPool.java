@@ -42,8 +42,9 @@ final class SessionPool implements TrustedLease.User {
     background.after(IDLE, this::endIfUnused);
   }
 
-  /// Opens the first session together with its lease. A group below feature level 26 ignores the
-  /// TTL, and so finds no lease. It needs two calls.
+  /// Opens the first session together with its lease, in one call. A group below feature level 26
+  /// ignores the TTL in that call, and reports a missing lease. The lease is then granted by a
+  /// separate call.
   static Promise<SessionPool> open(Task task, Consumer<CallError> onRetry) {
     var call =
         opening(task, OpenSessionRequest.newBuilder().setTtl(LEASE_SECONDS)).onRetry(onRetry);
@@ -149,7 +150,8 @@ final class SessionPool implements TrustedLease.User {
               grow();
             },
             why -> {
-              // Attempts whose answers were lost may have filled the lease. It then stays full.
+              // Attempts whose answers were lost may have used up the lease's limit of sessions.
+              // The lease then stays full, so the pool never tries to grow again.
               isGrowing = why.reason() == Failure.TOO_MANY_SESSIONS;
             });
   }

@@ -19,7 +19,8 @@ final class SlowEndpoint {
 
   private static final int MAX_COMPARISONS = 6;
 
-  /// The present endpoint and the next ones. The clients of an overloaded cluster compare together.
+  /// How many endpoints are compared: the present one and those after it. The number is limited,
+  /// because all clients of an overloaded cluster compare at the same time.
   private static final int MAX_COMPARED = 3;
 
   private static final int PROBES = 5;
@@ -68,7 +69,8 @@ final class SlowEndpoint {
     calls = 0;
     periodEnd = now + PERIOD;
     if (usual == 0 || !isMuchSlower(mean, usual) || comparisons == MAX_COMPARISONS) {
-      // One period that is only partly slow must not hide the next ones.
+      // The usual time rises only slowly, so that one partly slow period does not hide the slow
+      // periods after it.
       usual = usual == 0 || comparisons == MAX_COMPARISONS ? mean : Math.min(mean, usual * 5 / 4);
       comparisons = 0;
     } else if (endpoints.count(View.DEFAULT) > 1) {

@@ -57,9 +57,9 @@ public final class Task {
     return with(view.inGroup(name));
   }
 
-  /// Its calls go to one endpoint.
+  /// Returns a task whose calls all go to one endpoint.
   ///
-  /// @param number counts the endpoints that are in use, and wraps around
+  /// @param number an index into the endpoints that are in use, modulo their number
   public Task atEndpoint(int number) {
     var inUse = core.endpoints().inUse();
     return with(view.only(inUse[Math.floorMod(number, inUse.length)]));
@@ -73,17 +73,17 @@ public final class Task {
     return new Task(core, view, scope, deadline, time);
   }
 
-  /// Its calls are repeated until the deadline.
+  /// Returns a task whose calls are retried until the deadline.
   public Task persistent() {
     return retryingUntil(Loop.FOREVER);
   }
 
-  /// Its calls are repeated until it is cancelled.
+  /// Returns a task whose calls are retried until it is cancelled.
   public Task endless() {
     return new Task(core, view, scope, Loop.FOREVER, Loop.FOREVER);
   }
 
-  /// Has the time limits of a call that begins now.
+  /// Returns a task with the time limits of a call that begins now.
   public Task restarted() {
     long lastRetry = now() + view.retryFor();
     return new Task(core, view, scope, lastRetry + view.timeout(), lastRetry);

@@ -13,10 +13,12 @@ import java.util.Set;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// A lease of the client's locks, registrations or sessions. It is held, then in doubt, then lost.
+/// A lease that the client keeps alive for its locks, registrations or sessions. If renewals fail,
+/// it goes from held to in doubt, and then to lost.
 ///
-/// The client's own clock decides, counted from the sending of the last renewal that was answered.
-/// So users learn of a loss before any node can expire the lease. Lost is final.
+/// The client's own clock decides the state, counted from when it sent the last renewal that was
+/// answered. So the lease's users learn of a loss before any node can expire the lease. A lost
+/// lease never recovers.
 public final class TrustedLease {
 
   /// Something that depends on the lease.
@@ -70,7 +72,8 @@ public final class TrustedLease {
     this.renewals = new Renewals(life.child(), id, new Results());
   }
 
-  /// Each attempt grants a lease of its own. Those whose answers are lost expire without keys.
+  /// Grants a lease. Each attempt grants a separate one, and those whose answers are lost expire
+  /// without keys.
   static Promise<TrustedLease> grant(Task task, long seconds, Consumer<CallError> onRetry) {
     var request = LeaseGrantRequest.newBuilder().setTTL(seconds).build();
     var call = task.call(Call.Kind.IDEMPOTENT_WRITE, LeaseGrpc.getLeaseGrantMethod(), request);
@@ -107,12 +110,12 @@ public final class TrustedLease {
     return ttl;
   }
 
-  /// Whether no node can have expired it. Any thread may ask.
+  /// Whether it is certain that no node has expired the lease. Any thread may call this.
   public boolean isTrusted() {
     return !isOver && trustedNanos() > 0;
   }
 
-  /// The time until it is lost, unless it is renewed. Any thread may ask.
+  /// The time until the lease is lost, unless it is renewed. Any thread may call this.
   public long trustedNanos() {
     return timeUntil(TRUSTED_SHARE);
   }
@@ -168,8 +171,9 @@ public final class TrustedLease {
     }
   }
 
-  /// Tells all users. The lease is revoked when they have left, or when it could have expired. A
-  /// new leader would otherwise give it a whole TTL again.
+  /// Declares the lease lost, and tells all its users. The lease is revoked when they have left, or
+  /// when it could have expired. Without the revocation, a new leader would give it a whole TTL
+  /// again.
   public void lose() {
     if (!isOver) {
       long rest = Math.max(timeUntil(1), (long) (ttl * (1 - TRUSTED_SHARE)));

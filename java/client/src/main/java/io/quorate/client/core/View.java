@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 /// @param endpoint the index of the only endpoint to call, or [#ANY_ENDPOINT]
 /// @param timeout nanoseconds that a call waits for an answer
 /// @param retryFor nanoseconds for which endpoints are tried again
-/// @param level null if each read says it
+/// @param level the consistency level of reads; null if each request sets its own
 /// @param writesOnce whether writes are numbered in a session
 public record View(
     String group,
@@ -63,7 +63,8 @@ public record View(
     return new View(group, namespace, endpoint, timeout, retryFor, level, isOn);
   }
 
-  /// The same keys with default settings, for work that outlasts its caller.
+  /// A view of the same group and namespace with default settings, for work that outlasts its
+  /// caller.
   public View inBackground() {
     return new View(group, namespace, ANY_ENDPOINT, DEFAULT.timeout, 0, null, DEFAULT.writesOnce);
   }
