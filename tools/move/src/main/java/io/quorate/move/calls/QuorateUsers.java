@@ -55,10 +55,11 @@ public record QuorateUsers(Members members, Clock clock) {
     }
   }
 
-  /// The same for one tenant. The calls must name its group.
+  /// Gives one tenant the users and roles of a snapshot. The calls must name the tenant's group.
   ///
   /// @param keepsOthers whether the tenant keeps the users and roles that etcd lacks
-  /// @return the users whose password hashes are too costly. They get everything else
+  /// @return the users whose password hashes were refused as too costly. Apart from the password,
+  ///   they are set up like the others
   public List<String> set(TenantImport wanted, TenantUsers tenant, boolean keepsOthers) {
     wanted.check(tenant, keepsOthers, present().names(), present().roles());
     return set(wanted.users(), wanted.roles(), tenant.userNames(), tenant.roleNames(), keepsOthers);
@@ -135,8 +136,9 @@ public record QuorateUsers(Members members, Clock clock) {
                     .build()));
   }
 
-  /// No call reports whether a user has a password, so one that should have none is added again. An
-  /// administrator stays while authentication is on, because this command may be that user.
+  /// Gives a user the wanted password, or none. No call reports whether a user has a password, so a
+  /// user that should have none is deleted and added again. An administrator is spared that while
+  /// authentication is on, because this command may be logged in as that user.
   private void setLogin(User user, boolean exists) {
     var name = user.name();
     var hash = user.password();
@@ -201,7 +203,8 @@ public record QuorateUsers(Members members, Clock clock) {
         AuthGrpc.getUserDeleteMethod(), AuthUserDeleteRequest.newBuilder().setName(user).build());
   }
 
-  /// A call that is repeated after a lost answer finds its work done.
+  /// Makes a change, and ignores the errors which say that it is already made. A call that is
+  /// repeated after a lost answer gets such an error.
   private <Q, A> void change(MethodDescriptor<Q, A> method, Q request) {
     try {
       var _ = members.call(method, request);

@@ -2,11 +2,12 @@ package io.quorate.move.calls;
 
 import io.quorate.store.cluster.directory.GroupEntry;
 
-/// Names the system that serves, and the next step.
+/// Messages that tell the operator whether etcd or Quorate serves, and what to do next.
 public final class Serving {
   private Serving() {}
 
-  /// For a pause that has outlasted its cut-over, as after an undo that could not reach etcd.
+  /// The message for a pause that has outlasted its cut-over, as after an undo that could not reach
+  /// etcd.
   public static String describeLeftPause(Target target) {
     return "etcd refuses writes, because an earlier cut-over has paused it: repeat the cut-over, or run quorate move undo --keep-copy%s."
         .formatted(GroupEntry.option(target.group()));

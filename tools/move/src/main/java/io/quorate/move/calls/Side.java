@@ -11,8 +11,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 
-/// How a command reaches etcd or Quorate. All connections to a side share one token, because a
-/// learner of etcd accepts a token, but no login.
+/// One side of a move, etcd or Quorate, and how a command reaches it. All connections to a side
+/// share one token, because a learner of etcd accepts a token, but no login.
 public final class Side {
   /// A user with a password.
   public record Login(String name, String password) {
@@ -25,7 +25,7 @@ public final class Side {
 
   /// @param urls the members that the operator has named
   /// @param logins the users to try, in order
-  /// @param timeout that of a single call
+  /// @param timeout the timeout of a single call
   public record Settings(Network network, List<Url> urls, List<Login> logins, Duration timeout) {}
 
   final boolean isEtcd;
@@ -52,10 +52,10 @@ public final class Side {
     return new MemberClient(this, url, network().connect(url, url.host(), true), headers);
   }
 
-  /// Tries whether a client with the TLS settings of this side gets an answer, even if only an
+  /// Tests whether a client with the TLS settings of this side gets an answer, even if only an
   /// error. It sends no password.
   ///
-  /// @return why it gets none
+  /// @return why the client gets no answer; empty if it gets one
   public Optional<String> refusal(Url url, String certifiedHost, boolean withCertificate) {
     var link = network().connect(url, certifiedHost, withCertificate);
     try (var server = new MemberClient(this, url, link, new TreeMap<>())) {

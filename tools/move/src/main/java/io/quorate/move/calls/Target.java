@@ -32,8 +32,8 @@ import java.util.Optional;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/// The group of Quorate that gets the data. Its state is all that a move keeps, so any command can
-/// continue the work of one that was killed.
+/// The group of Quorate that receives the data. A move stores all its state in this group, so any
+/// command can continue the work of one that was killed.
 public final class Target implements AutoCloseable {
   private final String group;
   private final Members members;
@@ -213,7 +213,7 @@ public final class Target implements AutoCloseable {
     }
   }
 
-  /// Sends what has no revision.
+  /// Sends the changes that create no revision: leases and compactions.
   public void feed(List<LoadPart.Lease> leases, long compacted, long sourceRevision) {
     feed(
         new FeedPart(

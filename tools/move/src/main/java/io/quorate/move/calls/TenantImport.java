@@ -13,11 +13,12 @@ import java.util.TreeMap;
 
 /// The users and roles of an etcd, as a tenant gets them.
 public record TenantImport(List<User> users, List<Role> roles) {
-  /// Stands for the numbers that the cluster will choose. It takes at least as many bytes.
+  /// A placeholder for the numbers that the cluster will choose. Its encoding is at least as long
+  /// as theirs.
   private static final int SOME_NUMBER = Integer.MAX_VALUE;
 
   /// Gives all users and roles their full names. If etcd has both `app` and `app@shop`, the second
-  /// counts, because programs change to that login before a live migration.
+  /// wins, because programs switch to that login before a live migration.
   public static TenantImport of(StoreImport.Users ofEtcd, String group) {
     var users = new TreeMap<String, User>();
     for (var user : ofEtcd.users()) {
@@ -42,7 +43,8 @@ public record TenantImport(List<User> users, List<Role> roles) {
     return new TenantImport(List.copyOf(users.values()), List.copyOf(roles.values()));
   }
 
-  /// Fails unless all fit beside what the tenant keeps, and the cluster has none of their names.
+  /// Fails unless these users and roles fit into the tenant's size limit, together with those that
+  /// the tenant keeps. Also fails if one of their names is taken outside the tenant.
   ///
   /// @param keepsOthers whether the tenant keeps the users and roles that etcd lacks
   /// @param allUsers the names in the whole cluster
