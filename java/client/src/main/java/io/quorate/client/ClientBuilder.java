@@ -31,7 +31,7 @@ public final class ClientBuilder {
   private boolean skipsVerification;
   private String user = "";
 
-  /// Without a user, this is a token.
+  /// The user's password. If there is no user, this holds a token instead.
   private String password = "";
 
   private Function<String, Optional<InProcessPort>> ports = address -> Optional.empty();
@@ -47,7 +47,7 @@ public final class ClientBuilder {
     return endpoints(List.of(addresses));
   }
 
-  /// The same as a list.
+  /// Sets the addresses of nodes from a list.
   public ClientBuilder endpoints(List<String> addresses) {
     endpoints = List.copyOf(addresses);
     return this;
@@ -161,7 +161,7 @@ public final class ClientBuilder {
     return followingMembers(FOLLOW_INTERVAL);
   }
 
-  /// The same with another time between two lists.
+  /// Lets the client follow changes of members, and lists them at the given interval.
   public ClientBuilder followingMembers(Duration interval) {
     if (interval.isNegative() || interval.isZero()) {
       throw new IllegalArgumentException("the interval must be positive: " + interval);

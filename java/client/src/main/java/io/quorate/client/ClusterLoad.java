@@ -4,8 +4,8 @@ import io.quorate.api.quorate.ClientLoad;
 import io.quorate.api.quorate.TopResponse;
 import java.util.List;
 
-/// Who has caused the load of all nodes in one second. Each list has the 50 heaviest loads,
-/// beginning with the heaviest.
+/// The groups, users, addresses and key prefixes that caused the load of all nodes during one
+/// second. Each list has the 50 heaviest, in descending order.
 ///
 /// @param missingNodes the names of the nodes whose load is not included
 public record ClusterLoad(
@@ -14,7 +14,7 @@ public record ClusterLoad(
     List<Row> addresses,
     List<Row> prefixes,
     List<String> missingNodes) {
-  /// One load.
+  /// The load from one group, user, address or key prefix.
   ///
   /// @param name the user, the address or the key prefix; empty for a group, and if it is unknown
   /// @param calls including the refused ones

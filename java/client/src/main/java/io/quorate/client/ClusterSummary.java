@@ -10,7 +10,7 @@ import java.util.Optional;
 
 /// The state of the whole cluster, as one node knows it.
 ///
-/// @param withoutQuorum the groups whose voters that are up are no quorum
+/// @param withoutQuorum the groups that have too few voters up for a quorum
 /// @param lackingReplica the other groups with a voter that is down, or has stopped following
 ///   because its disk is full
 /// @param busyGroups the groups with calls, the busiest first
@@ -31,12 +31,12 @@ public record ClusterSummary(
     moves = List.copyOf(moves);
   }
 
-  /// How full a node is, or how long it is down.
+  /// How full a node's disk is, or how long the node has been down.
   ///
   /// @param diskBytes 0 unless the node is up
   /// @param downFor zero if it is up
-  /// @param deadIn the time until its replicas move, and zero from then on. Empty if it is up, or
-  ///   if they will not move by themselves
+  /// @param deadIn the time until the node counts as dead and its replicas move to other nodes;
+  ///   zero from then on. Empty if it is up, or if they will not move by themselves
   public record Node(
       long nodeId, long diskBytes, long freeBytes, Duration downFor, Optional<Duration> deadIn) {}
 

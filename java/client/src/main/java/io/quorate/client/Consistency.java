@@ -34,7 +34,7 @@ public final class Consistency {
     return SEQUENTIAL;
   }
 
-  /// The read sees every write that was completed this time before it began.
+  /// The read sees every write that was completed at least this long before it began.
   ///
   /// @param limit in whole milliseconds; a fraction is dropped
   public static Consistency maxStaleness(Duration limit) {

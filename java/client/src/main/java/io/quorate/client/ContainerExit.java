@@ -6,20 +6,23 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import java.util.regex.Pattern;
 
-/// Finds the moment of a shutdown at which no job can run any more. A container ends with its JVM
-/// and kills the [Releaser], so the client must release the locks there before the JVM ends.
+/// Waits, during the JVM's shutdown in a container, until no thread of the program can still work
+/// under a lock. A container ends with its JVM and kills the [Releaser], so there the client must
+/// release the locks itself before the JVM ends.
 final class ContainerExit {
   static final String HOOK = "quorate-client-exit";
 
-  /// Linux gives lower numbers only to the first processes of a machine or a container.
+  /// Linux gives lower process ids only to the first processes of a machine or a container.
   private static final int RESERVED_PIDS = 300;
 
-  /// The JVM does not show whether a thread is a hook, so the wait may be for one that never ends.
+  /// The longest wait. The JVM does not show whether a thread is a shutdown hook, so the wait may
+  /// be for a thread that never ends.
   private static final long PATIENCE = TimeUnit.SECONDS.toNanos(5);
 
   private static final long PAUSE = TimeUnit.MILLISECONDS.toNanos(20);
 
-  /// The classes that run no job by themselves.
+  /// The classes of the JDK, the client and its libraries, which do no work of the program by
+  /// themselves.
   private static final Pattern RUNTIME =
       Pattern.compile("(java|jdk|sun|com\\.sun|io\\.quorate\\.client|io\\.grpc|.*\\.netty)\\..*");
 
@@ -28,7 +31,8 @@ final class ContainerExit {
 
   private ContainerExit() {}
 
-  /// Returns whether this is a container, and the program has stopped while it still has locks.
+  /// Waits for the program's work to stop. Returns true if this is a container, and the work has
+  /// stopped while the program still has locks.
   static boolean awaitLastJob(BooleanSupplier hasLocks) {
     long end = System.nanoTime() + PATIENCE;
     boolean wasQuiet = false;

@@ -26,7 +26,8 @@ public final class DistributedLock implements Lock {
   private final Shell shell;
   private final ThreadHolds holds;
 
-  /// The threads of this object exclude each other even after a loss. A read lock admits all.
+  /// Makes the threads that use this object exclude each other, even after the lock is lost. For a
+  /// read lock, it admits all threads.
   private final Semaphore turn;
 
   /// The write lock of a read lock, and the other way round.
@@ -112,7 +113,8 @@ public final class DistributedLock implements Lock {
                     ProcessName.THIS, listener, limit == 0 ? 0 : Math.max(1, end - shell.now())));
   }
 
-  /// Locks it again if this thread holds it. Refuses a wait for the thread itself.
+  /// Locks the lock again if this thread holds it, and returns whether it did. Throws if the thread
+  /// would wait for itself.
   private boolean reenter(long limit) {
     var held = holds.ofSameName(this);
     var own = held.get(this);
@@ -156,7 +158,8 @@ public final class DistributedLock implements Lock {
     return taken.isPresent();
   }
 
-  /// Closing the client lets the thread pass, and its wait for the lock then fails.
+  /// Waits for the other threads that use this object. Closing the client ends this wait, and the
+  /// following wait for the lock then fails.
   private <E extends Exception> boolean awaitTurn(Wait<Boolean, E> wait) throws E {
     Shell.Dependent waiter =
         () -> {
@@ -174,8 +177,8 @@ public final class DistributedLock implements Lock {
     }
   }
 
-  /// @throws QuorateException.LockLost if the lock was lost, so that another holder may have run
-  ///   beside this thread. The call counts all the same, and the thread can lock again
+  /// @throws QuorateException.LockLost if the lock was lost, so that another holder may have run at
+  ///   the same time as this thread. The unlock still takes effect, and the thread can lock again
   @Override
   public void unlock() {
     var hold = hold();

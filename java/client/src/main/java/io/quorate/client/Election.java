@@ -41,7 +41,7 @@ public final class Election {
     return new Candidacy(acquirer, value, listener);
   }
 
-  /// The same with the host and process of this client as its value.
+  /// Stands for election, with the host and process of this client as its value.
   public Candidacy stand(ElectionListener listener) {
     return stand(ProcessName.THIS, listener);
   }
@@ -65,9 +65,10 @@ public final class Election {
     return observe(listener, failure -> Warnings.log("cannot observe election " + name(), failure));
   }
 
-  /// The same with a listener for failures, in place of a logged warning.
+  /// Reports the present leader and every later one, and passes failures to a listener instead of
+  /// logging a warning.
   ///
-  /// @param onFailure receives the first failure in a row. The observer keeps trying
+  /// @param onFailure receives the first of consecutive failures. The observer keeps trying
   public LeaderObserver observe(
       Consumer<Optional<Leader>> listener, Consumer<QuorateException> onFailure) {
     return new LeaderObserver(acquirer.calls(), queue, listener, onFailure);

@@ -10,8 +10,8 @@ public interface ElectionListener {
   /// The leadership was lost, and the client stands for election again unless it is closed.
   default void onLost() {}
 
-  /// The client cannot stand for election, or [#onElected] has thrown this. It keeps trying. Called
-  /// for the first failure in a row. The default logs a warning.
+  /// The client cannot stand for election, or [#onElected] has thrown this exception. The client
+  /// keeps trying, and reports only the first of consecutive failures. The default logs a warning.
   default void onFailure(QuorateException failure) {
     Warnings.log("a candidate has failed and tries again", failure);
   }

@@ -70,7 +70,8 @@ public final class GroupOptions {
     return perSecond;
   }
 
-  /// Nodes of 0.8.0 ignore rate limits without an error.
+  /// Fails if rate limits were requested but not confirmed, because nodes of version 0.8.0 ignore
+  /// them without an error.
   void requireRates(boolean areConfirmed, String outcome) {
     if (!areConfirmed && (settings.hasMaxCalls() || settings.hasMaxWriteBytes())) {
       throw new QuorateException.Refused(

@@ -18,13 +18,15 @@ import java.util.function.Function;
 /// A restore of a group that has begun. `quorate group restore` uses it, and writes the parts of
 /// the snapshot. No other call reaches the group before [#finish].
 ///
-/// Each call may go to another node, so a restore survives the loss of one. The cluster cancels a
-/// restore that has got no part for 30 seconds.
+/// Each call may go to another node, so a restore survives the loss of a node. The cluster cancels
+/// a restore that has received no part for 30 seconds.
 public final class GroupRestore {
-  /// 4 MiB of the usual parts, which fill a fast link between continents.
+  /// The most parts in flight. At the usual size, that is 4 MiB, which fills a fast link between
+  /// continents.
   private static final int MAX_UNDER_WAY = 16;
 
-  /// Fewer parts are sent at a time if one takes longer, so that none times out on a narrow link.
+  /// If a part takes longer than this, fewer parts are sent at a time, so that none times out on a
+  /// slow link.
   private static final Duration SLOW = Duration.ofSeconds(1);
 
   private record Sent(ContinueRestoreRequest request, Shell.Job<RestoreResponse> job, long at) {}
@@ -70,8 +72,8 @@ public final class GroupRestore {
     }
   }
 
-  /// A part that has overtaken its predecessor is refused. All predecessors have arrived by now, so
-  /// it is sent again.
+  /// Waits for the oldest part in flight. If it was refused because it overtook its predecessor, it
+  /// is sent again, since all its predecessors have arrived by then.
   private void awaitOldest() {
     var oldest = underWay.removeFirst();
     try {

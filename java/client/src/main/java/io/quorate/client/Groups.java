@@ -168,8 +168,9 @@ public final class Groups {
     return switchProtocol(name, ProtocolSwitch.to(protocol));
   }
 
-  /// The same with options. Refused with `INVALID_ARGUMENT` if they do not fit the protocol, and
-  /// with `FAILED_PRECONDITION` if the nodes that are up would be no quorum.
+  /// Changes the protocol and the options of a running group. Refused with `INVALID_ARGUMENT` if
+  /// the options do not fit the protocol, and with `FAILED_PRECONDITION` if the nodes that are up
+  /// would not form a quorum.
   public SwitchResult switchProtocol(String name, ProtocolSwitch target) {
     var request = target.requestFor(name);
     var response = calls.run(task -> task.change(GroupsGrpc.getSwitchMethod(), request));
@@ -188,13 +189,14 @@ public final class Groups {
     return list(ListGroupsRequest.newBuilder().setSerializable(true).build());
   }
 
-  /// Returns all groups with their owners, limits and load. An owner gets only its home.
+  /// Returns all groups with their owners, limits and load. An owner gets only the group that it
+  /// owns.
   public List<GroupUsage> listUsage() {
     return usage(ListGroupsRequest.getDefaultInstance());
   }
 
   /// Watches all nodes for a second, and returns who causes their load. Only `root` and owners may
-  /// call it, and an owner gets only its home.
+  /// call it, and an owner gets only the group that it owns.
   ///
   /// @param group empty for all groups
   public ClusterLoad top(String group) {

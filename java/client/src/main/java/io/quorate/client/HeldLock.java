@@ -20,7 +20,8 @@ public final class HeldLock implements AutoCloseable {
   private final LockListener listener;
   private final Events events = new Events();
 
-  /// A slow listener of another event must not delay the report of the loss.
+  /// The loss has a queue of its own, because a slow listener of another event must not delay its
+  /// report.
   private final ListenerQueue lossCalls;
 
   private final ListenerQueue otherCalls;
@@ -69,7 +70,8 @@ public final class HeldLock implements AutoCloseable {
       return returned(exitCalls);
     }
 
-    /// A leadership lasts until its candidacy is closed, so waiting for it is useless.
+    /// A leadership counts as released at once. It lasts until its candidacy is closed, so waiting
+    /// for it would be useless.
     @Override
     public CompletableFuture<Done> released() {
       return origin.isElection() ? Shell.done() : ended;

@@ -21,7 +21,8 @@ public final class LeaderObserver implements AutoCloseable {
   private boolean hasReported;
   private boolean isFailing;
 
-  /// Each change of the queue may be one of the leader. Reading it is simpler than following all.
+  /// Reads the head of the election's queue again after each change of the queue, because any
+  /// change may bring a new leader. That is simpler than tracking all candidates.
   LeaderObserver(
       Calls calls,
       LockQueue queue,

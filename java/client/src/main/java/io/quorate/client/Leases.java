@@ -62,7 +62,8 @@ public final class Leases {
   public LeaseStatus status(long id, boolean keys) {
     var request = LeaseTimeToLiveRequest.newBuilder().setID(id).setKeys(keys).build();
     var response = calls.read(LeaseGrpc.getLeaseTimeToLiveMethod(), request);
-    // Not the remaining time: an expired lease exists, with a negative rest, until it is revoked.
+    // Tests the granted TTL, not the remaining one: until it is revoked, an expired lease still
+    // exists, with a negative remaining time.
     if (response.getGrantedTTL() == 0) {
       throw QuorateException.of(CallError.leaseGone(id));
     }
@@ -93,7 +94,7 @@ public final class Leases {
     return new KeepAlive(calls, id, listener);
   }
 
-  /// The same without a listener.
+  /// Keeps a lease alive until the result is closed, without a listener.
   public KeepAlive keepAlive(long id) {
     return keepAlive(
         id,

@@ -89,7 +89,7 @@ public final class LocalView implements AutoCloseable {
     return get(ByteSequence.of(key));
   }
 
-  /// The same for any bytes.
+  /// Returns a key of any bytes, with its value and revisions; empty if it does not exist.
   public Optional<KeyValue> get(ByteSequence key) {
     if (!range.contains(key)) {
       throw new IllegalArgumentException(
@@ -109,7 +109,7 @@ public final class LocalView implements AutoCloseable {
     return loaded().copy().size();
   }
 
-  /// Before the first load, an empty answer would claim that the keys do not exist.
+  /// Throws before the first load, because an empty answer would claim that the keys do not exist.
   private RangeFollower loaded() {
     if (!isLoaded()) {
       throw new QuorateException.Refused(

@@ -20,8 +20,9 @@ public interface LocalViewListener {
   /// The view is no longer current.
   default void onStale() {}
 
-  /// The view cannot load or watch its keys, for example because the user has lost the right. It
-  /// keeps trying. Called for the first failure in a row. The default logs a warning.
+  /// The view cannot load or watch its keys, for example because the user has lost the permission.
+  /// It keeps trying, and reports only the first of consecutive failures. The default logs a
+  /// warning.
   default void onFailure(QuorateException failure) {
     Warnings.log("a local view has failed and tries again", failure);
   }

@@ -45,7 +45,8 @@ public final class Membership {
     return add(peerUrls, false);
   }
 
-  /// The same for a member that gets no vote until [#promote].
+  /// Adds a learner, which is a member that gets no vote until [#promote]. Its node is started like
+  /// that of a new voter.
   public Member addLearner(List<String> peerUrls) {
     return add(peerUrls, true);
   }
@@ -95,7 +96,7 @@ public final class Membership {
     return replace(member, List.of());
   }
 
-  /// The same for a new node at other peer URLs.
+  /// Begins to replace a member whose data are lost, by a new node at other peer URLs.
   public Replacement replace(String member, List<String> peerUrls) {
     var request =
         ReplaceMemberRequest.newBuilder().setMember(member).addAllPeerUrls(peerUrls).build();

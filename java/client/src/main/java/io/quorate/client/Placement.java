@@ -71,8 +71,8 @@ public record Placement(Changes changes, List<Node> nodes, List<Group> groups) {
         response.getPlacementsList().stream().map(Placement::groupOf).toList());
   }
 
-  /// Without placement each node has all groups. The response has 0 for it until the cluster's
-  /// first change.
+  /// Without placement, each node has all groups. The response reports 0 planned groups until the
+  /// cluster's first change, so the number of all groups is used instead.
   private static Node nodeOf(NodeState state, ChangesResponse all) {
     int planned = all.getPlacementsCount() == 0 ? all.getGroupCount() : state.getPlannedGroups();
     return new Node(state.getId(), state.getZone(), state.getIsDrained(), planned);

@@ -3,7 +3,8 @@ package io.quorate.client;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 
-/// What the commands show for a lock or a copy of this program: host and process.
+/// The host and process of this program. The `quorate` command shows them for its locks and its
+/// copies of machines.
 final class ProcessName {
   /// Looked up once, because finding the name of the host can take seconds.
   static final String THIS = find();

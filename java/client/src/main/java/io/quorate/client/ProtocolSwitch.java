@@ -14,7 +14,8 @@ public final class ProtocolSwitch {
     this.request = request.build();
   }
 
-  /// @param protocol `raft`, `paxos` or `zab`; the present one changes only options
+  /// @param protocol `raft`, `paxos` or `zab`. Name the group's present protocol to change only
+  ///   options
   public static ProtocolSwitch to(String protocol) {
     return new ProtocolSwitch(SwitchGroupRequest.newBuilder().setProtocol(protocol));
   }
@@ -57,7 +58,8 @@ public final class ProtocolSwitch {
     return new ProtocolSwitch(request.toBuilder().setLocalReadsMillis(delayMillis(delay)));
   }
 
-  /// Rounds up, so that a short delay does not turn local reads off.
+  /// Converts a delay to milliseconds. It rounds up, so that a short delay does not turn local
+  /// reads off.
   static int delayMillis(Duration delay) {
     if (delay.isNegative() || delay.compareTo(MAX_DELAY) > 0) {
       throw new IllegalArgumentException(

@@ -51,7 +51,7 @@ public final class QuorateClient implements KeyValues, AutoCloseable {
     return builder().endpoints(addresses).build();
   }
 
-  /// The same for some addresses.
+  /// Creates a client for the nodes at these addresses. It connects on first use.
   public static QuorateClient connect(String... addresses) {
     return connect(List.of(addresses));
   }
@@ -85,10 +85,12 @@ public final class QuorateClient implements KeyValues, AutoCloseable {
   }
 
   /// Returns a client whose writes take effect once, as they do by default. It shares the
-  /// connections of this one. If the answer to a write is lost, it repeats the write at other nodes
-  /// until the timeout. Then it cancels the write, unless that has taken effect. So
-  /// [QuorateException.Unknown] is left for a cluster that no node answers for. With an etcd
-  /// server, writes are plain.
+  /// connections of this one.
+  ///
+  /// If the answer to a write is lost, the client repeats the write at other nodes until the
+  /// timeout. Then it cancels the write, unless the write has taken effect. So
+  /// [QuorateException.Unknown] occurs only if no node answers. With an etcd server, writes have no
+  /// session, and lack this guarantee.
   public QuorateClient writingOnce() {
     return with(calls.view().writingOnce(true));
   }
@@ -130,7 +132,7 @@ public final class QuorateClient implements KeyValues, AutoCloseable {
     return Wire.result(response);
   }
 
-  /// The same at a consistency level.
+  /// Reads a key at a consistency level; empty if it does not exist.
   public Optional<KeyValue> get(String key, Consistency level) {
     return reading(level).get(key);
   }
@@ -165,7 +167,7 @@ public final class QuorateClient implements KeyValues, AutoCloseable {
     return Watcher.begin(calls, watch, listener);
   }
 
-  /// The same with a function that receives each event. If the watch ends by itself, for example
+  /// Watches a range, and passes each event to a function. If the watch ends by itself, for example
   /// after a compaction, a warning is logged. Use a [WatchListener] to react to that.
   public Watcher watch(KeyRange range, Consumer<Event> listener) {
     return watch(
@@ -191,7 +193,8 @@ public final class QuorateClient implements KeyValues, AutoCloseable {
     return localView(KeyRange.prefix(prefix), MAX_AGE, changes -> {});
   }
 
-  /// The same for any range, and with a listener.
+  /// Loads any range of keys into memory, follows their changes until the result is closed, and
+  /// reports them to a listener.
   ///
   /// @param maxAge how far the view may be behind while it counts as current; at least 100 ms. The
   ///   view makes four small reads in this time
@@ -208,7 +211,8 @@ public final class QuorateClient implements KeyValues, AutoCloseable {
     return localViewInBackground(KeyRange.prefix(prefix), MAX_AGE, changes -> {});
   }
 
-  /// The same for any range, and with a listener, which also hears if the first load fails.
+  /// Returns a local view of any range at once, and loads it in the background. The listener is
+  /// also told if the first load fails.
   ///
   /// @param maxAge as for [#localView(KeyRange, Duration, LocalViewListener)]
   public LocalView localViewInBackground(
@@ -237,8 +241,8 @@ public final class QuorateClient implements KeyValues, AutoCloseable {
     return lock(name, LEASE, new LockListener() {});
   }
 
-  /// The same with another time after which the lock of a lost program is released. The cluster
-  /// raises a time that is too short for it.
+  /// Returns a lock with a custom lease, which is the time after which the lock of a lost program
+  /// is released. The cluster lengthens a lease that is too short for it.
   ///
   /// @param lease in whole seconds
   /// @param listener is called when the lock is lost
@@ -251,7 +255,7 @@ public final class QuorateClient implements KeyValues, AutoCloseable {
     return readWriteLock(name, LEASE, new LockListener() {});
   }
 
-  /// The same with the parameters of [#lock(String, Duration, LockListener)].
+  /// Returns a read-write lock with the parameters of [#lock(String, Duration, LockListener)].
   public DistributedReadWriteLock readWriteLock(
       String name, Duration lease, LockListener listener) {
     return new DistributedReadWriteLock(
@@ -265,7 +269,7 @@ public final class QuorateClient implements KeyValues, AutoCloseable {
     return semaphore(name, permits, LEASE, new LockListener() {});
   }
 
-  /// The same with the parameters of [#lock(String, Duration, LockListener)].
+  /// Returns a semaphore with the parameters of [#lock(String, Duration, LockListener)].
   public DistributedSemaphore semaphore(
       String name, int permits, Duration lease, LockListener listener) {
     return new DistributedSemaphore(calls, name, permits, lease, listener);
@@ -276,7 +280,8 @@ public final class QuorateClient implements KeyValues, AutoCloseable {
     return election(name, LEASE);
   }
 
-  /// The same with another time after which a lost leader is replaced, in whole seconds.
+  /// Returns an election with a custom lease, which is the time after which a lost leader is
+  /// replaced, in whole seconds.
   public Election election(String name, Duration lease) {
     return new Election(calls, name, lease);
   }
@@ -298,8 +303,8 @@ public final class QuorateClient implements KeyValues, AutoCloseable {
     return replicate(group, "", type);
   }
 
-  /// The same with another protocol for a new group. A group that exists keeps its protocol;
-  /// [Groups#switchProtocol] changes it.
+  /// Runs a copy of a state machine, and uses the given protocol if it has to create the group. A
+  /// group that exists keeps its protocol; [Groups#switchProtocol] changes it.
   ///
   /// @param protocol `raft`, `paxos` or `zab`
   public <M extends Machine<C, A>, C, A extends @Nullable Object> Replicated<M, C, A> replicate(
@@ -327,13 +332,15 @@ public final class QuorateClient implements KeyValues, AutoCloseable {
     return new SoftwareTransaction(calls, new BufferedTransaction());
   }
 
-  /// Stores a key that is deleted when this program ends, or 30 seconds after it was cut off. In
-  /// that case it returns as soon as a node answers again. Use it to register a service.
+  /// Stores a key that is deleted when this program ends, or 30 seconds after the program was cut
+  /// off. In the second case, the key is stored again as soon as a node answers. Use it to register
+  /// a service.
   public Registration register(String key, String value) {
     return register(Put.of(ByteSequence.of(key), ByteSequence.of(value)), LEASE);
   }
 
-  /// The same with another time, in whole seconds.
+  /// Registers a key with a custom lease, in whole seconds. The key is deleted that long after this
+  /// program was cut off.
   public Registration register(Put put, Duration lease) {
     return new Registration(calls, put, lease.toSeconds());
   }

@@ -3,9 +3,9 @@ package io.quorate.client;
 import io.quorate.client.core.recipes.Acquirable;
 import io.quorate.client.core.recipes.RegisteredKey;
 
-/// A key that exists while this program runs, such as the address of a service. It returns if it is
-/// deleted. If the program is cut off for longer than the key's lease, the key returns as soon as a
-/// node answers again.
+/// A key that exists while this program runs, such as the address of a service. The client stores
+/// it again if it is deleted. If the program is cut off for longer than the key's lease, the key is
+/// stored again as soon as a node answers.
 ///
 /// Closing it deletes the key. So does the beginning of the JVM's shutdown.
 public final class Registration implements AutoCloseable {

@@ -20,8 +20,9 @@ import org.jspecify.annotations.Nullable;
 /// A process that revokes the leases of a program after that program has ended. It reads its
 /// [Settings] and each [Lease] from a pipe, which only the end of the program closes.
 ///
-/// Neither the program nor a node can do this: the JVM runs its shutdown hooks in no order, and a
-/// connection also closes when a proxy stops.
+/// Neither the program nor a node can do this safely. The JVM runs its shutdown hooks in no order,
+/// so the program's hook cannot know that the others have finished. And a node cannot rely on a
+/// closed connection, because a connection also closes when a proxy stops.
 final class Releaser {
   private static final View PATIENT = View.DEFAULT.retryingFor(5 * Loop.SECOND);
 

@@ -21,10 +21,11 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/// Starts a [Releaser] for the first lease that an ending program still uses, and tells it of each.
-/// If that fails, the leases expire.
+/// Starts a [Releaser] as soon as an ending program still uses a lease, and sends it each such
+/// lease. If that fails, the leases are left to expire.
 final class ReleaserLink {
-  /// The program's options may name agents, ports and a large heap.
+  /// The environment variables with JVM options. The releaser does not inherit them, because they
+  /// may name agents, ports and a large heap.
   private static final List<String> OPTION_VARIABLES =
       List.of("JAVA_TOOL_OPTIONS", "JDK_JAVA_OPTIONS", "_JAVA_OPTIONS");
 
@@ -35,7 +36,7 @@ final class ReleaserLink {
   private String user = "";
   private String password = "";
 
-  // Only the steps use these.
+  // Only the tasks in `steps` use these fields.
   private @Nullable Process process;
   private @Nullable ObjectOutputStream pipe;
   private @Nullable File copy;
@@ -92,7 +93,7 @@ final class ReleaserLink {
     }
   }
 
-  /// Returns when the process survives SIGTERM.
+  /// Starts the releaser, and returns once it is ready to survive SIGTERM.
   private Process start() throws IOException {
     var builder =
         new ProcessBuilder(

@@ -57,8 +57,9 @@ public final class Replicated<M extends Machine<C, A>, C, A extends @Nullable Ob
     return copy.await((core, reply) -> core.submit(bytes, reply));
   }
 
-  /// The same without waiting. The commands of a thread are applied in the order of its calls,
-  /// except for those that fail. Functions that depend on the future may block.
+  /// Adds a command to the log without waiting for its answer. The commands of a thread are applied
+  /// in the order of its calls, except for those that fail. Functions that depend on the future may
+  /// block.
   public CompletableFuture<A> submit(C command) {
     var bytes = Copy.encode(type, command);
     return copy.start((core, reply) -> core.submit(bytes, reply));
@@ -74,7 +75,7 @@ public final class Replicated<M extends Machine<C, A>, C, A extends @Nullable Ob
     return copy.await((core, reply) -> core.read(level, query, reply));
   }
 
-  /// The same without waiting.
+  /// Runs a function that reads the machine, without waiting for its result.
   public <R extends @Nullable Object> CompletableFuture<R> readAsync(Function<? super M, R> query) {
     requireNonNull(query);
     return copy.start((core, reply) -> core.read(level, query, reply));

@@ -54,7 +54,8 @@ final class RunningCopy<M extends Machine<C, A>, C, A extends @Nullable Object>
         });
   }
 
-  /// A start makes many calls, so a bare timeout would not name the failed step.
+  /// Says in a timeout that the copy has not started. A start makes many calls, so a bare timeout
+  /// would not name the failed step.
   private CallError notStarted(CallError why) {
     return why.is(Status.Code.DEADLINE_EXCEEDED)
         ? CallError.refused(
@@ -91,7 +92,7 @@ final class RunningCopy<M extends Machine<C, A>, C, A extends @Nullable Object>
     return ended.copy();
   }
 
-  /// An interrupt ends the wait, and stays set.
+  /// Runs a request, and waits for its answer. An interrupt ends the wait, and stays set.
   <T extends @Nullable Object> T await(Request<M, C, A, T> request) {
     if (thread.isCurrent()) {
       throw new IllegalStateException(
@@ -183,7 +184,8 @@ final class RunningCopy<M extends Machine<C, A>, C, A extends @Nullable Object>
     }
   }
 
-  /// The copy's own thread cannot wait, because the calls that have begun need it.
+  /// Closes the copy and waits for its end. On the copy's own thread it does not wait, because the
+  /// calls that have begun need that thread.
   void close() {
     var closing = shell.start(View.DEFAULT, task -> core.close());
     if (!thread.isCurrent()) {

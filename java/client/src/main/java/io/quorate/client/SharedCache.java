@@ -93,8 +93,9 @@ public final class SharedCache<V> implements AutoCloseable {
     return local != null ? local : valueOrLoad(key, read(key), loader);
   }
 
-  /// The same, but one caller in all programs loads the value while the others wait. A caller also
-  /// loads it after [CacheBuilder#loadWait], or if the cluster is unavailable.
+  /// Returns the cached value, or loads and stores it. Only one caller among all programs runs its
+  /// loader, while the others wait. A waiting caller loads the value itself after
+  /// [CacheBuilder#loadWait], or if the cluster is unavailable.
   public V getLoadingOnce(String key, Function<String, ? extends V> loader) {
     var local = localHit(key);
     if (local != null) {
@@ -102,7 +103,8 @@ public final class SharedCache<V> implements AutoCloseable {
     }
     long end = lookups.shell().now() + loadWait;
     while (true) {
-      // A waiter reads again. The value of the other thread may be older than an eviction.
+      // A thread that has waited reads the cache again instead of taking the other thread's value,
+      // which may be older than an eviction.
       var found = read(key);
       long left = end - lookups.shell().now();
       if (found.value().isPresent() || !found.canStore() || left <= 0) {
@@ -164,7 +166,8 @@ public final class SharedCache<V> implements AutoCloseable {
     }
   }
 
-  /// A value of another version of the program counts as a miss, so that a load replaces it.
+  /// Decodes a cached value. One that the codec cannot read, as from another version of the
+  /// program, counts as a miss, so that a load replaces it.
   private @Nullable V decode(@Nullable Reading<V> reading) {
     try {
       return reading == null ? null : reading.value(decoder);
@@ -193,7 +196,8 @@ public final class SharedCache<V> implements AutoCloseable {
     return loaded;
   }
 
-  /// A failure is never thrown, because the caller has its value.
+  /// Stores a loaded value. A failure to store it is never thrown, because the caller already has
+  /// its value.
   boolean store(Reading<V> miss, V value) {
     var bytes = encode(value);
     try {
@@ -302,7 +306,8 @@ public final class SharedCache<V> implements AutoCloseable {
     return new CacheChange(this, protocol);
   }
 
-  /// An interrupt does not prevent the write, because the source has changed already.
+  /// Runs a write to the cache. An interrupt does not prevent it, because the source has already
+  /// changed.
   private void write(Function<Task, Promise<Done>> work) {
     requireOpen();
     await(start(work));

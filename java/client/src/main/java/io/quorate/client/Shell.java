@@ -187,7 +187,7 @@ final class Shell {
     loop.execute(action);
   }
 
-  /// The same, but says whether the action will run.
+  /// Runs an action on the loop, unless the client is closed. Returns whether the action will run.
   boolean offer(Runnable action) {
     return loop.offer(action);
   }
@@ -236,7 +236,8 @@ final class Shell {
       result.handle((value, failure) -> Done.DONE).join();
     }
 
-    /// The same until an interrupt, which stays set. The work continues then.
+    /// Waits until the work has ended, or until an interrupt. The interrupt stays set, and the work
+    /// continues.
     void awaitEndOrInterrupt() {
       try {
         result.get();
@@ -253,7 +254,8 @@ final class Shell {
     }
   }
 
-  /// The stack trace shows the caller, not the loop.
+  /// Unwraps the failure of a job, and gives it the stack trace of the caller instead of the
+  /// loop's.
   static QuorateException failure(Exception wrapper) {
     return (QuorateException) Objects.requireNonNull(wrapper.getCause()).fillInStackTrace();
   }
@@ -266,7 +268,8 @@ final class Shell {
     return job;
   }
 
-  /// The core's state may be broken, so the client stops. Holders hear that their locks are lost.
+  /// Stops the client after an unexpected exception on the loop, because the core's state may be
+  /// broken. Holders are told that their locks are lost.
   private void onCrash(Throwable e) {
     var why =
         CallError.of(Status.INTERNAL.withDescription("the client has failed: " + e).withCause(e));

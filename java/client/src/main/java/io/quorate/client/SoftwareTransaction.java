@@ -74,8 +74,8 @@ public final class SoftwareTransaction {
     }
   }
 
-  /// Whether the reads of a function that has failed fit together. If not, this may be why it has
-  /// failed.
+  /// Whether the reads of a failed function were consistent with each other. If not, the
+  /// inconsistency may have caused the failure.
   private boolean sawOneMoment() {
     try {
       return state.hasEnded || calls.run(buffer::confirmReads);
