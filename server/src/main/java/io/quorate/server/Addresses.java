@@ -12,7 +12,8 @@ import java.util.Optional;
 final class Addresses {
   private Addresses() {}
 
-  /// Different URLs may mean the same address: `localhost` and `127.0.0.1`.
+  /// The distinct addresses to bind. Different URLs may mean the same address, such as `localhost`
+  /// and `127.0.0.1`.
   static List<SocketAddress> toBind(List<Endpoint> endpoints) {
     return endpoints.stream().map(Endpoint::bindAddress).distinct().toList();
   }

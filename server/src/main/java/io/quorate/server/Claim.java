@@ -51,7 +51,8 @@ public final class Claim implements AutoCloseable {
     return new Claim(directory);
   }
 
-  /// Unlike a port, a socket's file can be bound again, which cuts off the first listener.
+  /// Fails if two listeners name the same Unix socket. Unlike a port, a socket's file can be bound
+  /// again, which would cut off the first listener.
   private static void requireDistinctSockets(UrlConfig urls) throws IOException {
     var taken = new HashSet<Path>();
     for (var endpoints : List.of(urls.listenClient(), urls.listenHttp(), urls.listenMetrics())) {

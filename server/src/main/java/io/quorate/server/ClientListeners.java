@@ -197,7 +197,7 @@ final class ClientListeners {
     return port;
   }
 
-  /// Binds the URLs of `--take-over-client-urls` when their time has come.
+  /// Binds the URLs of `--take-over-client-urls` once the migration from etcd calls for it.
   void takeOver(TakeoverService service) {
     takeovers.start(service, loop::submit);
   }

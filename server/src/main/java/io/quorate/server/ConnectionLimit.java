@@ -14,23 +14,24 @@ import org.slf4j.LoggerFactory;
 
 /// Limits client connections, so that enough file descriptors remain for the node's own files.
 ///
-/// Each connection counts in the node's accounts, which close one if there are too many. But the
-/// node loop may be busy meanwhile, so at the limit the listeners also stop accepting. All loops of
-/// connections share it.
+/// Each connection counts in the node's accounts, which close a connection if there are too many.
+/// But the node loop may be too busy for that, so the listeners also stop accepting at the limit.
+/// All event loops of client connections share this object.
 final class ConnectionLimit {
   /// Descriptors for storage, journal, other nodes and the JVM itself.
   private static final long MIN_RESERVED = 640;
 
-  /// Of a high limit, this fraction is reserved. A store has about a hundred files per gigabyte,
-  /// and a read from a closed one has to open it first.
+  /// If the limit of open files is high, it is divided by this number to get the reserve. A store
+  /// has about a hundred files per gigabyte, and a read from a closed file has to open it first.
   private static final int RESERVED_PART = 8;
 
   private static final long MAX_RESERVED = 16_384;
 
-  /// The part of them that is not for storage. The JVM opens some 60 jars.
+  /// The reserved descriptors that are not for storage. The JVM opens some 60 jars.
   private static final long OTHERS = 110;
 
-  /// One share is for the engine of `default`, and one for the engines of all other groups.
+  /// The descriptors for storage are split into two shares: one for the engine of `default`, and
+  /// one for the engines of all other groups.
   private static final int ENGINES = 2;
 
   private static final int MIN_FILES = 20;
@@ -58,8 +59,8 @@ final class ConnectionLimit {
     return maxOpenFiles <= 0 ? Long.MAX_VALUE : Math.max(maxOpenFiles / 2, maxOpenFiles - reserved);
   }
 
-  /// The number of connections that the accounts allow. The rest is for those that are just
-  /// arriving.
+  /// The number of connections that the accounts allow. It is a little below the limit, to leave
+  /// room for connections that are just arriving.
   static long forAccounts(long maxOpenFiles) {
     return below(maxOpenFiles) / 16 * 15;
   }

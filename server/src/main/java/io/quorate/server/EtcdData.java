@@ -20,7 +20,8 @@ final class EtcdData {
         .findFirst();
   }
 
-  /// etcd's `member` has a database and a log. With `--wal-dir`, the log is elsewhere.
+  /// Whether a directory holds data of etcd. Its directory `member` has a database and a log, but
+  /// with `--wal-dir` the log is elsewhere.
   private static boolean holdsData(Path directory) {
     return Files.exists(directory.resolve("snap").resolve("db"))
         || holdsLog(directory.resolve("wal"))
@@ -36,7 +37,8 @@ final class EtcdData {
     }
   }
 
-  /// Only its owner can read etcd's `member`, and this node may run as another user.
+  /// Whether this is a directory `member` that cannot be read. Only the owner can read etcd's, and
+  /// this node may run as another user.
   private static boolean isClosedMember(Path directory) {
     return directory.endsWith("member")
         && Files.isDirectory(directory)

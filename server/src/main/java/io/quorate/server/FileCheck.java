@@ -45,7 +45,8 @@ final class FileCheck {
     thread.start();
   }
 
-  /// Waits briefly for a look that is under way, because it keeps an engine open.
+  /// Stops the checks. It waits briefly for one that is under way, because a check keeps a storage
+  /// engine open.
   void stop() throws InterruptedException {
     ended.countDown();
     if (thread.isAlive() && !thread.equals(Thread.currentThread())) {

@@ -31,14 +31,14 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// One life of a node: from the opening of its data directory to its [Shutdown].
+/// One life of a node, that is, one run from the opening of its data directory to its [Shutdown].
 final class NodeLifecycle {
   /// Learns what happens to the node. Called on the loop, so no method may block.
   interface Listener {
     /// The node serves clients.
     void onReady();
 
-    /// The node has joined a cluster, and needs a new life to use the ids that it has stored.
+    /// The node has joined a cluster, and must restart to use the ids that it has stored.
     void onJoined();
 
     /// The node was removed from the cluster, and must stop for good.
@@ -94,8 +94,9 @@ final class NodeLifecycle {
     }
   }
 
-  /// @return a result that throws the reason why the node cannot start. On the loop, an exception
-  ///   would count as a failure of a running node
+  /// Starts the node on its loop.
+  /// @return a supplier of the result, which throws if the node could not start. The exception is
+  ///   deferred, because on the loop it would count as the failure of a running node
   private Supplier<Started> startOnLoop() {
     try {
       var result = startOrStayOut();
@@ -223,18 +224,19 @@ final class NodeLifecycle {
         .answerWith((_, then) -> then.accept(recorder.report()));
   }
 
-  /// Comes before the client ports, because an older copy of a data directory must serve nothing.
+  /// Opens the peer port, and waits for the other nodes to confirm this one. This comes before the
+  /// client ports open, because a node with an older copy of its data directory must serve nothing.
   private void meetOtherNodes() throws IOException, InterruptedException {
     openPeerPort();
     // The node's waits for other nodes begin with its first turn.
     parts.loop.submit(parts.loop::start);
-    // A loop that has failed takes no turn.
+    // The wait has a limit, because a loop that has failed takes no turn and would never end it.
     var _ = confirmed.await(2 * config.consensus().electionMillis(), TimeUnit.MILLISECONDS);
   }
 
-  /// Keeps the client ports closed for a moment, until the node has what it has missed. Clients
-  /// would otherwise send it calls that wait for the same. It does not wait for long, because a
-  /// node without a quorum must still answer health checks and serializable reads.
+  /// Keeps the client ports closed for a moment, until the node has the entries that it has missed.
+  /// Clients would otherwise send it calls that only wait for those entries. The wait is short,
+  /// because a node without a quorum must still answer health checks and serializable reads.
   private void catchUp() throws InterruptedException {
     var isOver = new CountDownLatch(1);
     parts.loop.submit(() -> {
@@ -284,7 +286,7 @@ final class NodeLifecycle {
     }
   }
 
-  /// Repeats a read until it succeeds: then the node serves clients.
+  /// Repeats a linearizable read until it succeeds, and then reports that the node serves clients.
   private void awaitService() {
     parts
         .node

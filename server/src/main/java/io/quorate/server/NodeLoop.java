@@ -184,8 +184,9 @@ final class NodeLoop {
     wake = loop.schedule(this::wake, wait, TimeUnit.NANOSECONDS);
   }
 
-  /// Each heartbeat of a leader moves a follower's deadline, so an idle follower would wake up in
-  /// vain after each. A busy loop moves its deadline in each turn, so the rate is limited.
+  /// Whether the timer may be moved to a later deadline. Each heartbeat of a leader moves a
+  /// follower's deadline, so an idle follower would otherwise wake up in vain after each heartbeat.
+  /// A busy loop moves its deadline in each turn, so the timer is moved only at a limited rate.
   private boolean mayPostponeWake(long deadline) {
     return deadline > wakeAt && lastTurn - postponedAt > POSTPONE_INTERVAL;
   }

@@ -46,7 +46,8 @@ final class Parts {
   private static final long MILLISECOND = 1_000_000;
   private static final int HELLO_MILLIS = 5_000;
 
-  /// How long a sole founder listens for its cluster. Other nodes dial it at least every second.
+  /// How long a sole founder waits to hear from an existing cluster before it founds one. Other
+  /// nodes dial it at least every second.
   private static final long SOLE_FOUNDER_MILLIS = 2_000;
 
   final Tls tls;
@@ -141,7 +142,8 @@ final class Parts {
                 LOG::warn),
             stores);
     var connections = new ClientLoops(loops, clientLoops);
-    // The limit covers heap and direct memory. Netty may use as much of the latter as the heap has.
+    // The accounts get half the heap size, for heap and direct memory together. Netty may use as
+    // much direct memory as the heap has.
     accounts =
         new AccountTree(
             Runtime.getRuntime().maxMemory() / 2,
@@ -150,7 +152,7 @@ final class Parts {
     listeners = new ClientListeners(config, tls.clients(), sasl, connections, loop, accounts);
   }
 
-  /// The peer URLs of a node by the directory, and by the members at the start.
+  /// The peer URLs of a node, both from the current members and from the members at the start.
   private List<String> peerUrls(long id, Members first) {
     return Stream.of(node.members(), first)
         .flatMap(members -> Stream.ofNullable(members.nodes().get(id)))
@@ -180,7 +182,8 @@ final class Parts {
         config.storage().catchUpRate());
   }
 
-  /// A single node for development or tests starts without the wait.
+  /// Whether the cluster may have grown beyond this node, so that a sole founder should wait for
+  /// other nodes. A single node for development or tests starts without that wait.
   private static boolean mayHaveGrown(ServerConfig config) {
     return config.cluster().hasInitialCluster()
         || !config.urls().listenPeer().stream().allMatch(Endpoint::isLoopback);

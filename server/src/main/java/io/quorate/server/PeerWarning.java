@@ -8,8 +8,8 @@ import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Warns if auth is enabled while other nodes are not verified, because a peer needs no user. Used
-/// on the loop.
+/// Warns if authentication is enabled while other nodes are not verified, because anyone who
+/// connects as a peer gets access without a login. Used on the loop.
 final class PeerWarning {
   private static final Logger LOG = LoggerFactory.getLogger(Server.class);
   private static final int CHECK_SECONDS = 5;

@@ -28,7 +28,7 @@ public final class Server {
   private final CompletableFuture<Void> ready = new CompletableFuture<>();
   private final CompletableFuture<Void> removed = new CompletableFuture<>();
 
-  /// Held while a life begins or ends.
+  /// The lock that is held while a lifecycle begins or ends.
   private final Object change = new Object();
 
   private volatile NodeLifecycle life;
@@ -45,7 +45,8 @@ public final class Server {
       life = new NodeLifecycle(config, new Events(), failed, control);
     }
     if (outOfService() == null) {
-      // From now on, other TLS flags are the operator's own change. A file that stays does no harm.
+      // The node has started, so a later change of its TLS flags is the operator's own choice, and
+      // the marker of the restore can go. It does no harm if it cannot be deleted.
       var _ = config.dataDir().resolve(Restore.NEEDS_CERTIFICATES).toFile().delete();
     }
   }
@@ -102,7 +103,8 @@ public final class Server {
     return life.summary();
   }
 
-  /// The port for clients in this process; empty until the node listens. Each life has its own.
+  /// The port for clients in this process; empty until the node listens. Each lifecycle has its own
+  /// port.
   public Optional<DirectPort> directPort() {
     return life.listeners().direct();
   }
@@ -146,7 +148,7 @@ public final class Server {
     return life.isSafe();
   }
 
-  /// Ends the current life and begins another, unless the node stops.
+  /// Ends the current lifecycle and begins another, unless the node is stopping.
   void restart() throws IOException, InterruptedException {
     synchronized (change) {
       life.end(true);
@@ -156,7 +158,7 @@ public final class Server {
     }
   }
 
-  /// The events of one life.
+  /// Handles the events of one lifecycle.
   private final class Events implements NodeLifecycle.Listener {
     private boolean hasEnded;
 
@@ -181,7 +183,8 @@ public final class Server {
       });
     }
 
-    /// The end of a life waits for the loop, so it needs another thread.
+    /// Ends the lifecycle on a new thread. The events arrive on the loop, and ending a lifecycle
+    /// waits for the loop.
     private void endWith(Ending ending) {
       if (hasEnded) {
         return;
