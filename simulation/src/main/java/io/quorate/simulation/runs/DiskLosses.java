@@ -9,8 +9,8 @@ import java.util.function.Predicate;
 
 /// Allows the loss of a disk only if every era keeps a quorum without it.
 ///
-/// A leader may propose an era just after the last answer of a node that is lost. So the losses
-/// must also spare the eras that leaders may still propose. In the worst of these, all lost members
+/// A leader may propose an era just after the last answer of a node that is lost. So each era that
+/// a leader may still propose must keep its quorum too. In the worst such era, all lost members
 /// vote, and all members that a command may remove are gone.
 final class DiskLosses {
   private final ClusterChecker checker;

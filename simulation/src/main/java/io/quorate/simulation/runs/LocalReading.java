@@ -6,14 +6,15 @@ import io.quorate.simulation.faults.Planned;
 import io.quorate.simulation.world.Draw;
 import io.quorate.simulation.world.SimulatedCluster;
 
-/// What a run with local reads draws.
+/// The random choices and the limits for a run with local reads.
 final class LocalReading {
   /// The drift of clocks that local reads allow for.
   private static final long MAX_DRIFT_PPM = 10_000;
 
   private LocalReading() {}
 
-  /// Longer delays would leave too few writes in a run.
+  /// Draws a delay for local reads. It is at most 200 ms, because longer delays would leave too few
+  /// writes in a run.
   static int delayMillis(Draw draw) {
     return (int) draw.magnitude(2, 200);
   }

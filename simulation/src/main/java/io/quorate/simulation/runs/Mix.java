@@ -48,7 +48,7 @@ final class Mix {
   /// The first protocol of each group, in the order of their numbers.
   final SequencedMap<String, String> protocols = new LinkedHashMap<>();
 
-  /// The group at whose leader faults aim.
+  /// The group whose leader the faults target.
   final String focus;
 
   final World.Settings settings;
@@ -56,8 +56,9 @@ final class Mix {
   /// The number of hosts beside the founders.
   final int spares;
 
-  /// The number of founders that faults may lose for good. With changes, only the operator loses
-  /// disks, because only it knows which ones the cluster can spare.
+  /// The number of founders that faults may destroy for good. In a run with changes of members it
+  /// is 0: only the operator loses disks there, because only it knows which ones the cluster can
+  /// spare.
   final int mayLose;
 
   final Operator.Habits habits;
@@ -154,8 +155,8 @@ final class Mix {
 
   /// Draws overlapping quorum sizes, leases for Raft, and leaderless reads for Multi-Paxos.
   ///
-  /// @param mayBeOld whether Raft may get sizes that only earlier versions allowed. No new group
-  ///   can inherit these
+  /// @param mayBeOld whether Raft may get quorum sizes that only earlier versions allowed. A new
+  ///   group cannot inherit such sizes
   private static Era.Options options(Draw draw, Protocol protocol, int voters, boolean mayBeOld) {
     int deciding = draw.chance(0.3) ? 1 + draw.below(voters) : 0;
     int electing = deciding == 0 ? 0 : voters - deciding + 1;

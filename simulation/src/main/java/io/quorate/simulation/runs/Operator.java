@@ -68,14 +68,14 @@ final class Operator {
   private final Habits habits;
   private final DiskLosses losses;
 
-  /// The commands of this run. Each occurs as often as its weight.
+  /// The commands of this run. Each is listed as many times as its weight, for the random choice.
   private final List<Runnable> commands = new ArrayList<>();
 
   /// The lost nodes that the cluster has not agreed to replace yet.
   private final Set<Long> unreplaced = new TreeSet<>();
 
-  /// The groups that may have zones. They lose them in the end, because the checks of a cluster at
-  /// rest expect even replicas, and leaders that stay.
+  /// The groups that may have zones. Their zones are cleared in the end, because the checks of a
+  /// cluster at rest expect evenly spread replicas, and leaders that do not move.
   private final Set<String> zoned = new TreeSet<>();
 
   /// The host whose new address the cluster has not confirmed yet.
@@ -83,7 +83,7 @@ final class Operator {
 
   private boolean hasMoved;
 
-  /// The latest list that any node gave. It may be stale.
+  /// The latest list of members and changes that any node has returned. It may be stale.
   private ChangesResponse seen = ChangesResponse.getDefaultInstance();
 
   /// A node that was started with the flags of a founder, and so knows only the founders.
@@ -156,7 +156,8 @@ final class Operator {
     cluster.sites(Use.RETIRED).forEach(site -> site.host.switchOff());
   }
 
-  /// The last command is due up to one gap after the faults, when the changes may have finished.
+  /// Gives a random command, unless the changes are over. The last command can be due up to one gap
+  /// after the fault phase, when they may already have finished.
   private void giveCommand() {
     if (!isOver) {
       draw.pick(commands).run();
@@ -276,7 +277,8 @@ final class Operator {
     return asFounder != null && cluster.sites(Use.JOINING).contains(asFounder);
   }
 
-  /// Only one host moves. Two that move may both know only the other's former address.
+  /// Moves a host to a new address, at most once in a run. If two hosts moved, each might know only
+  /// the other's former address.
   private void move() {
     var site = anyMember();
     if (!hasMoved && !isFounderWaiting()) {
@@ -329,7 +331,8 @@ final class Operator {
     }
   }
 
-  /// Founders with empty disks would found a second cluster, so only one keeps its flags.
+  /// Starts a node with an empty disk in place of a lost one. At most one such node keeps the flags
+  /// of a founder, because several empty founders would found a second cluster.
   private void replaceDisk(Site site) {
     var founders = world.founders();
     if (areFoundersUntouched

@@ -11,7 +11,8 @@ import java.util.TreeMap;
 /// @param isRedundant whether no group asks for fewer than three replicas. Only then may a disk be
 ///   lost
 /// @param deadAfter nanoseconds after which the replicas of a node that is down are replaced
-/// @param replicas those with which the groups beside `default` begin; 0 for one that is not placed
+/// @param replicas the initial number of replicas of each group other than `default`; 0 for a group
+///   that is not placed
 record Placing(boolean isRedundant, long deadAfter, Map<String, Integer> replicas) {
   private static final long MILLISECOND = 1_000_000;
 
@@ -35,7 +36,7 @@ record Placing(boolean isRedundant, long deadAfter, Map<String, Integer> replica
     return new Placing(isRedundant, draw.chance(0.3) ? NEVER_DEAD : deadAfter, replicas);
   }
 
-  /// Mostly 3; sometimes 0, which ends the placement of a group.
+  /// Draws a number of replicas: mostly 3, and sometimes 0, which ends the placement of a group.
   int someReplicas(Draw draw) {
     return someReplicas(draw, isRedundant);
   }

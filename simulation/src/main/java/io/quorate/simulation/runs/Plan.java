@@ -26,7 +26,7 @@ public record Plan(
   /// The usual duration of the fault phase in nanoseconds.
   public static final long USUAL_FAULTS = 13_000_000_000L;
 
-  /// What only some runs contain.
+  /// The optional features of a run.
   public enum Part {
     /// Changes of members, protocols and options.
     CHANGES,
@@ -42,8 +42,8 @@ public record Plan(
     PLACEMENT,
     /// Nodes in regions, with different distances between them.
     REGIONS,
-    /// Local reads in all groups but `default`. No seed draws them, because they rule out the jumps
-    /// of clocks.
+    /// Local reads in all groups but `default`. No seed draws them, because a run with them cannot
+    /// have clock jumps.
     LOCAL_READS,
     /// A continuous backup. No seed draws it, because its checks take longer than the rest of a
     /// run.

@@ -141,7 +141,8 @@ public final class Simulation {
     return all;
   }
 
-  /// A workload that has the cluster to itself is heavier.
+  /// Adds the workloads of keys, transactions and users. A workload that has the cluster to itself
+  /// is made heavier.
   private void addWorkloads(Draw draw) {
     boolean isAlone = mix.parts.size() + (mix.groupOfKeys == null ? 0 : 1) == 1;
     if (mix.groupOfKeys != null) {
@@ -292,7 +293,8 @@ public final class Simulation {
     Accounts.checkBalance(cluster);
   }
 
-  /// Each takes as long as the faults, so only some seeds draw one.
+  /// Runs the trials, which are extra scenarios after the main run. Each takes as long as the fault
+  /// phase, so only some seeds draw one.
   private void runTrials() {
     var draw = new Draw(~plan.seed()).split().split().split();
     if (draw.chance(0.1)) {
@@ -326,9 +328,10 @@ public final class Simulation {
     }
   }
 
-  /// Zab has no leader before a quorum has its history, and a proposer of Multi-Paxos does not lead
-  /// before it has caught up. If a voter needs an image for that, each piece takes a round trip, so
-  /// no number of election timeouts bounds the wait if the nodes are far apart.
+  /// Whether a group has no leader because a distant voter is still installing a snapshot. Zab has
+  /// no leader before a quorum has its history, and a proposer of Multi-Paxos does not lead before
+  /// it has caught up. Each piece of a snapshot takes a round trip, so no number of election
+  /// timeouts bounds that wait if the nodes are far apart.
   private boolean awaitsImage(int number) {
     return mix.distance > 0
         && world.leaderOf(number) == null

@@ -6,8 +6,8 @@ import io.quorate.consensus.Status;
 import java.util.Map;
 import java.util.TreeMap;
 
-/// Remembers the backlogs that a protocol machine has read. A leader may wait longer by them, so
-/// the invariants must not count them as the silence of a peer.
+/// Remembers the backlogs of links that a protocol machine has read. A leader may extend its wait
+/// for a peer by that backlog, so the invariants must not count that time as silence of the peer.
 final class GrantedBacklogs implements Links {
   private record Grant(long nanos, long at) {}
 
@@ -24,7 +24,7 @@ final class GrantedBacklogs implements Links {
         self.id(), self.incarnation(), self.random(), self.timing(), self.limits(), this);
   }
 
-  /// A leader asks again after a heartbeat at the latest.
+  /// Forgets the backlogs that are a heartbeat old, because a leader has asked again by then.
   void onStep(long time) {
     now = time;
     grants.values().removeIf(grant -> now - grant.at >= Self.Timing.DEFAULT.heartbeatNanos());

@@ -31,12 +31,12 @@ public final class GroupUpload {
   /// The last revision of the usual history.
   private static final long REVISION = 4;
 
-  /// The revision at which it continues.
+  /// The revision at which the restored group continues.
   private static final long FLOOR = 1_000;
 
   private static final List<Bytes> PARTS = parts();
 
-  /// The beginning, each part, and the end.
+  /// The number of calls in a complete restore: its beginning, each part, and its end.
   public static final int STEPS = PARTS.size() + 2;
 
   private final SimulatedCluster cluster;

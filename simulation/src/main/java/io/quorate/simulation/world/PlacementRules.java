@@ -30,7 +30,7 @@ final class PlacementRules {
   /// The nodes that may get a vote.
   private final Set<Long> eligible;
 
-  /// @param list one without changes under way
+  /// @param list a list of the cluster that shows no changes under way
   PlacementRules(SimulatedCluster cluster, ChangesResponse list) {
     this.cluster = cluster;
     this.list = list;
@@ -74,7 +74,8 @@ final class PlacementRules {
     }
   }
 
-  /// Without a number of its own, `default` keeps a surplus of voters that it has.
+  /// Checks the voters of `default`. Unless its number of replicas is set, it may keep more voters
+  /// than usual.
   private void checkVotersOfDefault(GroupNodes group) {
     int own = group.getReplicas();
     int most = own > 0 ? own : Math.max(USUAL_DEFAULT_VOTERS, group.getVotersCount());

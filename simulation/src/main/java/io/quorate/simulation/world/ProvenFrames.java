@@ -4,8 +4,8 @@ import io.quorate.simulation.checks.JournalFrames;
 import java.util.ArrayList;
 import java.util.List;
 
-/// Finds the journal frames that a later frame proves. No node may mistake damage there for a torn
-/// tail.
+/// Finds the journal frames that are proven complete, because a later frame follows them. No node
+/// may mistake damage in such a frame for a torn tail.
 final class ProvenFrames {
   /// @param offset position in the file
   record Place(String file, int offset, int length) {}

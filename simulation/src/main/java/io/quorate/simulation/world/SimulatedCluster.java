@@ -139,7 +139,7 @@ public final class SimulatedCluster {
     world.run(SECOND);
   }
 
-  /// The groups that last, in the order of their numbers.
+  /// The permanent groups, in the order of their numbers.
   public List<String> groups() {
     return List.copyOf(groups);
   }
@@ -273,10 +273,10 @@ public final class SimulatedCluster {
     site.host.start();
   }
 
-  // The end
+  // The end of a run
 
-  /// Asks each member for the changes under way, and compares the answers with the eras. If there
-  /// is none, it switches off the nodes that are removed and have not heard of it.
+  /// Asks each member for the changes under way, and compares the answers with the eras. If no
+  /// change is left, it switches off the nodes that are removed but have not heard of it.
   ///
   /// @return what is unfinished; empty if nothing is
   public String unfinished() {

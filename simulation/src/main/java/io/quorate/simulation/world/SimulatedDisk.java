@@ -108,7 +108,8 @@ public final class SimulatedDisk implements Disk {
       forget();
     }
 
-    /// The remaining unforced writes are lost in the next loss.
+    /// Forgets the unforced writes of earlier runs, so that the next crash that loses data loses
+    /// them.
     void forget() {
       unforcedByOthers.clear();
       forcedSince.clear();
@@ -157,7 +158,7 @@ public final class SimulatedDisk implements Disk {
   /// Makes the disk small, and fills it with other files up to this much free space. The node must
   /// keep within that space by itself.
   ///
-  /// @return ends that
+  /// @return an action that ends the crowding
   public Runnable crowd(long freeBytes) {
     wasCrowded = true;
     return foreignBytes.begin(Math.max(0, CROWDED_BYTES - used() - freeBytes));
@@ -370,8 +371,9 @@ public final class SimulatedDisk implements Disk {
 
   // Faults
 
-  /// The node has opened its journal. Data that it found there and has not forced are now lost in
-  /// the next loss. Until now, the operating system may still have written them.
+  /// Records that the node has opened its journal. Data that it found there and has not forced will
+  /// be lost in the next crash that loses data. Before this call, the operating system may still
+  /// have written them.
   public void onJournalOpen() {
     hasBegun = true;
     names.values().forEach(Inode::forget);

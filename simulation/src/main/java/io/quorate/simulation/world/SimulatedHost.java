@@ -62,7 +62,8 @@ public final class SimulatedHost implements SimulatedNetwork.Host, SimulatedDisk
   private int readingsUntilPause = NEVER;
   private long plannedPause;
 
-  /// When the node was paused within its present turn. Its machines still step as of that time.
+  /// When the node was paused within its present turn. Its protocol machines still take their steps
+  /// as of that time.
   private long turnPausedAt = Long.MAX_VALUE;
 
   private long stallUntil;
@@ -155,7 +156,8 @@ public final class SimulatedHost implements SimulatedNetwork.Host, SimulatedDisk
     return speed.begin(now);
   }
 
-  /// The probability, latest operation and downtime of crashes after a catch-up.
+  /// Makes the node crash after a catch-up with this probability, within this many disk operations,
+  /// and restart after this time.
   public void endsAfterCatchUp(double probability, int operations, long away) {
     endsAfterCatchUp = probability;
     endsWithin = operations;
@@ -172,7 +174,8 @@ public final class SimulatedHost implements SimulatedNetwork.Host, SimulatedDisk
     failsReadingAfter = reads;
   }
 
-  /// Flips a bit of the journal in a frame that a later one proves.
+  /// Flips a bit in a journal frame that a later frame follows, so that the damage cannot pass for
+  /// a torn tail.
   ///
   /// @return whether there was such a frame
   public boolean rot() {
@@ -192,7 +195,7 @@ public final class SimulatedHost implements SimulatedNetwork.Host, SimulatedDisk
     markLost();
   }
 
-  /// From now on the node may have to stay out of service.
+  /// Records that the node's data are lost. From then on, it may have to stay out of service.
   private void markLost() {
     lost = true;
     world.onDataLost(this);
@@ -360,8 +363,9 @@ public final class SimulatedHost implements SimulatedNetwork.Host, SimulatedDisk
     }
   }
 
-  /// A flush that begins within this time blocks its turn until the end. The limit is in the
-  /// world's time, because the stall of a busy host could otherwise outlast the fault phase.
+  /// Stalls the disk for this time: a flush that begins within it blocks the node's turn until the
+  /// time is over. The end is in the world's time, because the stall of a busy host could otherwise
+  /// outlast the fault phase.
   public void stallNextFlush(long nanos) {
     stallUntil = world.timeline().now() + nanos;
   }
@@ -385,8 +389,8 @@ public final class SimulatedHost implements SimulatedNetwork.Host, SimulatedDisk
     storeReaders.forEach(each -> each.hangUntil(world.timeline().now() + nanos));
   }
 
-  /// See [SimulatedDisk#crowd]. It never coincides with a storage that hangs: the journal is not
-  /// trimmed then, so nothing could keep it within a crowded disk.
+  /// See [SimulatedDisk#crowd]. This does nothing while the storage hangs: the journal is not
+  /// trimmed then, so the node could not keep it within a crowded disk.
   public Runnable crowdDisk(long freeBytes) {
     return world.timeline().now() < storageHangsUntil ? () -> {} : disk().crowd(freeBytes);
   }

@@ -117,7 +117,7 @@ public final class SimulatedNetwork {
     /// When the link was cut.
     long cutAt;
 
-    /// All frames wait until then behind a lost packet, and have done so since `stalledAt`.
+    /// A lost packet holds up all frames until this time. The stall began at `stalledAt`.
     long stalledUntil;
 
     long stalledAt;
@@ -396,7 +396,7 @@ public final class SimulatedNetwork {
     distances = oneWay;
   }
 
-  /// Lets the nodes measure no longer round trip than this, whatever their messages take.
+  /// Caps the round trips that the nodes measure, however long their messages really take.
   public void measureAtMost(long nanos) {
     measuredAtMost = nanos;
   }
@@ -409,7 +409,7 @@ public final class SimulatedNetwork {
     return linkState(from, to).overestimate.begin(nanos);
   }
 
-  /// Lets all links seem to have no lag, or ends that.
+  /// Sets whether the nodes see the lag of their links. If not, all links seem to have none.
   public void showLags(boolean isShown) {
     showsLags = isShown;
   }
@@ -471,8 +471,8 @@ public final class SimulatedNetwork {
     private final Link link;
     private final long attempt;
 
-    /// An answer belongs to the run of the node that sent the hello. The node may have restarted
-    /// since, even with another disk.
+    /// The crash count of the sender when it sent the hello. An answer is valid only for that run
+    /// of the node, which may have restarted since, even with another disk.
     private final int life;
 
     Greeting(Link link, int life) {
@@ -610,7 +610,8 @@ public final class SimulatedNetwork {
       return showsSilence;
     }
 
-    /// A paused node acknowledges, and so does the host of one that has crashed.
+    /// Only a blocked link leaves data unacknowledged. The kernel of a paused node still
+    /// acknowledges them, and so does the host of a node that has crashed.
     @Override
     public long unacknowledgedNanos(long node) {
       var link = linkTo(host, node);
@@ -649,7 +650,7 @@ public final class SimulatedNetwork {
     return link.up && !isCut(link.from.id(), link.to.id()) && !isCut(link.to.id(), link.from.id());
   }
 
-  /// Serves one life of the link's node.
+  /// The path of a link's pings. It is valid until the sending node crashes.
   private final class PingPath implements SimulatedPings.Path {
     private final Link link;
     private final int life;
@@ -739,7 +740,7 @@ public final class SimulatedNetwork {
         });
   }
 
-  /// The onlooker sees a frame that never lands.
+  /// Loses a frame. The onlooker is still shown the frame, which never arrives.
   private void lose(Link link, Bytes frame, long later) {
     counts.lost++;
     long from = link.from.id();

@@ -56,17 +56,18 @@ public final class SimulatedStores {
 
   private static final int MAX_LEARNERS = 2;
 
-  /// Sweeps are frequent, so that they meet the writes of clients.
+  /// The settings of trees. Their sweeps are frequent, so that they overlap with the writes of
+  /// clients.
   private static final TreeService.Settings TREES =
       new TreeService.Settings(40_000, "", 700_000_000, TreeRead.USUAL_CLIENT_BYTES);
 
   private final StoreLimits limits;
   private final GroupEngines.Limits groupLimits;
 
-  /// Negative: none.
+  /// The storage quota; negative for none.
   private long quotaBytes = -1;
 
-  /// Nanoseconds; 0: never.
+  /// The interval of the corruption check in nanoseconds; 0 for never.
   private long corruptionChecks;
 
   private final Map<Long, HeapEngines> engines = new TreeMap<>();
@@ -117,7 +118,7 @@ public final class SimulatedStores {
     clientUrl = host -> "http://" + host;
   }
 
-  /// Unlike in a server, the services of a node then start with its first call. So a scripted
+  /// Makes the services of a node start with its first call, unlike in a server. So a scripted
   /// scenario can control each entry of the log.
   public void serveOnDemand() {
     servesOnDemand = true;

@@ -100,10 +100,10 @@ public final class World {
 
   static final String TOKEN = "simulation";
 
-  /// Nanoseconds; longer than the rest of a run.
+  /// How long leaders are kept in place, in nanoseconds. It is longer than the rest of a run.
   private static final long KEEP_LEADERS = 600_000_000_000L;
 
-  /// The rate of catching up, which stretches an image over several turns.
+  /// The rate limit of a catch-up, which stretches a snapshot transfer over several turns.
   private static final long CATCH_UP_BYTES_PER_SECOND = 256 << 20;
 
   private final Timeline timeline = new Timeline();
@@ -299,8 +299,8 @@ public final class World {
     return checker;
   }
 
-  /// Replaces the checks, for a scenario that breaks an assumption of theirs. Machines that run
-  /// already still report their steps to the former ones.
+  /// Replaces the checker, for a scenario that breaks one of its assumptions. Protocol machines
+  /// that are already running still report their steps to the former checker.
   public void replaceChecker(Checker now) {
     checker = now;
   }
