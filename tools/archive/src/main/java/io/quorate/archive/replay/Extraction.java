@@ -289,7 +289,7 @@ public final class Extraction implements Closeable {
   ///
   /// @param bump if it is above 0, the snapshot has no history, and its revision is this much above
   ///   all archived revisions of the group and its successors. If it is empty, the restore will
-  ///   continue at the revision floor
+  ///   continue at the floor, which is a revision that it derives from the clock
   /// @return the revision of the snapshot
   public long write(ReplayedGroup group, OptionalLong bump, Sink sink) throws IOException {
     endTransactions();
