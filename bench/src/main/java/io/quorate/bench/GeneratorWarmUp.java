@@ -90,7 +90,7 @@ final class GeneratorWarmUp {
     return Collections.nCopies(Contender.NODES, addresses.getFirst());
   }
 
-  /// Takes an equal share of the time that is left.
+  /// Runs a workload for an equal share of the time that is left.
   private void exercise(Product system, Workload workload) throws Exception {
     try (workload) {
       workload.fill();

@@ -239,7 +239,8 @@ final class Options {
     return rounds > 0 ? rounds : quick ? 1 : 3;
   }
 
-  /// The last round has the scenes of `--once`, so that their failure costs no other round.
+  /// The scenes of a round. Those of `--once` run in the last round, so that their failure costs no
+  /// other round.
   Set<Scene> scenesOf(int round) {
     var result = EnumSet.copyOf(scenes);
     if (round < lastRound()) {
@@ -292,7 +293,8 @@ final class Options {
     return Duration.ofSeconds(requireNonNullElse(warmUpSeconds, quick ? 30 : 60));
   }
 
-  /// etcd compiles nothing while it runs, so it needs no long curve.
+  /// The warm-up for a scene and a system. etcd has no JIT compiler, so it needs no long warm-up
+  /// for the plot of `--curve`.
   WarmUp warmUpOf(Scene scene, Product system) {
     if (curve && scene == Scene.CLIENTS && !system.isEtcd()) {
       return WarmUp.lasting(WarmUp.LONGEST);

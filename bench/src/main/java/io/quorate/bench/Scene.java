@@ -2,13 +2,14 @@ package io.quorate.bench;
 
 import io.quorate.bench.systems.Contender.Product;
 
-/// The measurements, in the order in which they run.
+/// The benchmark scenarios, called *scenes*, in the order in which they run.
 enum Scene {
   /// Creations, updates, counts, lists and watches of objects of some kilobytes.
   OBJECTS,
   /// Small writes, reads and watches through the Java client of each system, also of ZooKeeper.
   CLIENTS,
-  /// ZooKeeper's Java client against a tree and against ZooKeeper, and the pause after a kill.
+  /// ZooKeeper's Java client against a tree of Quorate and against ZooKeeper, and the pause after a
+  /// server is killed.
   TREES,
   /// The CPU time on the node loop, without and with client loops. Only Quorate has them.
   LOOPS,
@@ -35,7 +36,8 @@ enum Scene {
   MEMBERS,
   /// Puts and gets with mutual TLS and a user, beside the same without.
   SECURITY,
-  /// The latency of one owner while another floods the cluster. In etcd they have two prefixes.
+  /// The latency of one group's owner while another owner floods the cluster. In etcd, the two use
+  /// different key prefixes.
   NEIGHBOURS,
   /// Each feature through each interface, ranked from the worst ratio down.
   FEATURES,
@@ -64,7 +66,8 @@ enum Scene {
   /// Locks, also of ZooKeeper.
   LOCKS;
 
-  /// Whether a system takes part in one of the scenes with two columns.
+  /// Whether a system takes part in this scene. It applies to the scenes with two columns, for new
+  /// and for warm clusters.
   boolean measures(Product system) {
     return switch (this) {
       case OBJECTS -> system != Product.ZOOKEEPER;

@@ -371,7 +371,8 @@ final class Turn {
     }
   }
 
-  /// Each part has a cluster of its own, so that all systems replace the same amount of data.
+  /// Measures protocol switches and replacements of nodes. Each measurement has a cluster of its
+  /// own, so that all systems replace the same amount of data.
   private void members() throws Exception {
     int warmUp = options.quick ? 10 : 30;
     int rowSeconds = options.secondsOr(options.quick ? 5 : 15);
@@ -407,7 +408,8 @@ final class Turn {
     }
   }
 
-  /// The servers get a load first, because locks alone would warm them up for minutes.
+  /// Measures locks. The servers get another load first, because locks alone would need minutes to
+  /// warm them up.
   private void locks() throws Exception {
     int warmUp = options.quick ? 20 : 40;
     int rowSeconds = options.secondsOr(10);

@@ -21,7 +21,8 @@ import java.util.List;
 /// Measures the scene `objects`, `clients` or `trees`, on new clusters and on warm ones.
 ///
 /// A warm-up takes minutes, and the speed of a machine drifts. So the last cluster of each system
-/// stays, and the warm rounds follow each other closely. The other clusters are idle meanwhile.
+/// keeps running, and the warm rounds follow each other closely. While one cluster is measured, the
+/// others are idle.
 final class TwoColumns {
   /// A cluster that was idle gets load for this time before its rows.
   private static final Duration WAKING = Duration.ofSeconds(2);
