@@ -11,7 +11,8 @@ import picocli.CommandLine.UnmatchedArgumentException;
 final class DashArguments {
   private DashArguments() {}
 
-  /// Refuses those that would print the help and end with exit code 0. Warns about the others.
+  /// Refuses such arguments if they would print the help and end with exit code 0. Warns about the
+  /// others.
   static void check(ParseResult parsed) {
     var commandLine = parsed.commandSpec().commandLine();
     boolean isInCommand = false;

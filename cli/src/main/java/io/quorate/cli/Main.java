@@ -63,7 +63,8 @@ public final class Main extends CommandGroup {
   /// Returns the exit code: 0, 1 for a failure, 2 for wrong usage.
   static int run(String... arguments) {
     var err = new Messages(System.err);
-    // The class of this command sets up the log, which others do not need.
+    // The name is tested first, because loading the class of the server command sets up the log,
+    // which other commands do not need.
     boolean isServer = arguments.length > 0 && arguments[0].equals("server");
     if (isServer && ServerCommand.isStart(arguments)) {
       return startServer(err, arguments);
@@ -72,7 +73,8 @@ public final class Main extends CommandGroup {
     return run(commandLine(commandFirst(arguments)).setErr(err), results, arguments);
   }
 
-  /// Without picocli, which would take a quarter of the CPU time until the node is ready.
+  /// Starts a server without picocli, which would take a quarter of the CPU time until the node is
+  /// ready.
   private static int startServer(PrintWriter err, String... arguments) {
     try {
       var typed = Arguments.asTyped(arguments);
@@ -100,8 +102,8 @@ public final class Main extends CommandGroup {
     return failure.isPresent() && exit == 0 ? FAILURE : exit;
   }
 
-  /// Sets up only the command that these arguments run, if they begin with its name. Setting up all
-  /// takes longer than many commands run.
+  /// Builds the command line. If the arguments begin with the name of a command, only that command
+  /// is set up, because setting up all of them takes longer than many commands run.
   public static CommandLine commandLine(String... arguments) {
     var commandLine = new CommandLine(new Main());
     commands(arguments).forEach(commandLine::addSubcommand);
@@ -129,7 +131,8 @@ public final class Main extends CommandGroup {
     command.getSubcommands().values().forEach(Main::provideVersion);
   }
 
-  /// Only the last command runs, so it would ignore the options of the others.
+  /// Refuses options that were given to a parent command. Only the last subcommand runs, and it
+  /// would ignore them.
   private static void requireOptionsOfLast(ParseResult parsed) {
     for (var each = parsed; each.hasSubcommand(); each = each.subcommand()) {
       if (each.isUsageHelpRequested() || each.isVersionHelpRequested()) {
@@ -144,8 +147,8 @@ public final class Main extends CommandGroup {
     }
   }
 
-  /// Moves the options that all client commands have from before the command or its subcommand to
-  /// behind them, because etcdctl accepts both.
+  /// Moves the options that all client commands share behind the command and its subcommand,
+  /// because etcdctl also accepts them in front.
   public static String[] commandFirst(String... arguments) {
     int command = afterOptions(0, arguments);
     if (command >= arguments.length) {
@@ -167,7 +170,8 @@ public final class Main extends CommandGroup {
     return ordered.toArray(String[]::new);
   }
 
-  /// The first argument from a place on that does not belong to an option of all client commands.
+  /// The index of the first argument, at or after `from`, that is not part of an option which all
+  /// client commands share.
   private static int afterOptions(int from, String... arguments) {
     int at = from;
     while (at < arguments.length && CLUSTER_OPTION.matcher(arguments[at]).matches()) {
@@ -183,8 +187,8 @@ public final class Main extends CommandGroup {
             .anyMatch(each -> each.getAnnotation(Command.class).name().equals(name));
   }
 
-  /// One line for a wrong argument. The usage has up to 40, and is printed only if the name of a
-  /// command is missing.
+  /// Reports wrong usage. A wrong argument gets a short message. The full usage has up to 40 lines,
+  /// and is printed only if the name of a command is missing.
   private static int misused(CommandLine.ParameterException e, String... arguments) {
     var command = e.getCommandLine();
     var err = command.getErr();

@@ -125,7 +125,8 @@ final class ServerCommand implements Callable<Integer> {
               server.stop();
             },
             server::isSafe);
-    // Not on the loop, which completes the future: the first call of the C library is slow.
+    // Reports on another thread than the node loop, which completes the future, because the first
+    // call of the C library is slow.
     var _ = server.ready().thenRunAsync(() -> ServiceManager.report("READY=1"));
     var removed = server.removed();
     var _ = removed.thenRun(end::countDown);
@@ -150,10 +151,12 @@ final class ServerCommand implements Callable<Integer> {
     return 0;
   }
 
-  /// Exit code 0 also follows a signal. This file tells a script that the data may be deleted.
+  /// Creates the file that tells a script that the data may be deleted. The exit code cannot tell
+  /// it, because it is also 0 after a signal.
   private static void markRemoved(ServerConfig config) throws InterruptedException {
     var mark = config.dataDir().resolve("removed");
-    // The node may have been removed because its disk hangs.
+    // The file is written with a time limit, because the node may have been removed for a disk that
+    // hangs.
     if (!Thread.ofPlatform().daemon().start(() -> create(mark)).join(Duration.ofSeconds(5))) {
       LOG.warn("cannot create {}: the disk does not answer", mark);
     }

@@ -25,7 +25,8 @@ final class ServerTraining {
   /// The group that the node serves to ZooKeeper's clients.
   private static final String TREE = "tree";
 
-  /// Enough values for a value file, several spans, and a response that leaves in turns.
+  /// Enough keys to need a value file, several spans, and a response that is sent over several
+  /// turns of the node loop.
   private static final int KEYS = 600;
 
   private static final String VALUE = "v".repeat(3_000);
