@@ -17,7 +17,8 @@ final class ChildLog {
   private final Deque<String> last = new ArrayDeque<>();
   private final Thread reader;
 
-  // Of the latest entry, because the lines of a stack trace have none.
+  // The logger and the level of the latest entry. The lines of a stack trace reuse them, because
+  // they name none.
   private Logger logger = LoggerFactory.getLogger(ChildLog.class);
   private String level = "WARN";
 

@@ -56,8 +56,9 @@ public final class EmbeddedCluster implements AutoCloseable {
       return this;
     }
 
-    /// Keeps the data in this directory. The next cluster with it continues with them, also with
-    /// the nodes that were added or removed. It may name the first or the present number of nodes.
+    /// Keeps the data in this directory. A later cluster with the same directory continues with
+    /// these data, and with the nodes that were added or removed. Its number of nodes may be either
+    /// the original or the present one.
     public Builder directory(Path kept) {
       directory = kept;
       return this;
@@ -123,8 +124,9 @@ public final class EmbeddedCluster implements AutoCloseable {
     return new Builder();
   }
 
-  /// A kept cluster may have done some or all of this before. The first call of a JVM is slow, so
-  /// the calls get the time of a start.
+  /// Creates the user `root`, and turns authentication on. A cluster with a kept directory may have
+  /// done some or all of this before. The first call in a JVM is slow, so the calls get the same
+  /// time limit as the start of a node.
   private void enableAuth(String password) {
     try (var client = operator().within(Duration.ofSeconds(Nodes.START_SECONDS))) {
       var auth = client.auth();
@@ -274,7 +276,8 @@ public final class EmbeddedCluster implements AutoCloseable {
     }
   }
 
-  /// Repeats calls, because a cluster refuses changes until all its nodes have met.
+  /// A client for changes of the cluster. It retries its calls, because a cluster refuses changes
+  /// until all its nodes have met.
   private QuorateClient operator() {
     return client().retryFor(OPERATOR_RETRIES).build();
   }

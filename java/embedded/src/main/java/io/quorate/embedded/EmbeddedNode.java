@@ -35,7 +35,7 @@ public final class EmbeddedNode implements AutoCloseable {
     return start(List.of(flags));
   }
 
-  /// The same with a list.
+  /// Starts the node with a list of flags, and waits until it serves requests.
   public static EmbeddedNode start(List<String> flags) {
     var node = launch(flags);
     try {
@@ -47,7 +47,8 @@ public final class EmbeddedNode implements AutoCloseable {
     }
   }
 
-  /// Starts the node, and returns as soon as it listens. [#awaitReady] waits for the others.
+  /// Starts the node, and returns as soon as it listens. [#awaitReady] then waits until it serves
+  /// requests, which needs the other nodes.
   public static EmbeddedNode launch(List<String> flags) {
     try {
       return new EmbeddedNode(

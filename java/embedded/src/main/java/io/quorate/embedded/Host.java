@@ -37,7 +37,8 @@ final class Host {
     System.exit(0);
   }
 
-  /// Ctrl-C reaches both processes, and the parent may need the nodes while it shuts down.
+  /// Delays the exit after a signal until the parent has finished. Ctrl-C reaches both processes,
+  /// and the parent may need the nodes while it shuts down.
   private void awaitEnd() {
     try {
       if (!ended.await(SIGNAL_GRACE_SECONDS, TimeUnit.SECONDS)) {

@@ -29,10 +29,12 @@ final class HostCommand {
           "-Dslf4j.internal.verbosity=WARN",
           "-Dorg.slf4j.simpleLogger.showThreadName=false");
 
-  /// A text of its own, so that the build relocates it with the class.
+  /// The class name is a string literal of its own, so that the build rewrites it when it relocates
+  /// the class.
   private static final String LOG_PROVIDER = "org.slf4j.simple.SimpleServiceProvider";
 
-  /// They are meant for the program's own Java, and may name agents or a debugger's port.
+  /// The environment variables that the child does not inherit. They are meant for the program's
+  /// own Java, and may name agents or a debugger's port.
   private static final List<String> OPTIONS_OF_THE_PROGRAM =
       List.of("JAVA_TOOL_OPTIONS", "JDK_JAVA_OPTIONS", "_JAVA_OPTIONS");
 

@@ -41,7 +41,8 @@ final class JvmMember implements Member {
     }
     var unusedRemoval =
         server.removed().thenRun(() -> failure.complete("the node was removed from its cluster"));
-    // A broken node must not go on as a member. Its own loop cannot wait for the stop.
+    // A broken node must not go on as a member. It is stopped on another thread, because its own
+    // loop cannot wait for the stop.
     var unusedStop =
         failure.thenAcceptAsync(why -> {
           LOG.error("{}; it stops, and the program continues without it", why);

@@ -32,7 +32,8 @@ final class LocalNodes implements Nodes {
   private final Path directory;
   private final Roster roster;
 
-  /// No other node can lead while a node is alone, so short timeouts only make its start faster.
+  /// Whether the node runs with short timeouts, as a single node does. No other node could lead
+  /// then, so their only effect is a faster start.
   private boolean hasShortTimeouts;
 
   private @Nullable LocalMember next;
@@ -40,7 +41,7 @@ final class LocalNodes implements Nodes {
   /// The running nodes by their numbers from 1 on.
   private final Map<Integer, Server> servers = new TreeMap<>();
 
-  /// The same for the threads of clients.
+  /// The running nodes by their addresses, for the threads of clients.
   private final Map<String, Server> byAddress = new ConcurrentHashMap<>();
 
   private final AtomicReference<@Nullable Throwable> failure = new AtomicReference<>();

@@ -30,8 +30,8 @@ interface Nodes {
   /// Waits until the nodes serve requests, if a majority of them runs.
   void restart(int node) throws IOException;
 
-  /// Chooses the ports of the next node. Restarts a node that has run with the timeouts of a single
-  /// one.
+  /// Chooses the ports of the next node. If the cluster's only node has run with short timeouts, it
+  /// is restarted with the usual ones.
   ///
   /// @return its peer URL
   String prepareNext() throws IOException;

@@ -48,7 +48,8 @@ final class Roster {
     }
   }
 
-  /// The nodes know each other by their URLs, so a kept cluster cannot change its scheme.
+  /// Records whether the cluster uses TLS, and fails if that has changed. The nodes know each other
+  /// by their URLs, so a kept cluster cannot change its scheme.
   private void keepScheme(Path ports, Path marker) throws IOException {
     if (Files.exists(ports) && Files.exists(marker) != usesTls) {
       throw new IllegalArgumentException(
@@ -134,7 +135,8 @@ final class Roster {
     return LocalMember.onLoopback(lastNumber + 1, unusedPort(), unusedPort()).usingTls(usesTls);
   }
 
-  /// The ports of a stopped node are free, too.
+  /// A free port that no member has. Being free is not enough, because the ports of a stopped node
+  /// are free too.
   private int unusedPort() throws IOException {
     while (true) {
       int port = FreePorts.next();

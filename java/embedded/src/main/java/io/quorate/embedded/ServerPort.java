@@ -7,8 +7,8 @@ import io.quorate.server.rpc.DirectPort;
 import java.util.Map;
 import java.util.Optional;
 
-/// Lets a client call a node of this JVM directly. Client and server share no type, because each
-/// has its libraries under names of its own.
+/// Lets a client call a node of this JVM directly. This adapter is needed because client and server
+/// share no type: each has its libraries relocated to packages of its own.
 record ServerPort(DirectPort port) implements InProcessPort {
 
   /// Empty while the node does not listen.
