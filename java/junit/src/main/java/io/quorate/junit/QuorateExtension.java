@@ -31,7 +31,8 @@ public final class QuorateExtension implements BeforeEachCallback, ParameterReso
     }
   }
 
-  /// The store's own method for this has different names in JUnit 5 and 6.
+  /// Returns a value of JUnit's store, and creates it if it is missing. The store's own method for
+  /// this has different names in JUnit 5 and 6.
   private static synchronized Object stored(
       ExtensionContext context, Object key, Supplier<Stored> create) {
     var store = context.getStore(NAMESPACE);
@@ -73,7 +74,8 @@ public final class QuorateExtension implements BeforeEachCallback, ParameterReso
     if (parameter.getParameter().getType() == EmbeddedCluster.class) {
       return cluster;
     }
-    // The key has the id, because a store also returns the values of its parents.
+    // The key includes the id of the context, because a store also returns the values of its
+    // parents.
     return stored(
         context,
         List.of(context.getUniqueId(), cluster),
