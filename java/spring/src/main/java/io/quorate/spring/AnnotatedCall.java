@@ -19,8 +19,8 @@ import org.springframework.cache.interceptor.CacheableOperation;
 /// completes it, which may be an event loop. So the writes run on other threads, and the result
 /// waits for them without blocking.
 ///
-/// Spring would skip all writes after one that throws, and leave old values in those caches. So the
-/// call throws a failure only at its end.
+/// Spring would skip all writes after one that throws, and leave old values in those caches. So a
+/// failure is held back, and thrown only at the end of the call.
 final class AnnotatedCall {
   /// One annotation of the method.
   record Use(AnnotatedCall call, Class<?> bean, Method method, CacheOperation operation) {
@@ -40,7 +40,8 @@ final class AnnotatedCall {
   /// Whether the future of an asynchronous method has completed.
   private volatile boolean hasCompleted;
 
-  /// That of the caller's thread. A reactive one is known only at the subscription.
+  /// The transaction of the caller's thread. A reactive transaction is known only at the
+  /// subscription.
   private volatile @Nullable CacheTransaction transaction = CacheTransaction.current();
 
   /// The writes before the subscription, which are repeated for a reactive transaction.
@@ -72,7 +73,8 @@ final class AnnotatedCall {
     return change;
   }
 
-  /// A publisher does its work after the method has returned, once for each subscription.
+  /// Begins a new change for one subscription. A publisher does its work after the method has
+  /// returned, once for each subscription.
   CacheTransaction nextChange() {
     var next = new CacheTransaction();
     change = next;
@@ -89,7 +91,9 @@ final class AnnotatedCall {
     hasRolledBack = true;
   }
 
-  /// After a commit, only a load may be stored: puts need not arrive in the order of their commits.
+  /// Whether an annotation may store its value. It may not within a transaction or after a
+  /// rollback. After a commit, only a loaded value may be stored, because puts need not arrive in
+  /// the order of their commits.
   boolean mayStore(Use use) {
     return transaction == null && !hasRolledBack && (use.isLoad() || !hasCommitted);
   }

@@ -64,14 +64,15 @@ final class AnnotationHandle extends CacheHandle {
     miss = lookup;
   }
 
-  /// Follows the evictions that the method makes before its invocation.
+  /// Looks a key up, but only after the evictions that precede the method's invocation.
   @Override
   public CompletableFuture<?> retrieve(Object key) {
     return use.call().afterWrites(() -> super.retrieve(key));
   }
 
-  /// Spring also puts a loaded value into caches that it has not asked. They do not store it,
-  /// because nothing shows whether the load began before an eviction.
+  /// Returns the action that stores a value. Spring also puts a loaded value into caches in which
+  /// it has not looked the key up. Those do not store it, because nothing shows whether the load
+  /// began before an eviction.
   @Override
   Runnable storing(String key, ValueWrapper value) {
     var lookup = miss;

@@ -38,7 +38,8 @@ final class BindingInterceptor extends CacheInterceptor {
 
   private final Map<Method, Boolean> isAsync = new ConcurrentHashMap<>();
 
-  /// Replaces Spring's own interceptor. A subclass of the application stays.
+  /// Replaces Spring's own interceptor. A subclass that the application has defined is left in
+  /// place.
   static final class Installer implements BeanPostProcessor, BeanFactoryAware, PriorityOrdered {
     private @Nullable BeanFactory beans;
 

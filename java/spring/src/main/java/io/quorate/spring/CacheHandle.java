@@ -15,9 +15,9 @@ import org.springframework.cache.interceptor.CacheErrorHandler;
 
 /// Spring's view of a [SharedCache].
 ///
-/// Spring calls `put` both for the result of a load and for a replacement. Only the second may
-/// overwrite an eviction. An [AnnotationHandle] knows which one it serves, and a [ManualHandle]
-/// does what is right for both.
+/// Spring calls `put` both for the result of a load and for a replacement. Only a replacement may
+/// overwrite an eviction. An [AnnotationHandle] knows which of the two a put is, and a
+/// [ManualHandle] does what is right for both.
 ///
 /// Within a transaction, no value is stored: it may be rolled back, or come from a snapshot that is
 /// older than the miss. A put becomes an eviction, and a `putIfAbsent` waits for the commit.
@@ -39,8 +39,8 @@ abstract sealed class CacheHandle implements Cache permits AnnotationHandle, Man
   /// Whether the caller's value is committed, so that other instances may get it.
   abstract boolean mayStore();
 
-  /// Returns what a put does if it [may store][#mayStore]. It takes the put's miss, if there is
-  /// one.
+  /// Returns the action that a put runs if it [may store][#mayStore]. This consumes the miss that
+  /// preceded the put, if there is one.
   abstract Runnable storing(String key, ValueWrapper value);
 
   /// Runs a write, now or before the caller gets its result.
@@ -53,8 +53,9 @@ abstract sealed class CacheHandle implements Cache permits AnnotationHandle, Man
 
   abstract ValueWrapper wrap(@Nullable Object value);
 
-  /// @param lookup null within a transaction, or if it has thrown. An error handler may turn that
-  ///   into a miss
+  /// Records a miss, for the put that may follow.
+  /// @param lookup null within a transaction, or if the lookup has thrown. An error handler may
+  ///   turn that exception into a miss
   /// @param isAsync whether the put may come from any thread
   abstract void onMiss(String key, @Nullable CacheLookup<ValueWrapper> lookup, boolean isAsync);
 

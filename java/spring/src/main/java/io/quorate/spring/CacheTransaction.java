@@ -13,11 +13,12 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.cache.Cache.ValueWrapper;
 import org.springframework.util.ClassUtils;
 
-/// What one Spring transaction, or one method that changes a source, does to the caches. Its
-/// evicted keys stay out of them until its end, because other callers would load the old values,
-/// and store them again.
+/// The effects on the caches of one Spring transaction, or of one method that changes the source of
+/// cached values. The keys that it evicts stay out of the caches until it ends, because other
+/// callers would otherwise load the old values, and store them again.
 final class CacheTransaction {
-  /// If not, [ThreadTransactions] and [ReactiveTransactions] cannot be loaded.
+  /// Whether Spring's transactions are on the class path. If not, [ThreadTransactions] and
+  /// [ReactiveTransactions] cannot be loaded.
   static final boolean IS_POSSIBLE =
       ClassUtils.isPresent(
           "org.springframework.transaction.TransactionManager",
@@ -30,14 +31,15 @@ final class CacheTransaction {
   /// The value of a `putIfAbsent`, which waits for the commit.
   private record Addition(ValueWrapper value, Runnable store) {}
 
-  /// Futures write from other threads. A monitor would pin a virtual thread during each call.
+  /// A lock is needed because futures write from other threads. It is not a monitor, which would
+  /// pin a virtual thread during each call.
   private final Lock lock = new ReentrantLock();
 
   private final Map<SharedCache<?>, CacheChange> changes = new HashMap<>();
   private final Map<Entry, Addition> additions = new HashMap<>();
   private boolean hasEnded;
 
-  /// That of this thread; null if it has none.
+  /// The transaction of this thread; null if it has none.
   static @Nullable CacheTransaction current() {
     return IS_POSSIBLE ? ThreadTransactions.current() : null;
   }

@@ -62,7 +62,8 @@ final class CachedTypes implements BeanPostProcessor {
     return bean;
   }
 
-  /// The product of a factory, such as a repository of Spring Data, only comes here.
+  /// Inspects a bean after its initialization too, because the product of a factory, such as a
+  /// repository of Spring Data, passes only through this callback.
   @Override
   public Object postProcessAfterInitialization(Object bean, String name) {
     inspect(
@@ -99,7 +100,8 @@ final class CachedTypes implements BeanPostProcessor {
     }
   }
 
-  /// The methods of a JDK proxy have no generic types. The methods of its interfaces have.
+  /// The declaration of a method with its generic types. For a JDK proxy, that is the method of its
+  /// interface, because the proxy's own methods have no generic types.
   private static Method declaration(Class<?> bean, Method method) {
     if (Proxy.isProxyClass(bean)) {
       for (var each : bean.getInterfaces()) {
@@ -113,7 +115,8 @@ final class CachedTypes implements BeanPostProcessor {
     return method;
   }
 
-  /// Spring caches the content of these containers.
+  /// The type that Spring caches for a method. For a container such as an optional, a future or a
+  /// publisher, that is the type of its content.
   static ResolvableType cached(Class<?> bean, Method method) {
     var declared = declaration(bean, method);
     if (Publishers.isSuspending(declared)) {

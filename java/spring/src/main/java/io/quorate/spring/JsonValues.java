@@ -19,9 +19,9 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.cache.Cache.ValueWrapper;
 import org.springframework.core.ResolvableType;
 
-/// The values of one cache as a line with the name and the [shape][Shapes] of their type, followed
-/// by JSON. That name only selects one of the types that the application has declared for this
-/// cache. Each value is read back before it is stored, so a hit equals what was loaded.
+/// Encodes the values of one cache: a line with the name and the [shape][Shapes] of their type,
+/// followed by JSON. That name only selects one of the types that the application has declared for
+/// this cache. Each value is read back before it is stored, so a hit equals what was loaded.
 final class JsonValues implements Codec<ValueWrapper> {
   private static final String SHAPE = " #";
   private static final String ADVICE =

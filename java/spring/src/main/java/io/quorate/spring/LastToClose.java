@@ -9,8 +9,9 @@ import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 /// Releases locks and leaderships after the last job of the application.
 ///
 /// An executor may wait for its jobs as late as its own destruction, and it does not depend on the
-/// client. Spring destroys beans in the reverse order of their creation. It creates post-processors
-/// before all ordinary beans, so this class is one.
+/// client. So this bean must be destroyed last. Spring destroys beans in the reverse order of their
+/// creation, and creates post-processors before all ordinary beans. That is why this class is a
+/// post-processor.
 final class LastToClose implements BeanFactoryPostProcessor, DisposableBean {
   private final Deque<Runnable> actions = new ConcurrentLinkedDeque<>();
 

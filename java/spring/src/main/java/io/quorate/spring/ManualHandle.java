@@ -13,7 +13,8 @@ import org.springframework.cache.interceptor.CacheErrorHandler;
 /// A cache that the application calls by itself, and may keep. A put after a miss of the same
 /// thread may be a load or a replacement. Any other put is a replacement.
 final class ManualHandle extends CacheHandle {
-  /// An application need not put anything after a miss.
+  /// The most misses that are remembered. A limit is needed, because an application need not put
+  /// anything after a miss.
   private static final int MAX_MISSES = 4096;
 
   private static final int FORGOTTEN_BITS = 1 << 22;
@@ -58,7 +59,8 @@ final class ManualHandle extends CacheHandle {
     return Thread.currentThread().getId();
   }
 
-  /// The load may follow the first miss, so a further one does not replace it.
+  /// Remembers a miss. A further miss of the same key does not replace it, because the load may
+  /// have begun right after the first.
   @Override
   synchronized void onMiss(
       String key, @Nullable CacheLookup<ValueWrapper> lookup, boolean isAsync) {

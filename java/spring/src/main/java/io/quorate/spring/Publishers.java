@@ -52,7 +52,8 @@ final class Publishers {
 
   /// The JVM loads this class only if there is an adapter.
   static final class WithReactor {
-    /// A statement that was sent before a cancellation may still be committed.
+    /// How long the keys stay evicted after a cancellation. A database statement that was sent
+    /// before it may still be committed.
     private static final Duration AFTER_CANCELLATION = Duration.ofSeconds(10);
 
     private WithReactor() {}

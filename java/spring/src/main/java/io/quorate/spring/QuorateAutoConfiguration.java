@@ -35,7 +35,8 @@ public final class QuorateAutoConfiguration {
     return client;
   }
 
-  /// It costs a read per second, so it exists only if health or metrics need it.
+  /// The check of the connection costs a read per second, so this bean is created only if health or
+  /// metrics need it.
   @Bean
   @Lazy
   ClusterReachability quorateConnection(QuorateClient client) {

@@ -41,7 +41,8 @@ public final class QuorateLockProvider implements ExtensibleLockProvider {
   /// @throws QuorateException if the cluster does not answer. The job must not run then
   @Override
   public Optional<SimpleLock> lock(LockConfiguration configuration) {
-    // Taken before the read: an attempt that a failover delays must not repeat a finished job.
+    // The time is taken before the read, so that an attempt which a failover delays does not repeat
+    // a finished job.
     var now = ClockProvider.now();
     var found = client.get(key(configuration));
     if (found.isEmpty()) {
@@ -81,7 +82,8 @@ public final class QuorateLockProvider implements ExtensibleLockProvider {
     return Optional.of(new Held(configuration, result.revision(), lease));
   }
 
-  /// A lease that is left over expires by itself, so this does not wait for the answer.
+  /// Revokes a lease without waiting for the answer, because a lease that is left over expires by
+  /// itself.
   private void discard(long lease) {
     if (lease != NO_LEASE) {
       var unused =

@@ -22,8 +22,9 @@ public final class QuorateLockRegistry implements LockRegistry {
   private final QuorateClient client;
   private final Duration lease;
 
-  /// A thread can lock again or unlock only through the same object. The client refers to each lock
-  /// that is held, so only unused ones are collected.
+  /// The locks by name, as weak references. They are kept because a thread can lock again or unlock
+  /// only through the same object. The client refers to each lock that is held, so only unused ones
+  /// are collected.
   private final Map<String, Entry> locks = new HashMap<>();
 
   private final ReferenceQueue<DistributedLock> collected = new ReferenceQueue<>();

@@ -123,7 +123,7 @@ final class ValueComparison {
     return container instanceof SortedMap<?, ?> map ? map.comparator() : null;
   }
 
-  /// The order of an unknown container counts.
+  /// Whether the order of a container counts. For an unknown container, it does.
   private static boolean isOrdered(Object container) {
     return !isOfJdk(container)
         || List.of(
