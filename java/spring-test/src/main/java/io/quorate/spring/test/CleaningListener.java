@@ -44,7 +44,8 @@ final class CleaningListener extends AbstractTestExecutionListener {
         : Optional.empty();
   }
 
-  /// A view would otherwise show the keys of the last test for a moment. Lazy beans stay uncreated.
+  /// Syncs the application's local views, which would otherwise show the keys of the last test for
+  /// a moment. It creates no lazy beans.
   private static void syncLocalViews(ConfigurableApplicationContext context) {
     var beans = context.getBeanFactory();
     for (var name : beans.getSingletonNames()) {

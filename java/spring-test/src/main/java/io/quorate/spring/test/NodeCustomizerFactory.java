@@ -59,7 +59,8 @@ final class NodeCustomizerFactory implements ContextCustomizerFactory {
           .addFirst(new MapPropertySource("embeddedQuorate", propertiesFor(cluster)));
     }
 
-    /// The files and secrets of a real cluster may not exist where the tests run.
+    /// The properties that point the starter at the node. They also clear the user and the TLS
+    /// files, because those of a real cluster may not exist where the tests run.
     private static Map<String, Object> propertiesFor(EmbeddedCluster cluster) {
       return Map.of(
           "quorate.endpoints", String.join(",", cluster.addresses()),
