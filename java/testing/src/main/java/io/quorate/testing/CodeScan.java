@@ -25,8 +25,9 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// Finds suspect lines in the code that a machine runs. It follows calls into the classes beside
-/// the machine, but not into libraries. A finding explains a difference; alone it proves nothing.
+/// Finds lines that may be nondeterministic in the code that a machine runs. It follows calls into
+/// the classes of the machine's jar or folder, but not into libraries. A finding can explain a
+/// difference between copies, but alone it proves nothing.
 final class CodeScan {
   private static final int MAX_SHOWN = 6;
   private static final List<String> ENTRIES =
@@ -146,7 +147,8 @@ final class CodeScan {
     }
   }
 
-  /// Such as `getBytes(UTF_8)`, which is the same in each JVM.
+  /// Whether a call names its locale or charset, such as `getBytes(UTF_8)`, and so gives the same
+  /// result in each JVM.
   private static boolean namesItsSettings(InvokeInstruction call) {
     return call.owner().name().equalsString("java/lang/String")
         && call.typeSymbol().parameterList().stream()

@@ -24,15 +24,18 @@ import java.util.function.Function;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
-/// Finds the likely cause of a difference, by experiments on the log. Each experiment changes one
-/// thing: it runs twice, it reads, or it saves and loads. Only a change of the results counts,
-/// because a field may be a harmless cache. The fields then show where the change lies.
+/// Finds the likely cause of a difference between copies, by experiments that replay the log. Each
+/// experiment changes one thing: it runs the machine again, adds reads, or saves and loads it.
+///
+/// Only a change of the answers or reads counts, because a field that differs may be a harmless
+/// cache. The fields are then compared to show where the change lies.
 final class Diagnosis<M extends Machine<C, A>, C, A extends @Nullable Object> {
   /// Longer than a tick of the clock, so that a second run sees another time.
   private static final long PAUSE_NANOS = 20_000_000;
 
-  /// Runs that must agree with the first. Two runs of a machine that draws lots often agree by
-  /// chance, and each later experiment would then blame what it has changed.
+  /// How many further runs must agree with the first. Two runs of a machine that uses random
+  /// numbers often agree by chance, and a later experiment would then wrongly blame the thing that
+  /// it has changed.
   private static final int FURTHER_RUNS = 20;
 
   private final MachineHistory<M, C, A> history;
@@ -61,7 +64,7 @@ final class Diagnosis<M extends Machine<C, A>, C, A extends @Nullable Object> {
     }
   }
 
-  /// For a difference that does not show each time.
+  /// Finds the cause of a difference that does not show in every run.
   String causeOfChance(long position) {
     return twoRunsDiffer(position).orElseGet(() -> outsideInfluence(List.of()));
   }
@@ -159,7 +162,7 @@ final class Diagnosis<M extends Machine<C, A>, C, A extends @Nullable Object> {
     return Optional.empty();
   }
 
-  /// Applies a command, and sums up its answer and the reads afterwards.
+  /// Applies a command, and returns a hash of its answer and of the reads after it.
   private int fingerprint(Reference<M, C, A> reference, LogEntry entry) {
     var answer = values.describe(reference.apply(entry));
     var reads =
@@ -263,7 +266,8 @@ final class Diagnosis<M extends Machine<C, A>, C, A extends @Nullable Object> {
     }
   }
 
-  /// A loaded hash table may have another capacity, and so get another order later.
+  /// Looks for a field that differs only some commands after a load. A loaded hash table may have
+  /// another capacity, and so get another order later.
   private Optional<String> driftAfterLoad(
       Reference<M, C, A> original,
       Reference<M, C, A> loaded,

@@ -26,7 +26,8 @@ final class FailureReport<M extends Machine<C, A>, C, A extends @Nullable Object
     this.seed = seed;
   }
 
-  /// A difference may have led to an exception, so it comes first.
+  /// Reports a violation. A difference between copies is reported in preference to an exception,
+  /// because it may have led to the exception.
   AssertionError of(Report.Violation violation) {
     var thrown = violation.cause().getCause();
     var difference = firstDifference();

@@ -62,7 +62,7 @@ public final class MachineSimulation<M extends Machine<C, A>, C, A extends @Null
   }
 
   /// Sets the source of commands. It should draw from few accounts, names or keys, so that commands
-  /// meet. It must use no other randomness, or a seed cannot be replayed.
+  /// affect each other. It must use no other randomness, or a seed cannot be replayed.
   public MachineSimulation<M, C, A> commands(Function<RandomGenerator, C> source) {
     return new MachineSimulation<>(type, requireNonNull(source), reads, upgrade);
   }
@@ -95,7 +95,7 @@ public final class MachineSimulation<M extends Machine<C, A>, C, A extends @Null
     runSeeds(1, count);
   }
 
-  /// The same from another seed on.
+  /// Runs `count` seeds, beginning with `first`, and prints a line for each.
   public void runSeeds(long first, int count) {
     if (commands == null) {
       throw new IllegalStateException(

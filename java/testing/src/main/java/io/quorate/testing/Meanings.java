@@ -18,8 +18,9 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/// Replaces values of the JDK and of protobuf by what they mean. Their fields hold caches, and
-/// their texts depend on the time zone or leave the content out.
+/// Replaces values of the JDK and of protobuf by simpler ones with the same meaning, which can be
+/// compared. The fields of the originals hold caches, and their texts depend on the time zone or
+/// leave the content out.
 final class Meanings {
   /// These have no `equals`, but their texts show their content.
   private static final List<Class<?>> SHOWN_BY_TEXT =
@@ -33,7 +34,7 @@ final class Meanings {
 
   private Meanings() {}
 
-  /// Null if no value is simpler than this one.
+  /// Returns a simpler value with the same meaning; null if there is none.
   @SuppressWarnings("JavaUtilDate") // users' machines may use it
   static @Nullable Object of(Object value) {
     if (value instanceof Date date) {

@@ -47,7 +47,7 @@ final class SecondJvm {
   private static final int READ_EVERY = 10;
   private static final int PATIENCE_SECONDS = 120;
 
-  /// Also changes the day of the week and the hour.
+  /// How far the clock is shifted. The shift also changes the day of the week and the hour.
   private static final Duration FAR = Duration.ofDays(11_000).plusHours(7);
 
   /// @param read as in [Observation]
@@ -163,7 +163,8 @@ final class SecondJvm {
     }
   }
 
-  /// A machine may keep the first zone in a constant, so that one is far from ours.
+  /// The command that starts the second JVM. Its initial time zone is far from that of this JVM,
+  /// because a machine may keep the initial zone in a constant.
   private static List<String> command(Path file, Path agent) {
     boolean isEast = TimeZone.getDefault().getRawOffset() > 0;
     return List.of(

@@ -70,7 +70,7 @@ final class ShiftedClock implements ClassFileTransformer {
             .toArray(Class<?>[]::new));
   }
 
-  /// The clock runs on from there.
+  /// Shifts the clock to a time, from which it keeps running.
   static void setTo(Instant time) {
     System.setProperty(OFFSET, "0");
     System.setProperty(OFFSET, Long.toString(time.toEpochMilli() - System.currentTimeMillis()));

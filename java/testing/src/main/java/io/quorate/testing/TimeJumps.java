@@ -6,8 +6,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
 
-/// What is added to the time of each command. A run lasts only seconds, so nothing would expire
-/// without these jumps. They depend on the seed alone.
+/// Random jumps that are added to the time of each command. A run lasts only seconds, so nothing
+/// would expire without these jumps. They depend on the seed alone.
 final class TimeJumps {
   private static final Instant START = Instant.parse("2020-01-01T00:00:00Z");
 
@@ -29,7 +29,8 @@ final class TimeJumps {
     random = new SplittableRandom(seed);
   }
 
-  /// In milliseconds. It never falls from one position to the next.
+  /// The sum of the jumps up to a position, in milliseconds. It never falls from one position to
+  /// the next.
   long addedAt(long position) {
     while (sums.size() <= position) {
       sums.add(sums.getLast() + nextJump());

@@ -87,7 +87,8 @@ final class Trial<M extends Machine<C, A>, C, A extends @Nullable Object> {
     }
   }
 
-  /// A read that throws in all copies alike is no difference, but it may be a check of the test.
+  /// Fails if a read throws at any position. A read that throws in all copies alike is no
+  /// difference between them, but it may be a failed assertion of the test.
   private void requireReadsToReturn(
       MachineHistory<M, C, A> history, FailureReport<M, C, A> failures) {
     try (var reference = new Reference<>(type, history.subject().firstVersion())) {

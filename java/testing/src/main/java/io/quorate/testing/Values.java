@@ -52,7 +52,7 @@ final class Values {
     return "(" + what + ")";
   }
 
-  /// It ignores the order in containers that promise none.
+  /// Turns a value into text. It ignores the order in containers that promise none.
   String describe(@Nullable Object value) {
     return new Writer(false).write(value);
   }
@@ -69,7 +69,8 @@ final class Values {
       return new State(Map.of(name, requireNonNull(fields.get(name))));
     }
 
-    /// Names the first field that differs. Another content comes before another order.
+    /// Names the first field that differs. A difference in content is reported in preference to one
+    /// in order.
     Optional<String> changeTo(State other) {
       return firstChange(other, FieldValue::content)
           .map(name -> "the field " + name + values(name, other, FieldValue::content))
@@ -225,7 +226,8 @@ final class Values {
       return writeOwn(value, type);
     }
 
-    /// A priority queue iterates in the order of its heap, which depends on its past.
+    /// Whether the order of a collection counts. That of a priority queue does not, because it
+    /// iterates in the order of its heap, which depends on its past.
     private static boolean isOrdered(Collection<?> all) {
       return all instanceof SequencedCollection<?>
           || (all instanceof Queue<?>
@@ -236,7 +238,8 @@ final class Values {
       return overrides(type, "equals", Object.class) && overrides(type, "toString");
     }
 
-    /// The fields of a library's value may be caches, so its own text counts.
+    /// Writes an object by its fields. For a value of a library, its own text is used if possible,
+    /// because its fields may be caches.
     private String writeOwn(Object value, Class<?> type) {
       if (type.isHidden()) {
         return cannotCompare("a function");
