@@ -224,8 +224,8 @@ final class NodeLifecycle {
         .answerWith((_, then) -> then.accept(recorder.report()));
   }
 
-  /// Opens the peer port, and waits for the other nodes to confirm this one. This comes before the
-  /// client ports open, because a node with an older copy of its data directory must serve nothing.
+  /// Opens the peer port, and gives the other voters time to report that this node's data are an
+  /// older copy. This comes before the client ports open, because such a node must serve nothing.
   private void meetOtherNodes() throws IOException, InterruptedException {
     openPeerPort();
     // The node's waits for other nodes begin with its first turn.

@@ -19,13 +19,14 @@ final class Shutdown {
   /// stop.
   private static final long LAST_CALLS_MILLIS = 500;
 
-  /// How long a handover of leadership may take at a stop. It needs one round trip, but that may
-  /// wait behind other data for up to the second time.
+  /// How long a handover of leadership may take at a stop. It needs one round trip, which may wait
+  /// behind other data on the links. `MAX_BACKLOG_MILLIS` limits the extra time for that.
   private static final long HAND_OVER_MILLIS = 1_000;
 
   private static final long MAX_BACKLOG_MILLIS = 5_000;
 
-  /// How long other nodes keep what they lead, instead of giving some of it to a stopping node.
+  /// How long other nodes keep their leaderships, instead of handing some of them to a stopping
+  /// node.
   private static final long LEADERS_STAY_MILLIS = 5_000;
 
   /// How long a stop waits for reads whose callers have gone.
@@ -148,7 +149,7 @@ final class Shutdown {
           5);
       // A read that is still running fails when the journal is closed.
       parts.readers.abandon();
-      // Ignored: the part did not start or has failed.
+      // A node that did not start, or whose loop has failed, is not closed.
       if (parts.node.hasStarted() && !parts.loop.isBroken()) {
         closeNode();
       }
@@ -169,7 +170,8 @@ final class Shutdown {
     var clientsEnded = parts.clientLoops.shutdownGracefully(0, 1, TimeUnit.SECONDS);
     var ended = parts.loops.shutdownGracefully(0, 1, TimeUnit.SECONDS);
     if (atRest) {
-      // The next life binds the same addresses, and the loop may still hold a closed socket.
+      // Waits for the loops to end, because a restart binds the same addresses, and a loop may
+      // still hold a closed socket.
       clientsEnded.awaitUninterruptibly(1, TimeUnit.SECONDS);
       ended.awaitUninterruptibly(1, TimeUnit.SECONDS);
     }

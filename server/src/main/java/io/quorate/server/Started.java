@@ -16,7 +16,8 @@ record Started(RpcMethods rpcs, Optional<ServiceWiring> groups, @Nullable String
     return new Started(groups.rpcs(), Optional.of(groups), null);
   }
 
-  /// The process keeps running, so that it does not restart in vain, but refuses all requests.
+  /// The result of a start with damaged data. The process keeps running, so that it does not
+  /// restart in vain, but refuses all requests.
   static Started damaged(Exception damage) {
     var why = damage.getMessage() + "; put the files back if you have moved or replaced any";
     return new Started(EtcdServices.outOfService(why), Optional.empty(), why);

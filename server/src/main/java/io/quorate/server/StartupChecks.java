@@ -69,7 +69,8 @@ final class StartupChecks {
     }
   }
 
-  /// Before the first start, the journal does not know the restored data.
+  /// Fails if a restored data directory has lost its store. The journal cannot reveal that, because
+  /// it does not know the restored data before the first start.
   private static void requireRestoredStore(Path dataDir) {
     if (Files.exists(dataDir.resolve(Restore.RESTORED))
         && !hasFiles(dataDir.resolve(GroupStores.STORE))) {
@@ -80,7 +81,8 @@ final class StartupChecks {
     }
   }
 
-  /// A snapshot has no flags, so a restore alone would drop this protection.
+  /// Fails if only client certificates protected the restored data, and this node demands none. A
+  /// snapshot does not contain the flags, so a restore alone would drop that protection.
   private static void requireRestoredProtection(ServerConfig config) {
     if (Files.exists(config.dataDir().resolve(Restore.NEEDS_CERTIFICATES))
         && config.tls().client().trusted().isEmpty()) {
@@ -92,7 +94,8 @@ final class StartupChecks {
     }
   }
 
-  /// The start itself reports a journal without an identity.
+  /// Fails if the directory has databases, but neither an identity nor a journal. A journal without
+  /// an identity is reported later, by the start itself.
   private static void requireNoStores(Path dataDir) {
     if (!hasFiles(dataDir.resolve("journal"))
         && (hasFiles(dataDir.resolve(GroupStores.STORE))
@@ -120,9 +123,12 @@ final class StartupChecks {
     }
   }
 
-  /// The flags for protocol and options describe the first era of a cluster. They are ignored once
-  /// that era has ended or a new cluster was forced, because they stay in manifests. The era may
-  /// have ended while this node was down, unless the node is its only member.
+  /// Compares the flags for protocol and options with the stored era. The flags describe only the
+  /// first era of a cluster. They are ignored once that era has ended or a new cluster was forced,
+  /// because they tend to stay in deployment manifests.
+  ///
+  /// A difference from the first era is an error only if this node is its only member. Otherwise
+  /// the era may have ended while this node was down.
   ///
   /// @param kept the stored era
   /// @throws DiskException if the flags differ from the first era of a cluster of one node
@@ -152,7 +158,8 @@ final class StartupChecks {
     }
   }
 
-  /// An earlier version allowed options that are refused for new clusters.
+  /// Warns if the stored era has options that an earlier version allowed, but that are refused for
+  /// new clusters.
   private static void warnIfOutdated(Era kept) {
     try {
       Protocols.named(kept.protocol()).requireMayBegin(kept);

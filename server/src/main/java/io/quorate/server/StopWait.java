@@ -33,10 +33,12 @@ final class StopWait {
     }
   }
 
-  /// The names disappear when the whole cluster is deleted, as by `helm uninstall`. The nodes that
-  /// have stopped will not return then. The name of this node counts too, because the others may
-  /// only be restarting. It gets a final dot, so that the entry in a pod's `/etc/hosts` does not
-  /// match.
+  /// Whether the host names of all nodes have disappeared from DNS. That happens when the whole
+  /// cluster is deleted, as by `helm uninstall`, and the nodes that have stopped will then not
+  /// return.
+  ///
+  /// The name of this node must be gone too, because the others may only be restarting. It is
+  /// looked up with a final dot, so that the entry in a pod's `/etc/hosts` does not match.
   private static boolean haveAllLostTheirNames(ServerConfig config) {
     return config.cluster().nodes().entrySet().stream()
         .allMatch(node -> {

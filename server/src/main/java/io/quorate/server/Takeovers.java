@@ -35,13 +35,14 @@ import org.slf4j.LoggerFactory;
 final class Takeovers {
   private static final Logger LOG = LoggerFactory.getLogger(Takeovers.class);
 
-  /// The pause between two questions for the phase of the move.
+  /// The pause between two polls of the phase of the move.
   private static final long ASK_MILLIS = 100;
 
-  /// The pause between two attempts to bind. Writes wait meanwhile.
+  /// The pause between two attempts to bind. It is short, because writes wait meanwhile.
   private static final long BIND_MILLIS = 10;
 
-  /// etcd holds an address while the stop command runs, so only later failures are logged.
+  /// A failure to bind is logged only after this many attempts, because etcd still holds the
+  /// address while the stop command runs.
   private static final int QUIET_FAILURES = 300;
 
   private static final long ANSWER_SECONDS = 10;
@@ -94,7 +95,8 @@ final class Takeovers {
         .toList();
   }
 
-  /// The trials do not listen, so an etcd that starts meanwhile can still bind the address.
+  /// Tests whether this node could bind a URL. The test binds without listening, so an etcd that
+  /// starts meanwhile can still bind the address.
   private static TakeoverAddress.Builder stateOf(Endpoint url) {
     var address = (InetSocketAddress) url.bindAddress();
     var state = TakeoverAddress.newBuilder();

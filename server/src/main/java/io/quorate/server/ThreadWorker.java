@@ -11,7 +11,7 @@ final class ThreadWorker implements Worker {
   /// The rest after a gentle task, as a multiple of its duration.
   private static final int REST = 4;
 
-  /// The worker counts as busy for this time after another task.
+  /// The worker counts as busy for this time after a task that is not gentle.
   private static final long BUSY_NANOS = 500_000_000L;
 
   private final DiskThread thread;
@@ -33,7 +33,8 @@ final class ThreadWorker implements Worker {
     submit(task, then);
   }
 
-  /// Such tasks take a fifth of the time while there are others, and all of it otherwise.
+  /// Runs a task of low priority. Such tasks take a fifth of the worker's time while it has other
+  /// tasks, and all of it otherwise.
   @Override
   public void runGently(Runnable task, Runnable then) {
     long now = System.nanoTime();

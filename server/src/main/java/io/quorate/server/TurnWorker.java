@@ -9,10 +9,10 @@ import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
 
 /// A worker whose tasks take turns, one [step][Worker#endStep] each. Only one of them runs at a
-/// time. Each has a thread, which keeps its place while it waits.
+/// time. Each task has a thread of its own, which holds its state while it waits.
 ///
-/// Tasks that wait keep their memory. The task that holds most always continues, and the others
-/// only while they together hold less than a limit.
+/// Tasks that wait keep their memory. The task that holds the most memory may always continue, and
+/// the others only while they together hold less than a limit.
 final class TurnWorker implements Worker {
   /// A task that holds less than this fraction of the limit may exceed the limit by half. So large
   /// tasks cannot stop small ones.
