@@ -72,7 +72,8 @@
     <nullaway.version>0.14.4</nullaway.version>
     <prometheus.version>1.10.0</prometheus.version>
     <protobuf.version>4.37.1</protobuf.version>
-    <rocksdb.version>11.14.0</rocksdb.version>
+    <!-- The version of the last release, because nodes of both releases send each other RocksDB's files. -->
+    <rocksdb.version>11.8.1</rocksdb.version>
     <slf4j.version>2.0.20</slf4j.version>
     <snakeyaml-engine.version>3.2</snakeyaml-engine.version>
     <tcnative.version>2.0.81.Final</tcnative.version>

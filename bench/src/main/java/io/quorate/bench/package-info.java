@@ -1,3 +1,3 @@
-/// Compares Quorate with etcd: both get the same load on the same machine, in turn.
+/// Compares Quorate with etcd and ZooKeeper: all get the same load on the same machine, in turn.
 @org.jspecify.annotations.NullMarked
 package io.quorate.bench;

@@ -95,6 +95,7 @@ final class NodeLifecycle {
   }
 
   /// Starts the node on its loop.
+  ///
   /// @return a supplier of the result, which throws if the node could not start. The exception is
   ///   deferred, because on the loop it would count as the failure of a running node
   private Supplier<Started> startOnLoop() {

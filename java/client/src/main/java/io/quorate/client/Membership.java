@@ -21,8 +21,8 @@ import java.util.List;
 /// Changes the members of a running cluster. Calls fail like the calls of [QuorateClient]. A change
 /// that would lose the quorum is refused, and the message says why and what to do.
 ///
-/// An etcd server lacks only [#replace], [#drain], [#undrain], [#changes], [#placement] and
-/// [#summary].
+/// An etcd server lacks [#replace], [#retire], [#drain], [#undrain], [#changes], [#placement],
+/// [#distances], [#waitingGroups] and [#summary].
 public final class Membership {
   private final Calls calls;
 

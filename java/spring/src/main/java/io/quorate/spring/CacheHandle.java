@@ -54,6 +54,7 @@ abstract sealed class CacheHandle implements Cache permits AnnotationHandle, Man
   abstract ValueWrapper wrap(@Nullable Object value);
 
   /// Records a miss, for the put that may follow.
+  ///
   /// @param lookup null within a transaction, or if the lookup has thrown. An error handler may
   ///   turn that exception into a miss
   /// @param isAsync whether the put may come from any thread

@@ -49,7 +49,7 @@ public final class SimulatedHost implements SimulatedNetwork.Host, SimulatedDisk
   private SimulatedWorker storage;
   private SimulatedWorker reader;
 
-  /// Two workers for lookups, one for scans, and one that prepares commands.
+  /// Two workers for lookups, one for scans, one for pages, and one that prepares commands.
   private List<SimulatedWorker> storeReaders;
 
   private final List<Runnable> crashListeners = new ArrayList<>();

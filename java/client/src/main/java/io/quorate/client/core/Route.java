@@ -40,6 +40,7 @@ final class Route {
   }
 
   /// Adopts the hint of a forwarded call.
+  ///
   /// @param forwarder the endpoint that has forwarded the call. It is left out even if it has one
   ///   of the URLs, as a load balancer may
   /// @param urls the client URLs of the replicas

@@ -246,7 +246,10 @@ class DamageTest extends ArchiveScenario {
     }
     backup.files.disk().restore(image);
 
-    assertThat(backup.problems()).singleElement().asString().contains("group a has another state");
+    assertThat(backup.problems())
+        .singleElement()
+        .asString()
+        .contains("the replay of group a reaches a state", "that differs");
   }
 
   private void requestBaseAfter(String value) throws IOException {

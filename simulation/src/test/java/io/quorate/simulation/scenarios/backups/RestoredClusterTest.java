@@ -93,7 +93,8 @@ class RestoredClusterTest {
     engine.sync();
     world.host(0).start();
     world.run(SECOND);
-    assertThat(world.host(0).failure()).contains("groups/1 does not belong", "there with 0");
+    assertThat(world.host(0).failure())
+        .contains("groups/1 does not belong", "began with snapshot 0 ");
   }
 
   /// Otherwise a group could vote on a disk that is replaced before the cluster has begun.

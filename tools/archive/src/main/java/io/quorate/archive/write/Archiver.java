@@ -241,6 +241,7 @@ public final class Archiver {
   // The log
 
   /// Writes the next mark, with the entries that have arrived since the last one.
+  ///
   /// @return false if no mark could be made or written, so that any entries still wait
   private boolean mark() {
     long step = clock.follow();

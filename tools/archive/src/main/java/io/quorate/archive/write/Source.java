@@ -11,6 +11,7 @@ public interface Source {
   int nodes();
 
   /// Reads the next entries of a group's log.
+  ///
   /// @param node the index of the node to ask, modulo the number of nodes; empty for any node
   /// @param failed takes the reason
   void read(

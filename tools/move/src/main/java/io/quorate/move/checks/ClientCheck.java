@@ -43,6 +43,7 @@ record ClientCheck(
   }
 
   /// Runs one check, and reports it as not compared if it cannot be completed.
+  ///
   /// @param risk the risk of leaving the check out; null if a difference would only make calls
   ///   fail, so that a warning is enough
   private void attempt(String subject, @Nullable Risk risk, Runnable check) {

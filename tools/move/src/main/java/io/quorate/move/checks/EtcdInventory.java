@@ -149,6 +149,7 @@ public final class EtcdInventory implements AutoCloseable {
   }
 
   /// Adds the finding for one member: it was seen, it is ignored, or it cannot be seen.
+  ///
   /// @param advertised the URLs of the member that were tried
   /// @param errors the error of each URL that failed. Those that this finding covers are removed
   private void account(

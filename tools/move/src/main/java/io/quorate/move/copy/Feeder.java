@@ -83,6 +83,7 @@ public final class Feeder implements AutoCloseable {
   }
 
   /// Fails if etcd is behind the copy in the group.
+  ///
   /// @param revision a revision of etcd that was read after the state of the group
   void requireNotBehind(long revision) {
     long copied = target.state().position().revision();
