@@ -13,6 +13,7 @@
 /// | 3 | `queue` | locks and elections | `OwnerQueue` |
 /// | 3 | `members` | changes of members and protocols | `Planner`, `Steering` |
 /// | 3 | `upkeep` | periodic tasks of a group | `CorruptionCheck` |
+/// | 2 | `traffic` | rate limits, and who causes a load | `Throttle`, `TopService` |
 /// | 2 | `etcd` | etcd's services for one group | `KeyValueService` |
 /// | 2 | `zookeeper` | ZooKeeper's protocol for one group | `Connection` |
 /// | 2 | `routing` | finds the replica that serves a call | `ReplicaRouting` |

@@ -134,7 +134,8 @@ final class LogReaders {
 
   /// Builds the next mark, or returns null if no node has answered since the last one. After a
   /// pause, it also returns null until it is clear that no group has a gap, because the archive
-  /// would otherwise seem to cover the pause.
+  /// would otherwise seem to cover the pause. If entries pile up, the mark is built anyway, and its
+  /// lag shows the pause.
   @Nullable Mark nextMark(long time) {
     if (!hasNews
         || (!isMuchWaiting() && readers.values().stream().anyMatch(GroupReader::isInDoubt))) {
