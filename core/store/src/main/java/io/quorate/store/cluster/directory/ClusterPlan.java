@@ -19,7 +19,7 @@ import java.util.function.Predicate;
 ///
 /// @param seats by the id of the node
 /// @param removed the ids of removed nodes, which never return
-/// @param groups by number, with `default`
+/// @param groups the plan of each group by its number, including `default`
 public record ClusterPlan(
     SortedMap<Long, Seat> seats,
     NavigableSet<Long> removed,
@@ -34,7 +34,8 @@ public record ClusterPlan(
   /// In the encoding, a topology follows the groups under this number, which no group has.
   private static final int TOPOLOGY = 0;
 
-  /// Its learners follow it under this number, if there are any.
+  /// In the encoding, the topology's learners follow the topology under this number, if there are
+  /// any.
   private static final int LEARNERS = -1;
 
   /// The plan of a cluster that was never changed. All its groups are in their first eras.
@@ -47,7 +48,7 @@ public record ClusterPlan(
     groups = Collections.unmodifiableSortedMap(new TreeMap<>(groups));
   }
 
-  /// The plan that a cluster has met before its first change.
+  /// The initial plan. It describes the cluster as it is before its first change.
   public static ClusterPlan first(Era ofDefault, GroupDirectory others) {
     var seats = new TreeMap<Long, Seat>();
     for (var member : ofDefault.members()) {
@@ -65,7 +66,7 @@ public record ClusterPlan(
     return !groups.isEmpty();
   }
 
-  /// The plan of a group that exists, after [#hasBegun].
+  /// The plan of a group. The group must exist, and [#hasBegun] must be true.
   public GroupPlan of(int group) {
     return requireNonNull(groups.get(group));
   }
@@ -102,13 +103,15 @@ public record ClusterPlan(
     return seat != null && seat.isMember();
   }
 
-  /// Whether a group has nodes of its own. The others follow the voters of `default`.
+  /// Whether a group is placed, which means that the plan lists its voters. The other groups have
+  /// the same voters as `default`.
   public boolean isPlaced(int group) {
     return topology.voters().containsKey(group);
   }
 
-  /// Where a group should have its replicas. Each member has one of `default`. A leaving node stays
-  /// a learner there while another group names it, because it needs the directory.
+  /// Where a group should have its replicas. Each member has a replica of `default`. A leaving node
+  /// stays a learner of `default` while it is in another group's confirmed era, because it needs
+  /// the directory.
   public Placement placement(int group) {
     var voters = voters(isPlaced(group) ? group : DEFAULT_GROUP);
     if (group != DEFAULT_GROUP && isPlaced(group)) {
@@ -135,13 +138,14 @@ public record ClusterPlan(
     return group -> group == DEFAULT_GROUP || isPlaced(group) ? placement(group) : shared;
   }
 
-  /// Whether a group's zoning lets a node get a vote. Each node has the data of `default` anyway.
+  /// Whether a group's zoning lets a node get a vote. `default` admits any node, because each node
+  /// has its data anyway.
   public boolean admitsVoter(int group, Zoning zoning, long node) {
     return group == DEFAULT_GROUP || zoning.admitsVoterIn(topology.zoneOf(node));
   }
 
-  /// A leaving node keeps a vote that it has until the placer has chosen a substitute. So its
-  /// removal does not lower the redundancy.
+  /// The nodes on which a group should have its voters. A leaving node keeps its vote until the
+  /// placer has chosen a substitute, so that its removal does not lower the redundancy.
   private NavigableSet<Long> voters(int group) {
     var planned = topology.voters().get(group);
     if (planned == null) {
@@ -183,8 +187,9 @@ public record ClusterPlan(
     return placed.with(placed.topology.withLearners(learners));
   }
 
-  /// The learner of a group in a zone that has none of its voters. A node that has the replica
-  /// keeps it. Otherwise the groups take the zone's nodes in turn.
+  /// Chooses the node for a group's learner in a zone; empty if the zone has a voter of the group,
+  /// or no eligible node. A node that already has a replica keeps it. Otherwise the groups take the
+  /// zone's nodes in turn.
   private Optional<Long> learnerIn(String zone, int group) {
     Predicate<Long> isInZone = node -> topology.zoneOf(node).equals(zone);
     var candidates =
@@ -209,7 +214,7 @@ public record ClusterPlan(
         .anyMatch(each -> each.confirmed().memberOn(node) != null);
   }
 
-  /// Whether the confirmed era of a group has its target and its placement.
+  /// Whether the confirmed era of a group matches the group's target and its planned placement.
   public boolean isReached(int group) {
     var groupPlan = of(group);
     return groupPlan.target().isMetBy(groupPlan.confirmed())
@@ -238,8 +243,8 @@ public record ClusterPlan(
     return needs;
   }
 
-  /// The leaving nodes that no confirmed era names. It must not name them even as learners, whom an
-  /// open stop-sign may promote.
+  /// The leaving nodes that are in no confirmed era. They must not even be learners there, because
+  /// a pending stop-sign may promote a learner.
   public NavigableSet<Long> finishedLeaving() {
     var finished = nodes(Seat::isLeaving);
     finished.removeIf(node -> isInDefault(node) || isInOtherGroup(node));

@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
 
 /// The nodes, groups, plan and feature level of a cluster, and the commands that change them. A
 /// method that can fail returns the failure, or null if its command took effect. Alarms and the
-/// quota do not apply, because a change of members may be their cure.
+/// quota do not apply, because a change of members may be needed to resolve them.
 ///
 /// The node that takes a request checks it against what it knows, which may be outdated. So the
 /// checks here are those that safety depends on.
@@ -53,7 +53,8 @@ public final class Directory implements Subject.Digested {
     this.plan = Directory.PLAN.get(stored, ClusterPlan.NONE);
   }
 
-  /// By id. This list, [#groups] and [#plan] are replaced by each change.
+  /// The nodes, ordered by id. Each change replaces this list, [#groups] or [#plan] instead of
+  /// modifying it.
   public List<NodeEntry> nodes() {
     return nodeList;
   }
@@ -72,7 +73,8 @@ public final class Directory implements Subject.Digested {
 
   // Nodes
 
-  /// Lists the founders. Takes effect once.
+  /// Records the founders, which are the initial nodes of the cluster. Only the first call takes
+  /// effect.
   @Nullable Failure create(List<NodeEntry> founders) {
     if (nodes.isEmpty()) {
       founders.forEach(this::put);
@@ -145,7 +147,7 @@ public final class Directory implements Subject.Digested {
     put(groups.withRestored(pending, erasBefore));
   }
 
-  /// Lets a group aim at the protocol and the options of another one.
+  /// Gives a group the target (protocol and options) of another group.
   void copyTarget(int from, int to) {
     if (plan.hasBegun()) {
       retarget(to, plan.of(from).target());
@@ -247,8 +249,9 @@ public final class Directory implements Subject.Digested {
     return null;
   }
 
-  /// A new node has never met the founders. It recognizes one whose disk was wiped only by the
-  /// directory, so the directory must have their disk ids.
+  /// Why a node cannot be added; null if it can. The directory must have the disk ids of the
+  /// founders first. A new node has never met them, so only the directory can tell it that a
+  /// founder's disk was wiped.
   ///
   /// @param replaced the node that leaves at the same time; 0 if there is none
   private @Nullable Failure checkNew(long node, List<String> peerUrls, long replaced) {
@@ -263,7 +266,7 @@ public final class Directory implements Subject.Digested {
     return areKnown ? null : Failure.FOUNDER_NEVER_STARTED;
   }
 
-  /// The URLs of a leaving node are free.
+  /// Whether another node uses one of these peer URLs. The URLs of a leaving node count as free.
   private boolean isTaken(List<String> peerUrls, long except) {
     var staying = plan.nodes(seat -> !seat.isLeaving());
     return nodeList.stream()
@@ -273,7 +276,8 @@ public final class Directory implements Subject.Digested {
                 && !Collections.disjoint(each.peerUrls(), peerUrls));
   }
 
-  /// No node with a lower level can join as the new id, so its entry holds the present one.
+  /// Adds a node to the directory and to the plan. Its entry gets the cluster's feature level,
+  /// because no node that supports only a lower level can join under the new id.
   private void seat(long node, List<String> peerUrls, Seat seat, long level) {
     put(new NodeEntry(node, NodeEntry.NO_DISK, "", peerUrls, List.of(), "", level));
     put(plan.with(node, seat));
@@ -428,8 +432,8 @@ public final class Directory implements Subject.Digested {
     }
   }
 
-  /// Checks the nodes again: one may have returned to an earlier version since the command was
-  /// proposed.
+  /// Raises the feature level if all nodes support it. That is checked again here, because a node
+  /// may have been downgraded since the command was proposed.
   void raiseLevel(long level) {
     if (level > context.storage().featureLevel() && allSupport(level)) {
       require(

@@ -83,7 +83,8 @@ public final class GroupChanges {
     return failure == null ? refusalToOwn(group.name(), setup) : failure;
   }
 
-  /// The owner of the group that has the name now may also own its successor.
+  /// Why the owner in a setup cannot own the group with this name; null if it can. The owner of an
+  /// existing group may also own the group that replaces it.
   private @Nullable Failure refusalToOwn(String name, GroupSetup setup) {
     var groups = cluster.groups();
     var owner = setup.owner();
@@ -128,7 +129,8 @@ public final class GroupChanges {
         : new Outcome.Failed(failure);
   }
 
-  /// A tenant has one restore at a time, because each takes the space of a group.
+  /// Begins a restore, and cancels a tenant's pending restore under the same name. A tenant has
+  /// only one restore at a time, because each takes the space of a group.
   private @Nullable Failure beginRestore(RestoreStep.Begin asked) {
     var name = asked.group().name();
     var failure = refusalToCreate(asked.group(), asked.setup(), asked.replaces());
@@ -145,7 +147,8 @@ public final class GroupChanges {
     return failure;
   }
 
-  /// Checks name and owner again, because both may have been taken during the upload.
+  /// Gives a restored group its name. Checks name and owner again, because both may have been taken
+  /// during the upload.
   private @Nullable Failure finishRestore(int group) {
     var restores = cluster.groups().restores();
     var begun = restores.pending().get(group);
@@ -182,7 +185,8 @@ public final class GroupChanges {
     return setUp(name, setup);
   }
 
-  /// A group is at most one era ahead of the one that it has confirmed.
+  /// An upper bound for the number of eras of a group and of the groups that it has replaced. A
+  /// group is at most one era ahead of its confirmed era.
   private int erasUpTo(GroupEntry group) {
     long own = cluster.plan().confirmed(group).number() + 1;
     return Math.clamp(

@@ -17,10 +17,10 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
-/// The groups of the cluster beside `default`, which holds this directory.
+/// The groups of the cluster other than `default`, which holds this directory.
 ///
 /// @param lastNumber the highest number that a group has ever had
-/// @param groups those that have a name, by number
+/// @param groups the groups that have a name, ordered by number
 /// @param limits by number, for the groups that have limits of their own. `default` may have some
 public record GroupDirectory(
     int lastNumber,
@@ -28,7 +28,7 @@ public record GroupDirectory(
     SortedMap<Integer, GroupLimits> limits,
     Restores restores)
     implements CommandAuthorizer.Groups {
-  /// `default` has number 1.
+  /// The directory without further groups. Its last number is 1, the number of `default`.
   public static final GroupDirectory EMPTY = new GroupDirectory(1, List.of());
 
   public GroupDirectory {
@@ -47,13 +47,14 @@ public record GroupDirectory(
     return all;
   }
 
-  /// A group beside `default` that has a name, or is being restored; null if there is none.
+  /// The group with this number, even if it is being restored; null if there is none, and for
+  /// `default`.
   public @Nullable GroupEntry withReplicas(int number) {
     var begun = restores.pending().get(number);
     return begun == null ? numbered(number) : begun.group();
   }
 
-  /// A group beside `default` that has a name; null if there is none.
+  /// The group with this number; null if there is none, if it is being restored, and for `default`.
   public @Nullable GroupEntry numbered(int number) {
     for (var group : groups) {
       if (group.number() == number) {
@@ -81,15 +82,16 @@ public record GroupDirectory(
     return entry == null ? OptionalInt.empty() : OptionalInt.of(entry.number());
   }
 
-  /// The name of the group that a user means by a name. For an owner, `default` means the home.
+  /// Resolves a group name in a user's call. For a user with a home group, `default` means that
+  /// group.
   ///
   /// @param home as in [User#home]
-  /// @return empty for a lost home
+  /// @return the name of the group; empty if the name means a home that the user has lost
   public String resolve(String name, int home) {
     return meansHome(name, home) ? Objects.requireNonNullElse(nameOf(home), "") : name;
   }
 
-  /// Whether a user means the home by a name.
+  /// Whether a group name in a user's call stands for the user's home group.
   ///
   /// @param home as in [User#home]
   public static boolean meansHome(String name, int home) {
@@ -100,12 +102,12 @@ public record GroupDirectory(
     return limits.getOrDefault(number, GroupLimits.OF_NODE);
   }
 
-  /// See [GroupLimits#voters]. It also holds while a group is being restored.
+  /// The [GroupLimits#voters] of a group, even if it is being restored.
   public int replicasOf(int number) {
     return limitsAlsoWhileRestored(number).voters();
   }
 
-  /// It also holds while a group is being restored.
+  /// The zoning of a group, even if it is being restored.
   public Zoning zoningOf(int number) {
     return limitsAlsoWhileRestored(number).zoning();
   }
@@ -115,7 +117,7 @@ public record GroupDirectory(
     return begun == null ? limitsOf(number) : begun.setup().appliedTo(GroupLimits.OF_NODE);
   }
 
-  /// Whether a group has a number of replicas.
+  /// Whether any group asks for its own number of replicas.
   public boolean asksForPlacement() {
     return limits.values().stream().anyMatch(each -> each.voters() > 0)
         || restores.pending().keySet().stream().anyMatch(number -> replicasOf(number) > 0);
@@ -157,7 +159,7 @@ public record GroupDirectory(
     return new GroupDirectory(lastNumber + 1, all, limits, restores);
   }
 
-  /// Adds a group with the next number, but without a name.
+  /// Adds a group that is being restored. It gets the next number, but does not get its name yet.
   public GroupDirectory withPending(RestoreStep.Begin asked) {
     var entry = new GroupEntry(lastNumber + 1, asked.group().name(), asked.group().firstEra());
     var begun =
@@ -182,8 +184,8 @@ public record GroupDirectory(
         restores.without(removed.number()));
   }
 
-  /// A directory with limits or restores begins with 0, which is no group's number. It needs
-  /// [FeatureLevel#HOMES].
+  /// The encoding of a directory with limits or restores begins with 0, which is no group's number.
+  /// That encoding needs [FeatureLevel#HOMES].
   public static final Codec<GroupDirectory> CODEC =
       Codec.of(
           (directory, out) -> {

@@ -20,8 +20,8 @@ public record GroupEntry(int number, String name, Era firstEra) {
     return NAME.matcher(name).matches();
   }
 
-  /// What commands of `quorate` need to use a group, such as ` --group orders`. Empty for
-  /// `default`. Advice that names commands contains it.
+  /// The option that selects a group in `quorate` commands, such as ` --group orders`; empty for
+  /// `default`. Messages that suggest a command include it.
   public static String option(String name) {
     return name.equals(DEFAULT) ? "" : " --group " + name;
   }

@@ -9,7 +9,7 @@ import io.quorate.base.Codec;
 /// @param replicas the number of voters that was asked for, or 0: see [#voters]
 public record GroupLimits(
     long quotaBytes, Retention retention, int replicas, Zoning zoning, Rates rates) {
-  /// The voters of a group that names zones, but no number.
+  /// The number of voters of a group that specifies zones, but no number of replicas.
   private static final int USUAL_VOTERS = 3;
 
   /// This bit of the encoded number of replicas says that a zoning follows.
@@ -56,12 +56,13 @@ public record GroupLimits(
                 quotaBytes, retention, replicas & ~(HAS_ZONING | HAS_RATES), zoning, rates);
           });
 
-  /// The number of voters on nodes of the group's own; 0 for the voters of `default`.
+  /// The number of voters that are placed for this group; 0 if it has the same voters as `default`.
   public int voters() {
     return replicas == 0 && zoning.placesReplicas() ? USUAL_VOTERS : replicas;
   }
 
-  /// The limits that hold on a node. The clients of a tree never compact, and read no history.
+  /// The limits that apply on a node, with defaults for those that are not set. A tree has a short
+  /// default retention, because its clients never compact and read no history.
   public GroupLimits effective(boolean isTree, GroupLimits ofNode) {
     return (isTree ? or(OF_TREE) : this).or(ofNode);
   }

@@ -7,8 +7,8 @@ import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/// Changes the owner and the [GroupLimits] of a group. What is null stays as it is. Any change
-/// needs [FeatureLevel#HOMES].
+/// Changes the owner and the [GroupLimits] of a group. A null field leaves its setting unchanged.
+/// Any change needs [FeatureLevel#HOMES].
 ///
 /// @param owner the user whose home the group becomes; empty for none
 /// @param replicas needs [FeatureLevel#PLACEMENT]
@@ -24,7 +24,8 @@ public record GroupSetup(
   public static final GroupSetup NOTHING =
       new GroupSetup(null, null, null, null, Zoning.Change.NOTHING, Rates.UNCHANGED);
 
-  /// It ends a request. [#NOTHING] has no bytes, so that earlier versions can read that request.
+  /// A setup is always the last field of a request. [#NOTHING] is encoded as no bytes, so that
+  /// earlier versions can read such a request.
   public static final Codec<GroupSetup> CODEC =
       Codec.of(
           (setup, out) -> {

@@ -48,7 +48,8 @@ public record NodeEntry(
         .toList();
   }
 
-  /// Empty if the URL names no group. The path of a Unix socket is its file.
+  /// The group that a URL's path names; empty if there is none. The URL of a Unix socket names no
+  /// group, because its path is the socket's file.
   private static String groupOf(String url) {
     int slash = url.lastIndexOf('/');
     return url.startsWith("http") && slash > "https:/".length() ? url.substring(slash + 1) : "";

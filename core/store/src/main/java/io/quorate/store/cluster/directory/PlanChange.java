@@ -23,14 +23,14 @@ public sealed interface PlanChange {
   /// @param addresses the present peer URLs of the founders, whose flags may have changed them
   record Begin(Era ofDefault, List<Update> addresses) implements PlanChange {}
 
-  /// Adds an id. It counts in no group until a node has joined as it.
+  /// Adds a node id. The id counts in no group until a node has joined under it.
   record Add(long node, List<String> peerUrls, boolean isLearner, int maxLearners)
       implements PlanChange {}
 
   /// Binds an added id to the first data directory that asks for it.
   record Bind(long node, Bytes disk) implements PlanChange {}
 
-  /// A founder names its data directory, which the first leader had not met.
+  /// Records the disk id of a founder that the first leader had not met.
   record PublishDisk(long node, Bytes disk) implements PlanChange {}
 
   record Promote(long node) implements PlanChange {}
@@ -40,12 +40,12 @@ public sealed interface PlanChange {
   /// Marks a node as leaving.
   record Remove(long node) implements PlanChange {}
 
-  /// Marks a node as leaving, and adds an id with its role.
+  /// Marks a node as leaving, and adds a new node id with the same role.
   record Replace(long node, long successor, List<String> peerUrls) implements PlanChange {}
 
   record Retarget(int group, Target target) implements PlanChange {}
 
-  /// These eras have decided an entry.
+  /// Confirms eras, each of which has decided an entry.
   ///
   /// @param eras by the number of their group
   record Confirm(SortedMap<Integer, Era> eras) implements PlanChange {}
@@ -58,7 +58,8 @@ public sealed interface PlanChange {
 
   record Drain(long node, boolean isDrained) implements OfTopology {}
 
-  /// Each move takes effect unless it is outdated.
+  /// Moves the voters of groups. A move is skipped if the plan's voters have changed since it was
+  /// chosen.
   record Place(List<Move> moves) implements OfTopology {}
 
   /// @param replaced the voters that the plan had when the move was chosen

@@ -8,14 +8,14 @@ import io.quorate.base.MalformedException;
 public sealed interface RestoreStep {
   /// Creates a group that calls cannot reach yet. The outcome has its number.
   ///
-  /// @param group has the name that the group will get
+  /// @param group its name is the one that the group gets when the restore finishes
   /// @param setup takes effect together with the name
   /// @param replaces whether a group that has this name by then is deleted
   /// @param recovered in a recovery, the number of the only group that may be replaced; otherwise
   ///   0. A recovery needs [io.quorate.base.FeatureLevel#PLACEMENT]
-  /// @param tenant if the administrator of a tenant restores it, the number of its group, which is
-  ///   the only one that may be replaced; otherwise 0. It is stored negated in place of
-  ///   `recovered`, and needs [io.quorate.base.FeatureLevel#REVISION_FLOOR]
+  /// @param tenant if a tenant's administrator restores the group, the number of the tenant's
+  ///   group, which is the only one that may be replaced; otherwise 0. It is stored negated in
+  ///   place of `recovered`, and needs [io.quorate.base.FeatureLevel#REVISION_FLOOR]
   record Begin(GroupEntry group, GroupSetup setup, boolean replaces, int recovered, int tenant)
       implements RestoreStep {
     static final Codec<Begin> CODEC =
@@ -38,7 +38,7 @@ public sealed interface RestoreStep {
   /// Gives a group its name. The group's last `LoadPart` must be decided.
   record Finish(int group) implements RestoreStep {}
 
-  /// Deletes a group, unless it has got its name.
+  /// Deletes a group that is being restored. Does nothing if the restore has finished.
   record Cancel(int group) implements RestoreStep {}
 
   Codec<RestoreStep> CODEC =

@@ -14,8 +14,9 @@ import java.util.TreeSet;
 /// @param pending the groups that have replicas, but no name yet, by number
 /// @param finished the numbers of the groups that have got their names. A replica that lags may
 ///   still lack a part of their data
-/// @param earlierEras for the finished groups that have replaced others: at least as many eras as
-///   all their predecessors have had. Their terms continue above those
+/// @param earlierEras for each finished group that has replaced another: an upper bound for the
+///   number of eras of all its predecessors. The group's terms continue above the terms of those
+///   eras
 public record Restores(
     SortedMap<Integer, RestoreStep.Begin> pending,
     NavigableSet<Integer> finished,
@@ -64,8 +65,8 @@ public record Restores(
     return new Restores(stillPending, stillFinished, eras);
   }
 
-  /// The earlier eras of a finished group follow its number, negated. They need
-  /// [io.quorate.base.FeatureLevel#CONTINUED_TERMS].
+  /// In the encoding, a finished group's number is followed by its negated count of earlier eras,
+  /// if it has any. Such a count needs [io.quorate.base.FeatureLevel#CONTINUED_TERMS].
   static final Codec<Restores> CODEC =
       Codec.of(
           (restores, out) -> {

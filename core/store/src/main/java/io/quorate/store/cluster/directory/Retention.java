@@ -8,7 +8,7 @@ public sealed interface Retention {
   Retention OF_NODE = new OfNode();
   Retention EVERYTHING = new Everything();
 
-  /// What the flags of the node say.
+  /// The retention that the node's flags set.
   record OfNode() implements Retention {}
 
   /// There are no automatic compactions.

@@ -7,8 +7,8 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Predicate;
 
-/// What a plan wants of each node, and what the confirmed eras give it. One pass over the groups
-/// answers for all nodes.
+/// The replicas and votes that a plan assigns to each node, and those that the node has in the
+/// confirmed eras. One pass over the groups computes them for all nodes.
 public final class Roles {
   private final Map<Long, Integer> replicas = new TreeMap<>();
   private final Map<Long, Integer> votes = new TreeMap<>();
@@ -18,7 +18,7 @@ public final class Roles {
     this(plan, _ -> true);
   }
 
-  /// @param counts chooses the groups by their confirmed eras
+  /// @param counts selects the groups to count, by their confirmed eras. `default` always counts
   public Roles(ClusterPlan plan, Predicate<Era> counts) {
     if (!plan.hasBegun()) {
       return;

@@ -5,8 +5,8 @@ import io.quorate.base.Codec;
 /// The role of a node in the cluster.
 ///
 /// @param isLearner whether it should follow without a vote
-/// @param hasJoined whether a data directory belongs to its id. A founder has joined from the
-///   start, because it may have voted
+/// @param hasJoined whether a data directory is bound to its id. A founder counts as joined from
+///   the start, because it may have voted
 /// @param isLeaving whether it is being removed, which cannot be undone
 /// @param formerName the name of the member that it replaces; empty if there is none
 public record Seat(boolean isLearner, boolean hasJoined, boolean isLeaving, String formerName) {

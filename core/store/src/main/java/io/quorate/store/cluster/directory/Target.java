@@ -14,8 +14,8 @@ public record Target(String protocol, Era.Options options, int voters) {
     return new Target(era.protocol(), era.options(), era.voters().size());
   }
 
-  /// The options of an era with this many voters. With another number, fixed quorum sizes might not
-  /// overlap, so majorities take their place.
+  /// The options for an era with this many voters. If the number differs from the target's,
+  /// majorities replace the fixed quorum sizes, because those quorums might not overlap.
   public Era.Options optionsFor(int count) {
     return count == voters ? options : options.withMajorities();
   }
@@ -27,7 +27,8 @@ public record Target(String protocol, Era.Options options, int voters) {
 
   public static final Codec<Target> CODEC = Codec.of(Target::write, Target::read);
 
-  /// Flags. Without local reads, their byte is the boolean that earlier versions expect.
+  /// The flags of the options. Without local reads, the flag byte equals the boolean that earlier
+  /// versions expect.
   private static final int LEADERLESS_READS = 1;
 
   private static final int LOCAL_READS = 2;

@@ -12,15 +12,15 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Consumer;
 
-/// The zones of the nodes, and the nodes of the groups that are placed. Immutable. Any content
-/// needs [FeatureLevel#PLACEMENT].
+/// The zones of the nodes, and the nodes of the groups that are placed. Immutable. A topology that
+/// is not empty needs [FeatureLevel#PLACEMENT].
 ///
 /// @param zones by node, for the nodes that have one
 /// @param drained the nodes that should have no replicas, except the replica of `default`
 /// @param voters by group, the nodes on which it should vote. It has `default` as soon as the
 ///   cluster uses placement
-/// @param learners by group, the nodes that follow it for its [Zoning#learners]. [ClusterPlan]
-///   encodes them
+/// @param learners by group, the nodes that are its learners because of its [Zoning#learners].
+///   [ClusterPlan] encodes them
 public record Topology(
     SortedMap<Long, String> zones,
     NavigableSet<Long> drained,
@@ -79,7 +79,8 @@ public record Topology(
     return new Topology(zones, drained, voters, changed);
   }
 
-  /// The groups keep the node among their voters, until the placer replaces it.
+  /// Removes a node's zone and its drained state. The groups keep the node among their voters until
+  /// the placer replaces it.
   Topology without(long node) {
     return withZone(node, "").withDrained(node, false);
   }

@@ -6,8 +6,8 @@ import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/// In which zones a group should have its voters, its learners and its leader. Any content needs
-/// [io.quorate.base.FeatureLevel#DISTANCES].
+/// In which zones a group should have its voters, its learners and its leader. A zoning that is not
+/// empty needs [io.quorate.base.FeatureLevel#DISTANCES].
 ///
 /// @param voters empty for all zones. It may contain [#ANY]
 /// @param learners each of these zones gets a learner, unless it has a voter
@@ -32,7 +32,7 @@ public record Zoning(List<String> voters, List<String> learners, String leader) 
           },
           in -> new Zoning(NAMES.read(in), NAMES.read(in), in.string()));
 
-  /// Changes a zoning. What is null stays as it is.
+  /// Changes a zoning. A null field leaves its setting unchanged.
   public record Change(
       @Nullable List<String> voters, @Nullable List<String> learners, @Nullable String leader) {
     public static final Change NOTHING = new Change(null, null, null);

@@ -3,7 +3,8 @@
 ///
 /// The [ClusterPlan] holds the intent. Each node has a [Seat], and each group has a [Target] and
 /// its last confirmed era. Commands change only the plan. Each group's leader then steers towards
-/// it, so no change has a driver that could crash. See `docs/decisions/0006-changes-are-eras.md`.
+/// it, so a change does not depend on a coordinating process that could crash. See
+/// `docs/decisions/0006-changes-are-eras.md`.
 @NullMarked
 package io.quorate.store.cluster.directory;
 

@@ -62,7 +62,7 @@ public final class Follower implements Subject.Digested {
       return refusal;
     }
     set(state.after(change));
-    // A read may have counted the keys of a revision that was incomplete.
+    // Drops the cached key counts, because a read may have counted an incomplete revision.
     context.storage().layers().spans().forgetCounts();
     if (change.phase() == Following.Phase.OPEN) {
       context.observers().tell(WriteObserver.class, WriteObserver::onReplace);
@@ -121,7 +121,8 @@ public final class Follower implements Subject.Digested {
     return null;
   }
 
-  /// Only a snapshot may lack revisions.
+  /// Whether a part continues the group's history in order. Gaps are allowed only while etcd's
+  /// snapshot is copied.
   private boolean continuesHistory(FeedPart part, List<LoadPart.KeyChange> missing) {
     boolean mayHaveGaps = state.phase() == Following.Phase.COPYING;
     var last = state.position();
@@ -137,7 +138,8 @@ public final class Follower implements Subject.Digested {
         && (mayHaveGaps || part.to().revision() <= last.revision());
   }
 
-  /// Finds a lost change at the next change of its key.
+  /// Whether each change follows from the previous version of its key. This detects a lost change
+  /// when its key changes the next time.
   private boolean followFromLiveKeys(List<LoadPart.KeyChange> changes) {
     var changed = new TreeMap<Bytes, Version>();
     for (var change : changes) {

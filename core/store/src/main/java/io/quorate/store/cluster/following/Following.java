@@ -10,9 +10,9 @@ import java.util.Locale;
 /// How far the move from an etcd into a group has come.
 /// `docs/decisions/0021-a-move-goes-through-the-log.md` explains the phases.
 ///
-/// @param token a random number that changes with each [PhaseChange]. Each command names it, so a
-///   process that another one has overtaken has no effect
-/// @param position the group has all changes up to it
+/// @param token a random number that changes with each [PhaseChange]. It is a fencing token: each
+///   command carries it, so a process has no effect after another one has taken over
+/// @param position the position up to which the group has all changes
 /// @param sourceRevision the newest revision of etcd that was reported
 /// @param reports counts the [FeedPart]s
 public record Following(
@@ -22,9 +22,9 @@ public record Following(
   public enum Phase {
     /// The group has never followed.
     NONE,
-    /// It takes a snapshot of etcd, whose old history has gaps.
+    /// The group receives a snapshot of etcd, whose old history has gaps.
     COPYING,
-    /// It takes each revision of etcd.
+    /// The group receives each revision of etcd.
     FOLLOWING,
     /// The cut-over has begun, so etcd may refuse writes.
     PAUSED,
@@ -61,7 +61,7 @@ public record Following(
       };
     }
 
-    /// The name in output.
+    /// The name of the phase as it is shown to users.
     public String label() {
       return name().toLowerCase(Locale.ROOT);
     }
@@ -71,8 +71,8 @@ public record Following(
   ///
   /// @param cluster its cluster id
   /// @param endpoints the URLs at which `quorate move` calls it
-  /// @param addresses all URLs at which it must be gone before the group opens; empty before the
-  ///   cut-over
+  /// @param addresses all URLs at which it must have stopped answering before the group opens;
+  ///   empty before the cut-over
   /// @param users a hash of its users and roles at the time of their copy
   public record Source(long cluster, List<String> endpoints, List<String> addresses, long users) {
     static final Codec<Source> CODEC =

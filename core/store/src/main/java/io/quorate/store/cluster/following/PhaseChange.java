@@ -2,7 +2,7 @@ package io.quorate.store.cluster.following;
 
 import io.quorate.base.Codec;
 
-/// Takes a move to a phase. A repetition succeeds, and has no effect.
+/// Changes the phase of a migration from etcd. A repeated change succeeds, and has no effect.
 ///
 /// @param token the present [Following#token]
 /// @param revision for the phases `STOPPING` and `OPEN`, the last revision of etcd

@@ -18,7 +18,7 @@ import io.quorate.store.storage.mvcc.RevisionGap;
 import org.jspecify.annotations.Nullable;
 
 /// Fills the store of a restored group with [LoadPart]s. Each part takes effect once, and none
-/// after the last. In a restored cluster, it gives a store its [RevisionFloor].
+/// after the last. In a restored cluster, it also advances a store to its [RevisionFloor].
 public final class GroupLoader {
   public static final Subject<GroupLoader> SUBJECT =
       new Subject<>(GroupLoader.class, GroupLoader::new);
@@ -47,8 +47,9 @@ public final class GroupLoader {
     this.progress = LoadProgress.RECORD.get(context.stored(), LoadProgress.NOTHING);
   }
 
-  /// The group cannot raise its feature level in the usual way before it is served. All nodes
-  /// support this level, or `default` would not have begun the restore.
+  /// Loads a part, and raises the store's feature level if necessary. The group cannot raise it in
+  /// the usual way before it is served. That is safe: all nodes support the level, or `default`
+  /// would not have begun the restore.
   private @Nullable Failure apply(LoadPart part) {
     var storage = context.storage();
     var before = storage.revisions();
@@ -75,8 +76,9 @@ public final class GroupLoader {
     }
   }
 
-  /// The log of a machine has no gap, because its copies must be able to resume at any revision.
-  /// They notice a restore by the new cluster or group.
+  /// Sets the restored revisions. The log of a machine gets no revision gap, because the machine's
+  /// copies must be able to resume at any revision. They notice a restore by the new cluster or
+  /// group instead.
   private void setRevisions(Meta.Revisions restored) {
     var storage = context.storage();
     var revisions =

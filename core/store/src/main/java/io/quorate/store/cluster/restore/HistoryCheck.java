@@ -29,7 +29,8 @@ public record HistoryCheck(LoadPart part) implements Query<Boolean> {
     return true;
   }
 
-  /// @param before null if a compaction may have discarded it
+  /// @param before the previous change of the key; null if there is none, or a compaction has
+  ///     discarded it
   private static boolean follows(Version next, @Nullable Version before) {
     if (before == null) {
       return next.version() <= LoadPart.MAX_REVISION;

@@ -29,7 +29,7 @@ public record LoadPart(long index, List<Lease> leases, List<KeyChange> changes, 
   /// The highest revision with which a store may begin: half of all possible ones.
   public static final long MAX_REVISION = Long.MAX_VALUE / 2;
 
-  /// @param ttlSeconds 0 takes back a lease of an earlier item
+  /// @param ttlSeconds 0 removes a lease that an earlier item has added
   public record Lease(long id, long ttlSeconds) {
     public static Lease read(WireReader in) throws MalformedException {
       var lease = new Lease(in.u64(), in.count());
@@ -80,7 +80,7 @@ public record LoadPart(long index, List<Lease> leases, List<KeyChange> changes, 
 
   /// @param revisions the revisions of the complete store
   /// @param markCompacted whether to compact up to the newest revision. The log of a machine is
-  ///   kept
+  ///   never compacted by this
   public record End(Meta.Revisions revisions, boolean markCompacted) {
     /// The end of a group that continues at the [RevisionFloor].
     ///
@@ -97,8 +97,8 @@ public record LoadPart(long index, List<Lease> leases, List<KeyChange> changes, 
       return new End(found.bumpedBy(bump, true), bump > 0);
     }
 
-    /// The same for a cluster with a feature level. Below [FeatureLevel#REVISION_FLOOR], the
-    /// history is compacted up to the end of the gap, or beyond.
+    /// Adapts this end to a cluster's feature level. Below [FeatureLevel#REVISION_FLOOR], a gap is
+    /// replaced by a compaction up to the end of the gap, or beyond.
     public End forLevel(long level) {
       return FeatureLevel.REVISION_FLOOR.isReachedAt(level) || !revisions.hasGap()
           ? this

@@ -38,13 +38,13 @@ public final class AuthRecords {
   static final int TENANT = 6;
   static final int LOGOUT = 7;
 
-  /// Takes a changed record.
+  /// Receives a changed record.
   interface Writer {
     /// @param value null to delete the record
     void put(Bytes key, @Nullable Bytes value);
   }
 
-  /// Takes a stored record.
+  /// Receives a stored record.
   interface Reader {
     /// @param name its key without the kind
     void read(Bytes name, WireReader value) throws MalformedException;

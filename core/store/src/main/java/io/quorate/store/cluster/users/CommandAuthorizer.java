@@ -63,8 +63,9 @@ public final class CommandAuthorizer implements Sessions.Owners, Subject.Digeste
     owners.forEach(sessions::setOwner);
   }
 
-  /// Commands that an earlier version of the policy has allowed have no effect. In `default`, this
-  /// is the version of the last change for the whole cluster.
+  /// The minimum version: a command that was authorized under an earlier version of the policy has
+  /// no effect. In `default`, this is the version of the last change that concerns the whole
+  /// cluster.
   public long minVersion() {
     return Math.max(minVersion, policy.versionOf(User.NO_HOME));
   }
@@ -123,7 +124,8 @@ public final class CommandAuthorizer implements Sessions.Owners, Subject.Digeste
     return leases.stream().allMatch(lease -> mayUse(lease, authority.user(), forbidden));
   }
 
-  /// The user must own the lease's sessions, and be allowed to write its keys (etcd-A13).
+  /// Whether a user may use a lease. If the lease has sessions, at least one must not belong to
+  /// another user. The user must also be allowed to write all keys of the lease (etcd-A13).
   private boolean mayUse(long lease, long user, List<KeyRange> forbidden) {
     var leaseSessions = sessions.ofLease(lease);
     if (!leaseSessions.isEmpty()
@@ -186,7 +188,8 @@ public final class CommandAuthorizer implements Sessions.Owners, Subject.Digeste
     }
   }
 
-  /// Anybody could read the stored answers of these sessions, because their ids are easy to guess.
+  /// Ends the sessions that were opened without authentication. Anybody could read their stored
+  /// answers, because session ids are easy to guess.
   private void endSessionsWithoutOwner() {
     sessions.endAll(session -> !owners.containsKey(session));
   }

@@ -52,7 +52,7 @@ public final class Policy {
 
   private final Tenant cluster = new Tenant();
 
-  /// By the numbers of their groups.
+  /// The tenants, by the numbers of their home groups.
   private final TreeMap<Integer, Tenant> tenants = new TreeMap<>();
 
   private long version;
@@ -93,7 +93,7 @@ public final class Policy {
     return Math.max(cluster.version, tenant == null ? 0 : tenant.version);
   }
 
-  /// The users and roles of a home; empty for any other group.
+  /// The users and roles of a home group; empty for a group that is nobody's home.
   public Tenant tenant(int home) {
     return requireNonNullElseGet(tenants.get(home), Tenant::new);
   }
@@ -124,8 +124,8 @@ public final class Policy {
     return tokens;
   }
 
-  /// The tokens that were logged out. Only their expiry deletes them, because a token of another
-  /// service outlasts a change of the password.
+  /// The tokens that were logged out. Only their expiry deletes them, because a token that another
+  /// service has issued stays valid after a change of the password.
   public Tokens loggedOut() {
     return loggedOut;
   }
@@ -159,8 +159,9 @@ public final class Policy {
     return new Rights(false, user.home(), permissions);
   }
 
-  /// Whether a change that an earlier version has allowed is still allowed. So concurrent changes
-  /// by the same administrator do not hold each other up.
+  /// Whether a caller who was authorized under an earlier version of the policy may still change
+  /// it. This check lets concurrent changes by the same administrator proceed without holding each
+  /// other up.
   public boolean stillAllowsChanges(Authority authority) {
     var user = authorOf(authority);
     return !isEnabled
@@ -176,8 +177,8 @@ public final class Policy {
         .orElse(null);
   }
 
-  /// The home of the tenant that a change concerns; [User#NO_HOME] if it concerns the cluster. A
-  /// name decides that only if no user or role has it yet.
+  /// The home of the tenant that a change concerns; [User#NO_HOME] if it concerns the cluster. The
+  /// group in a name, as in `app@shop`, decides that only if no user or role has the name yet.
   public int homeOf(PolicyChange change, CommandAuthorizer.Groups groups) {
     var ofUser = change.changedUser();
     var name = ofUser != null ? ofUser : change.changedRole();
@@ -195,7 +196,7 @@ public final class Policy {
     return tenant(named).users.isEmpty() ? User.NO_HOME : named;
   }
 
-  /// Whether a change is within the reach of its author. A tenant's administrators change only that
+  /// Whether its author is allowed to make a change. A tenant's administrators change only that
   /// tenant. They cannot change its owner, except that the owner may change its own password.
   ///
   /// @param home see [#homeOf]
@@ -280,7 +281,8 @@ public final class Policy {
             new User(name, version + 1, password, version + 1, List.of(), home, isOfTenant));
   }
 
-  /// A tenant could forge lines with it in the lists that the cluster's `root` reads.
+  /// Control characters are refused in a tenant's names, because the tenant could use them to forge
+  /// lines in the lists that the cluster's `root` reads.
   private static boolean hasControlCharacter(String name) {
     return name.chars().anyMatch(Character::isISOControl);
   }
@@ -484,7 +486,7 @@ public final class Policy {
     }
   }
 
-  /// Stores a token, unless the password that its node has checked is outdated.
+  /// Stores a token, unless the password has changed since the issuing node checked it.
   ///
   /// @return the failure; null if the token is valid now
   public @Nullable Failure issue(Token.Issue issue) {
@@ -498,7 +500,8 @@ public final class Policy {
     return null;
   }
 
-  /// Ends a token. A random one is remembered too, so that each node ends its streams.
+  /// Invalidates a token. Even a random token, which is deleted, is also recorded as logged out, so
+  /// that each node ends the streams that use it.
   ///
   /// @return the failure; null if the token is invalid now
   @Nullable Failure logOut(Token.Logout logout) {
@@ -558,7 +561,8 @@ public final class Policy {
     return record == null ? 0 : OVERHEAD + codec.encode(record).length();
   }
 
-  /// The part of a home, or that of the cluster.
+  /// The tenant of a home, which is created if necessary. Without a home, returns the cluster's
+  /// part of the policy.
   private Tenant open(int home) {
     return home <= User.NO_HOME ? cluster : tenants.computeIfAbsent(home, _ -> new Tenant());
   }

@@ -43,7 +43,7 @@ public final class RestoredPolicy {
   /// Stores the users and roles of another system in an engine without a policy.
   ///
   /// @param revision the revision of the other system's users and roles
-  /// @param users their ids and password versions do not matter
+  /// @param users the users to import. Their ids and password versions are ignored
   /// @return whether there is a policy. If so, the store needs the feature level of users
   public static boolean imported(
       Engine engine, boolean isEnabled, long revision, List<User> users, List<Role> roles) {

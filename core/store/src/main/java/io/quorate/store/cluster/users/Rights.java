@@ -73,8 +73,8 @@ public final class Rights {
     return isRoot || (isAdministrator && group == home);
   }
 
-  /// Whether the user may use a group at all. Everybody may use the home, or else `default`
-  /// (etcd-A9).
+  /// Whether the user may use a group at all. A user may always use their home, and a user without
+  /// a home may always use `default` (etcd-A9).
   public boolean mayUse(int group) {
     return isRoot
         || group == (hasHome() ? home : Permission.DEFAULT_GROUP)
@@ -82,8 +82,9 @@ public final class Rights {
         || writable.containsKey(group);
   }
 
-  /// As in etcd, a lease needs no permission. But a user whose permissions all lie in other groups
-  /// must not fill `default`, whose alarms concern the whole cluster.
+  /// Whether the user may grant a lease in a group. As in etcd, that needs no permission. But a
+  /// user whose permissions all lie in other groups must not fill `default` with leases, because
+  /// its alarms concern the whole cluster.
   public boolean mayGrantLease(int group) {
     return readable.containsKey(group)
         || writable.containsKey(group)

@@ -7,12 +7,12 @@ import java.util.Map;
 import java.util.SortedSet;
 import java.util.TreeSet;
 
-/// The part of the policy that belongs to one home. The users and roles without a home form a
-/// further part, the cluster's.
+/// The part of the policy that belongs to one home group. The users and roles without a home form
+/// one more such part, which belongs to the cluster.
 ///
 /// The user `app` of the tenant `shop` has the full name `app@shop`, and roles are named likewise.
-/// The policy stores only full names. A name never decides membership, because a user of the
-/// cluster may have such a name too.
+/// The policy stores only full names. The name alone does not show that a user belongs to a tenant,
+/// because a user of the cluster may have such a name too.
 public final class Tenant {
   /// Maximum size of a tenant's users and roles.
   public static final long MAX_BYTES = 128 << 10;
@@ -20,15 +20,15 @@ public final class Tenant {
   /// Maximum size of the full name of a tenant's user, which each of its tokens repeats.
   public static final int MAX_NAME_BYTES = 256;
 
-  /// Includes the owner.
+  /// The names of the users, including the owner.
   final SortedSet<String> users = new TreeSet<>();
 
   final SortedSet<String> roles = new TreeSet<>();
 
-  /// The rights of the users who have called since the last change, by their roles.
+  /// Caches the rights of the users who have called since the last change, by their lists of roles.
   final Map<List<String>, Rights> rights = new LinkedHashMap<>();
 
-  /// The size of the users and roles. An owner counts for the cluster.
+  /// The size of the users and roles. The owner's size counts towards the cluster's part instead.
   long bytes;
 
   /// The version of the last change of this part.
@@ -43,7 +43,7 @@ public final class Tenant {
     return Collections.unmodifiableSortedSet(roles);
   }
 
-  /// The name of the group that ends a full name; empty if the name has no such end.
+  /// The group name after the last `@` of a full name; empty if the name has no such suffix.
   public static String groupOf(String name) {
     int at = name.lastIndexOf('@');
     return at <= 0 ? "" : name.substring(at + 1);

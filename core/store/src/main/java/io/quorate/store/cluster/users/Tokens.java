@@ -21,7 +21,7 @@ public final class Tokens {
   /// The limit for a user without a home, and for all users of a home together.
   static final int MAX_PER_USER = 10_000;
 
-  /// Expired tokens that one login deletes.
+  /// The maximum number of expired tokens that one login or logout deletes.
   private static final int MAX_PURGED = 100;
 
   private static final Comparator<Token> BY_EXPIRY =
@@ -51,7 +51,7 @@ public final class Tokens {
     return additions;
   }
 
-  /// At the limit, the user with the most tokens loses the one that expires first.
+  /// Adds a token. At the limit, the user with the most tokens loses the one that expires first.
   ///
   /// @param sharing the users who share the limit
   void issue(Token token, long nowMillis, Collection<String> sharing) {
@@ -61,7 +61,7 @@ public final class Tokens {
     }
   }
 
-  /// Deletes some expired tokens first.
+  /// Adds a token if the limit allows it. Deletes some expired tokens first.
   ///
   /// @return false if the users have reached their limit
   boolean addIfRoom(Token token, long nowMillis, Collection<String> sharing) {
@@ -81,7 +81,7 @@ public final class Tokens {
     return users.stream().filter(byUser::containsKey).map(byUser::get).toList();
   }
 
-  /// Does nothing if the token has ended meanwhile.
+  /// Extends the expiry of a token. Does nothing if the token has ended meanwhile.
   public void extend(Token later) {
     var present = byHash.get(later.hash());
     if (present != null && present.expiresMillis() < later.expiresMillis()) {

@@ -103,7 +103,8 @@ public record User(
     return roles.contains(Role.ROOT);
   }
 
-  /// Whether a login of the other one is still valid for this one.
+  /// Whether a login under an earlier record of the user is still valid: id and password version
+  /// are unchanged.
   public boolean continues(User earlier) {
     return id == earlier.id && passwordVersion == earlier.passwordVersion;
   }

@@ -8,8 +8,9 @@
 /// diverge. It stores one number instead, its *minimum version*. A command with a version below the
 /// minimum version has no effect, and its node checks the call again.
 ///
-/// Two rights depend on the state at the time of the command, so [CommandAuthorizer] checks them: a
-/// session serves only its owner, and a lease only users who may write all of its keys.
+/// Two rights depend on the state at the time of the command, so [CommandAuthorizer] checks them:
+/// only its owner may use a session, and only users who may write all keys of a lease may use that
+/// lease.
 @NullMarked
 package io.quorate.store.cluster.users;
 

@@ -28,7 +28,7 @@ public final class Alarms implements Subject.Digested {
   public static final CommandType CHANGE =
       SUBJECT.ofClients(8, "Alarm", ChangeAlarm::read).answers(Alarms::change);
 
-  /// The key of a record says all, so its value is empty.
+  /// A record's key contains the whole alarm, so its value is empty.
   private static final RecordType<Boolean> RECORDS =
       RecordType.of(MetaKey.ALARM, Codec.of((_, _) -> {}, _ -> true));
 

@@ -105,7 +105,8 @@ final class KeyLocks {
     }
   }
 
-  /// @param reader null if it is no transaction across groups
+  /// @param reader the reading transaction; null if the read is not part of a transaction across
+  ///     groups
   @Nullable TransactionId againstRead(KeyRange keys, @Nullable TransactionId reader) {
     for (var each : keys.select(written).entrySet()) {
       if (!each.getValue().equals(reader)) {
@@ -152,9 +153,10 @@ final class KeyLocks {
     return by == null ? against(part.writes(), self) : by;
   }
 
-  /// Covers both branches of a transaction.
+  /// The owner of a lock that blocks an operation. Both branches of an etcd transaction are
+  /// checked.
   ///
-  /// @param self null if it is no transaction across groups
+  /// @param self the operation's transaction; null if it is not part of a transaction across groups
   @Nullable TransactionId against(Request.Op op, @Nullable TransactionId self) {
     return switch (op) {
       case Request.Put put -> againstWrite(KeyRange.of(put.key(), Bytes.EMPTY), self);
@@ -180,7 +182,7 @@ final class KeyLocks {
     return by;
   }
 
-  /// For the end of a lease.
+  /// The owner of a lock that prevents a lease from ending; null if there is none.
   @Nullable TransactionId onLease(long id) {
     var owners = leases.get(id);
     return owners == null ? null : owners.first();

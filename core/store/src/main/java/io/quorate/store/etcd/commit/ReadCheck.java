@@ -28,8 +28,8 @@ public record ReadCheck(boolean isUnchanged, List<Long> leases) {
   /// Scans each key at most once, even if the ranges overlap. It keeps no key, because they may be
   /// long.
   ///
-  /// @param revisions the current ones. A range that was seen at a later or a lost revision is from
-  ///   the history before a restore
+  /// @param revisions the store's current revisions. A range that was read at a later revision, or
+  ///   at one in the gap, counts as changed, because it is from the history before a restore
   public static ReadCheck of(List<SeenRange> reads, Keys now, Meta.Revisions revisions) {
     long expected =
         Math.min(reads.stream().mapToLong(SeenRange::count).sum(), WriteLimits.MAX_READ_KEYS);
@@ -60,7 +60,7 @@ public record ReadCheck(boolean isUnchanged, List<Long> leases) {
     final List<Version> versions = new ArrayList<>();
     private final TreeSet<Bytes> bounds = new TreeSet<>();
 
-    /// For each bound that a key follows directly, the position of that key.
+    /// For each bound, the position of the first key from it up to the next bound, if there is one.
     private final TreeMap<Bytes, Integer> positions = new TreeMap<>();
 
     Found(List<SeenRange> reads) {
@@ -105,7 +105,8 @@ public record ReadCheck(boolean isUnchanged, List<Long> leases) {
   }
 
   private static boolean mayHaveDeletes(List<SeenRange> reads, StoreView state) {
-    // The revision of an existing key already shows that it was not deleted.
+    // A single key that existed needs no search, because its revision already shows that it was not
+    // deleted.
     var open = reads.stream().filter(seen -> seen.count() == 0 || !seen.keys().isSingle()).toList();
     long since = open.stream().mapToLong(SeenRange::revision).min().orElse(Long.MAX_VALUE);
     if (since >= state.revisions().newest()) {

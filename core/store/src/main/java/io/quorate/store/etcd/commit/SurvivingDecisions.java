@@ -10,12 +10,13 @@ import java.util.Map;
 
 /// Ends prepared transactions when only the replicas of one node are left.
 ///
-/// No prepare may outlive such a recovery. Its session does not, and a session of the new cluster
-/// could get the same id and commit the old writes.
+/// No prepare may outlive such a recovery. The session of the prepare is lost, and a session of the
+/// new cluster could get the same id and commit the old writes.
 public final class SurvivingDecisions {
   private SurvivingDecisions() {}
 
-  /// The commands that commit each prepare of a group that a decision names, and drop the others.
+  /// The commands that end the prepared transactions of a group. They commit each prepare that a
+  /// decision names, and drop the others.
   ///
   /// @param all the transactions of all surviving groups, by number
   public static List<Finish> finishes(int group, Map<Integer, Transactions> all) {

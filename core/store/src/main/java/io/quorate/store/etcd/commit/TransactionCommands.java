@@ -56,7 +56,7 @@ public final class TransactionCommands {
 
   /// Prepares a transaction in a participant.
   ///
-  /// @param acknowledged the client needs no answers up to this number
+  /// @param acknowledged the sequence number up to which the client needs no more answers
   public record Prepare(TransactionId id, long acknowledged, TransactionPart part)
       implements Action.OfPart {
     public static final Codec<Prepare> CODEC =
@@ -73,7 +73,7 @@ public final class TransactionCommands {
 
   /// Reserves keys for a transaction that has met conflicts.
   ///
-  /// @param acknowledged the client needs no answers up to this number
+  /// @param acknowledged the sequence number up to which the client needs no more answers
   public record Reserve(TransactionId id, long acknowledged, List<KeyRange> ranges)
       implements Action.Naming {
 
@@ -115,7 +115,8 @@ public final class TransactionCommands {
 
   /// Ends a transaction in a participant.
   ///
-  /// @param position the prepare that is committed; any other one is dropped. 0 drops all
+  /// @param position identifies the prepare to commit. Any other prepare of the transaction is
+  ///     dropped, so 0 drops all
   public record Finish(TransactionId id, long position) {
     public static final Codec<Finish> CODEC =
         Codec.of(

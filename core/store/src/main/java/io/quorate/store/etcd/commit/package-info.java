@@ -13,11 +13,11 @@
 ///
 /// - A prepared transaction cannot fail to commit. So its keys and their leases are locked, and
 ///   neither quota nor alarms are checked again.
-/// - `TXN_DECIDE` is a command of the client's session. The session keeps the first decision until
-///   the client needs it no more, and accepts none afterwards. `SETTLE` records "aborted" unless
-///   the transaction is decided.
-/// - A decision names the prepares that it rests on. Messages may be late and repeated, so there
-///   can be others, and these are dropped.
+/// - `TXN_DECIDE` is a command of the client's session. The session keeps the first decision as
+///   long as the client needs it, and accepts no decision afterwards. `SETTLE` records "aborted"
+///   unless the transaction is decided.
+/// - A decision names the prepares that it is based on. Messages may be late or repeated, so a
+///   participant can hold another prepare of the same transaction. Such a prepare is dropped.
 /// - A participant forgets a transaction when it ends.
 ///
 /// `docs/guides/transactions.md` describes the protocol between groups.
