@@ -72,7 +72,7 @@ public final class KvReads {
     this.prefixScans = new PrefixScans(reads, deletion);
   }
 
-  /// Ends the work that no caller waits for.
+  /// Ends the background work of this state: held histories and prefix scans.
   void stop() {
 
     heldHistories.stop();
@@ -118,7 +118,7 @@ public final class KvReads {
     }
   }
 
-  /// The same for a caller that never cancels.
+  /// Answers a range request for a caller that never cancels.
   public void range(Request.Range range, Consumer<Outcome> then) {
     range(range, () -> false, then);
   }
@@ -256,7 +256,7 @@ public final class KvReads {
 
   /// Reads the keys attached to a lease, encoded as the end of a `LeaseTimeToLiveResponse`.
   ///
-  /// @param readable the call is denied if the lease has another key
+  /// @param readable the call is denied if the lease has a key outside this set
   public void leaseKeys(long id, KeySet readable, Requester requester, Consumer<Outcome> then) {
     submit(
         state -> isWithin(state.keys().attached(id), readable) ? leaseKeys(id, state) : DENIED,
@@ -277,7 +277,7 @@ public final class KvReads {
         then);
   }
 
-  /// Closes the walk.
+  /// Whether all keys of a walk are readable. Closes the walk.
   private static boolean isWithin(Keys.Walk keys, KeySet readable) {
     try (keys) {
       boolean isAll = readable.gaps().isEmpty();
@@ -307,8 +307,8 @@ public final class KvReads {
     begin(then, HashOutcome.Failed::new, last -> hashJobs.hash(revision, isAbandoned, last));
   }
 
-  /// Computes the body of a `HashResponse`: a hash of the store's whole content. It is a read like
-  /// any other, because commands may wait for the background reader.
+  /// Computes the body of a `HashResponse`: a hash of the store's whole content. It runs as an
+  /// ordinary read, not on the background reader, because commands may be waiting for that reader.
   public void hashAll(BooleanSupplier isAbandoned, Consumer<Outcome> then) {
     submit(
         state ->

@@ -99,7 +99,7 @@ public final class KvState {
     storage.copySource(BulkImage::new, image -> handOver(image, taken));
   }
 
-  /// @param raise gives the revisions of the image
+  /// @param raise maps the store's revisions to those that the image gets
   public void storeImage(UnaryOperator<Meta.Revisions> raise, Consumer<StoreImage> taken) {
     storage.snapshot(snapshot -> new StoreImage(snapshot, raise), image -> handOver(image, taken));
   }

@@ -18,8 +18,8 @@ import org.jspecify.annotations.Nullable;
 /// Measures the prefixes of a store, in steps. It reads only the index, which has the size of each
 /// version. Each step may see a later state, so the scan keeps no snapshot between its steps.
 ///
-/// A znode has up to three keys, whose paths follow different heads. The scan merges these ranges
-/// in the order of the paths.
+/// A znode has up to three keys, each of which is its path after a different prefix, called a head.
+/// The scan merges the ranges of these heads in the order of the paths.
 public final class PrefixScan {
   /// A step ends after this many entries of the index, or this many bytes of their keys.
   static final int STEP_ENTRIES = 4_096;

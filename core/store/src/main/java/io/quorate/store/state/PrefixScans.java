@@ -10,9 +10,10 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// Runs the [PrefixScan]s of a state on the background reader. Each step waits behind the reads
-/// that have arrived during the one before.
+/// that have arrived during the previous step.
 public final class PrefixScans {
-  /// Each scan delays the group's other background reads by one step.
+  /// The limit on concurrent scans, because each scan delays the group's other background reads by
+  /// one step.
   static final int MAX_RUNNING = 4;
 
   private final SnapshotReads reads;
@@ -40,7 +41,8 @@ public final class PrefixScans {
       failed.accept(failure());
     } else {
       running++;
-      // A read without work waits for the flush. The steps do not, or each would force one.
+      // This empty read waits until the memtable is flushed. The steps do not wait for that,
+      // because each of them would force a flush.
       reads.submitInBackground(_ -> true, _ -> step(scan, isAbandoned, done, failed));
     }
   }

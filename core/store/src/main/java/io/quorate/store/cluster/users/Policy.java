@@ -41,7 +41,8 @@ public final class Policy {
   /// Maximum size of the users and roles of the cluster. They stay on the heap.
   public static final long MAX_BYTES = 16 << 20;
 
-  /// Estimated heap use of a user or role in addition to its bytes. All replicas count alike.
+  /// Estimated heap use of a user or role in addition to its bytes. It is a constant, so that all
+  /// replicas compute the same size.
   private static final int OVERHEAD = 200;
 
   private final AuthRecords.Writer records;

@@ -19,7 +19,7 @@ public sealed interface TransactionRecord {
 
   /// The transaction has locked keys in this group.
   sealed interface Holding extends TransactionRecord {
-    /// The client needs no answers up to this number.
+    /// The sequence number up to which the client needs no more answers.
     long acknowledged();
   }
 
@@ -27,7 +27,7 @@ public sealed interface TransactionRecord {
   ///
   /// @param position the position of the command which prepared it. A transaction may be prepared
   ///   several times, and its decision names the prepares that count
-  /// @param leases those that must not end before the transaction, because of its keys
+  /// @param leases the leases of its keys, which must not end before the transaction does
   record Prepared(
       TransactionId id, long position, long acknowledged, List<Long> leases, TransactionPart part)
       implements Holding {
@@ -52,7 +52,7 @@ public sealed interface TransactionRecord {
       participants = List.copyOf(participants);
     }
 
-    /// The prepare that counts in a group; 0 if there is none.
+    /// The position of the prepare that this decision commits in a group; 0 if there is none.
     public long positionIn(int group) {
       for (var each : participants) {
         if (each.group == group) {
@@ -65,8 +65,9 @@ public sealed interface TransactionRecord {
 
   /// The group is about to be deleted, and takes part in no further transaction.
   ///
-  /// @param isFinal whether the deletion finishes without its client. One that version 0.2.0 left
-  ///   unfinished does not, because clients may have used the group ever since
+  /// @param isFinal whether any node may finish the deletion, without its client. This is false for
+  ///   a deletion that version 0.2.0 left unfinished, because clients may have used the group ever
+  ///   since
   /// @param successor the number of the restored group that is about to replace this one; 0 in a
   ///   deletion. The group opens again if that restore fails
   record Closed(boolean isFinal, int successor) implements TransactionRecord {

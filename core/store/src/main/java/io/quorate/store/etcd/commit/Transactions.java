@@ -41,8 +41,8 @@ import org.jspecify.annotations.Nullable;
 
 /// The transactions across groups in which this group takes part now.
 public final class Transactions implements ApplyContext.Locks, Subject.Digested {
-  /// Estimated heap use of a transaction in addition to its writes, rounded up. All replicas count
-  /// alike.
+  /// Estimated heap use of a transaction in addition to its writes, rounded up. It is a constant,
+  /// so that all replicas compute the same size.
   private static final long OVERHEAD = 1_000;
 
   /// Estimated heap use of a locked key or range in addition to its bytes.
@@ -76,8 +76,9 @@ public final class Transactions implements ApplyContext.Locks, Subject.Digested 
         });
   }
 
-  /// The size by which commands are refused when they are applied. It leaves out most of the locks,
-  /// and has to stay so, because replicas of all versions must apply alike.
+  /// The size of a transaction for the limit that is checked when a command is applied. It leaves
+  /// out most of the locks. That must not change, because replicas of all versions must apply
+  /// commands identically.
   private static long sizeOf(Holding held) {
     return switch (held) {
       case Prepared prepared -> OVERHEAD + prepared.part().encodedWrites().length();
@@ -86,7 +87,7 @@ public final class Transactions implements ApplyContext.Locks, Subject.Digested 
     };
   }
 
-  /// The size by which nodes refuse transactions before they propose them.
+  /// The size of a transaction for the limit that nodes check before they propose a command.
   private static long heapSizeOf(Holding held) {
     return switch (held) {
       case Prepared(_, _, _, _, var part) ->
@@ -125,7 +126,8 @@ public final class Transactions implements ApplyContext.Locks, Subject.Digested 
 
   // The state
 
-  /// Whether no transaction waits for this group or another one.
+  /// Whether this group has no locks of transactions, and no decisions that other groups still
+  /// need.
   public boolean isIdle() {
     return holding.isEmpty() && decisions.isEmpty();
   }
@@ -160,8 +162,9 @@ public final class Transactions implements ApplyContext.Locks, Subject.Digested 
     return Collections.unmodifiableCollection(decisions.values());
   }
 
-  /// The prepare in another group that this coordinator has decided to commit; 0 if there is none,
-  /// so that every prepare there has to be dropped. Valid only once the transaction is decided.
+  /// The position of the prepare in another group that this coordinator has decided to commit. If
+  /// there is none, the result is 0, and every prepare there has to be dropped. Valid only once the
+  /// transaction is decided.
   public long decidedPosition(TransactionId id, int group) {
     var decision = decisions.get(id);
     return decision == null ? 0 : decision.positionIn(group);
@@ -195,8 +198,8 @@ public final class Transactions implements ApplyContext.Locks, Subject.Digested 
 
   // Commands
 
-  /// The response is the position of the prepare (8 bytes). A transaction that is prepared already
-  /// keeps its position.
+  /// Prepares a transaction. The response is the position of the prepare (8 bytes). A transaction
+  /// that is prepared already keeps its position.
   Outcome prepare(Prepare asked) {
     if (isLate(asked.id())) {
       return new Outcome.Failed(Failure.TRANSACTION_CONFLICT);
@@ -241,9 +244,10 @@ public final class Transactions implements ApplyContext.Locks, Subject.Digested 
     return position(now);
   }
 
-  /// Whether a lock is requested for a transaction that this group has committed. A transaction has
-  /// one stored record, so the lock would replace the decision there. Earlier versions take the
-  /// lock, and replicas must apply alike.
+  /// Whether a request for locks comes late, after this group has committed the transaction. It
+  /// must be refused: a transaction has only one stored record, so the locks would overwrite the
+  /// decision. Earlier versions take the locks, so the check depends on the feature level, which
+  /// keeps replicas identical.
   private boolean isLate(TransactionId id) {
     return context.hasLevel(FeatureLevel.CHANGES) && hasDecision(id);
   }
@@ -264,7 +268,7 @@ public final class Transactions implements ApplyContext.Locks, Subject.Digested 
 
   /// Whether a part can be committed now: the failure, or null if it can.
   ///
-  /// @param leases takes the leases that it depends on, and 0
+  /// @param leases receives the leases that the part depends on, and 0 for a key without a lease
   private @Nullable Failure check(TransactionPart part, LongConsumer leases) {
     var prepared = context.prepared(ReadCheck.class);
     var checked =
@@ -292,8 +296,8 @@ public final class Transactions implements ApplyContext.Locks, Subject.Digested 
 
   /// Locks keys against writes. The transaction can then read them and commit without a conflict.
   ///
-  /// The lock stops later transactions immediately. While earlier ones still hold locks, the
-  /// command has to be repeated after them. So later transactions cannot delay a reservation.
+  /// The lock stops later transactions immediately, so they cannot delay a reservation. If earlier
+  /// transactions still hold locks, the command has to be repeated after they have ended.
   Outcome reserve(Reserve asked) {
     if (isLate(asked.id())) {
       return new Outcome.Failed(Failure.TRANSACTION_CONFLICT);
@@ -334,7 +338,8 @@ public final class Transactions implements ApplyContext.Locks, Subject.Digested 
     return null;
   }
 
-  /// The decision of a coordinator. A failure means "aborted", unless an alarm is the reason.
+  /// Decides a transaction in its coordinator. A failure means that the transaction is aborted,
+  /// unless an alarm has caused the failure.
   Outcome decide(Decide asked) {
     long session = context.command().session();
     long number = context.command().sequence();
@@ -375,8 +380,9 @@ public final class Transactions implements ApplyContext.Locks, Subject.Digested 
     return held;
   }
 
-  /// The response has the revision of the writes, or the newest one if they were applied before.
-  /// Its body is empty unless this command has changed keys.
+  /// Commits or drops a prepared transaction. The response has the revision of the writes, or the
+  /// newest revision if they were applied before. Its body is empty unless this command has changed
+  /// keys.
   Outcome finish(Finish asked) {
     if (end(asked.id()) instanceof Prepared held && held.position() == asked.position()) {
       long before = context.revision();
@@ -398,7 +404,7 @@ public final class Transactions implements ApplyContext.Locks, Subject.Digested 
     return context.done();
   }
 
-  /// Refuses all further transactions, unless some are not finished.
+  /// Closes the group to further transactions. Fails if some transactions are unfinished.
   Outcome close() {
     if (!isIdle()) {
       return new Outcome.Failed(Failure.TRANSACTIONS_LEFT);
@@ -408,7 +414,8 @@ public final class Transactions implements ApplyContext.Locks, Subject.Digested 
     return context.done();
   }
 
-  /// After a conflict, the client runs the transaction again, and so reaches the successor.
+  /// The failure of a transaction in a closed group. During a restore it is a conflict, so that the
+  /// client runs the transaction again and reaches the restored group.
   private Failure whyClosed() {
     return successor() == 0 ? Failure.GROUP_NOT_FOUND : Failure.TRANSACTION_CONFLICT;
   }
@@ -431,7 +438,8 @@ public final class Transactions implements ApplyContext.Locks, Subject.Digested 
     }
   }
 
-  /// The restored group for which transactions are suspended; 0 if they are not.
+  /// The number of the restored group that is about to replace this one; 0 if transactions are not
+  /// suspended.
   public int successor() {
     return closed == null ? 0 : closed.successor();
   }

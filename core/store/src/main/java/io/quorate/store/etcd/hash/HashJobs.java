@@ -20,18 +20,20 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// Computes hashes of the store on the reader, when somebody asks. It works in steps, so that other
-/// reads run in between.
+/// Computes hashes of the store on demand, on the background reader. It works in steps, so that
+/// other reads run in between.
 ///
 /// A compaction changes the hash at its own revision, but a caller who has asked before must get
-/// the same answer afterwards (etcd-97). So a compaction keeps the answer for its revision, if one
-/// was given. It computes no hash, because that would read the whole store.
+/// the same answer afterwards (etcd-97). So when a compaction is applied, an earlier answer for its
+/// revision is kept. The compaction itself computes no hash, because that would read the whole
+/// store.
 public final class HashJobs {
-  /// How many recent answers are kept, and how many for compactions. They are in memory only.
+  /// The maximum number of kept answers, separately for recent ones and for compacted revisions.
+  /// They are in memory only.
   private static final int MAX_KEPT = 10;
 
-  /// The computation of one hash, over the state at its creation. The reader uses it while it takes
-  /// a step, the loop in between.
+  /// The computation of one hash, over the state at its creation. The reader thread uses the job
+  /// during a step, and the loop uses it between steps.
   private final class Job {
     private final Engine.Snapshot state = engine.engine().snapshot();
     private final Piece piece;
@@ -48,7 +50,8 @@ public final class HashJobs {
       engine.retain();
     }
 
-    /// The job keeps its state while it waits for others. If that is given up, the job fails.
+    /// Holds the job's snapshot while the job waits for earlier ones. If the store gives up that
+    /// snapshot, the job fails.
     void await() {
       hold = held.add(HeldStates.Use.READ, () -> end(null));
     }
@@ -103,7 +106,7 @@ public final class HashJobs {
   /// The answers from before compactions, by the compacted revision.
   private final TreeMap<Long, StoreHash> compactions = new TreeMap<>();
 
-  /// The hashes of the whole store, which are computed one at a time.
+  /// The jobs that hash the whole store. They run one at a time.
   private final ArrayDeque<Job> jobs = new ArrayDeque<>();
 
   public HashJobs(
@@ -165,7 +168,8 @@ public final class HashJobs {
             .proceed());
   }
 
-  /// A compaction is being applied.
+  /// Keeps the recent answer for a revision, if there is one, because that revision is being
+  /// compacted.
   public void onCompaction(long revision) {
     var answered = recent.get(revision);
     if (answered != null) {

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 /// @param sub the position of that change within its revision
 /// @param last no change after this revision is included
 /// @param older the check continues with the changes up to this revision; 0 if it ends
-/// @param bytes the piece ends once its changes count this much
+/// @param bytes the piece ends once the size of its changes reaches this
 public record Piece(long mod, int sub, long last, long older, long bytes) {
   public static final Codec<Piece> CODEC =
       Codec.of(
@@ -26,7 +26,7 @@ public record Piece(long mod, int sub, long last, long older, long bytes) {
           },
           in -> new Piece(in.count(), (int) in.count(), in.count(), in.count(), in.count()));
 
-  /// What a replica has stored in a piece.
+  /// The hash of what a replica has stored in a piece.
   ///
   /// @param compacted the replica's compacted revision. Hashes are comparable only if it is equal
   /// @param hash CRC-32C

@@ -8,7 +8,8 @@ import java.util.List;
 import java.util.TreeMap;
 
 /// Finds the deletes of a transaction whose ranges no later operation uses. Only these can become
-/// pending, because a later operation would still find the keys.
+/// pending deletes, which are carried out in the background. Otherwise a later operation would
+/// still find the keys.
 final class FinalDeletes {
   /// The keys of the later operations as disjoint ranges, by their first key.
   private final TreeMap<Bytes, KeyRange> used = new TreeMap<>();
@@ -50,7 +51,7 @@ final class FinalDeletes {
     }
   }
 
-  /// The ranges must overlap.
+  /// The union of two ranges, which must overlap.
   private static KeyRange union(KeyRange one, KeyRange other) {
     var from = one.from().compareTo(other.from()) <= 0 ? one.from() : other.from();
     return new KeyRange(

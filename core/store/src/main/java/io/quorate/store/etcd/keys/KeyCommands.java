@@ -110,7 +110,8 @@ public final class KeyCommands {
         : new ResponseBudget(context.responseBytesLeft());
   }
 
-  /// The changes of the next revision are in the memtable.
+  /// Completes a write whose changes are in the memtable: advances the revision, and notifies the
+  /// observer.
   public void onWrite(long revision, List<Change> changes, List<PendingDelete> pending) {
     var before = storage.revisions();
     require(revision == before.newest() + 1, "revision %d follows %s", revision, before);

@@ -63,8 +63,8 @@ public final class KvWrites {
 
   /// Deletes the keys of leases. Each lease gets a revision of its own (etcd-157).
   public Outcome revoke(List<Long> ids) {
-    // Earlier versions let no revision follow a pending delete. Only versions before
-    // 0.3.0 name several leases.
+    // Several leases are revoked without pending deletes, because earlier versions let no revision
+    // follow a pending delete. Only versions before 0.3.0 name several leases.
     var ofLeases = ids.size() == 1 ? rules.get() : DeleteRules.LIMITED;
     for (long id : ids) {
       var write = begin(new ResponseBudget(0), ofLeases);
@@ -84,7 +84,7 @@ public final class KvWrites {
     return revisions.get().newest();
   }
 
-  /// Makes changes that the caller has checked and limited, in one revision.
+  /// Applies changes in one revision. The caller must have checked them, and limited their number.
   public void atOnce(Consumer<Write> changes) {
     var write = begin(new ResponseBudget(0), DeleteRules.LIMITED);
     changes.accept(write);

@@ -43,7 +43,7 @@ public final class Write {
   /// The length of the keys that deletes have found.
   private long foundBytes;
 
-  /// What counts towards the limits of a command.
+  /// The counts that are checked against the limits of a command.
   private int changes;
 
   private long takenOverBytes;
@@ -114,7 +114,7 @@ public final class Write {
 
   /// Counts a change.
   ///
-  /// @param bytes stored bytes that it copies
+  /// @param bytes the stored bytes that the change copies
   /// @return false if the command exceeds its limits
   private boolean countChange(int bytes) {
     changes++;
@@ -212,7 +212,7 @@ public final class Write {
     return rules.slice().holds(size + found.size(), foundBytes);
   }
 
-  /// Counts the keys of a delete, which becomes pending.
+  /// Makes a delete pending: counts its keys, but leaves their removal for later.
   ///
   /// @param first the first of these keys
   private Outcome deleteLater(Request.DeleteRange delete, Bytes first, boolean responseNeeded) {
@@ -257,8 +257,8 @@ public final class Write {
 
   /// Counts the keys of a lease, whose delete becomes pending.
   ///
-  /// @param found its first keys
-  /// @param rest leads to the others
+  /// @param found the first keys of the lease
+  /// @param rest the walk over the remaining keys
   private void revokeLater(long lease, List<Found> found, Keys.Walk rest) {
     int count = found.size();
     var last = found.getLast().key();
@@ -270,7 +270,8 @@ public final class Write {
   }
 
   /// Makes the delete of a lease's keys pending, in a time that does not depend on their number.
-  /// Its range ends with the longest prefix that they share, so that it concerns few other reads.
+  /// Its range ends at the end of the keys' longest common prefix, so that the delete affects few
+  /// other reads.
   private void revokeUncounted(long lease, Bytes first) {
     int shared = 0;
     for (int most = first.length(); shared < most; ) {

@@ -65,7 +65,7 @@ public final class LeaseCommands implements Subject.Digested {
     Outcome delete(List<Long> leases);
   }
 
-  /// What else ends with a lease.
+  /// Ends other state that depends on a lease, such as sessions.
   public interface Dependents {
     void onLeaseEnd(long lease);
   }

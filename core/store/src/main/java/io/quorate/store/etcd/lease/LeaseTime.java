@@ -18,11 +18,11 @@ public sealed interface LeaseTime {
   /// The shortest TTL of a long lease.
   long LONG_SECONDS = 120;
 
-  /// The lessor has waited for [#TICK_SECONDS] since it saw the previous tick. It takes effect only
-  /// if it is the next one.
+  /// Advances the count of ticks. The lessor proposes it [#TICK_SECONDS] after it saw the previous
+  /// tick. It takes effect only if its number is the next one.
   record Tick(long number) implements LeaseTime {}
 
-  /// A long lease begins again. It takes effect only if the lessor is still the current one.
+  /// Restarts the TTL of a long lease. It takes effect only if its lessor is still the current one.
   record Renewal(long lessor, long lease) implements LeaseTime {}
 
   Codec<LeaseTime> CODEC = Codec.of(LeaseTime::write, LeaseTime::read);

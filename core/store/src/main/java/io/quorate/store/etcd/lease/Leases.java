@@ -62,13 +62,14 @@ public final class Leases {
     return Collections.unmodifiableSortedMap(starts);
   }
 
-  /// The seconds that have certainly passed since the grant or last renewal of a lease. The first
-  /// tick may have followed at once.
+  /// A lower bound for the seconds since the grant or last renewal of a lease. The first tick does
+  /// not count, because it may have followed at once.
   public long usedSeconds(long id) {
     return Math.max(0, ticks - starts.getOrDefault(id, ticks) - 1) * LeaseTime.TICK_SECONDS;
   }
 
-  /// Whether a renewal must be a command, because a tick has passed since the lease began.
+  /// Whether a renewal must go through the log, because a tick has passed since the lease's grant
+  /// or last recorded renewal.
   public boolean isOlderThanTick(long id) {
     return starts.getOrDefault(id, ticks) < ticks;
   }

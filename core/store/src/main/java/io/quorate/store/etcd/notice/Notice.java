@@ -13,7 +13,8 @@ import io.quorate.store.storage.mvcc.KeyRange;
 /// A notice changes no state, and no result depends on it. So it needs no feature level: an earlier
 /// version rejects the unknown command, and has the same state afterwards.
 public sealed interface Notice {
-  /// A request keeps meeting locks on these keys. New transactions wait before they lock them.
+  /// Announces that a request is repeatedly blocked by locks on these keys. New transactions wait
+  /// before they lock them.
   record Claim(Footprint keys) implements Notice {}
 
   /// A backup needs a moment without writes. New writes wait in all groups, at most for this time.

@@ -18,7 +18,7 @@ public interface Query<T> {
   /// @param revision the revision of the state
   T answer(Keys state, long revision);
 
-  /// The size of a result, if it may be large. A worker holds only few large ones at a time.
+  /// The size of a result, if it may be large. A worker holds only a few large results at a time.
   default long bytesOf(T result) {
     return 0;
   }

@@ -101,8 +101,9 @@ public final class RangeQuery {
     return isSorted() ? !cutsByKey() && RangeSearch.findsBest(request) : request.isFiltered();
   }
 
-  /// Collects the same keys as a scan. Which others it holds meanwhile depends on the spans, so
-  /// commands must not search: their responses must exceed the budget on all replicas or on none.
+  /// Collects the same keys as a scan would, but searches with the help of the spans. The memory
+  /// that it holds meanwhile depends on this node's spans. So commands must not search, because
+  /// their responses must exceed the budget on all replicas or on none.
   ///
   /// @return false if the budget is exceeded
   private boolean search(SpannedKeys spanned, long revision) {

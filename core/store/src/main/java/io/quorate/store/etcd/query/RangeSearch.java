@@ -33,7 +33,8 @@ final class RangeSearch implements SpannedKeys.Search {
     this.best = new PriorityQueue<>(bestFirst.reversed());
   }
 
-  /// Whether bounds can tell the best keys of a sorted read from the others.
+  /// Whether a search can find the first keys of a sorted read from the revision and key bounds of
+  /// the spans.
   static boolean findsBest(Request.Range request) {
     return request.limit() > 0
         && request.limit() <= MAX_BEST
@@ -92,7 +93,8 @@ final class RangeSearch implements SpannedKeys.Search {
     return order < 0 || (order == 0 && hasLowerKeys);
   }
 
-  /// The best revision that a key of a part may have, as a number for which lower is better.
+  /// The best revision that a key in a part of the range may have. It is negated for descending
+  /// order, so that lower is always better.
   private long rank(Bounds part) {
     var revisions = request.target() == SortTarget.CREATE ? part.create() : part.mod();
     return isDescending ? -revisions.max() : revisions.min();

@@ -12,8 +12,8 @@ public final class ResponseBudget {
     this(bytes, false);
   }
 
-  /// @param isCut whether a response that exceeds the budget is cut to its revision, and
-  ///   `succeeded` of a transaction. Otherwise an error replaces it
+  /// @param isCut whether a response that exceeds the budget is cut down to its revision and, for a
+  ///   transaction, the field `succeeded`. Otherwise an error replaces it
   public ResponseBudget(long bytes, boolean isCut) {
     this.bytesLeft = bytes;
     this.isCut = isCut;
@@ -30,7 +30,7 @@ public final class ResponseBudget {
     return bytesLeft >= 0;
   }
 
-  /// The response cannot be completed within the budget.
+  /// Marks the budget as exceeded.
   public void exceed() {
     bytesLeft = -1;
   }

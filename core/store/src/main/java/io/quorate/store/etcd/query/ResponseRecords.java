@@ -19,7 +19,8 @@ public final class ResponseRecords {
   private static final int PART = 256;
   private static final long PART_BYTES = 1 << 20;
 
-  /// Records of this size are read last. Until then, their keys take less memory than they would.
+  /// A batch whose records have at least this average size is read last. Until then only its keys
+  /// are held, which take less memory.
   private static final long LARGE = 512;
 
   private final Keys keys;
@@ -28,7 +29,7 @@ public final class ResponseRecords {
   private final boolean withLeases;
   private final ResponseBudget budget;
 
-  /// Each writes a batch.
+  /// The finished batches, each as a function that writes it to the response.
   private final List<Consumer<ProtoWriter>> done = new ArrayList<>();
 
   private final List<Found> part = new ArrayList<>();
@@ -52,7 +53,7 @@ public final class ResponseRecords {
 
   /// Complete records.
   ///
-  /// @param keys where they were found
+  /// @param keys the state in which the records were found
   /// @param field the response's field for them
   public static ResponseRecords whole(Keys keys, int field, ResponseBudget budget) {
     return new ResponseRecords(keys, field, true, true, budget);
@@ -96,8 +97,8 @@ public final class ResponseRecords {
     return size;
   }
 
-  /// Returns what writes all records. Call it before the buffer of the response exists, because a
-  /// short read may be aborted here.
+  /// Returns a function that writes all records. Call this method before the response's buffer is
+  /// allocated, because a short read may be aborted here.
   Consumer<ProtoWriter> readAll() {
     if (deferredCount > 0 || (isLarge() && !part.isEmpty())) {
       keys.expectValues((long) deferredCount + part.size(), deferredSize);
@@ -140,7 +141,8 @@ public final class ResponseRecords {
     };
   }
 
-  /// Only values from files are in their places already.
+  /// Copies a record to its place in the response. A record from a value file was read directly
+  /// into its place, and needs no copy.
   @SuppressWarnings("ReferenceEquality") // asks for the same memory, not for equal bytes
   private static void complete(Bytes place, Bytes keyValue) {
     if (keyValue.array() != place.array()) {

@@ -28,7 +28,7 @@ public sealed interface Outcome {
       this(revision, body, 0);
     }
 
-    /// Compares what the client gets.
+    /// Compares only what the client receives: the revision and the body.
     @Override
     public boolean equals(@Nullable Object other) {
       return other instanceof Done done && revision == done.revision && body.equals(done.body);
@@ -61,8 +61,8 @@ public sealed interface Outcome {
   /// The final answer to a command of a session: a repeated command gets the same one.
   ///
   /// @param answer [Done] or [Failed]
-  /// @param isCut whether the response was too long to be stored, and only the revision is left,
-  ///   and `succeeded` of a transaction
+  /// @param isCut whether the response was too long to be stored, so that only the revision and,
+  ///   for a transaction, the field `succeeded` are left
   record Settled(Outcome answer, boolean isCut) implements Outcome {}
 
   /// A transaction across groups has locked a key of the request. Nothing has changed, and the

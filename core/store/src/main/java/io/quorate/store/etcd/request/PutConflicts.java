@@ -66,7 +66,7 @@ final class PutConflicts {
     return put.size() + deleted.size();
   }
 
-  /// Reuses one of the two.
+  /// Merges two collections into the larger one, which is modified and returned.
   private static PutConflicts union(PutConflicts one, PutConflicts other) {
     if (one.size() < other.size()) {
       return union(other, one);

@@ -6,7 +6,7 @@ import java.util.List;
 public final class QuotaCost {
   private static final long PUT = 256;
 
-  /// Also what a lease adds to the size of its group.
+  /// The cost of a lease grant. A lease also adds this much to the size of its group.
   public static final long LEASE_GRANT = 64;
 
   private QuotaCost() {}

@@ -37,7 +37,7 @@ public sealed interface Request {
 
   /// @param limit maximum number of keys; 0 or less: no limit
   /// @param revision to read at; 0 or less: the newest
-  /// @param minMod and the next three: inclusive bounds; 0: no bound
+  /// @param minMod like the next three components, an inclusive bound on revisions; 0: no bound
   record Range(
       Bytes key,
       Bytes rangeEnd,

@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param writes puts and deletes of single keys, as the operations of a transaction without
 ///   conditions
-/// @param encodedWrites the same as the client encoded it
+/// @param encodedWrites the writes as the client encoded them
 public record TransactionPart(List<SeenRange> reads, Request.Txn writes, Bytes encodedWrites) {
   public static final Codec<TransactionPart> CODEC =
       Codec.of(
@@ -74,7 +74,8 @@ public record TransactionPart(List<SeenRange> reads, Request.Txn writes, Bytes e
         : Validation.check(writes, maxOps);
   }
 
-  /// Only these operations succeed whenever their transaction could be prepared.
+  /// Whether a transaction across groups may contain an operation. Only these operations are
+  /// certain to succeed once the transaction is prepared.
   private static boolean isSupported(Request.Op op) {
     return switch (op) {
       case Request.Put put -> !put.ignoreValue() && !put.ignoreLease();

@@ -26,7 +26,8 @@ public final class Validation {
     };
   }
 
-  /// The checks that all replicas do alike: those that do not depend on a node's settings.
+  /// Runs only the checks that do not depend on a node's settings, so that all replicas get the
+  /// same result.
   public static @Nullable Failure check(Request request) {
     return check(request, Integer.MAX_VALUE);
   }

@@ -28,7 +28,7 @@ final class Answers {
     this.acknowledged = acknowledged;
   }
 
-  /// The client needs no answers up to this number.
+  /// The number up to which the client needs no more answers.
   long acknowledged() {
     return acknowledged;
   }
@@ -76,7 +76,7 @@ final class Answers {
     return isFlushed[place(number)];
   }
 
-  /// Passes on the answers that came since the last call.
+  /// Passes on the answers that were added since the last call, and marks them as flushed.
   void flush(Sink fresh) {
     forEach((number, answer) -> {
       if (!isFlushed(number)) {
@@ -112,7 +112,8 @@ final class Answers {
     }
   }
 
-  /// Loops count places instead of numbers, because a number may be [Long#MAX_VALUE].
+  /// How many places of the ring lie up to a number. Loops count places instead of numbers, because
+  /// a number may be [Long#MAX_VALUE].
   private int placesUpTo(long number) {
     return Math.clamp(number - acknowledged, 0, ring.length);
   }

@@ -23,7 +23,8 @@ public final class SessionCommands {
   /// Only acknowledges answers of the session.
   public static final CommandType ACKNOWLEDGE = withoutRequest(12, "Acknowledge");
 
-  /// Opens a session that ends with a lease. Below feature level 26, only the lease counts.
+  /// Opens a session that ends with a lease. Below feature level 26, the salt and the TTL are
+  /// ignored.
   ///
   /// @param salt the random part of the session's id for clients
   /// @param ttlSeconds the TTL with which the command grants the lease; 0 if the lease exists
@@ -50,7 +51,8 @@ public final class SessionCommands {
 
   private SessionCommands() {}
 
-  /// Such a command reaches its handler only if it names no session.
+  /// Declares a command that has only a session and numbers. Its handler always fails, because the
+  /// command reaches it only if it names no session.
   private static CommandType withoutRequest(int number, String label) {
     return SUBJECT
         .ofClients(number, label, bytes -> bytes)

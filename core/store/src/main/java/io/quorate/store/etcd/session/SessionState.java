@@ -12,7 +12,8 @@ import org.jspecify.annotations.Nullable;
 /// @param acknowledged commands up to this number have no effect any more
 /// @param salt the random part of its id for clients; 0 if it has none
 public record SessionState(long lease, long acknowledged, long salt) {
-  /// A state ends with its salt if it has one, so this codec reads only a whole record.
+  /// The salt is an optional last field, so this codec can only read a whole record, not a part of
+  /// a larger one.
   public static final Codec<SessionState> CODEC =
       Codec.of(
           (state, out) -> {

@@ -35,11 +35,11 @@ import java.util.function.Supplier;
 /// Most answers are acknowledged soon. So they are added to a memtable only before its flush, with
 /// [#flush], and most never are.
 public final class Sessions implements Subject.Digested {
-  /// Estimated heap use of an answer in addition to its bytes, rounded up. All replicas count
-  /// alike.
+  /// Estimated heap use of an answer in addition to its bytes, rounded up. It is a constant, so
+  /// that all replicas compute the same size.
   public static final long ANSWER_OVERHEAD = 200;
 
-  /// The most that one stored answer counts for.
+  /// The largest size that is counted for one stored answer.
   public static final long LARGEST_ANSWER = ANSWER_OVERHEAD + StoredAnswer.MAX_BYTES;
 
   /// Knows the users who have opened the sessions.
@@ -120,7 +120,8 @@ public final class Sessions implements Subject.Digested {
     }
   }
 
-  /// Counts the answers of a session for a user. Does nothing if the session has ended.
+  /// Sets the owner of a session, so that its answers count for that user. Does nothing if the
+  /// session has ended.
   public void setOwner(long id, long user) {
     var session = sessions.get(id);
     if (session != null) {
@@ -150,7 +151,7 @@ public final class Sessions implements Subject.Digested {
 
   /// By how much a command may increase the memory of the stored answers, at most.
   ///
-  /// @param bytes the most that its own answer counts for
+  /// @param bytes the largest size that the command's own answer may have in this count
   public long growthBy(long id, long number, long acknowledged, long bytes) {
     var session = sessions.get(id);
     if (session == null) {
@@ -244,7 +245,8 @@ public final class Sessions implements Subject.Digested {
     return sessions.containsKey(id);
   }
 
-  /// Whether a command of a session that was opened has taken effect, or never can.
+  /// Whether a command has taken effect, or never can. Its session must have been opened at some
+  /// time.
   public boolean isSettled(long id, long number) {
     var session = sessions.get(id);
     return session == null
@@ -301,7 +303,7 @@ public final class Sessions implements Subject.Digested {
   ///
   /// @param maxReply longer answers are returned in the form in which they are stored
   /// @param write makes the command's changes and returns its answer. It may replace the memtable,
-  ///   so nothing is written to the memtable before
+  ///   so nothing is written to the memtable before it runs
   /// @return [Settled] if the answer is final. After any other outcome, the command may still take
   ///   effect, or may have taken effect
   public Outcome apply(Command command, long revision, long maxReply, Supplier<Outcome> write) {

@@ -70,7 +70,8 @@ public final class StoredAnswer {
     }
   }
 
-  /// Only the revision is kept of a long response, and `succeeded` of one to a transaction.
+  /// The stored form of an answer. Of a long response, only the revision and, for a transaction,
+  /// the field `succeeded` are kept.
   public static Settled of(boolean isTxn, Outcome answer) {
     if (answer instanceof Outcome.Done(long revision, Bytes body, long added)
         && body.length() > MAX_BYTES) {

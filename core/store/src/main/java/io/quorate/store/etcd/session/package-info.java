@@ -1,10 +1,11 @@
 /// Sessions: a client's identity with numbered writes, so that a write takes effect once, even if
 /// its answer was lost and the client repeated it at another node.
 ///
-/// - A command with a session has a number in it. The store keeps its answer atomically with its
-///   changes. A repeated number gets that answer and has no other effect.
-/// - Each command also names the number up to which the client needs no answers any more. These
-///   numbers have no effect from then on, and their answers are deleted.
+/// - Each command of a session has a sequence number. The store keeps the command's answer
+///   atomically with its changes. A command that repeats a number gets that answer and has no other
+///   effect.
+/// - Each command also acknowledges the number up to which the client needs no more answers.
+///   Commands with these numbers have no effect from then on, and their answers are deleted.
 /// - To cancel a command, the client *settles* its number. If the command has not taken effect by
 ///   then, it never will.
 /// - A session ends with its lease. Its id contains the position of the command that opened it, so

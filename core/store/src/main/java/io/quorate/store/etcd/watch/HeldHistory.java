@@ -9,10 +9,11 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// The history of a store as it was at one moment. Later compactions do not change it. It keeps
-/// their disk space until it is released, and ends by itself when the store is replaced or closed.
+/// The history of a store as it was at one moment. Later compactions do not change it. It keeps the
+/// disk space of the compacted versions until it is released, and ends by itself when the store is
+/// replaced or closed.
 ///
-/// Belongs to the loop.
+/// Only the node loop may use it.
 public final class HeldHistory {
   /// A walk over the history. Between its steps, the reader does other work.
   public interface Walk {
@@ -54,7 +55,7 @@ public final class HeldHistory {
     return !isReleased && revisions.compacted() < revision && revision <= newest();
   }
 
-  /// The store's revision at that moment. A walk may find a few later ones.
+  /// The store's revision when the history was taken. A walk may find a few later revisions.
   public long newest() {
     return revisions.newest();
   }
@@ -96,7 +97,7 @@ public final class HeldHistory {
     }
   }
 
-  /// The reader uses it during a step, the loop in between.
+  /// A running walk. The reader thread uses it during a step, and the loop between steps.
   private final class Reading {
     private final Walk walk;
     private final Ending ending;

@@ -9,7 +9,7 @@ public interface WriteObserver {
   /// be fetched early.
   boolean needsPrevious(Bytes key);
 
-  /// The same for ranges of keys.
+  /// Whether the observer may read the previous value of any key. A hint for ranges of keys.
   boolean needsPrevious();
 
   /// @param write valid only during the call
