@@ -26,14 +26,14 @@ import org.jspecify.annotations.Nullable;
 ///
 /// The cost of a read is not known in advance. So it is first tried as a short read, with a limit
 /// on its work. If it reaches the limit, it starts again in the next lane, which has other workers
-/// and a higher limit. A list whose size the spans know leaves a lane before it has read a key. A
-/// read whose caller has gone stops, whether it waits or runs. The callers of a lane take turns,
-/// and a read that was expensive delays the next reads of its caller.
+/// and a higher limit. If the spans show that a range is too large for a lane, the read moves on
+/// before it has read a key. A read whose caller has gone stops, whether it waits or runs. The
+/// callers of a lane take turns, and a read that was expensive delays the next reads of its caller.
 final class SnapshotReads {
   /// How many short reads share one snapshot. Under load this saves a thread hand-off per read.
   private static final int MAX_BATCH = 64;
 
-  /// A batch has room for at least this many short reads.
+  /// The batch size never shrinks below this many short reads.
   private static final int MIN_BATCH = 4;
 
   /// Once the answers reach this size, the remaining reads wait for the next snapshot.
@@ -68,7 +68,8 @@ final class SnapshotReads {
   /// @param handOver runs on the loop
   private record Answer(long bytes, Runnable handOver) {}
 
-  /// @param price the work of the read; a read that fills a batch of short reads has [#MAX_BATCH]
+  /// @param price the cost of the read, for fair queueing. A read that takes the work of a whole
+  ///     batch of short reads costs [#MAX_BATCH]
   private record Attempt(Answer answer, long price) {}
 
   private final Layers layers;
@@ -100,7 +101,7 @@ final class SnapshotReads {
     layers.flusher().whenFlushed(() -> lookups.add(read));
   }
 
-  /// The same for a query, which gives nothing if it is abandoned.
+  /// Runs a query like any other read. The result is empty if the query is abandoned.
   <T> void submit(Query<T> query, Requester requester, Consumer<Optional<T>> then) {
     var read =
         new Read<T>(
@@ -112,7 +113,8 @@ final class SnapshotReads {
     layers.flusher().whenFlushed(() -> lookups.add(read));
   }
 
-  /// Runs a read exactly once, apart from the reads of keys.
+  /// Runs a read exactly once, on the background reader, which is separate from the readers of
+  /// keys.
   <T> void submitInBackground(Function<StoreView, T> work, Consumer<T> then) {
     layers
         .flusher()
@@ -132,7 +134,7 @@ final class SnapshotReads {
     private final @Nullable Lane next;
     private final FairQueue<Read<?>> waiting = new FairQueue<>();
 
-    /// The reads whose turn has come, but whose batch has ended before them.
+    /// The reads that were taken for a batch, but did not run because the batch ended early.
     private final ArrayDeque<Read<?>> due = new ArrayDeque<>();
 
     /// How many reads the next batch takes. It shrinks while batches end early, because a new read

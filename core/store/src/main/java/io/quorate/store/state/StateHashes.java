@@ -45,7 +45,7 @@ final class StateHashes {
     return Math.max(1, checksum.getValue());
   }
 
-  /// Two checksums in one number over the store's whole content.
+  /// A digest of the store's whole content: two 32-bit checksums in one number.
   static long digest(ApplyContext context, Dispatcher subjects) {
     var storage = context.storage();
     var layers = storage.layers();

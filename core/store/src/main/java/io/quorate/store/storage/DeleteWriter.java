@@ -31,8 +31,9 @@ public final class DeleteWriter extends BackgroundJob {
   public record Space(
       SpaceAccount account, DiskRoom disk, RemovalPacer pacer, LongSupplier compacted) {}
 
-  /// Each read of a key looks at all pending deletes. So with more of them, commands wait, unless
-  /// the slices lack room. One of those commands may be the compaction that makes it.
+  /// The limit on pending deletes, because each read of a key looks at all of them. Above it,
+  /// commands wait. They do not wait while the disk has no room for the slices, because one of the
+  /// commands may be the compaction that frees the space.
   private static final int MAX_PENDING = 64;
 
   private final Layers layers;
@@ -42,7 +43,7 @@ public final class DeleteWriter extends BackgroundJob {
   private final LongSupplier featureLevel;
   private final IntConsumer onCounted;
 
-  /// Run after the next slice.
+  /// The actions to run after the next slice.
   private final List<Runnable> waiters = new ArrayList<>();
 
   private Runnable onDeleteWritten = () -> {};
@@ -52,7 +53,7 @@ public final class DeleteWriter extends BackgroundJob {
 
   private long discardedVersions;
 
-  /// Whether the first delete waits for room, or for the purge of what precedes it.
+  /// Whether the first delete waits for disk space, or for the purge of the changes before it.
   private boolean isWaiting;
 
   private boolean isHoldingCommand;
@@ -117,8 +118,10 @@ public final class DeleteWriter extends BackgroundJob {
   ///
   /// @param grantedLease gives the lease that the command grants; 0 if it is no grant
   public boolean admits(LongSupplier grantedLease, Runnable ready) {
-    // Stored data must fit their level, and below this one no write follows a pending delete.
-    // A lease with a reused id makes the delete search all keys, so it waits if the delete can end.
+    // Below the level for background deletes, no write may follow a pending delete, because stored
+    // data must be valid at their feature level. A grant that reuses the id of an ending lease
+    // would make that lease's delete search all keys. So the grant waits if the delete is able to
+    // finish.
     boolean hasRoom = space.disk.hasRoom();
     isHoldingCommand =
         isBusy()
@@ -159,7 +162,7 @@ public final class DeleteWriter extends BackgroundJob {
     return discardedVersions;
   }
 
-  /// Continues if the first delete has waited, and need not any more.
+  /// Checks again whether the first delete can continue, if it is waiting.
   public void resume() {
     if (isWaiting) {
       isWaiting = false;
@@ -202,13 +205,14 @@ public final class DeleteWriter extends BackgroundJob {
     }
   }
 
-  /// A compaction at the delete's own revision keeps its changes (etcd-93).
+  /// Whether a compaction has discarded the first delete. A compaction at the delete's own revision
+  /// keeps its changes (etcd-93).
   private boolean isFirstCompacted() {
     return firstRevision() < space.compacted.getAsLong();
   }
 
-  /// In the log of a low feature level, a command may wait for the slices. It holds back all later
-  /// commands, so the slices may then use the reserve.
+  /// Whether the disk has room for the next slice. At a low feature level, a command may be waiting
+  /// for the slices, and it blocks all later commands. The slices may then use the disk's reserve.
   private boolean hasRoom() {
     return space.disk.hasRoom() || (isHoldingCommand && space.disk.hasReserveLeft());
   }

@@ -25,7 +25,7 @@ public record SharedMemory(
         new SharedBudget(limits.memtableBytes()));
   }
 
-  /// The part of this memory that the group `default` shares.
+  /// The shared memory for the group `default`: the same, but without the budget for memtables.
   public SharedMemory ofDefault() {
     return new SharedMemory(caches, largeCaches, spans, null);
   }

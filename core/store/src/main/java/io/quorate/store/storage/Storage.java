@@ -38,11 +38,12 @@ import java.util.function.Supplier;
 
 /// The storage of one state: its layers from memtable to engine, and the jobs that maintain them.
 public final class Storage {
-  /// A store that is smaller than this many appends to a value file is not worth a flush for a
-  /// copy.
+  /// A store is copied as engine files only if it has the size of at least this many appends to a
+  /// value file. A smaller store is not worth the flush that this needs.
   private static final int MIN_EXPORTED_APPENDS = 16;
 
-  /// The files of a copy may exceed the size that its receiver expects by this fraction.
+  /// A store is copied as engine files only if they exceed the size in use, which the receiver
+  /// expects, by at most that size divided by this number.
   private static final int DEAD_PART = 4;
 
   private final StorePorts ports;
@@ -168,7 +169,7 @@ public final class Storage {
     return disk;
   }
 
-  /// The number of the snapshot from which the store was restored; 0 if it began empty.
+  /// Identifies the snapshot from which the store was restored; 0 if it began empty.
   public long origin() {
     return origin;
   }
@@ -233,14 +234,16 @@ public final class Storage {
     layers
         .flusher()
         .whenFlushedBetweenEntries(() -> {
-          // Take it now: when the reader runs, the engine may hold a part of an entry.
+          // The snapshot is taken here, because the engine may hold a part of an entry by the time
+          // the reader runs.
           var snapshot = engine.engine().snapshot();
           engine.run(ports.readers().background(), _ -> open.apply(snapshot), then);
         });
   }
 
-  /// The same with the spans, and with the engine's own files if they are the cheaper copy. The
-  /// storage worker takes all of them in one task, so no write comes between.
+  /// Takes a snapshot that holds only whole entries, together with the spans, and with the engine's
+  /// own files if they are cheaper to copy. The storage worker takes all of them in one task, so no
+  /// write comes between.
   public <T> void copySource(Function<CopySource, T> open, Consumer<T> then) {
     layers
         .flusher()
@@ -255,8 +258,9 @@ public final class Storage {
     return new CopySource(from.snapshot(), new SpanCopy.Writer(layers.spans()), files);
   }
 
-  /// Files contain their dead entries, for which a receiver with a full disk has no room. The
-  /// sender needs room too, because it keeps the files while its compactions replace them.
+  /// Whether an image should consist of the engine's files. They also contain dead entries, for
+  /// which a receiver with a full disk has no room. The sender needs room too, because it keeps the
+  /// files while its compactions replace them.
   private boolean isWorthExporting() {
     long bytes = disk.bytesOnDisk();
     long inUse = disk.bytesInUse();

@@ -85,7 +85,8 @@ public final class StoreDisk {
     return isDeleted ? 0 : space.bytesInUse();
   }
 
-  /// The dead space that is never worth a rewrite: as much as a growing value file may have.
+  /// The amount of dead space that is never worth a rewrite. A value file that is still growing may
+  /// contain this much.
   public long slackBytes() {
     return limits.valueFiles().fileBytes() / 8;
   }

@@ -90,7 +90,7 @@ public record StoreLimits(
     return new CacheShares.Size(versionCacheBytes, valueCacheBytes);
   }
 
-  /// These limits for one of many groups. Its caches may grow: see [CacheShares].
+  /// The limits for one of many groups, derived from these. Its caches may grow: see [CacheShares].
   public StoreLimits ofOneGroup() {
     return new StoreLimits(
         memtableBytes / 4,

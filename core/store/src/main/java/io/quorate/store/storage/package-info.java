@@ -1,5 +1,5 @@
-/// Stores keys with their versions, and the records of the subjects beside them. [Storage] joins
-/// the packages, and knows no command.
+/// Stores keys with their versions, and the records of the subjects beside them. [Storage] connects
+/// the sub-packages, and knows nothing about commands.
 ///
 /// | package | content |
 /// | --- | --- |

@@ -15,8 +15,8 @@ import io.quorate.store.storage.values.StoredState;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// An image that holds a store as it is stored. Its receiver writes files, and need not look at a
-/// value or build an index.
+/// An image that contains a store in its on-disk form. Its receiver only writes files, and need not
+/// look at a value or build an index.
 ///
 /// The content of all [pieces][PieceChain], joined, is: 03, the feature level, and the last applied
 /// entry. Then come these items, in this order. None is split between pieces.
@@ -99,8 +99,9 @@ public final class BulkImage extends EngineImage {
     return part != null;
   }
 
-  /// If a value file has damage, only the entries show whether that damage is in a live value. So
-  /// the image then has the entries instead of the engine's files.
+  /// Adds the next part of the engine's own files; returns false if there is none. If a value file
+  /// is damaged, the image has the entries instead of these files, because only the entries show
+  /// whether the damage is in a live value.
   private boolean addEngineFilePart(WireWriter out, int bytes) {
     var part = engineFiles != null && state.isIntact() ? engineFiles.next(bytes) : null;
     if (part == null) {

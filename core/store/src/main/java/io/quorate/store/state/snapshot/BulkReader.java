@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 
 /// Checks the pieces of a [BulkImage], and writes them to an empty engine.
 final class BulkReader implements AutoCloseable {
-  /// A name must not lead out of the engine's directory.
+  /// The valid file names. A name must not lead out of the engine's directory.
   private static final Pattern FILE_NAME = Pattern.compile("\\w[\\w.-]*");
 
   private final Engines engines;
@@ -27,12 +27,14 @@ final class BulkReader implements AutoCloseable {
   private final ValueLog.Sizes sizes;
   private final SpanCopy.Reader spans;
 
-  /// It has no [ValueLog] around it. Null while its own files arrive, and once it is handed over.
+  /// The bare engine, without a [ValueLog] around it. It is null while the engine's own files
+  /// arrive, and after it is handed over.
   private @Nullable Engine engine;
 
   private FileCopies files;
 
-  /// A smaller family is written as a batch, so that small groups cause no files of their own.
+  /// A family of at least this size is loaded as sorted files. A smaller one is written as a batch,
+  /// so that small groups cause no files of their own.
   private final int loadedBytes;
 
   private final PieceChain chain = new PieceChain();
@@ -42,13 +44,13 @@ final class BulkReader implements AutoCloseable {
   /// The kind of the last item.
   private int kind = BulkImage.FILE;
 
-  // The entries of the present family.
+  // This field and the next three track the entries of the current family.
   private @Nullable Bytes lastKey;
   private Batch first = new Batch();
   private long bytes;
   private Engine.@Nullable Loader loader;
 
-  /// @param directory it must not exist
+  /// @param directory the engine's directory, which must not exist yet
   /// @param spans takes the spans of the image
   BulkReader(Engines engines, String directory, ValueLog.Sizes sizes, SpanCopy.Reader spans) {
     this.engines = engines;
@@ -178,7 +180,8 @@ final class BulkReader implements AutoCloseable {
     return filled;
   }
 
-  /// Damage in files that have just arrived is the sender's fault, so it must not stop this node.
+  /// Opens the engine if necessary. Damage in the received files is reported as a malformed image,
+  /// because it is the sender's fault and must not stop this node.
   private Engine opened() throws MalformedException {
     try {
       engine = engine == null ? engines.open(directory) : engine;

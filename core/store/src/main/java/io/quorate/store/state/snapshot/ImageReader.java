@@ -19,7 +19,7 @@ final class ImageReader {
   interface Sink {
     void lease(long id, long ttlSeconds);
 
-    /// Receives a lease that has a start.
+    /// Receives a lease with the tick count at which it started.
     default void lease(long id, Lease lease) {
       lease(id, lease.ttlSeconds());
     }

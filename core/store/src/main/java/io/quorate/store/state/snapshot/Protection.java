@@ -1,11 +1,11 @@
 package io.quorate.store.state.snapshot;
 
-/// What kept strangers out of a group, but is not part of its snapshot. A restore needs it to
-/// notice that it would widen access.
+/// The access control that protected a group, but is not part of its snapshot. A restore needs to
+/// know it, to notice that it would widen access.
 public enum Protection {
   NONE,
 
-  /// The users of `default` protected this other group.
+  /// The group is not `default`, and clients had to log in as users of `default`.
   LOGIN,
 
   /// Authentication was off, and the node demanded client certificates.

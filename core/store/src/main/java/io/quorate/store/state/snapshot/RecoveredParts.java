@@ -14,8 +14,8 @@ import java.util.function.Consumer;
 
 /// Turns the snapshot of a surviving replica into the parts that fill the recovered group.
 ///
-/// The revision jumps beyond the revisions of lost writes. The writes of committed transactions
-/// follow.
+/// The revision jumps beyond the revisions of lost writes. The writes of transactions that were
+/// committed, but not yet finished in this group, are added after that jump.
 public final class RecoveredParts {
   private static final Version ABSENT = Version.deleted(0, 0);
 
@@ -24,7 +24,7 @@ public final class RecoveredParts {
   private final SnapshotReader reader;
   private final SnapshotParts chunks;
 
-  /// The newest version of each key that those transactions write.
+  /// The newest version of each key that the committed transactions write.
   private final Map<Bytes, Version> versions = new TreeMap<>();
 
   /// @param committed the writes of the transactions that are prepared in the snapshot, and that

@@ -34,7 +34,7 @@ public final class SnapshotFormat {
   /// @param compacted the compacted revision; -1 if nothing was compacted
   /// @param protection is recorded from [FeatureLevel#REVISION_FLOOR] on
   public record Head(long cluster, long newest, long compacted, Protection protection) {
-    /// In the order of their codes.
+    /// The protections, indexed by their codes in the file.
     private static final List<Protection> PROTECTIONS =
         List.of(Protection.NONE, Protection.LOGIN, Protection.CERTIFICATE);
 

@@ -165,7 +165,7 @@ public final class SnapshotReader {
   ///
   /// @param trailer the trailer of the file, which identifies the snapshot
   /// @param bump the value of `--bump-revision`; empty to continue at the floor
-  /// @param groups the restored groups beside `default`, if this is `default`
+  /// @param groups the restored groups other than `default`, if this snapshot is of `default`
   /// @throws MalformedException if parts are missing
   public Restored finish(Bytes trailer, OptionalLong bump, GroupDirectory groups)
       throws MalformedException {
@@ -180,7 +180,8 @@ public final class SnapshotReader {
     return new Restored(revisions, origin);
   }
 
-  /// Without a bump, the gap stays open until the group's log has the floor.
+  /// The revisions with which a restored store begins. Without a bump, it has an open revision gap,
+  /// which a command in the group's log later ends at the revision floor.
   public static Meta.Revisions revisionsOfNewCluster(
       Meta.Revisions found, OptionalLong bump, boolean isLogOfMachine) {
     return bump.isEmpty()

@@ -21,7 +21,8 @@ public final class StoreCopier {
     this.storage = storage;
   }
 
-  /// @param then is omitted if the copy is abandoned, which deletes it
+  /// @param then runs when the copy is complete. If the copy is abandoned, it is deleted and this
+  ///     does not run
   public void run(BooleanSupplier isAbandoned, Runnable then) {
     if (isAbandoned.getAsBoolean()) {
       image.close();

@@ -46,8 +46,8 @@ public final class StoreImage extends EngineImage {
 
   private PieceChain chain = new PieceChain();
 
-  /// @param raise gives the revisions of the image. It leaves out the versions that they have
-  ///   compacted
+  /// @param raise maps the store's revisions to those of the image. The image leaves out the
+  ///   versions that are compacted according to the new revisions
   public StoreImage(Engine.Snapshot snapshot, UnaryOperator<Meta.Revisions> raise) {
     super(snapshot);
     var state = StoreView.of(snapshot);
@@ -82,7 +82,8 @@ public final class StoreImage extends EngineImage {
     return head;
   }
 
-  /// Starts again with the first piece. The pieces will be the same. Not for the loop.
+  /// Starts again with the first piece. The pieces will be the same. Must not be called on the
+  /// loop.
   synchronized void rewind() {
     if (isClosed()) {
       return;
@@ -107,8 +108,8 @@ public final class StoreImage extends EngineImage {
     return ended || isClosed() ? null : chain.end(nextItems(bytes, false), ended);
   }
 
-  /// Passes the piece that [#next] would return, without reading its values from their files.
-  /// [#rewind] has to follow before a piece is read.
+  /// Skips the piece that [#next] would return, without reading its values from their files. Call
+  /// [#rewind] before reading a piece again.
   ///
   /// @return its length; 0 at the end
   synchronized int skip(int bytes) {

@@ -49,7 +49,7 @@ public final class StoreInstallation implements Installation, ImageReader.Sink {
   private @Nullable Engine engine;
   private final ImageReader pieces = new ImageReader(this);
 
-  /// Takes all pieces if the image is in bulk.
+  /// Reads all pieces if the image is a bulk image; otherwise null.
   private @Nullable BulkReader bulk;
 
   private final SpanCopy.Reader spans = new SpanCopy.Reader();
@@ -219,7 +219,7 @@ public final class StoreInstallation implements Installation, ImageReader.Sink {
   ///
   /// @param revisions the revisions of the new store
   /// @param origin identifies this initial state
-  /// @param groups the groups beside this one with which the cluster begins
+  /// @param groups the other groups with which the cluster begins
   void finishAsNewCluster(Meta.Revisions revisions, long origin, GroupDirectory groups)
       throws MalformedException {
     var head = pieces.end();

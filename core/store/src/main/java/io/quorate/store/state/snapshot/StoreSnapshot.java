@@ -18,18 +18,18 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// A snapshot of a store in the file format ([SnapshotFormat]), read in chunks. The size of the
-/// file is measured first, from the lengths of the values. Belongs to the loop; the reader does the
-/// work, and reads ahead while the caller sends.
+/// file is measured first, from the lengths of the values. Its methods are called on the loop. The
+/// reader thread does the work, and reads ahead while the caller sends.
 public final class StoreSnapshot {
   /// Size of a chunk in bytes (etcd-M13).
   static final int PART = 32 << 10;
 
   private static final int PIECE = 64 << 10;
 
-  /// How much to measure in one task, so that other reads need not wait long.
+  /// How many bytes one task measures. The limit keeps other reads from waiting long.
   private static final long MEASURED_TOGETHER = 4 << 20;
 
-  /// The chunks that one task reads. A snapshot holds at most twice as many.
+  /// The number of chunks that one task reads. At most twice as many are held in memory.
   private static final int READ_TOGETHER = 8;
 
   /// A chunk of the file.
@@ -78,8 +78,8 @@ public final class StoreSnapshot {
     return image.head().groups();
   }
 
-  /// Measures the size of the file. Has to be called first. The callback is omitted if the snapshot
-  /// is closed meanwhile.
+  /// Measures the size of the file. Has to be called first. The callback is not called if the
+  /// snapshot is closed meanwhile.
   public void measure(Runnable then) {
     onReader(
         this::measureSome,
@@ -92,8 +92,8 @@ public final class StoreSnapshot {
         });
   }
 
-  /// Sets who takes the damage that a read finds, in place of its callback. By default, damage
-  /// stops the node.
+  /// Sets a listener for damaged data that a read finds. It is called instead of the read's
+  /// callback. By default, damage stops the node.
   public void onDamage(Consumer<String> listener) {
     damaged = listener;
   }
@@ -209,7 +209,7 @@ public final class StoreSnapshot {
     return length.toBytes();
   }
 
-  /// Releases the state. The callback of a pending read is omitted.
+  /// Releases the state. The callback of a pending read is not called.
   public void close() {
     closed = true;
     ready.clear();

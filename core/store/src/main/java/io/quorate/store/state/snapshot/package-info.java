@@ -1,7 +1,7 @@
 /// Images, which replicas exchange, and snapshot files, which contain an image.
 ///
-/// Replicas exchange a [BulkImage]. They also take an image in the [ImageFormat], which lists
-/// changes, because version 0.8.0 sends that for a group with a low feature level.
+/// Replicas send each other a [BulkImage]. They also accept an image in the [ImageFormat], which
+/// lists changes, because version 0.8.0 sends that format for a group with a low feature level.
 ///
 /// A snapshot file is an image of that second kind with a header, padding and a SHA-256. The state
 /// is fixed when the client's call arrives. The lengths of its values give the size of the file. It

@@ -4,11 +4,13 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 
-/// Divides the large caches of a node among the groups that need them, whatever their names are.
+/// Divides the memory for large caches among the groups of a node that need it, whatever their
+/// names are.
 ///
-/// A group begins with small caches, which count for the [CacheBudget]. Once its versions no longer
-/// fit, it gets an equal share of the large ones. A group that would do with small caches then
-/// gives its share back. The group `default` begins with the whole.
+/// A group begins with small caches, which count towards the [CacheBudget]. Once its versions do
+/// not fit into them, it gets an equal share of the memory for large caches. At that moment, any
+/// group for which small caches suffice gives its share back. The group `default` begins with all
+/// of that memory.
 public final class CacheShares {
   /// The capacities of a group's caches.
   public record Size(long versionBytes, long valueBytes) {}
@@ -26,7 +28,8 @@ public final class CacheShares {
     return large.contains(cache);
   }
 
-  /// A cache has dropped versions for lack of space. It gets no share that is not worth a reload.
+  /// Handles a cache that has evicted versions for lack of space. It gets a share only if that is
+  /// large enough to be worth reloading the cache.
   void onOverflow(LiveKeyCache cache) {
     for (var other : List.copyOf(large)) {
       if (!other.equals(cache) && other.fitsEasilyInto(small)) {

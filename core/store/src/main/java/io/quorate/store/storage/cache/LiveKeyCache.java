@@ -135,7 +135,8 @@ public final class LiveKeyCache {
 
   // The limits of all groups
 
-  /// Lets the size of this cache follow its need, until [#close].
+  /// Lets this cache grow and shrink with its need, by sharing memory with other groups, until
+  /// [#close].
   ///
   /// @param beginsLarge whether it gets a share at once
   public void takePartIn(CacheShares all, boolean beginsLarge) {
@@ -164,14 +165,14 @@ public final class LiveKeyCache {
     }
   }
 
-  /// Whether the cache has all versions, and could grow for a while at this size.
+  /// Whether the cache has all versions, and would fit into another size with room to grow.
   boolean fitsEasilyInto(CacheShares.Size other) {
     return extent == Extent.ALL
         && versions.recordBytes() <= other.versionBytes() / 2
         && values.bytes() <= other.valueBytes();
   }
 
-  /// Another size empties the cache, so the versions are loaded again.
+  /// Changes the capacity. A change empties the cache, so the versions are loaded again.
   void resize(CacheShares.Size to) {
     if (!to.equals(size)) {
       size = to;
@@ -187,7 +188,8 @@ public final class LiveKeyCache {
     return versions.bytes() + values.bytes();
   }
 
-  /// Frees all memory. The keys are not loaded again, because that would empty the next cache.
+  /// Frees all memory. The keys are not loaded again, because that would in turn evict another
+  /// group's cache.
   void evictAll() {
     versions.clear();
     values.clear();

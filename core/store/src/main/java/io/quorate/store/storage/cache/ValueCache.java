@@ -99,8 +99,9 @@ final class ValueCache {
 
   /// A key has changed. Replaces its value if it is cached.
   ///
-  /// Watchers may need the previous value at each change. So the key becomes frequent if that
-  /// segment could hold one such value for each revision since the key's last change.
+  /// Watchers may need the previous value at each change. So a key that changes often moves to the
+  /// frequent segment. That happens if the segment could hold one value of this size for each
+  /// revision since the key's last change.
   void onChange(Bytes key, Version version, Bytes keyValue) {
     var earlier = recent.entries.get(key);
     long revisions = earlier == null ? 0 : version.mod() - earlier.version.mod();
@@ -120,7 +121,7 @@ final class ValueCache {
     return recent.bytes + frequent.bytes;
   }
 
-  /// Replaces the segments, because an emptied map would keep its table.
+  /// Empties the cache. It replaces the segments, because an emptied map would keep its hash table.
   void clear() {
     recent = new Segment(recent.capacityBytes, false);
     frequent = new Segment(frequent.capacityBytes, true);

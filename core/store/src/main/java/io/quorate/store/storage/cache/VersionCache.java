@@ -23,7 +23,8 @@ final class VersionCache {
 
   private final long capacityBytes;
 
-  /// A single empty page before the first key, because a node may have many groups without keys.
+  /// The pages. Until the first key is added there is only one empty page, because a node may have
+  /// many groups without keys.
   private byte[][] pages = {VersionPage.EMPTY};
 
   private final WireWriter record = new WireWriter();

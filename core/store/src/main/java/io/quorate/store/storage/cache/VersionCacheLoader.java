@@ -24,7 +24,8 @@ public final class VersionCacheLoader extends BackgroundJob {
   /// A step also ends after this many bytes of keys, because a key may be as long as a request.
   private static final long STEP_BYTES = 1 << 20;
 
-  /// After an image, a replica usually catches up with its group within this many ticks.
+  /// Loading is postponed by this many ticks after an image is installed. A replica usually catches
+  /// up with its group in that time.
   private static final int POSTPONED_TICKS = 5;
 
   /// The result of a step.
@@ -43,7 +44,7 @@ public final class VersionCacheLoader extends BackgroundJob {
     this.cache = cache;
   }
 
-  /// Leaves the next seconds to more urgent work.
+  /// Delays loading by a few seconds, so that more urgent work comes first.
   public void postpone() {
     ticksToWait = POSTPONED_TICKS;
   }

@@ -11,8 +11,8 @@ import org.jspecify.annotations.Nullable;
 ///
 /// It starts with the number of its records and their total length. A header for each record
 /// follows, oldest first. The records fill the page from its end, in the same order and without
-/// gaps. Each is a key and its version. A search thus reads only the headers and one record. In a
-/// large cache, each further line of the processor's cache would be a wait for memory.
+/// gaps. Each is a key and its version. A search thus reads only the headers and one record. That
+/// matters in a large cache, where each further CPU cache line that is read would be a cache miss.
 final class VersionPage {
   /// A header has a part of the key's hash, the length of the key and the length of the record. The
   /// hash part avoids most comparisons with other keys.
@@ -107,7 +107,8 @@ final class VersionPage {
     return grown;
   }
 
-  /// Adds the record of a key that the page lacks. The oldest records make room for it.
+  /// Adds the record of a key that the page lacks. The oldest records are evicted if there is no
+  /// room.
   static void add(byte[] page, int hash, int keyLength, Bytes record) {
     int evicted = 0;
     for (int excess = lengthWith(page, record.length()) - page.length; excess > 0; evicted++) {
@@ -130,7 +131,7 @@ final class VersionPage {
     }
   }
 
-  /// Removes the records from one index up to, but without, another.
+  /// Removes the records from one index (inclusive) to another (exclusive).
   private static void remove(byte[] page, int from, int to) {
     int count = count(page);
     int bytes = recordBytes(page);

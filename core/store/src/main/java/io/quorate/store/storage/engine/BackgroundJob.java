@@ -19,7 +19,7 @@ public abstract class BackgroundJob {
     }
   }
 
-  /// The job begins again at once if there is more work.
+  /// Ends this run of the job. The job begins again at once if there is more work.
   protected final void end() {
     isWorking = false;
     startIfNeeded();

@@ -26,8 +26,8 @@ public interface Engine extends EngineView, AutoCloseable {
 
   /// Estimates in bytes.
   ///
-  /// @param held dead files that wait for the end of a read
-  /// @param live what is not known to be dead
+  /// @param held the size of obsolete files that are kept until a read ends
+  /// @param live the size of the data that are not known to be obsolete
   record DiskUse(long all, long held, long live) {}
 
   /// Applies a batch atomically. Reads that start later see it; a later [#sync] makes it durable.
@@ -55,7 +55,7 @@ public interface Engine extends EngineView, AutoCloseable {
   /// Makes the current state durable, and keeps the engine's own files with that state. Only the
   /// thread that writes may call it.
   ///
-  /// @return null if the engine has no files to itself, or cannot keep them
+  /// @return null if the engine has no files of its own, or cannot keep them
   default @Nullable Export export() {
     return null;
   }
@@ -75,7 +75,7 @@ public interface Engine extends EngineView, AutoCloseable {
   ///   not called if the engine is closed before
   void defragment(Consumer<Optional<String>> done);
 
-  /// The same for the keys from `from` to `to` in all families.
+  /// Defragments only the keys from `from` to `to`, in all families.
   default void defragment(Bytes from, Bytes to, Consumer<Optional<String>> done) {
     defragment(done);
   }

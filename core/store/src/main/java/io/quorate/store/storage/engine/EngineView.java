@@ -12,8 +12,9 @@ public interface EngineView {
   /// The values of many keys, in the order of the keys; null where there is none.
   List<@Nullable Bytes> getAll(Engine.Family family, List<Bytes> keys);
 
-  /// The same, but a value may be read straight into its place, if that has the right length. The
-  /// result then has that place. The other places may be overwritten with anything.
+  /// Reads many values, and may read each straight into a buffer that the caller provides, if that
+  /// buffer has the right length. The result then contains that buffer. The other buffers may be
+  /// overwritten with anything.
   default List<@Nullable Bytes> getAll(
       Engine.Family family, List<Bytes> keys, IntFunction<Bytes> places) {
     return getAll(family, keys);
@@ -38,13 +39,13 @@ public interface EngineView {
 
     Bytes value();
 
-    /// The length of the value, for which no file of values is read.
+    /// The length of the value, which is known without reading a value file.
     default int valueLength() {
       return value().length();
     }
 
-    /// At least the first bytes of the value. Unless they are the whole value, no checksum has
-    /// covered them.
+    /// At least the first bytes of the value. Their checksum is verified only if they are the whole
+    /// value.
     default Bytes valueHead(int bytes) {
       return value();
     }

@@ -33,8 +33,8 @@ public interface Engines {
   /// Whether a client may put a key of this length now. Very long keys take memory for as long as
   /// they are stored. Commands in the log are applied regardless. Any thread may ask.
   ///
-  /// @param isOwn whether stored keys belong to the client's group, by their directory and their
-  ///   first four bytes
+  /// @param isOwn tells whether a stored key belongs to the client's group, given the key's
+  ///   directory and its first four bytes
   default boolean admitsKey(int length, BiPredicate<String, Bytes> isOwn) {
     return true;
   }

@@ -21,7 +21,7 @@ public interface Folder {
   /// Appends to a file, and creates it if necessary. The bytes are durable when the call returns. A
   /// crash during the call may leave any part of them.
   ///
-  /// @param position the length that the file must have. Any other is damage
+  /// @param position the length that the file must have. Any other length counts as damage
   void append(String name, long position, Bytes bytes);
 
   /// Reads `count` bytes, and fewer only at the end of the file.

@@ -294,7 +294,8 @@ public final class HeapEngines implements Engines {
       return new HeapLoader(family, this::ingest);
     }
 
-    /// The entries are durable at once, whatever becomes of the batches before them.
+    /// Adds a sorted file. Its entries are durable at once, even if earlier batches are lost in a
+    /// crash.
     private void ingest(Batch file) {
       requireInUse();
       medium.onWrite("ingest a sorted file");

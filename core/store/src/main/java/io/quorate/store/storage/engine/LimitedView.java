@@ -14,7 +14,8 @@ public final class LimitedView implements EngineView {
   /// A lookup or a seek takes as long as this many steps.
   private static final int LOOKUP_STEPS = 8;
 
-  /// Values are read together, and each may need a block of its own.
+  /// Reading a value takes as long as this many steps. Values are read together, and each may need
+  /// a block of its own.
   private static final int VALUE_STEPS = 16;
 
   /// Reading this many bytes takes as long as a step.
@@ -71,7 +72,7 @@ public final class LimitedView implements EngineView {
     }
   }
 
-  /// The same if it is going to read these values.
+  /// Ends a read at once if reading these values is going to exceed its limit.
   public void expectValues(long count, long bytes) {
     if (VALUE_STEPS * count + bytes / STEP_BYTES > stepsLeft) {
       throw new ExceededException();

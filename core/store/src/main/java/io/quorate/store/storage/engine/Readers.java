@@ -22,7 +22,7 @@ public record Readers(
     return new Readers(List.of(all), all, List.of(all), all, all);
   }
 
-  /// The same workers, but others are the first choice. This spreads the reads of many groups.
+  /// The same workers in a rotated order, so that different groups prefer different workers.
   public Readers rotated(int by) {
     return new Readers(rotated(lookups, by), pages, rotated(scans, by), preparer, background);
   }

@@ -8,8 +8,8 @@ import java.util.function.Function;
 
 /// A reference-counted engine: it closes when the last user releases it.
 ///
-/// Belongs to the loop. A worker's task counts as a user until its result was handled on the loop,
-/// so that the handler still finds the engine open.
+/// Only the node loop may use it. A worker's task counts as a user until its result was handled on
+/// the loop, so that the handler still finds the engine open.
 public final class SharedEngine {
   private static final class Result<T> {
     @SuppressWarnings("NullAway.Init")

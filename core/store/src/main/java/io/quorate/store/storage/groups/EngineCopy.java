@@ -8,7 +8,7 @@ import io.quorate.store.storage.engine.EngineView;
 import java.util.List;
 
 /// Copies the entries of an engine to another one in steps, while the first one is being written.
-/// Belongs to the thread that writes.
+/// Only the thread that writes may use it.
 final class EngineCopy {
   private static final List<Family> FAMILIES = List.of(Family.values());
 
@@ -37,7 +37,7 @@ final class EngineCopy {
     return family == FAMILIES.size();
   }
 
-  /// Repeats those changes of the source that concern copied keys.
+  /// Applies to the target those changes of the source that concern keys that are already copied.
   void onWritten(Batch batch) {
     var repeated = new Batch();
     for (var change : batch.changes()) {

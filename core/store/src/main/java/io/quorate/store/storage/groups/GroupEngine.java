@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 /// The engine of one directory of a group. Its entries are in the shared engine until they are
 /// large, and then migrate to a separate one. Its value files stay where they are.
 final class GroupEngine implements Engine {
-  /// The entries are measured each time this fraction of the limit has been written.
+  /// The entries are measured whenever the size limit, divided by this number, has been written.
   private static final int MEASUREMENTS = 16;
 
   private final Location location;
@@ -39,13 +39,15 @@ final class GroupEngine implements Engine {
   /// Whether a crash has left migrated entries in the shared engine.
   private volatile boolean hasRemains;
 
-  /// Whether a migration has met damaged entries. It would meet them again.
+  /// Whether a migration has found damaged entries. No further one starts, because it would find
+  /// them again.
   private boolean isDamaged;
 
   private long measuredBytes;
   private long unmeasuredBytes;
 
-  /// @param inUse has the location until this engine is closed
+  /// @param inUse the locations of the open engines. This engine's location is in it until it is
+  ///     closed
   GroupEngine(
       Location location,
       Part part,
@@ -148,7 +150,8 @@ final class GroupEngine implements Engine {
     }
   }
 
-  /// Damage stops a node only when a client or a command needs the damaged data.
+  /// Takes a step of the migration. Damaged data only cancel the migration, because damage stops a
+  /// node only when a client or a command needs those data.
   private void step(EngineCopy running) {
     try {
       running.step(separate.limits().stepBytes());
@@ -205,8 +208,9 @@ final class GroupEngine implements Engine {
 
   // Reads
 
-  /// Reads on another thread may meet the end of the migration, and miss the entries that it
-  /// removes from the shared engine. Such a read is repeated in the separate engine.
+  /// Runs a read. A read on another thread may overlap with the end of the migration, and miss the
+  /// entries that are then removed from the shared engine. Such a read is repeated in the separate
+  /// engine.
   @SuppressWarnings("ReferenceEquality")
   private <T extends @Nullable Object> T read(Function<Engine, T> read, Consumer<T> discard) {
     var before = entries;
@@ -248,7 +252,7 @@ final class GroupEngine implements Engine {
     return this.<@Nullable Bytes>read(from -> from.durable(key), _ -> {});
   }
 
-  // The rest of an engine
+  // The other methods of an engine
 
   @Override
   public void write(Batch batch) {
@@ -258,7 +262,8 @@ final class GroupEngine implements Engine {
     }
   }
 
-  /// Only the receiver of an image loads entries, and it tidies nothing meanwhile.
+  /// No migration can be running: only the receiver of an image loads entries, and it does no
+  /// tidying meanwhile.
   @Override
   public Loader load(Family family) {
     require(migration == null, "entries are loaded into %s while it migrates", location);
