@@ -11,7 +11,8 @@ record Location(int group, String directory) {
   /// The start of all markers. No group has number 0.
   static final Bytes MARKERS = prefixOf(0);
 
-  /// The value of a marker whose entries are in a separate engine. Otherwise the value is empty.
+  /// The value of a marker if the directory's entries are in a separate engine. Otherwise the value
+  /// is empty.
   static final Bytes SEPARATE = Bytes.of(new byte[] {1});
 
   /// The start of the names of separate engines.

@@ -24,7 +24,8 @@ final class Part extends PartView implements Engine {
     this.folder = new PartFolder(shared.folder(), prefix, this::syncMarker);
   }
 
-  /// Files are durable at once. Without the marker, no start after a crash would delete them.
+  /// Makes the directory's marker durable. This must precede the creation of a file, which is
+  /// durable at once. Without the marker, a start after a crash would never delete that file.
   void syncMarker() {
     markIfNew();
     if (shared.durable(location.marker()) == null) {
@@ -32,7 +33,8 @@ final class Part extends PartView implements Engine {
     }
   }
 
-  /// The marker waits for the first write, because the loop opens a part, and must not write.
+  /// Writes the marker if it is missing. That happens at the first write, not when the part is
+  /// opened, because the loop opens a part and must not write.
   private void markIfNew() {
     if (!isMarked && shared.get(Family.META, location.marker()) == null) {
       mark(Bytes.EMPTY);
@@ -86,7 +88,8 @@ final class Part extends PartView implements Engine {
     return new PartSnapshot(shared.snapshot(), prefix);
   }
 
-  /// Makes all groups durable, so the next one has less to do.
+  /// Syncs the shared engine. That makes all groups durable, so the next group's sync has less to
+  /// do.
   @Override
   public void sync() {
     if (dirty.clear()) {
@@ -99,8 +102,8 @@ final class Part extends PartView implements Engine {
     return shared.durable(prefix.concat(key));
   }
 
-  /// Covers all directories of the group, because a crash may leave the dead space of an earlier
-  /// one.
+  /// Defragments all directories of the group, because a crash may leave the dead space of an
+  /// earlier directory.
   @Override
   public void defragment(Consumer<Optional<String>> done) {
     var ofGroup = Location.prefixOf(location.group());
@@ -112,7 +115,7 @@ final class Part extends PartView implements Engine {
     shared.defragment(prefix.concat(from), prefix.concat(to), done);
   }
 
-  /// Covers the same as [#defragment(Consumer)].
+  /// The size of all directories of the group, which are also what [#defragment(Consumer)] covers.
   @Override
   public long bytesOnDisk() {
     var ofGroup = Location.prefixOf(location.group());

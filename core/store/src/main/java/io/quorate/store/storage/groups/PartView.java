@@ -8,7 +8,7 @@ import io.quorate.store.storage.engine.EngineView;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Reads the keys with a prefix, which the caller does not see.
+/// A view of the keys with a prefix. The caller sees them without that prefix.
 class PartView implements EngineView {
   private final EngineView view;
   final Bytes prefix;

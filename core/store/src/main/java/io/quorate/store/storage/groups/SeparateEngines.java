@@ -11,8 +11,8 @@ import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// The separate engines of a node's large groups. Only one of them is being filled by a migration
-/// at a time, so that the room which that migration has found on the disk is its own. Thread-safe.
+/// The separate engines of a node's large groups. Only one migration runs at a time, so that no
+/// other migration takes the free disk space that it counts on. Thread-safe.
 final class SeparateEngines {
   private final Engines engines;
   private final GroupEngines.Limits limits;
@@ -63,7 +63,8 @@ final class SeparateEngines {
     isFull = names().size() >= limits.maxSeparate();
   }
 
-  /// Opens an existing engine. The store of an empty one would delete the group's value files.
+  /// Opens an existing engine. An empty engine counts as damage, because a store on it would delete
+  /// the group's value files.
   Engine open(Location location, BiFunction<Engines, String, @Nullable Engine> opener) {
     var engine = exists(location) ? opener.apply(engines, location.separateName()) : null;
     if (engine != null) {
@@ -78,7 +79,8 @@ final class SeparateEngines {
         "the database groups/%s is missing or empty".formatted(location.separateName()));
   }
 
-  /// An engine may be left from before the loss of the shared one, which had its marker.
+  /// Creates an empty engine, and first deletes an old one at this location. An old one may be left
+  /// if the shared engine, which had its marker, was lost.
   private Engine create(Location location) {
     if (exists(location)) {
       engines.delete(location.separateName());

@@ -24,7 +24,7 @@ import java.util.TreeMap;
 /// The next changes of the first pending delete in an engine, as a batch. The batch records the
 /// remaining keys, so the work continues after a crash, without the log.
 ///
-/// Nothing else may be written to the engine between the reading of a slice and its batch.
+/// Nothing else may be written to the engine between reading a slice and writing its batch.
 public final class DeleteSlice {
   private final EngineView engine;
   private final boolean isCompacted;
@@ -40,7 +40,7 @@ public final class DeleteSlice {
     this.engine = engine;
   }
 
-  /// @param state has a pending delete
+  /// @param state a state that has a pending delete
   /// @param size a slice has at least one key, even if that exceeds the size
   /// @param isCompacted whether a compaction has discarded the delete, and all changes before its
   ///   revision are purged. The slice then removes the deleted versions, and writes no history
@@ -94,7 +94,8 @@ public final class DeleteSlice {
       batch.remove(Family.IDX, Layout.newest(escaped));
       newest.put(key, new Change(key, version, keyValue, null, old.version()));
     }
-    // The purge has yet to visit a version of the same revision, to find the one that it replaced.
+    // A version from the delete's own revision is not discarded here. The purge has yet to visit
+    // it, to find the version that it replaced.
     if (isCompacted && old.version().mod() < delete.mod()) {
       discard(escaped, old.version(), isNewest);
     } else {
@@ -107,7 +108,7 @@ public final class DeleteSlice {
     }
     if (old.version().lease() != 0) {
       var attached = Layout.attached(old.version().lease(), key);
-      // A later put with the same lease has replaced the entry.
+      // The entry stays if a later put with the same lease has replaced it.
       if (isNewest
           || Objects.equals(
               Version.CODEC.encode(old.version()), engine.get(Family.META, attached))) {

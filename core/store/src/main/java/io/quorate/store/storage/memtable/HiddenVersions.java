@@ -12,15 +12,17 @@ import io.quorate.store.storage.mvcc.PendingDeletes;
 import java.util.ArrayList;
 import java.util.Collection;
 
-/// Completes the flush of a memtable beside pending deletes.
+/// Completes the batch of a memtable's flush while deletes are pending.
 ///
-/// A put of a deleted key creates the key anew, and knows no earlier version. But the engine may
-/// still have that version as the live one. It moves to the history here, where the delete finds
-/// it. The entry that attaches it to a lease stays until the delete is written.
+/// A put of a key that a pending delete hides creates the key anew, and knows no earlier version.
+/// But the engine may still have the earlier version as the live one. This class moves that version
+/// to the history, where the delete finds it. The entry that attaches it to a lease stays until the
+/// delete is written.
 final class HiddenVersions {
   private HiddenVersions() {}
 
-  /// Adds the memtable's pending deletes to its batch, and the hidden versions that it replaces.
+  /// Adds to a memtable's batch its pending deletes, and the moves of the hidden versions that its
+  /// puts replace.
   ///
   /// @param engine the state before the batch
   /// @return the last change of each key, with the version that it replaces in the engine

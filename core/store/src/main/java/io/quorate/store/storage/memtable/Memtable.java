@@ -46,7 +46,8 @@ public final class Memtable {
   /// The deletes that have become pending.
   private final List<PendingDelete> pendingDeletes = new ArrayList<>();
 
-  /// The ids that new leases have got while the keys of an ended one were being deleted.
+  /// The ids of new leases that were granted while the keys of an ended lease with the same id were
+  /// still being deleted.
   private final Set<Long> reusedLeases = new TreeSet<>();
 
   /// The feature level if it was raised; otherwise 0.

@@ -53,7 +53,7 @@ public final class MemtableFlusher {
   private final List<Waiter> waiters = new ArrayList<>();
   private final List<Runnable> roomWaiters = new ArrayList<>();
 
-  /// Each gets a snapshot of the engine with the active memtable.
+  /// The callbacks that each get a snapshot of the engine once the active memtable is flushed.
   private final List<Consumer<Engine.Snapshot>> snapshotTakers = new ArrayList<>();
 
   /// The number of the active memtable.
@@ -173,8 +173,8 @@ public final class MemtableFlusher {
   }
 
   /// Takes a snapshot that contains everything applied so far, and the command that is being
-  /// applied. It precedes all work that storage does because of a compaction by that command or a
-  /// later one.
+  /// applied. The snapshot is taken before the storage does any work for a compaction by that
+  /// command or a later one.
   ///
   /// @param taker runs on the loop, and has to close the snapshot
   public void takeSnapshot(Consumer<Engine.Snapshot> taker) {
@@ -279,8 +279,8 @@ public final class MemtableFlusher {
       if (waiter.memtable > number || (waiter.betweenEntries && !betweenEntries)) {
         return false;
       } else if (waiter.betweenEntries) {
-        // First those that wait for complete entries: the other actions may start a flush that ends
-        // within an entry.
+        // Those that wait for complete entries run first, because the other actions may start a
+        // flush that ends within an entry.
         due.addFirst(waiter);
       } else {
         due.addLast(waiter);

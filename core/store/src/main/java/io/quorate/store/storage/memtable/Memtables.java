@@ -36,8 +36,8 @@ public final class Memtables {
     this.room = budget.part();
   }
 
-  /// Whether they are below a size and within their share of the budget. Empty memtables always
-  /// are.
+  /// Whether the memtables are below a size and within their share of the budget. Empty memtables
+  /// always are.
   public boolean hasRoom(long maxBytes) {
     room.set(bytes());
     return bytes() < maxBytes && room.fits(0);

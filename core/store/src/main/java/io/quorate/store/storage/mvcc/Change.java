@@ -6,7 +6,8 @@ import org.jspecify.annotations.Nullable;
 /// One change of a key: a put or a delete.
 ///
 /// @param before the previous change of the key in the same memtable; null if this is the first
-/// @param superseded only for the first: the live version before it; null if there was none
+/// @param superseded only in the key's first change in the memtable: the live version before that
+///     change; null if there was none
 public record Change(
     Bytes key,
     Version version,
@@ -14,7 +15,7 @@ public record Change(
     @Nullable Change before,
     @Nullable Version superseded) {
 
-  /// The last of these changes up to a revision; null if there is none.
+  /// The last change up to a revision, among this one and its predecessors; null if there is none.
   public @Nullable Change upTo(long revision) {
     var change = this;
     while (change != null && change.version.mod() > revision) {
@@ -33,7 +34,7 @@ public record Change(
     return last == null || last.isDelete() ? null : last;
   }
 
-  /// The change that created this version; null if it is not one of these.
+  /// The change that created a version, among this one and its predecessors; null if there is none.
   public @Nullable Change of(Version sought) {
     var change = upTo(sought.mod());
     while (change != null

@@ -10,13 +10,15 @@ import org.jspecify.annotations.Nullable;
 /// @param escaped its key, as in `IDX`
 /// @param isInFile whether its value is in a file, and was not read
 public record ChangeHead(Bytes escaped, Version version, boolean isInFile) {
-  /// Enough for all but very long keys.
+  /// How many bytes of a stored change are read to find its key. That is enough for all but very
+  /// long keys.
   private static final int HEAD_BYTES = 512;
 
   /// The change at a cursor over `REV`. Of a value in a file, only the head is read.
   ///
-  /// No checksum covers a head, and a damaged key could make a purge delete the history of another
-  /// key. So the key counts only if its index has this change. Otherwise the whole value is read.
+  /// The checksum of a head cannot be verified, and a damaged key could make a purge delete the
+  /// history of another key. So the key in the head is trusted only if the index has this change
+  /// for it. Otherwise the whole value is read.
   ///
   /// @param index a cursor over `IDX`, which is moved
   public static ChangeHead at(EngineView.Cursor changes, EngineView.Cursor index) {

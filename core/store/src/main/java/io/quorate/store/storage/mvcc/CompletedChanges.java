@@ -17,7 +17,7 @@ final class CompletedChanges implements Keys.Changes {
   /// The keys of the first delete; null before its first change.
   private Keys.@Nullable Walk deleted;
 
-  /// Whether `stored` is at a change that has not had its turn.
+  /// Whether `stored` is at a change that has not been returned yet.
   private boolean isStoredWaiting;
 
   private boolean hasStoredEnded;

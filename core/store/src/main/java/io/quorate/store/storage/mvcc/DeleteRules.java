@@ -4,8 +4,8 @@ import io.quorate.base.FeatureLevel;
 
 /// How a write deletes many keys.
 ///
-/// @param isUnlimited whether the limits of a command spare the delete of a range. All replicas
-///   must agree on this
+/// @param isUnlimited whether the delete of a range is exempt from the limits of a command. All
+///   replicas must agree on this
 /// @param slice a delete that does not fit into it becomes pending. This has no influence on the
 ///   result, so replicas may differ in it
 /// @param countsLeases whether the pending delete of a lease has to state the number of its keys

@@ -16,8 +16,8 @@ public class EngineKeys implements Keys {
   /// How many values are read together.
   private static final int VALUE_BATCH = 256;
 
-  /// How many entries of a key to step over before seeking the next key. A seek costs about ten
-  /// times as much as a step, but a key may have a million entries.
+  /// How many entries of a key a walk steps over before it seeks the next key. A seek costs about
+  /// ten times as much as a step, but a key may have a million entries.
   private static final int NEXTS_BEFORE_SEEK = 8;
 
   private final EngineView view;
@@ -124,7 +124,7 @@ public class EngineKeys implements Keys {
 
   /// The stored versions and deletes in a range: in key order, and the newest of each key first.
   ///
-  /// @param ofEachKey how many at most
+  /// @param ofEachKey the maximum number of versions per key
   /// @return null if their keys exceed `maxBytes`
   public @Nullable List<Found> versions(KeyRange range, int ofEachKey, long maxBytes) {
     var versions = new ArrayList<Found>();
@@ -249,8 +249,9 @@ public class EngineKeys implements Keys {
     return changes(from, 0);
   }
 
-  /// The same from a position within a revision. If that revision has a pending delete, its earlier
-  /// changes are included, because a position counts the keys of that delete.
+  /// Iterates over the changes from a position within a revision. If that revision has a pending
+  /// delete, the revision's earlier changes are included, because a position counts the keys of
+  /// that delete.
   public Changes changes(long from, int sub) {
     boolean isPending = pending.all().stream().anyMatch(delete -> delete.revision() == from);
     var first = Layout.revision(from, isPending ? 0 : sub);

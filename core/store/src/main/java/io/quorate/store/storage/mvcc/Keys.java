@@ -60,13 +60,13 @@ public interface Keys {
   /// The same for many versions, in their order.
   List<Bytes> keyValues(List<Found> found);
 
-  /// The same for one batch, whose values may be read straight into their places: see
-  /// [EngineView#getAll(Engine.Family, List, IntFunction)].
+  /// Reads the key-values of one batch. They may be read straight into buffers that the caller
+  /// provides: see [EngineView#getAll(Engine.Family, List, IntFunction)].
   default List<Bytes> keyValues(List<Found> found, IntFunction<Bytes> places) {
     return keyValues(found);
   }
 
-  /// Ends a short read at once if these values are too much for it.
+  /// Aborts a short read at once if reading these values would exceed its limit.
   default void expectValues(long count, long bytes) {}
 
   /// Iterates over all stored changes from a revision on, in order. They may include changes that a

@@ -132,8 +132,8 @@ public final class Layout {
     return zeros;
   }
 
-  /// The position of the next zero, or the length. A scan passes each byte of each key several
-  /// times, so this reads the array directly.
+  /// The position of the next zero, or the length. It reads the array directly for speed, because a
+  /// scan passes each byte of each key several times.
   private static int nextZero(Bytes bytes, int from) {
     var array = bytes.array();
     int end = bytes.offset() + bytes.length();

@@ -15,11 +15,12 @@ public final class LivePositions implements AutoCloseable {
 
   private static final int STEP_KEYS = 64;
 
-  /// With more slices, the scans would cost as much as the seeks.
+  /// With more slices than this, the scans would cost as much as the seeks, so no further scan
+  /// begins.
   private static final int MAX_SLICES = 16;
 
-  /// A position is one number: the distance of its revision from [#firstRevision], and these bits
-  /// for its place in the revision.
+  /// A position is packed into one number: the distance of its revision from [#firstRevision], and
+  /// this many low bits for its place within the revision.
   private static final int SUB_BITS = Integer.SIZE - 1;
 
   private final Keys keys;
@@ -97,7 +98,8 @@ public final class LivePositions implements AutoCloseable {
     }
   }
 
-  /// A full slice leaves its last quarter to the next one.
+  /// Adds a position. If the slice is then full, it drops its last quarter, which the next slice
+  /// will cover.
   private void add(long position) {
     positions[count++] = position;
     if (count == capacity) {

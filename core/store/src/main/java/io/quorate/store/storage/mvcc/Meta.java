@@ -28,7 +28,7 @@ public final class Meta {
   public record Revisions(long newest, long compacted, RevisionGap gap) {
     static final Revisions FIRST = new Revisions(1, -1);
 
-    /// Leaves out the gap.
+    /// A codec that leaves out the gap.
     public static final Codec<Revisions> CODEC =
         Codec.of(
             (revisions, out) -> {
@@ -37,7 +37,8 @@ public final class Meta {
             },
             in -> new Revisions(in.count(), in.varint()));
 
-    /// The gap follows only if there is one, so nothing else may follow.
+    /// A codec that appends the gap if there is one. The gap is optional, so no other field may
+    /// follow it.
     public static final Codec<Revisions> WITH_GAP_CODEC =
         Codec.of(
             (revisions, out) -> {
@@ -71,12 +72,14 @@ public final class Meta {
       return !gap.equals(RevisionGap.NONE);
     }
 
-    /// The same for a reader that knows no gaps: the history is compacted up to the end of the gap.
+    /// These revisions for a reader that knows no gaps: the history is compacted up to the end of
+    /// the gap.
     public Revisions withoutGap() {
       return new Revisions(newest, gap.floor() > 0 ? Math.max(compacted, gap.floor()) : compacted);
     }
 
-    /// Opens a gap after a revision. A store has one gap, so an older one is compacted.
+    /// Opens a gap after a revision. A store has only one gap, so the history is compacted up to
+    /// the end of an older gap.
     public Revisions openGapAfter(long last) {
       return withoutGap()
           .with(new RevisionGap(gap.isOpen() ? Math.min(gap.last(), last) : last, 0));
@@ -105,7 +108,8 @@ public final class Meta {
       return hasGap() ? Math.max(otherwise, FeatureLevel.REVISION_FLOOR.number()) : otherwise;
     }
 
-    /// Counts a number of writes back from the newest revision. The gap has no writes.
+    /// The revision that lies a number of writes before the newest one. The gap is skipped, because
+    /// it has no writes.
     public long before(long writes) {
       long revision = newest - writes;
       return revision < gap.floor() ? revision - (gap.floor() - gap.last()) : revision;
@@ -186,7 +190,7 @@ public final class Meta {
     return read(engine.durable(MetaKey.APPLIED.key()), APPLIED_CODEC, Durable.NOTHING);
   }
 
-  /// 0 if the store began empty.
+  /// Identifies the snapshot from which the store was restored; 0 if the store began empty.
   public static long origin(EngineView view) {
     return read(view.get(Family.META, MetaKey.ORIGIN.key()), NUMBER_CODEC, 0L);
   }
@@ -215,7 +219,7 @@ public final class Meta {
     return files;
   }
 
-  /// In the order of their numbers.
+  /// The stored pending deletes, in the order of their numbers.
   public static List<PendingDelete> pendingDeletes(EngineView view) {
     var deletes = new ArrayList<PendingDelete>();
     var stored = view.get(Family.META, MetaKey.PENDING_DELETE.with(0));
@@ -282,8 +286,8 @@ public final class Meta {
     }
   }
 
-  /// The store must have the level [FeatureLevel#ACCOUNTS]. An earlier version would write to it
-  /// without counting.
+  /// Stores the counted size. The store must have the level [FeatureLevel#ACCOUNTS], because an
+  /// earlier version would write to it without updating the count.
   public static void putCountedBytes(Batch batch, long bytes) {
     batch.put(Family.META, MetaKey.COUNTED_BYTES.key(), NUMBER_CODEC.encode(bytes));
   }

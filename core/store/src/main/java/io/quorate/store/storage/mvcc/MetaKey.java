@@ -8,7 +8,8 @@ import io.quorate.base.WireWriter;
 /// The first byte of each kind of key in the family `META`. The numbers must never change, and a
 /// new kind takes the next one.
 ///
-/// The rest of a key follows in parentheses. The package of a subject has the codecs of its values.
+/// In the comments below, the parentheses show the rest of the key. The codecs of the values are in
+/// the packages of their subjects.
 public enum MetaKey {
   /// The format version: 1, or 2 with a feature level.
   FORMAT(0x00),
@@ -25,23 +26,23 @@ public enum MetaKey {
   ATTACHED(0x07),
   /// (type, node id) An active alarm. The value is empty.
   ALARM(0x08),
-  /// The number of the snapshot from which the store was restored; absent if it began empty.
+  /// Identifies the snapshot from which the store was restored; absent if it began empty.
   ORIGIN(0x09),
-  /// Absent if it is 0.
+  /// The feature level; absent if it is 0.
   FEATURE_LEVEL(0x0A),
   /// (session id)
   SESSION(0x0B),
   /// (session id, number) The answer to a command of the session.
   ANSWER(0x0C),
-  /// The directory of groups; absent if there was never a group beside `default`.
+  /// The directory of groups; absent if there was never a group other than `default`.
   GROUPS(0x0D),
   /// (transaction id)
   TRANSACTION(0x0E),
-  /// Absent before the first change of members or of a protocol.
+  /// The cluster's plan; absent before the first change of members or of a protocol.
   PLAN(0x0F),
   /// (kind, name) A record about users and roles.
   AUTH(0x10),
-  /// (number) The numbers begin at 0 and have no gap.
+  /// (number) A pending delete. The numbers begin at 0 and have no gap.
   PENDING_DELETE(0x11),
   /// (number)
   VALUE_FILE(0x12),
@@ -52,7 +53,7 @@ public enum MetaKey {
   /// The count of ticks for long leases; absent if it is 0.
   LEASE_TICKS(0x15),
 
-  /// Absent unless the group follows an etcd, or has done so.
+  /// The state of a migration from etcd; absent unless the group follows an etcd, or has done so.
   FOLLOWING(0x16),
   /// Present if the group is a tree that has had a restricting ACL. The value is empty.
   RESTRICTED_TREE(0x17);

@@ -19,8 +19,9 @@ import java.util.List;
 ///   [io.quorate.base.FeatureLevel#FULL_DISKS]
 public record PendingDelete(
     long revision, int sub, int count, KeyRange range, long lease, boolean isLeaseReused) {
-  /// Counting the keys of a lease would delay all later commands. No other change of its revision
-  /// follows them, so their number is not needed.
+  /// The count of a lease's delete whose keys were not counted, because counting would delay all
+  /// later commands. The number is not needed, because no other change follows these keys in their
+  /// revision.
   public static final int UNCOUNTED = 0;
 
   static final Codec<PendingDelete> CODEC =
@@ -59,7 +60,8 @@ public record PendingDelete(
     return count != UNCOUNTED;
   }
 
-  /// Whether the key had this live version when it was deleted, unless an earlier delete did that.
+  /// Whether this delete removes this live version of a key, provided that no earlier delete has
+  /// removed it.
   boolean covers(Bytes key, Version version) {
     return (version.mod() < revision || (version.mod() == revision && version.sub() < sub))
         && !version.isDelete()

@@ -24,7 +24,7 @@ public record PendingDeletes(List<PendingDelete> all) {
     return NONE.plus(Meta.pendingDeletes(view));
   }
 
-  /// Adds the changes to a batch by which these deletes replace the stored ones.
+  /// Adds to a batch the changes that replace the stored deletes with these.
   public void store(PendingDeletes before, Batch batch) {
     var stored = before.all.reversed();
     var wanted = all.reversed(); // so the end of a delete changes no other number
@@ -46,7 +46,8 @@ public record PendingDeletes(List<PendingDelete> all) {
         : new PendingDeletes(Stream.concat(all.stream(), more.stream()).sorted(ORDER).toList());
   }
 
-  /// These deletes after new leases have got some ids. See [PendingDelete#isLeaseReused].
+  /// These deletes, with those marked whose lease id a new lease has reused. See
+  /// [PendingDelete#isLeaseReused].
   public PendingDeletes withReused(Set<Long> leases) {
     return leases.isEmpty()
         ? this
@@ -61,7 +62,7 @@ public record PendingDeletes(List<PendingDelete> all) {
     return new PendingDeletes(List.copyOf(all.subList(1, all.size())));
   }
 
-  /// Those that precede one of them.
+  /// The deletes that precede one of these deletes.
   public PendingDeletes before(PendingDelete delete) {
     return new PendingDeletes(all.subList(0, all.indexOf(delete)));
   }
@@ -98,7 +99,7 @@ public record PendingDeletes(List<PendingDelete> all) {
 
   /// Whether all stored keys of a range are deleted at a revision.
   ///
-  /// @param lastChange no live key of the range was changed later
+  /// @param lastChange a revision after which no live key of the range was changed
   public boolean hidesAll(KeyRange range, long lastChange, long revision) {
     return !isEmpty()
         && all.stream()

@@ -21,7 +21,7 @@ public final class RetainedChanges implements AutoCloseable {
     this(keys, keys.changes(from), revisions, removed, end);
   }
 
-  /// @param changes of these keys
+  /// @param changes an iterator over the stored changes of the same keys
   public RetainedChanges(
       Keys keys,
       Keys.Changes changes,
@@ -47,7 +47,7 @@ public final class RetainedChanges implements AutoCloseable {
 
   /// Like [#next()], with fewer seeks for a caller that passes the whole store.
   ///
-  /// @param live at the compacted revision
+  /// @param live the positions of the versions that were live at the compacted revision
   public boolean next(LivePositions live) {
     while (nextStored()) {
       boolean isCovered = !isRemoved && mod() < compacted && live.covers(mod(), sub());
@@ -59,7 +59,7 @@ public final class RetainedChanges implements AutoCloseable {
   }
 
   /// Moves to the next change, even if a compaction has discarded it. A caller that bounds its
-  /// steps needs this, because millions of those may follow each other.
+  /// steps needs this, because millions of discarded changes may follow each other.
   ///
   /// @return false at the end
   public boolean nextStored() {

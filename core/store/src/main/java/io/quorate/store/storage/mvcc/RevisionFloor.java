@@ -14,7 +14,8 @@ public final class RevisionFloor {
 
   private static final long TICKS_PER_MILLI = 100;
 
-  /// Lua's JSON library, as in APISIX, prints only 14 digits.
+  /// The floor must stay below this limit, because Lua's JSON library, as used in APISIX, prints
+  /// only 14 digits.
   private static final long LIMIT = 100_000_000_000_000L;
 
   private RevisionFloor() {}

@@ -7,7 +7,7 @@ import io.quorate.base.Codec;
 ///
 /// @param last the last revision that certainly means the same as before the restore
 /// @param floor the first revision after the gap. It is 0 while the gap is open: the hosts of a new
-///   cluster restore separately, so they get the [RevisionFloor] from their log
+///   cluster restore separately, so they must get the [RevisionFloor] from their log
 public record RevisionGap(long last, long floor) {
   public static final RevisionGap NONE = new RevisionGap(0, 0);
 

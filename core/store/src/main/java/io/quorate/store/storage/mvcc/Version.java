@@ -14,7 +14,8 @@ import io.quorate.store.storage.engine.EngineException;
 /// @param lease id of the attached lease, or 0
 /// @param size length of the encoded `mvccpb.KeyValue`, so that it is known before reading it
 public record Version(long mod, int sub, long create, long version, long lease, int size) {
-  /// What a version counts for its entries in the engine, beside its key and value.
+  /// The fixed size that is counted for a version's entries in the engine, in addition to its key
+  /// and value.
   public static final int OVERHEAD = 64;
 
   /// A version whose size is not known yet.

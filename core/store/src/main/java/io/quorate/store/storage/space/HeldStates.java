@@ -8,19 +8,21 @@ import java.util.List;
 /// Limits the disk space of the old states that a store keeps for clients. Such a state keeps the
 /// versions that are purged after it was taken.
 ///
-/// Together they may keep as much as the quota, and at most as much as the disk still has room for.
-/// The quota never ends the only state, because that keeps no more than the store had then.
+/// Together the states may keep as much as the quota, and at most as much as the disk still has
+/// room for. A single state is never ended because of the quota, since it keeps no more than the
+/// store had when it was taken.
 ///
-/// Belongs to the loop.
+/// Only the node loop may use it.
 public final class HeldStates {
-  /// What a state is held for. The first kind is given up first.
+  /// What a state is held for. States are given up in the order of these constants.
   public enum Use {
     WATCH,
     READ,
     BACKUP
   }
 
-  /// A disk without room may lose this fraction of its reserve while a state is held.
+  /// While a state is held, the free space of a disk without room may shrink by the reserve divided
+  /// by this number.
   private static final int RESERVE_PART = 4;
 
   /// One state, with the sizes at the time when it was taken.
@@ -70,7 +72,7 @@ public final class HeldStates {
   /// @param slackBytes the dead space in files of values that does not count
   public void limit(long quotaBytes, long slackBytes) {
     // A state also keeps the files that were replaced by a rewrite. Only a later measurement shows
-    // what the end of a state has freed of them.
+    // how many of them the end of a state has freed, so just one state is given up here.
     if (isTooMuch(account.sizes().held() - slackBytes, quotaBytes)) {
       giveUpOne();
     }
@@ -88,8 +90,8 @@ public final class HeldStates {
             || (holds.size() > 1 && quotaBytes >= 0 && bytes > quotaBytes));
   }
 
-  /// At least the size of the purged versions that the states keep. Each version counts for the
-  /// last state before its purge.
+  /// An upper bound for the size of the purged versions that the states keep. Each version counts
+  /// for the last state that was taken before its purge.
   private long keptBytes() {
     long bytes = 0;
     long purged = account.sizes().purged();
@@ -100,8 +102,9 @@ public final class HeldStates {
     return bytes;
   }
 
-  /// Small groups share an engine, so a state may also keep the versions of other groups. No size
-  /// of this store shows that.
+  /// Whether a disk without room has lost too much free space since the oldest state was taken.
+  /// Small groups share an engine, so a state may also keep the versions of other groups, and the
+  /// sizes of this store do not show that.
   private boolean isDiskFilling() {
     return !holds.isEmpty()
         && !disk.hasRoom()

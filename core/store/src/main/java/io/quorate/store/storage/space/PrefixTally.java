@@ -24,8 +24,8 @@ public final class PrefixTally {
     }
   }
 
-  /// Both lists begin with the largest prefix. They lack a prefix whose versions all have the same
-  /// longer one.
+  /// Both lists begin with the largest prefix. They omit a prefix if all its versions share one
+  /// longer prefix.
   ///
   /// @param byKeys lacks the prefixes with fewer than two keys
   public record Result(Size total, List<Size> byBytes, List<Size> byKeys) {}
@@ -115,7 +115,8 @@ public final class PrefixTally {
     parent.historyBytes += closed.historyBytes;
     var size = closed.size();
     parent.lastChildBytes = size.bytes();
-    // Otherwise it would only repeat the row of its single child.
+    // A prefix is listed only if it is larger than its last child. Otherwise it would just repeat
+    // the row of its single child.
     if (size.bytes() > closed.lastChildBytes) {
       rank(size, byBytes);
       if (size.keys > 1) {

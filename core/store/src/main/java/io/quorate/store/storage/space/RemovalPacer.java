@@ -15,11 +15,12 @@ import java.util.Map;
 /// Keeps the removal of old versions from filling a disk that has no room.
 ///
 /// An engine first writes a marker with the key of each removed entry, so the removal of long keys
-/// takes as much space as they do. On such a disk, the removal therefore goes in *rounds*. When its
-/// markers have used up their grant, it pauses, and the engine rewrites the keys that the round has
-/// touched. That frees both the markers and the entries.
+/// takes as much space as they do. On such a disk, the removal therefore goes in *rounds*. When the
+/// markers have used up the disk space that is granted to them, the removal pauses, and the engine
+/// rewrites the keys that the round has touched. That frees both the markers and the entries.
 public final class RemovalPacer {
-  /// The keys of one step take at most this fraction of the group's share of the grant.
+  /// The keys of one step take at most the group's share of the space for markers, divided by this
+  /// number.
   private static final int STEP_PART = 4;
 
   /// A round frees nothing while a long read keeps the old files. The removal then waits for the
@@ -46,7 +47,7 @@ public final class RemovalPacer {
   private long markerBytes;
   private long freeBeforeRound;
 
-  /// The spans that the engine is rewriting.
+  /// The number of spans that the engine is rewriting.
   private int rewrites;
 
   private int pauseTicks = MIN_PAUSE_TICKS;
@@ -95,7 +96,8 @@ public final class RemovalPacer {
     markerBytes = 0;
   }
 
-  /// The keys of `REV` are short, and may be scattered over all its files. So it is not rewritten.
+  /// Counts the marker of a removal, and extends the span to rewrite. `REV` is not rewritten,
+  /// because its keys are short, and may be scattered over all its files.
   private void add(Batch.Operation removal) {
     markerBytes += removal.key().length();
     if (removal.family() != Family.REV) {
@@ -103,7 +105,8 @@ public final class RemovalPacer {
     }
   }
 
-  /// After a failed rewrite, the pause grows as after one that frees nothing.
+  /// Starts the rewrite of a span. A failure is treated like a rewrite that frees nothing: the
+  /// pause grows.
   private void rewrite(Span span) {
     rewrites++;
     var end = span.last.concat(Bytes.of(new byte[1]));

@@ -14,7 +14,7 @@ public final class SpaceAccount {
   ///
   /// @param counted meaningless unless `isCounted`
   /// @param onDisk with dead space, and with `held`
-  /// @param held dead files that wait for the end of a read
+  /// @param held the size of obsolete files that are kept until a read ends
   /// @param live `onDisk` without the dead space that the engine reports
   /// @param changed the counted size of all versions that were written or purged since the opening
   /// @param purged the part of `changed` that was purged

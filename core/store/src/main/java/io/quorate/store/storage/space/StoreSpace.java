@@ -34,7 +34,8 @@ public final class StoreSpace {
     this.leaseBytes = leaseBytes;
   }
 
-  /// Whether the versions of an earlier release are counted.
+  /// Whether the counted size is complete. It is not until the versions that an earlier release has
+  /// written are counted.
   public boolean isCounted() {
     return account.sizes().isCounted();
   }
@@ -69,10 +70,10 @@ public final class StoreSpace {
   }
 
   /// The space that is worth reclaiming; 0 unless the store takes more than twice its counted size
-  /// and `slackBytes`.
+  /// plus `slackBytes`.
   ///
-  /// Long keys take more space than they count. So the store must also have changed in proportion
-  /// to its size, or it would be rewritten again and again.
+  /// Long keys take more space than their counted size. So the store must also have changed in
+  /// proportion to its size, or it would be rewritten again and again.
   public long deadBytes(long slackBytes) {
     var sizes = account.sizes();
     long counted = sizes.counted() + leaseBytes.getAsLong();
@@ -84,7 +85,7 @@ public final class StoreSpace {
   }
 
   /// The counted size of the versions that were purged since space was last reclaimed; 0 unless it
-  /// is more than a sixteenth of the store and `slackBytes`. On a disk without room, that is worth
+  /// is more than a sixteenth of the store plus `slackBytes`. On a disk without room, that is worth
   /// a rewrite.
   public long purgedBytes(long slackBytes) {
     var sizes = account.sizes();

@@ -28,7 +28,8 @@ final class CachedSpan {
   /// How many of those versions keep their values.
   private static final int VALUES = 2;
 
-  /// Larger values are read from the engine, where the lookup costs little beside the copy.
+  /// Larger values are not cached. They are read from the engine, where the lookup costs little
+  /// compared with copying them.
   static final int MAX_VALUE_BYTES = 1 << 10;
 
   /// A span with very long keys is not cached.
@@ -40,7 +41,8 @@ final class CachedSpan {
   /// A span leaves the cache after this many minutes or merges without a read.
   private static final int MAX_AGE = 8;
 
-  /// All states of a span share their age.
+  /// The minutes and merges since the last read. All successive instances of a cached span share
+  /// this counter.
   private static final class Age {
     private volatile int value;
   }
@@ -62,7 +64,7 @@ final class CachedSpan {
   }
 
   /// @param versions in key order, and the newest version of each key first. If a key has more than
-  ///   [#VERSIONS], at least one further version must show that
+  ///   [#VERSIONS], the list must contain at least one further version, to show that
   /// @param compacted no read needs an earlier revision
   static CachedSpan of(List<Found> versions, long compacted) {
     return merged(versions, compacted, new Age());
@@ -108,7 +110,8 @@ final class CachedSpan {
     return next.bytes > MAX_BYTES ? null : next;
   }
 
-  /// Counts a minute or a merge. A read at the same time may be missed, which costs only a scan.
+  /// Counts a minute or a merge, and returns whether the span stays cached. A concurrent read may
+  /// fail to reset the age, which costs only a scan.
   boolean staysAfterAging() {
     int older = age.value + 1;
     age.value = older;

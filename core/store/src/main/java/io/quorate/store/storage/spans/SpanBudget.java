@@ -16,8 +16,8 @@ public final class SpanBudget {
     usedBytes += bytes;
   }
 
-  /// Whether a store may cache further spans. It leaves a part to other groups, and to the changes
-  /// of its own spans.
+  /// Whether a store may cache further spans. A store leaves a part of the budget free for other
+  /// groups, and for the changes of its own spans.
   synchronized boolean admitsMore(long ownBytes) {
     return ownBytes < 3 * (capacityBytes - usedBytes);
   }

@@ -10,8 +10,8 @@ import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
 
-/// Takes the spans of a store to the receiver of its image, which then needs no scan before it can
-/// count keys. Each span is written as its first key and its [Summary].
+/// Transfers the spans of a store to the receiver of its image, which then needs no scan before it
+/// can count keys. Each span is written as its first key and its [Summary].
 public final class SpanCopy {
   private SpanCopy() {}
 
@@ -45,7 +45,7 @@ public final class SpanCopy {
 
   /// Collects what a [Writer] has written.
   public static final class Reader {
-    /// The last one has an open end.
+    /// The spans so far. The last one has an open end.
     private final List<Span> spans = new ArrayList<>();
 
     /// @throws MalformedException if the span does not follow the one before

@@ -89,8 +89,8 @@ public final class SpanScanner extends BackgroundJob {
     return summary.weight() > 2L * spanKeys;
   }
 
-  /// Merges pairs only. A scan still passes the engine's tombstones of purged keys for a while, so
-  /// spans must not grow at once.
+  /// Merges small neighbouring spans, but only in pairs. Spans must grow slowly, because a scan
+  /// still passes the engine's tombstones of purged keys for a while.
   private void merge(long compaction) {
     spans.onCompaction(compaction);
     var result = new ArrayList<Span>();

@@ -16,7 +16,7 @@ public final class SpannedKeys extends EngineKeys {
   /// Scanning this many spans is cheaper than remembering a count or tightening bounds.
   private static final int FEW_SPANS = 3;
 
-  /// This many cached keys take as long as a step of a cursor.
+  /// Reading this many cached keys takes as long as a step of a cursor.
   private static final int CACHED_KEYS_PER_STEP = 4;
 
   /// Guides a walk to the keys that a read needs.
@@ -79,8 +79,9 @@ public final class SpannedKeys extends EngineKeys {
     this.spans = spans;
   }
 
-  /// The tree may know slices of the delete that the snapshot lacks. So it tells nothing about
-  /// spans that have changed at the delete's revision.
+  /// The same keys without a pending delete and those after it. The tree may already include slices
+  /// of the delete that the snapshot lacks. So it is not trusted for spans that have changed at the
+  /// delete's revision.
   @Override
   protected EngineKeys before(PendingDelete delete) {
     var earlier =
@@ -139,7 +140,7 @@ public final class SpannedKeys extends EngineKeys {
 
   /// The keys of a range are about to be read. A short read ends here if they are too many.
   ///
-  /// @param limit how many of them at most
+  /// @param limit the maximum number of keys that will be read
   public void expectKeys(KeyRange range, long revision, long limit, boolean withValues) {
     if (snapshot instanceof LimitedView limited) {
       limited.expectKeys(
@@ -202,7 +203,8 @@ public final class SpannedKeys extends EngineKeys {
     }
   }
 
-  /// Whether the summary counts the live keys at a revision. It knows no pending delete.
+  /// Whether the summary counts the live keys at a revision. A summary does not account for pending
+  /// deletes.
   private boolean isExact(SpanTree part, long revision) {
     return part.summary().isExactAt(revision) && !pending().mayHide(part.keys(), revision);
   }

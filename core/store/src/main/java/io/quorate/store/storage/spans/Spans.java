@@ -20,11 +20,11 @@ import org.jspecify.annotations.Nullable;
 /// A flush reaches the spans before it reaches the engine. So spans that are taken after a snapshot
 /// of the engine know all of its changes, and perhaps later ones.
 public final class Spans {
-  /// The spans now, and before the last flush. The latter spare a snapshot from scanning the spans
-  /// that a concurrent flush changes.
+  /// The current spans, and the spans before the last flush. With the latter, an older snapshot
+  /// need not scan the spans that a concurrent flush changes.
   ///
   /// @param revision the store's revision after the last flush
-  /// @param revisionBefore the same before it
+  /// @param revisionBefore the store's revision before the last flush
   private record State(SpanTree tree, long revision, SpanTree before, long revisionBefore) {}
 
   private final RecentCounts counts = new RecentCounts();
@@ -101,7 +101,8 @@ public final class Spans {
     return state.tree.liveWithin(range) > keys;
   }
 
-  /// Is called when a revision may have got further changes since it was read.
+  /// Drops the remembered counts. Call it when a revision may have got further changes since it was
+  /// counted.
   public void forgetCounts() {
     counts.clear();
   }
@@ -122,7 +123,7 @@ public final class Spans {
 
   // Cached spans
 
-  /// No span is cached without a budget.
+  /// Sets the memory budget. Without one, no span is cached.
   public synchronized void useBudget(SpanBudget other) {
     budget.add(-budgetedBytes);
     budget = other;
