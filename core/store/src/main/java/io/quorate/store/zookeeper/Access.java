@@ -11,18 +11,20 @@ import java.util.regex.Pattern;
 
 /// What the identities of a connection allow.
 public record Access(List<Identity> identities) {
-  /// Each write of a znode or of its children stores the ACL again.
+  /// The size limit of an ACL. It is small, because each write of a znode or of its children stores
+  /// the ACL again.
   public static final int MAX_ACL_BYTES = 2 << 10;
 
   private static final Bytes HIDDEN_HASH = Bytes.utf8(":x");
 
-  /// Matches each entry with the scheme `sasl`.
+  /// The SASL superuser, who matches each ACL entry with the scheme `sasl`.
   private static final Identity SASL_SUPER = new Identity(Identity.SASL, Bytes.utf8("super"));
 
   private static final List<Bytes> PROVED = List.of(Identity.DIGEST, Identity.SASL, Identity.X509);
   private static final Pattern PRINCIPAL = Pattern.compile("[^@]*|[^/@]*(/[^/@]*)?@[^/@]*");
 
-  /// Checks only the first attribute. The JDK's parser may differ between the nodes' versions.
+  /// Matches an X.509 subject, but checks only its first attribute. The JDK's parser is not used,
+  /// because it may differ between the nodes' versions.
   private static final Pattern SUBJECT =
       Pattern.compile(
           "(?is)|\\s*(CN|C|L|S|ST|O|OU|T|IP|STREET|DC|DNQ|DNQUALIFIER|SURNAME|GIVENNAME|INITIALS"

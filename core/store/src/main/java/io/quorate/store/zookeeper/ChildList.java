@@ -6,9 +6,9 @@ import io.quorate.store.zookeeper.wire.Jute;
 import java.util.ArrayDeque;
 import java.util.SortedMap;
 
-/// The children of a znode. The list holds in each state in which the znode has this `pzxid`.
+/// The children of a znode. The list is valid in each state in which the znode has this `pzxid`.
 ///
-/// @param names as a reply has them, in the order of their bytes
+/// @param names the names in the encoding of a reply, sorted as bytes
 public record ChildList(Bytes parent, long pzxid, Bytes names) {
   /// The list after some children were created or deleted.
   ///

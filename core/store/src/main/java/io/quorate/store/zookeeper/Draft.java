@@ -19,7 +19,7 @@ final class Draft extends TreeView {
 
   private final KvWrites writes;
 
-  /// Null for a deleted key.
+  /// The new value of each changed key; null for a deleted key.
   private final Map<Bytes, @Nullable Put> changed = new LinkedHashMap<>();
 
   private final List<TreeChange> changes = new ArrayList<>();
@@ -61,7 +61,8 @@ final class Draft extends TreeView {
     reportIfRestricted(path, znode);
   }
 
-  /// It also gets a znode that loses its ACL, which an import or an older version may have written.
+  /// Reports a znode whose ACL restricts access. This is also called for a znode that loses its
+  /// ACL, because an import or an older version may have written that ACL without a report.
   void reportIfRestricted(Bytes path, Znode znode) {
     if (!znode.acl().equals(Acl.OPEN)
         && RestrictionScan.restricts(TreeKeys.stat(path), znode.acl())) {
@@ -98,7 +99,8 @@ final class Draft extends TreeView {
     countChild(path, parent, -1);
   }
 
-  /// Deletes a znode for the tree itself, so no ACL applies. A damaged znode is skipped.
+  /// Deletes a znode on behalf of the tree itself, not of a client, so no ACL applies. A damaged
+  /// znode is skipped.
   void discard(Bytes path) {
     try {
       delete(path, get(path), get(ZnodePaths.parent(path)));

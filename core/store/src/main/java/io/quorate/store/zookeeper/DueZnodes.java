@@ -11,8 +11,9 @@ import org.jspecify.annotations.Nullable;
 /// Finds the containers and the znodes with a TTL that a sweep deletes, one page at a time.
 ///
 /// @param from the first path to look at
-/// @param arrivals by revision: a time before which this node has not applied it, nor a later one.
-///   A TTL does not begin earlier, even if a slow clock has set the znode's `mtime`
+/// @param arrivals for some revisions, a lower bound for the time at which this node applied that
+///   revision and all later ones. A TTL does not begin before that time, even if a slow clock has
+///   set the znode's `mtime`
 public record DueZnodes(Bytes from, long nowMillis, NavigableMap<Long, Long> arrivals)
     implements Query<DueZnodes.Page> {
   private static final int PAGE_ZNODES = 500;

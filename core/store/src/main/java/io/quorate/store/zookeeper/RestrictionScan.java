@@ -16,7 +16,8 @@ public record RestrictionScan() implements Query<Boolean> {
   private static final Bytes STATS = TreeKeys.stat(ZnodePaths.ROOT);
   private static final Bytes CONFIG = TreeKeys.stat(BuiltIn.CONFIG);
 
-  /// The znode `config` of each tree is read-only, but holds no data of clients.
+  /// Whether an ACL denies something to somebody. The znode `config` does not count: it is
+  /// read-only in each tree, but holds no data of clients.
   static boolean restricts(Bytes statKey, Acl acl) {
     return !acl.equals(Acl.OPEN)
         && !statKey.equals(CONFIG)

@@ -88,7 +88,8 @@ public final class Tree implements Subject.Digested {
     return wasRestricted;
   }
 
-  /// It writes nothing for other trees, so that nodes of mixed versions get the same digest.
+  /// Writes the flag for the digest only if it is set, so that nodes of mixed versions get the same
+  /// digest for an unrestricted tree.
   @Override
   public void write(WireWriter out) {
     if (wasRestricted) {
@@ -172,7 +173,7 @@ public final class Tree implements Subject.Digested {
     return connect(reconnect.session(), session.reconnected(nextHash), new Draft(writes));
   }
 
-  /// The response is the session.
+  /// Commits a session with its new connection. The response is the encoded session.
   private Outcome connect(long id, TreeSession session, Draft draft) {
     draft.putSession(id, session);
     draft.report(new TreeChange.Reconnection(id, session.connection()));
@@ -191,7 +192,7 @@ public final class Tree implements Subject.Digested {
     return session != null && session.connection() == command.connection();
   }
 
-  /// The response has the frames of the replies.
+  /// Applies the writes of a connection. The response has the frames of the replies.
   ///
   /// @param hasSpace false under the alarm `NOSPACE`
   private Outcome write(TreeCommand.Writes command, boolean hasSpace) {

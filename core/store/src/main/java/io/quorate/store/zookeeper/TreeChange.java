@@ -6,8 +6,8 @@ import io.quorate.store.zookeeper.wire.EventType;
 import java.util.SortedMap;
 import java.util.function.Consumer;
 
-/// What a command has done in a tree. The changed keys would not tell: they hide a znode that one
-/// multi creates and deletes.
+/// What a command has done in a tree. The changed keys alone would not show that: they hide a znode
+/// that one multi both creates and deletes.
 public sealed interface TreeChange {
   /// @param acl the ACL of the znode. A watcher needs its permission to read
   /// @param dataBytes the size of the znode's data

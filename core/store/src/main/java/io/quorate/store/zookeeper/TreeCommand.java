@@ -13,7 +13,8 @@ import java.util.List;
 
 /// The commands of a tree, which need [io.quorate.base.FeatureLevel#TREES]. [Tree] applies them.
 ///
-/// They name no leases, because their senders may write the whole group.
+/// They declare no leases for the check of permissions, because their senders may write the whole
+/// group.
 public sealed interface TreeCommand extends Action.Writing {
   Command command();
 
@@ -79,8 +80,8 @@ public sealed interface TreeCommand extends Action.Writing {
   }
 
   /// Consecutive writes of a connection. From [io.quorate.base.FeatureLevel#REVISION_FLOOR] on,
-  /// small reads may stand between them, so that each write need not wait for a commit of its own.
-  /// The command ends before a read that would make its replies too large.
+  /// small reads may be included between them, so that the writes around a read need no separate
+  /// commits. The command ends before a read that would make its replies too large.
   ///
   /// @param timeMillis the wall clock of the node that proposes them
   /// @param hasSpace false if that node has found the group or a disk full
@@ -96,8 +97,8 @@ public sealed interface TreeCommand extends Action.Writing {
     /// The most bytes of data that the reads of a command return.
     public static final int READ_BYTES = 256 << 10;
 
-    /// Whether a read may stand between writes. One that sets a watch may not, because its node
-    /// would have to order the events of the later writes behind its reply.
+    /// Whether a read may be included between writes. A read that sets a watch may not, because its
+    /// node would have to order the events of the later writes after its reply.
     public static boolean mayInclude(Operation read) {
       return (read instanceof Operation.GetData get && !get.watches())
           || (read instanceof Operation.Exists exists && !exists.watches());

@@ -33,8 +33,8 @@ public final class TreeKeys {
 
   private TreeKeys() {}
 
-  /// The path or prefix to whose size a key adds. A stat key adds to its parent's prefix, such as
-  /// `/a/`, because it sorts apart from the other keys of its znode.
+  /// The path or prefix towards whose size a key counts. A stat key counts towards its parent's
+  /// prefix, such as `/a/`, because it does not sort next to the other keys of its znode.
   ///
   /// @param rest a key without its head, see [#HEADS]
   public static Bytes countedFor(Bytes rest) {
@@ -42,7 +42,8 @@ public final class TreeKeys {
     return slash > 0 && rest.at(slash - 1) == '/' ? rest.slice(0, slash) : rest;
   }
 
-  /// Different paths have different keys only if they are valid.
+  /// The stat key of a path. Different paths are guaranteed to have different keys only if they are
+  /// valid.
   public static Bytes stat(Bytes path) {
     int slash = ZnodePaths.lastSlash(path);
     if (slash < 0 || path.equals(ZnodePaths.ROOT)) {

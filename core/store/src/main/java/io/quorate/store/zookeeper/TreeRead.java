@@ -33,7 +33,8 @@ public record TreeRead(
   /// The most bytes in a reply that ZooKeeper's Java client takes by default.
   public static final int USUAL_CLIENT_BYTES = (1 << 20) - 1;
 
-  /// What a reply to `getData` has beside the data: its header, their length, and the `Stat`.
+  /// The size of a reply to `getData` without the data: its header, the length of the data, and the
+  /// `Stat`.
   public static final int DATA_REPLY_OVERHEAD = 88;
 
   /// A reply about one znode that is larger than [#USUAL_CLIENT_BYTES].
@@ -45,7 +46,7 @@ public record TreeRead(
   /// @param answered how many of the requests have their reply
   /// @param lastZxid the zxid of the last of these replies
   /// @param frames the replies, and the events that `setWatches` has fired
-  /// @param watches begin at the revision
+  /// @param watches the watches that the requests set. They begin at the revision
   /// @param scanned the lists of children that were read from the state
   /// @param outdated a known list that has changed. Its request has no reply yet
   public record Result(
@@ -69,7 +70,7 @@ public record TreeRead(
     return keys;
   }
 
-  /// @return false if the read is not for the loop
+  /// @return false if the read must not run on the loop, because it may scan
   private boolean addKeys(Operation.Read read, List<Bytes> keys) {
     return switch (read) {
       case Operation.GetChildren get when !known.containsKey(get.path()) -> false;

@@ -9,7 +9,8 @@ import io.quorate.base.Codec;
 /// @param pathBytes the total length of the paths of its ephemerals
 public record TreeSession(
     int timeoutMillis, Bytes passwordHash, long connection, int ephemerals, long pathBytes) {
-  /// The end of a session deletes all its ephemerals in one revision, which has to fit into memory.
+  /// The limit for a session's ephemerals. The end of a session deletes all of them in one
+  /// revision, which has to fit into memory.
   static final int MAX_EPHEMERALS = 20_000;
 
   static final long MAX_PATH_BYTES = 4 << 20;

@@ -17,7 +17,7 @@ public record Znode(
     Children children,
     Acl acl,
     int aversion) {
-  /// Numbers must never change.
+  /// The kinds of znodes. Their numbers are stored, so they must never change.
   public enum Kind {
     PERSISTENT(0),
     EPHEMERAL(1),
@@ -49,7 +49,7 @@ public record Znode(
     public static final long MAX_TTL_MILLIS = (1L << 40) - 1;
   }
 
-  /// What setting the data changes.
+  /// The fields that change when the data are set.
   ///
   /// @param length -1 if the data are null
   public record Content(long mzxid, long mtime, int version, int length) {
@@ -58,7 +58,7 @@ public record Znode(
     }
   }
 
-  /// What creating or deleting a child changes.
+  /// The fields that change when a child is created or deleted.
   ///
   /// @param made the number of children that were ever created. It numbers sequential znodes
   public record Children(long pzxid, int made, int count) {}

@@ -58,7 +58,8 @@ final class ZnodeReads {
       answered++;
       if (packet.operation() instanceof Operation.SetWatches earlier) {
         restore(earlier);
-        // A higher zxid would hide events from the next request of this kind.
+        // The reply repeats the last zxid. With a higher one, the client's next `setWatches` would
+        // miss events.
         Replies.empty(packet.xid(), zxid, ErrorCode.OK, out);
       } else {
         zxid = revision;
@@ -220,7 +221,7 @@ final class ZnodeReads {
   }
 
   /// Sets the watches of an earlier connection. Those whose event has happened fire instead. The
-  /// znodes themselves tell, so this needs no history.
+  /// current znodes show which events have happened, so this needs no history.
   private void restore(Operation.SetWatches earlier) {
     long seen = earlier.zxid();
     for (var path : earlier.data()) {

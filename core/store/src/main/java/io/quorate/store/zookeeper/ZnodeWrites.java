@@ -261,7 +261,7 @@ final class ZnodeWrites {
     check(expected == Operation.ANY_VERSION || expected == present, ErrorCode.BAD_VERSION);
   }
 
-  /// Counting skips the version that matches any.
+  /// Checks the expected version, and returns the next one. It skips -1, which matches any version.
   private static int nextVersion(int expected, int present) throws TreeException {
     requireVersion(expected, present);
     return present + 1 == Operation.ANY_VERSION ? 0 : present + 1;

@@ -6,8 +6,8 @@ import org.jspecify.annotations.Nullable;
 /// What is known about the keys of a span.
 ///
 /// @param live the number of live keys
-/// @param weight at least the number of keys that a scan passes, including deleted ones. For
-///   several spans, the largest of their weights
+/// @param weight an upper bound for the number of keys that a scan passes, including deleted ones.
+///   For several spans, the largest of their weights
 /// @param stableSince no key was created or deleted after this revision
 /// @param create bounds of the revisions that created the live keys
 /// @param mod bounds of the revisions that last changed them

@@ -11,8 +11,8 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Copies the live values of a file to another one, in steps. After a crash, it starts again and
-/// finds the copied values dead.
+/// Copies the live values of a file to another one, in steps. After a crash it starts again, and
+/// skips the values that it has already copied, because they are dead in the old file.
 ///
 /// It walks over the file's records. If a damaged length ends that walk, it searches all of `REV`
 /// for the remaining pointers. So only the damage of a live value stops the node.

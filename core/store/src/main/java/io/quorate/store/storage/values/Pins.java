@@ -9,11 +9,12 @@ import java.util.Set;
 /// Keeps a file until all reads that may have a pointer to it have ended.
 ///
 /// A read can have pointers only to files that were live at its start or later. A read of a fixed
-/// state has none to files that were created later, so it keeps at most what the store had then.
+/// state has no pointers to files that were created later, so it keeps at most the files that the
+/// store had at that time.
 final class Pins {
   /// A read that is under way.
   final class Pin {
-    /// How many retirements came before it.
+    /// The number of retirements before the read began.
     private final long begunAt;
 
     private long lastFile = Long.MAX_VALUE;
@@ -22,7 +23,8 @@ final class Pins {
       this.begunAt = begunAt;
     }
 
-    /// The read has fixed its state, which points to no file with a higher number.
+    /// Limits the pin to the files up to a number, because the read has fixed its state, which
+    /// points to no later file.
     void limitTo(long file) {
       synchronized (Pins.this) {
         lastFile = file;
@@ -52,14 +54,15 @@ final class Pins {
     return pin;
   }
 
-  /// @param files their lengths by number. No read that begins from now on finds a pointer to them
+  /// @param files the lengths of the retired files, by number. A read that begins after this call
+  ///     finds no pointer to them
   synchronized void retire(Map<Long, Long> files) {
     files.forEach((file, bytes) -> retired.add(new Retired(file, bytes, retirements)));
     retirements++;
     mayHaveFreeFiles = true;
   }
 
-  /// Whether [#takeFreeFiles] is worth a call.
+  /// Whether [#takeFreeFiles] may return a file.
   synchronized boolean mayHaveFreeFiles() {
     return mayHaveFreeFiles;
   }

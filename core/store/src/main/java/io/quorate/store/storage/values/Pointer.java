@@ -17,7 +17,7 @@ record Pointer(long file, long position, int length) {
   private static final int MAX_LENGTH = 32;
   private static final int CREATION = 1;
 
-  /// Decodes an entry of `REV`; null if it is missing or the value itself.
+  /// Decodes an entry of `REV`; null if the entry is missing, or holds the value itself.
   static @Nullable Pointer in(@Nullable Bytes stored) {
     return stored != null && isPointer(stored) ? decode(new WireReader(stored.from(1))) : null;
   }
@@ -65,14 +65,15 @@ record Pointer(long file, long position, int length) {
     return folder.read(ValueFiles.nameOf(file), position + Records.HEAD, bytes);
   }
 
-  /// @param place for the value. Unless it has the right length, the value gets a new array
+  /// @param place the buffer for the value. Unless it has the right length, the value gets a new
+  ///     array
   Folder.Extent extent(Bytes place) {
     var body =
         place.length() == valueLength() ? place : Bytes.of(new byte[Math.max(0, valueLength())]);
     return new Folder.Extent(ValueFiles.nameOf(file), position, Records.HEAD, body);
   }
 
-  /// @throws EngineException if this place does not have the key's value intact
+  /// @throws EngineException if the record is damaged, or belongs to another key
   Bytes read(Bytes key, Folder folder) {
     var value = Records.intactValue(folder.read(ValueFiles.nameOf(file), position, length), key);
     if (value == null) {

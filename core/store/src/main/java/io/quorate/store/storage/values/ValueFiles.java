@@ -30,18 +30,20 @@ final class ValueFiles {
   private static final String SUFFIX = ".values";
   private static final Pattern NAME = Pattern.compile("(\\d{1,18})" + Pattern.quote(SUFFIX));
 
-  /// Files are evacuated while this fraction of all of them is dead, the emptiest one first. If
-  /// each file went as soon as this fraction of it was dead, three bytes would be copied for each
-  /// byte freed.
+  /// Files are evacuated, the emptiest one first, while more than a quarter of their total size is
+  /// dead. If each file were evacuated as soon as a quarter of it was dead, three bytes would be
+  /// copied for each byte freed.
   private static final int DEAD_PART = 4;
 
-  /// A file that is still growing must also have this fraction of its full length.
+  /// A file that is still growing is evacuated only if it has at least its full length divided by
+  /// this number.
   private static final int TAIL_PART = 8;
 
   /// A value with its key in `REV`.
   record Value(Bytes key, Bytes bytes) {}
 
-  /// The files that grow. Values that have outlived a file tend to stay. Among new values, each
+  /// The two files that are appended to: one for new values, and one for evacuated values. Values
+  /// that have outlived a file tend to stay live. If they were mixed with new values, each
   /// evacuation would copy them again.
   enum Tail {
     WRITTEN,
@@ -257,7 +259,7 @@ final class ValueFiles {
     return bytes;
   }
 
-  /// Any thread may ask.
+  /// The live bytes in all files. Any thread may ask.
   long liveBytes() {
     return liveBytes;
   }

@@ -22,7 +22,8 @@ import org.jspecify.annotations.Nullable;
 /// once, and its value must not begin with 00.
 public final class ValueLog extends ValueView implements Engine {
   /// @param valueBytes smaller values stay in the inner engine
-  /// @param appendBytes how many bytes of values are worth an fsync
+  /// @param appendBytes the least size of large values for which an append to a file is worth its
+  ///     fsync
   /// @param fileBytes a file ends after this length
   /// @param disk limits the copies that evacuations make
   public record Sizes(int valueBytes, int appendBytes, long fileBytes, DiskRoom disk) {
@@ -49,9 +50,9 @@ public final class ValueLog extends ValueView implements Engine {
     }
   }
 
-  /// While files are due, each byte that is appended earns evacuations this many bytes of reading.
-  /// With random overwrites, they need about 2.3 to keep up. One step for each flush would let the
-  /// dead space grow without bound under full load.
+  /// While files are due for evacuation, evacuations must read this many bytes for each byte that
+  /// is appended. With random overwrites, they need about 2.3 to keep up. With just one step for
+  /// each flush, the dead space would grow without bound under full load.
   private static final int EVACUATED_PER_APPENDED = 3;
 
   private final Engine engine;
@@ -81,7 +82,7 @@ public final class ValueLog extends ValueView implements Engine {
   private final List<Consumer<Optional<String>>> defragmented = new ArrayList<>();
   private volatile boolean hasWork;
 
-  /// The smallest copy with which a file could be evacuated; `Long.MAX_VALUE` if none is due.
+  /// The fewest live bytes in any file that is due for evacuation; `Long.MAX_VALUE` if none is due.
   private volatile long nextCopyBytes = Long.MAX_VALUE;
 
   /// @throws io.quorate.store.storage.engine.EngineException if a file is missing or too short
@@ -199,6 +200,7 @@ public final class ValueLog extends ValueView implements Engine {
   @Override
   public void tidy() {
     boolean hasEvacuated = evacuate();
+    // An evacuation is finished at once if it lags behind the writes, or if the disk has no room.
     // The space of an emptied file must return before the next file is copied. Without room, that
     // includes the files of other groups: their unfinished copies could use up the reserve.
     while ((owedBytes > 0 || !sizes.disk.hasRoom()) && evacuation != null) {
@@ -220,7 +222,8 @@ public final class ValueLog extends ValueView implements Engine {
     noteWork();
   }
 
-  /// Starts no other evacuation while a defragmentation waits, so that it ends under load.
+  /// Takes a step of an evacuation. While a defragmentation waits, no other evacuation starts, so
+  /// that the defragmentation ends even under load.
   ///
   /// @return whether there was something to do
   private boolean evacuate() {
@@ -247,12 +250,14 @@ public final class ValueLog extends ValueView implements Engine {
     return true;
   }
 
-  /// A file is deleted only when all its live values are copied.
+  /// Whether the disk has room for all live values of a file. The file is deleted only after all of
+  /// them are copied.
   private boolean fits(long file) {
     return files.liveBytes(file) < sizes.disk.rewritableBytes();
   }
 
-  /// Like [#evacuate].
+  /// Takes a step of a sweep, and returns whether there was something to do. As in [#evacuate],
+  /// none starts while a defragmentation waits.
   private boolean sweep() {
     if (sweep == null && firstUnswept != null && defragmented.isEmpty() && isSweepDue()) {
       startSweep(firstUnswept, Long.MAX_VALUE);
@@ -278,8 +283,8 @@ public final class ValueLog extends ValueView implements Engine {
     unsweptBytes = 0;
   }
 
-  /// Moves the values that an earlier version or an import has written. They take more space in
-  /// files, where they are not compressed.
+  /// Starts to move the large values that an earlier version or an import has written from the
+  /// inner engine to files. They take more space in files, where they are not compressed.
   @Override
   public void convert(long maxBytes) {
     if (isEnabled()) {
@@ -296,16 +301,16 @@ public final class ValueLog extends ValueView implements Engine {
     noteWork();
   }
 
-  /// Rewrites no value file.
+  /// Defragments only the inner engine, and rewrites no value file.
   @Override
   public void defragment(Bytes from, Bytes to, Consumer<Optional<String>> done) {
     sync();
     engine.defragment(from, to, done);
   }
 
-  // The rest of an engine
+  // The other methods of an engine
 
-  /// The values stay in the inner engine.
+  /// Loaded values stay in the inner engine, even large ones.
   @Override
   public Loader load(Family family) {
     return engine.load(family);
@@ -349,7 +354,8 @@ public final class ValueLog extends ValueView implements Engine {
     return new DiskUse(inner + files.bytes() + held, held, inner + files.liveBytes());
   }
 
-  /// A write buffer keeps a moved value until its flush, which drops it.
+  /// The size of the swept values that count both in a file and in the inner engine. A write buffer
+  /// keeps such a value until its flush, which drops it.
   private long bytesCountedTwice() {
     return sweptBytes == 0 ? 0 : Math.min(sweptBytes, engine.bytesUnflushed());
   }

@@ -12,8 +12,8 @@ import org.jspecify.annotations.Nullable;
 
 /// Reads an inner engine or its snapshot, and replaces pointers by their values.
 ///
-/// A lookup in `REV` may find a value that the view lacks, because the cache of pointers knows no
-/// snapshots. That value is still the only one that its key ever had. Cursors are exact.
+/// A lookup in `REV` may find a value that the view lacks, because the cache of pointers is shared
+/// by all snapshots. That value is still the only one that its key ever had. Cursors are exact.
 class ValueView implements EngineView {
   /// What all views of a store share.
   record Sources(Folder folder, ValueFiles files, PointerCache.Part cache, Pins pins) {}
@@ -66,7 +66,8 @@ class ValueView implements EngineView {
     }
   }
 
-  /// A file that is live during a pin stays until the pin ends.
+  /// The cached pointer for a key, if its file is live. The caller holds a pin, so that file stays
+  /// until the pin ends.
   private @Nullable Pointer hintFor(Bytes key) {
     var hint = sources.cache.get(key);
     return hint != null && sources.files.isLive(hint.file()) ? hint : null;
@@ -92,7 +93,8 @@ class ValueView implements EngineView {
     return values;
   }
 
-  /// The value of each key; null if it has no pointer, or if that place does not have it intact.
+  /// The value of each key; null if it has no pointer, or if the record there is damaged or belongs
+  /// to another key.
   private List<@Nullable Bytes> readAll(
       List<Bytes> keys, List<@Nullable Pointer> pointers, IntFunction<Bytes> places) {
     var extents = new ArrayList<Folder.Extent>();
@@ -135,7 +137,7 @@ class ValueView implements EngineView {
     /// The value at the position, once it was read.
     private @Nullable Bytes value;
 
-    /// The same for the entry of the inner engine.
+    /// The inner engine's entry at the position, once it was read.
     private @Nullable Bytes stored;
 
     ValueCursor(Bytes from, @Nullable Bytes to) {
@@ -219,7 +221,7 @@ class ValueView implements EngineView {
     private final Engine.Snapshot snapshot;
     private boolean isClosed;
 
-    /// @param pinned before the snapshot was taken
+    /// @param pinned a pin that was made before the snapshot was taken
     OfSnapshot(Pins.Pin pinned, Engine.Snapshot snapshot, Sources sources) {
       super(snapshot, sources);
       this.pinned = pinned;

@@ -1,10 +1,10 @@
 /// Keeps large values in append-only files, so that reading one costs about a copy (Lu et al.,
 /// "WiscKey: Separating Keys from Values in SSD-conscious Storage", FAST 2016).
 ///
-/// [ValueLog] is an engine around another one. In the family `REV`, the inner engine holds a
+/// [ValueLog] is an engine that wraps another one. In the family `REV`, the inner engine holds a
 /// [Pointer] in place of a large value. The rest of the store never sees pointers, so snapshots and
-/// hashes do not depend on where a value is. Only an image copies the [StoredState]. [PointerCache]
-/// spares most reads the lookup of the pointer.
+/// hashes do not depend on where a value is. Only an image copies the [StoredState]. With
+/// [PointerCache], most reads need not look up the pointer.
 ///
 /// | event | what happens |
 /// | --- | --- |

@@ -14,7 +14,8 @@ public record Identity(Bytes scheme, Bytes id) {
   public static final Bytes SASL = Bytes.utf8("sasl");
   public static final Bytes X509 = Bytes.utf8("x509");
 
-  /// Stands for all that the connection which sets an ACL has proved.
+  /// In an ACL that a client sets, this scheme stands for all identities that its connection has
+  /// proved.
   public static final Bytes AUTH = Bytes.utf8("auth");
 
   public static final Identity ANYONE = new Identity(WORLD, Bytes.utf8("anyone"));

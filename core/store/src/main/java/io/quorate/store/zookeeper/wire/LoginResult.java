@@ -22,7 +22,7 @@ public record LoginResult(List<Identity> identities, Bytes reply, End ends) {
   public enum End {
     NOTHING,
     CONNECTION,
-    /// Also the session, if this connection has opened it.
+    /// The connection ends, and so does its session if this connection has opened it.
     NEW_SESSION
   }
 

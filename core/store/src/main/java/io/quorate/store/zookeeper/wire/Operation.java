@@ -105,7 +105,7 @@ public sealed interface Operation {
 
   record GetEphemerals(Bytes prefix) implements Read {}
 
-  /// Its parts fail singly, and set no watches.
+  /// Several reads. Each part can fail on its own, and none sets a watch.
   record MultiRead(List<SingleRead> parts) implements Read {}
 
   /// The watches that a client had on its last connection.

@@ -36,7 +36,7 @@ public enum WatchKind {
     };
   }
 
-  /// The kind of `addWatch`.
+  /// The kind that the mode in an `addWatch` request names.
   static WatchKind ofMode(int mode) throws MalformedException {
     return switch (mode) {
       case 0 -> PERSISTENT;
