@@ -58,8 +58,8 @@ public final class Applier<R> {
   private final LongSupplier clock;
   private final ReplicaListener<R> listener;
 
-  /// For decided entries that wait in memory. If there is none, later ones are read back from the
-  /// journal.
+  /// The memory budget for decided entries that wait in the queue. If it is used up, later entries
+  /// are read back from the journal.
   private final SharedBudget.Part room;
 
   private final ArrayDeque<Entry> queue = new ArrayDeque<>();
@@ -74,7 +74,7 @@ public final class Applier<R> {
   private Point decided;
   private @Nullable InProgress inProgress;
 
-  /// Whether the state machine lets the next command wait for storage, and since when.
+  /// Whether the next command has to wait for the state machine's storage, and since when.
   private boolean isWaiting;
 
   private long waitingSince;
@@ -163,10 +163,11 @@ public final class Applier<R> {
     room.add(entry.size());
   }
 
-  /// A start found decided entries in the journal that are not applied yet.
+  /// Takes over the decided entries that a start has found in the journal, and that are not applied
+  /// yet.
   ///
-  /// @param eras include the eras of these entries. The journal does not record how long an entry
-  ///   has waited, so the longest of their delays begins again
+  /// @param eras they include the eras of these entries. The journal does not record how long an
+  ///   entry has waited, so the longest apply delay of these eras begins again
   public void onRestored(Point lastDecided, List<Era> eras) {
     long longest =
         eras.stream().mapToLong(each -> each.options().applyDelayNanos()).max().orElse(0);

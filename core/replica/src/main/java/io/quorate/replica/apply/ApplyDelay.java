@@ -19,8 +19,9 @@ public final class ApplyDelay {
     this.clock = clock;
   }
 
-  /// This replica has just learnt that the entries from an index on are decided. The time of the
-  /// turn is not used, because the process may have paused since the turn began.
+  /// Holds back the entries from an index on, which this replica has just learnt to be decided. It
+  /// reads the clock instead of using the time of the loop's turn, because the process may have
+  /// paused since the turn began.
   void hold(long from, long delayNanos) {
     if (delayNanos > 0) {
       holds.addLast(new Hold(from, clock.getAsLong() + delayNanos));

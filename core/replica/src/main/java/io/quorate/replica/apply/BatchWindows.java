@@ -13,12 +13,13 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
-/// Which batches took effect: for each origin its incarnation, and which of the last [#SIZE] batch
-/// numbers.
+/// Records which batches have taken effect. For each origin (the replica that proposed a batch), it
+/// keeps the incarnation, and which of the last [#SIZE] batch numbers took effect.
 ///
-/// Stored in the state machine's own atomic writes and in images. So a batch takes effect once,
-/// however often it is proposed, also after crashes and changes of leader. This guards against the
-/// cluster's own retries. Retries of a client are guarded by the session in its commands.
+/// This record is stored in the state machine's own atomic writes and in images. So a batch takes
+/// effect once, however often it is proposed, also after crashes and changes of leader. This guards
+/// against the cluster's own retries. Retries of a client are guarded by the session in its
+/// commands.
 final class BatchWindows {
   /// A batch takes effect only if its number is less than this far behind the newest one of its
   /// origin.
@@ -42,8 +43,8 @@ final class BatchWindows {
 
   /// The batch that takes effect with an entry; null if there is none.
   ///
-  /// @param era the era of the entry. A batch from outside of it may have taken effect before its
-  ///   window was dropped
+  /// @param era the era of the entry. A batch whose origin is not a member of that era has no
+  ///   effect, because it may have taken effect before the origin's window was dropped
   Payload.@Nullable Batch effectOf(Entry entry, Era era) {
     return entry.payload() instanceof Payload.Batch batch
             && admits(batch.id())
@@ -52,8 +53,8 @@ final class BatchWindows {
         : null;
   }
 
-  /// Records an entry after its last command. Until then, metadata that are written with a part of
-  /// the entry must still admit it.
+  /// Records an entry after its last command is applied. That must not happen earlier, because
+  /// metadata that are stored with a partly applied entry must still admit its batch.
   ///
   /// @param batch the result of [#effectOf]
   void onApplied(Entry entry, Payload.@Nullable Batch batch) {

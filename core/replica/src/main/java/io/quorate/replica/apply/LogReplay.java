@@ -26,7 +26,8 @@ import java.util.function.ToLongFunction;
 public final class LogReplay {
   /// What the replays of a node share.
   ///
-  /// @param keptBy the last index of the log before a record that the record keeps
+  /// @param keptBy gives, for a journal record, the last index of the earlier log that the record
+  ///     does not truncate
   /// @param work the worker of the state machines
   public record Ports(
       Journal journal,
@@ -44,7 +45,7 @@ public final class LogReplay {
     this.tail = new TailReplay(machine);
   }
 
-  /// Journals that a group has begun, as if its replica had been admitted.
+  /// Writes the start of a group to the journal, as if its replica had been admitted.
   public static void begin(Journal journal, int group, Era first) {
     Era.CODEC.write(first, journal.begin(group, JournalItems.ERA_START));
     journal.end();
@@ -98,7 +99,8 @@ public final class LogReplay {
     return era;
   }
 
-  /// The journal still holds entries that a later record has cut off the log. They do not count.
+  /// The last index up to which the log has no gap. Entries that a later record has truncated do
+  /// not count, although the journal still holds them.
   private long lastWithoutGap(JournalHistory history, long decided) {
     long end = 0;
     for (var record : history.records()) {

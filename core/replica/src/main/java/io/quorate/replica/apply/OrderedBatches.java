@@ -5,8 +5,8 @@ import java.util.LinkedHashSet;
 import java.util.SequencedSet;
 import java.util.function.Predicate;
 
-/// The batches that a leader has ordered in its present era and term. They take effect unless the
-/// leader changes, so a second copy would only fill the log and the links.
+/// The batches that a leader has appended to its log in its current era and term. They take effect
+/// unless the leader changes, so appending a second copy would only load the log and the network.
 public final class OrderedBatches {
   private final SequencedSet<BatchId> open = new LinkedHashSet<>();
   private final Predicate<BatchId> mayTakeEffect;

@@ -24,10 +24,10 @@ public final class TailReplay {
   /// How many commands of the next entry the state holds already.
   private int appliedCommands;
 
-  /// Whether the machine has been ready for those commands.
+  /// Whether the state machine has reported that it is ready for the commands of the next entry.
   private boolean isAdmitted;
 
-  /// @param machine has applied nothing since it was opened
+  /// @param machine a state machine that has applied nothing since it was opened
   public TailReplay(StateMachine<?> machine) {
     this(machine, () -> false);
   }
@@ -95,7 +95,7 @@ public final class TailReplay {
 
   /// Applies the rest of the commands of the next entry.
   ///
-  /// @param again runs when the machine is ready, if it is not now
+  /// @param again if the machine is not ready, this runs once it is
   /// @return false if the machine is not ready
   private boolean apply(List<Bytes> commands, BooleanSupplier dropsRest, Runnable again) {
     while (appliedCommands < commands.size() && !dropsRest.getAsBoolean()) {

@@ -2,18 +2,19 @@ package io.quorate.replica.catchup;
 
 import io.quorate.replica.messages.ReplicaMessage;
 
-/// Chooses how much a replica that catches up asks for at a time. Heartbeats wait behind what is
-/// under way, so that must cross the link well within an election timeout.
+/// Chooses how many bytes a replica that catches up asks for at a time: its *window*. Heartbeats
+/// queue behind the data in flight, so those data must cross the link well within an election
+/// timeout.
 ///
-/// From a far source, this window comes as several pieces. Each stored piece asks for another one,
-/// so the link is not idle while a request travels. So does a large window from a near source,
-/// which then reads one piece while another one travels.
+/// From a distant source, the window comes as several pieces. Whenever a piece is stored, another
+/// one is requested, so the link is not idle while a request travels. A large window from a near
+/// source is split too, so that the source reads one piece while another one travels.
 final class AnswerSize {
   private static final int MIN_BYTES = 8 << 10;
   private static final int FIRST_BYTES = 64 << 10;
   private static final int GROWTH = 4;
 
-  /// One more piece may be under way for each such part of a round trip.
+  /// One more piece may be in flight for each such interval in the round-trip time.
   private static final long NANOS_PER_PIECE = 10_000_000;
 
   /// A near source sends several pieces if each has at least this size.
@@ -26,8 +27,8 @@ final class AnswerSize {
   private int window = FIRST_BYTES;
   private long receivedBytes;
 
-  /// The shortest time that any answer has taken. It stands for the distance, which smaller answers
-  /// do not shorten.
+  /// The shortest time that any answer has taken. It estimates the latency of the link, which
+  /// smaller answers would not reduce.
   private long fastestNanos = Long.MAX_VALUE;
 
   AnswerSize(long electionTimeoutNanos) {
@@ -39,10 +40,12 @@ final class AnswerSize {
     return new Request(now, receivedBytes);
   }
 
-  /// How many pieces to ask for. A narrow link gets one, although its answers are slow too.
+  /// How many pieces to ask for at a time. A link with little bandwidth gets one, although its
+  /// answers are as slow as those of a distant source.
   ///
   /// @param most the limit of the source
-  /// @param imageBytes as offered. Only the distance splits an image that fits into the window
+  /// @param imageBytes the size of the image, as offered. An image that fits into the window is
+  ///     split only if the source is distant
   int pieces(int most, long imageBytes) {
     int overlapping = imageBytes > window ? window / NEAR_PIECE_BYTES : 1;
     return Math.clamp(overlapping, piecesForDistance(most), most);
@@ -57,12 +60,14 @@ final class AnswerSize {
     return Math.min(window / pieces, ReplicaMessage.MAX_PIECE_BYTES);
   }
 
-  /// The size for entries, which the replica holds in memory until it has applied them.
+  /// The maximum size of an answer with entries. The replica holds them in memory until it has
+  /// applied them.
   int entryBytes() {
     return Math.min(window, ReplicaMessage.MAX_ANSWER_BYTES);
   }
 
-  /// The rate of the link follows from all answers that have arrived since this one was asked for.
+  /// Adjusts the window after an answer. The rate of the link is estimated from all answers that
+  /// have arrived since this one was requested.
   void onAnswer(Request asked, long now, long answerBytes) {
     receivedBytes += answerBytes;
     long tookNanos = Math.max(1, now - asked.at);

@@ -19,14 +19,14 @@ import java.util.stream.IntStream;
 /// has, it fetches an image of the state. One request is under way at a time; an unanswered one is
 /// sent to another member. The next pieces of an image are asked for while one is being stored.
 ///
-/// A replica that has stopped following fetches nothing, unless its group has become smaller than
-/// its own state. It then prefers an image, because the entries that it lacks would first add to
-/// its full disk.
+/// A replica that has stopped following because its disk is full fetches nothing, unless its group
+/// has become smaller than its own state. It then prefers an image, because the entries that it
+/// lacks would first add to its full disk.
 public final class CatchUp implements ImageLimits.Receiver {
 
-  /// Retries of one request before another member is asked instead of one that has answered before.
-  /// Many, because another member may lack the entries that this one keeps for the replica. Then
-  /// the replica needs a new image, which may have gigabytes.
+  /// How often a request is repeated to a member that has answered before, until another member is
+  /// asked. The number is high, because another member may lack the entries that this one keeps for
+  /// the replica. Then the replica needs a new image, which may have gigabytes.
   private static final int MAX_RETRIES = 15;
 
   /// How often an empty replica sends its first request within one timeout. Its node has just
@@ -40,8 +40,9 @@ public final class CatchUp implements ImageLimits.Receiver {
   /// The longest pause after an image that has failed, in timeouts.
   private static final int MAX_PAUSE_TIMEOUTS = 64;
 
-  /// A group has shrunk if it is smaller than the replica's state by this fraction and this size.
-  /// Equal states differ a little in their estimated size.
+  /// A group counts as shrunk if it is smaller than the replica's state by at least an eighth, and
+  /// by at least the minimum size below. The margin is needed because equal states differ a little
+  /// in their estimated size.
   private static final int SHRUNK_PART = 8;
 
   private static final long MIN_SHRUNK_BYTES = 64 << 10;
@@ -61,8 +62,9 @@ public final class CatchUp implements ImageLimits.Receiver {
   /// Entries up to this index are decided somewhere.
   private long target;
 
-  /// A replica that does not follow asks for this index when its group has shrunk. Unlike
-  /// [#target], the entry may not exist, because the replica may only be late with a compaction.
+  /// A replica that does not follow asks for this index when its group has shrunk. Unlike the entry
+  /// at [#target], this one may not exist: the replica may be larger only because it is late with a
+  /// compaction.
   private long guessedTarget;
 
   /// An image of a lower index is ignored, so its request times out.
@@ -80,7 +82,7 @@ public final class CatchUp implements ImageLimits.Receiver {
   /// The member that last reported a higher index. It is asked next, once. -1 means none.
   private int nextSource = -1;
 
-  /// Members in a row that answered that they have no later entries.
+  /// How many members in a row have answered that they have no later entries.
   private int emptyAnswers;
 
   private long request;
@@ -107,7 +109,7 @@ public final class CatchUp implements ImageLimits.Receiver {
   /// Whether the last request has asked for an image, although the replica has a state.
   private boolean avoidsEntries;
 
-  /// The images in a row that were damaged, or that their senders have given up.
+  /// How many images in a row were damaged, or were cancelled by their senders.
   private int failedImages;
 
   /// Whether the last event about an image was that it does not fit.
@@ -143,7 +145,8 @@ public final class CatchUp implements ImageLimits.Receiver {
     return state == Waiting.IDLE;
   }
 
-  /// Whether the replica is busy with what it has got, so that no silence of its source counts.
+  /// Whether the replica is busy storing or installing what it has received. Silence of its source
+  /// does not count as a failure meanwhile.
   private boolean isStoring() {
     return state == Waiting.FOR_SWITCH
         || (state instanceof Download download && download.step == Step.STORAGE);
@@ -163,8 +166,9 @@ public final class CatchUp implements ImageLimits.Receiver {
     return target;
   }
 
-  /// For how long the replica has lacked entries that it knows to be decided. One that keeps up
-  /// with its group by catching up is not far behind.
+  /// For how long the replica has lacked entries that it knows to be decided. The time begins again
+  /// whenever the replica reaches an earlier target, so it stays short while catching up keeps pace
+  /// with the group.
   public long behindNanos(long now) {
     if (replica.decided() >= oldTarget) {
       oldTarget = target;
@@ -220,8 +224,9 @@ public final class CatchUp implements ImageLimits.Receiver {
         && retries > 0
         && others.contains(hint)
         && !hint.equals(source())) {
-      // The source is silent, and this member is not. The whole group may be waiting for this
-      // replica, as under Zab, so a new image is better than more retries.
+      // The source is silent, but this member is active, so it becomes the source. The whole group
+      // may be waiting for this replica, as under Zab, so even starting a new image is better than
+      // more retries.
       pullFrom(others.indexOf(hint));
     }
   }
@@ -288,8 +293,9 @@ public final class CatchUp implements ImageLimits.Receiver {
     replica.setbacks().onFailure(Work.CATCH_UP, cause, source().node());
   }
 
-  /// An image may have gigabytes, and the next one may fail in the same way. So the replica pauses
-  /// longer after each failure but the first, and then asks another member.
+  /// Drops an image whose transfer has failed, and asks another member. From the second failure on,
+  /// the replica first pauses, longer each time, because an image may have gigabytes and the next
+  /// one may fail in the same way.
   private void onImageFailed(String why) {
     onFailure("the snapshot transfer from PEER was abandoned: " + why);
     dropInstallation(why);
@@ -332,7 +338,8 @@ public final class CatchUp implements ImageLimits.Receiver {
     pullFrom(firstUpFrom(next));
   }
 
-  /// Each member that is down would cost a timeout, while the group may wait for this replica.
+  /// The first member from this one on that is not down. Asking a member that is down would cost a
+  /// timeout, while the group may be waiting for this replica.
   private int firstUpFrom(int member) {
     return IntStream.range(member, member + others.size())
         .filter(each -> !replica.isDown(others.get(each % others.size())))
@@ -408,8 +415,8 @@ public final class CatchUp implements ImageLimits.Receiver {
   }
 
   /// Whether an answer comes from the member that is asked now. Numbers of requests and images are
-  /// not enough to tell: another member may use the same number for another image, and a request of
-  /// an earlier life may have had the same number.
+  /// not enough to tell: another member may use the same number for another image, and a request
+  /// from before a restart may have had the same number.
   private boolean isAsked(ReplicaId from) {
     return !others.isEmpty() && from.equals(source());
   }
@@ -434,7 +441,7 @@ public final class CatchUp implements ImageLimits.Receiver {
       return;
     }
     if (entries.isEmpty()) {
-      // The next member is asked at once, but each only once until the timeout.
+      // The next member is asked at once, but each member only once before the timeout.
       if (answer.decided() < next && ++emptyAnswers < others.size()) {
         askElsewhere();
       }
@@ -603,7 +610,8 @@ public final class CatchUp implements ImageLimits.Receiver {
     if (isStopped) {
       dropInstallation(STOPPED);
     } else if (result.state != null && replica.isOfSuccessor(result.state)) {
-      // The node replaces this replica when it learns about that era.
+      // The image is for a newer replica on this node. The node replaces this replica when it
+      // learns about the era of the image.
       pauseImages(Long.MAX_VALUE, "it is meant for a newer replica of the group on this node");
     } else if (result.state != null && result.state.applied().index() > replica.decided()) {
       state = Waiting.FOR_SWITCH;

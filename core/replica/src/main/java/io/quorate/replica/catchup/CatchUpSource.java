@@ -29,11 +29,12 @@ public final class CatchUpSource implements ImageLimits.Sender {
   /// An image is closed this long after the last request for a piece of it.
   private static final long IMAGE_TIMEOUT_NANOS = 10_000_000_000L;
 
-  /// The same, while another replica waits for an image. Twice this time after the last piece.
+  /// The shorter timeout that applies while another replica waits for an image. Once the reader has
+  /// all data, an image is closed after twice this time in any case.
   private static final long CROWDED_TIMEOUT_NANOS = 1_000_000_000L;
 
-  /// After this many images with damage, no further one is offered. The second image avoids the
-  /// engine's own files, so it is intact if the damage is not in the data themselves.
+  /// After this many images with damage, no further one is offered. The second image does not use
+  /// the storage engine's own files, so it is intact if the damage is not in the data themselves.
   private static final int MAX_DAMAGED_IMAGES = 2;
 
   private static final class OpenImage {
@@ -121,7 +122,8 @@ public final class CatchUpSource implements ImageLimits.Sender {
   private boolean offersImages = true;
   private boolean isStopped;
 
-  /// @param incarnation of the node, so that image numbers of an earlier life are not used again
+  /// @param incarnation the incarnation of the node, so that image numbers from before a restart
+  ///     are not used again
   public CatchUpSource(
       EntryIndex index,
       EntryReader entries,
@@ -311,7 +313,8 @@ public final class CatchUpSource implements ImageLimits.Sender {
     offersImages = isOffering;
   }
 
-  /// An image of another replica has replaced the state, and any damage in it.
+  /// Resets the count of damaged images, because another replica's image has replaced the state,
+  /// and with it any damage.
   public void onStateReplaced() {
     damagedImages = 0;
     setbacks.onEnd(Setbacks.Work.COPY);

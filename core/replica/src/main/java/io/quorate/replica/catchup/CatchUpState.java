@@ -12,27 +12,28 @@ sealed interface CatchUpState {
   enum Waiting implements CatchUpState {
     IDLE,
     FOR_ANSWER,
-    /// For its turn to receive an image.
+    /// Waits for its turn to receive an image.
     FOR_TURN,
-    /// For the time to try again after an image that did not fit, or that is of a successor.
+    /// Waits to try again after an image that did not fit on the disk, or that was meant for a
+    /// newer replica on this node.
     FOR_ROOM,
-    /// For the end of the pause after an image that has failed.
+    /// Waits for the end of the pause after a failed transfer of an image.
     FOR_PAUSE,
 
-    /// For the installed state to replace the one before.
+    /// Waits for the installed state to replace the previous one.
     FOR_SWITCH
   }
 
-  /// What an image that arrives waits for.
+  /// What the download of an image waits for.
   enum Step {
     PIECE,
-    /// The storage worker has the last piece.
+    /// Waits for the storage worker to store the latest piece.
     STORAGE,
-    /// The time to continue with the next piece.
+    /// Waits until the rate limit allows the next piece.
     PACE
   }
 
-  /// An image that arrives.
+  /// The download of an image.
   final class Download implements CatchUpState {
     final StateMachine.Installation installation;
     final ReplicaMessage.Offer offer;

@@ -47,8 +47,9 @@ public interface CatchUpTarget extends ReplicaMessage.Sender {
   /// Begins to fill a state machine beside the present one.
   StateMachine.Installation begin(ReplicaMessage.Offer offer);
 
-  /// Whether a state is from an era that has a later replica on this node. That replica may begin
-  /// with an earlier state, so this one must not show the later one to clients.
+  /// Whether a state is from an era in which this node has a newer replica of the group. That
+  /// replica may begin with an earlier state, so this replica must not show the later state to
+  /// clients.
   boolean isOfSuccessor(StateMachine.Durable state);
 
   /// The image is complete and durable. [CatchUp#onSwitched] must follow.

@@ -13,14 +13,15 @@ import java.util.TreeMap;
 /// The limits of a node for the images that its replicas send and receive. Without them, a new
 /// member of 1,000 groups would take memory, network and storage from the clients.
 public final class ImageLimits {
-  /// For this time, the node reports that an image has not fitted. Its group may have shrunk since.
+  /// How long the node keeps reporting that an image did not fit. The report expires, because the
+  /// group may have shrunk since.
   private static final long SHORTAGE_NANOS = 300_000_000_000L;
 
-  /// Images that a node sends at a time, and images that it receives. An open image keeps old data
+  /// How many images a node sends at a time, and how many it receives. An open image keeps old data
   /// in the storage.
   private static final int MAX_IMAGES = 2;
 
-  /// A piece is at most this fraction of the free space.
+  /// A piece is at most the free space divided by this number.
   private static final int PIECES_IN_FREE_SPACE = 4;
 
   /// A replica that sends images.
@@ -34,7 +35,7 @@ public final class ImageLimits {
 
   /// A replica that needs an image.
   interface Receiver {
-    /// It may receive one now.
+    /// Tells the replica that it may receive an image.
     void onTurn();
   }
 
@@ -55,11 +56,11 @@ public final class ImageLimits {
 
   private record Shortage(long neededBytes, long at) {}
 
-  /// The next pieces may make up for this much delay. Otherwise each fsync and each late timer
-  /// would keep an image further below its rate.
+  /// The rate limit lets later pieces make up for this much delay. Otherwise each fsync and each
+  /// late timer would push a transfer further below its rate.
   private static final long MAX_CREDIT_NANOS = 100_000_000;
 
-  /// After a longer delay, the pieces begin anew without credit.
+  /// After a delay longer than this, the rate limit starts again without credit.
   private static final long PAUSE_NANOS = 1_000_000_000;
 
   private final long bytesPerSecond;
@@ -84,7 +85,7 @@ public final class ImageLimits {
     this.bytesPerSecond = bytesPerSecond;
   }
 
-  /// Whether a sender may keep the image that it has just begun to count as open.
+  /// Whether a sender may open another image. The sender must already count that image as open.
   boolean maySend(Sender sender) {
     senders.add(sender);
     if (openImages() > MAX_IMAGES) {
@@ -149,27 +150,30 @@ public final class ImageLimits {
     return fits;
   }
 
-  /// On a nearly full disk, a large piece would not [fit][#fits] even if its image does.
+  /// The largest piece to ask for. On a nearly full disk, a large piece would not [fit][#fits] even
+  /// if its image does.
   int maxPieceBytes() {
     return Math.clamp(space.freeBytes() / PIECES_IN_FREE_SPACE, 1, Integer.MAX_VALUE);
   }
 
-  /// A worker calls this after it has stored a piece. The node's regular measurements are too rare
-  /// for an image that is larger than its sender says, because it can use up the reserve between
-  /// two of them.
+  /// Measures the free disk space. A worker calls this after it has stored a piece. The node's
+  /// regular measurements are too rare for an image that is larger than its sender says, because it
+  /// can use up the reserve between two of them.
   void measureDisk() {
     space.measure();
   }
 
-  /// The estimated room for an image that has not fitted. It may be larger than its sender says.
+  /// The estimated space for an image that did not fit. The image may be larger than its sender
+  /// says.
   static long neededBytes(long bytes, Progress progress) {
     long stored = progress.storedBytes;
     return Math.max(bytes, stored + Math.max(stored, progress.pieceBytes));
   }
 
-  /// The space that arriving images may take, if one of them has this size. A new replica keeps
-  /// well out of the reserve. An image that replaces more than it takes may use the reserve, and so
-  /// may the image of a full replica which its group needs.
+  /// The space that arriving images may take, if one of them has this size. A new replica stays
+  /// well clear of the disk's reserve. An image may use the reserve if it is no larger than the
+  /// state that it replaces. So may the image of a replica that still follows on a full disk,
+  /// because its group needs it.
   private long roomFor(long bytes, Present present) {
     if (present.bytes < 0) {
       return space.roomBytes();

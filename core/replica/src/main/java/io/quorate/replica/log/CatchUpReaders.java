@@ -12,8 +12,8 @@ import java.util.function.LongSupplier;
 /// them in the meantime, the replica would have to begin again with a new image, and under load it
 /// would never catch up.
 ///
-/// A replica that reads much more slowly than the journal grows cannot catch up anyway. So the
-/// journal keeps more than its recent part for a replica only up to a limit: twice as much as the
+/// A replica that reads much more slowly than the journal grows cannot catch up anyway. So there is
+/// a limit on what the journal keeps for a replica beyond its recent part: twice as much as the
 /// replica has read of its image, or, without an image, what it lacked when it began to read.
 public final class CatchUpReaders {
   /// A replica is forgotten this long after its last request.
@@ -93,7 +93,8 @@ public final class CatchUpReaders {
     readers.remove(replica);
   }
 
-  /// The oldest frame that the journal has to keep for them; `Long.MAX_VALUE` if there is none.
+  /// The oldest frame that the journal has to keep for these replicas; `Long.MAX_VALUE` if there is
+  /// none.
   long oldestFrame() {
     long oldest = Long.MAX_VALUE;
     long recent = journal.recentStart();
@@ -120,13 +121,14 @@ public final class CatchUpReaders {
     return releases;
   }
 
-  /// Whether the journal keeps nothing for any replica. One whose image holds all entries needs
-  /// none.
+  /// Whether the journal keeps nothing for any replica. A replica whose image holds all entries
+  /// needs nothing from the journal.
   public boolean isIdle() {
     return !isKeeping && readers.values().stream().allMatch(reader -> reader.next > index.last());
   }
 
-  /// Forgets all replicas. A sleeping replica has no tick that would do so.
+  /// Forgets all replicas. This is needed when the local replica sleeps, because it then gets no
+  /// ticks that would expire them.
   public void clear() {
     readers.clear();
   }

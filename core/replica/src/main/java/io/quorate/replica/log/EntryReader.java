@@ -24,7 +24,7 @@ public final class EntryReader {
   /// Bytes of entries that one read usually returns.
   private static final int USUAL_BYTES = 1 << 20;
 
-  /// Journal frames that one read touches.
+  /// The maximum number of journal frames that one read touches.
   private static final int MAX_FRAMES = 256;
 
   private final Journal journal;

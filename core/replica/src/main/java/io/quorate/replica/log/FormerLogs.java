@@ -10,7 +10,7 @@ import java.util.function.Consumer;
 /// recent part of the journal. A continuous backup may still need them, because the replica on the
 /// next node has only the entries after its image.
 public final class FormerLogs {
-  /// The journal keeps frames under this number, which no group has.
+  /// The pseudo group number under which the journal keeps these frames. No real group has it.
   private static final int HOLDER = -1;
 
   /// @param last the last entry that is known to be decided

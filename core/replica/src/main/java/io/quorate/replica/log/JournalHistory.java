@@ -36,8 +36,9 @@ public final class JournalHistory {
   private long checkpointFrame = Long.MAX_VALUE;
   private String directory = FIRST_DIRECTORY;
 
-  /// Whether records came without an era. The last records of a deleted replica can begin a segment
-  /// without a checkpoint. The segments before them are kept until its deletion is durable.
+  /// Whether the journal has records of the group before any item with their era. That is valid
+  /// only if a deletion follows: the last records of a deleted replica can begin a segment without
+  /// a checkpoint. The segments before them are kept until the deletion is durable.
   private boolean awaitsDeletion;
 
   /// A deleted replica, whose entries are still in the journal.
@@ -99,7 +100,8 @@ public final class JournalHistory {
     }
   }
 
-  /// Later items belong to another replica, which shares nothing with the deleted one.
+  /// Resets the history after a deletion. Later items belong to another replica, which shares
+  /// nothing with the deleted one.
   private void clear() {
     former.add(new Former(index, eras, decided));
     index = new EntryIndex();
@@ -132,7 +134,8 @@ public final class JournalHistory {
       throw new MalformedException(
           "a record of era " + number + ", but the group is in era " + era);
     } else if (number < era.number()) {
-      // The checkpoint at the head of a segment precedes the items that were waiting for it.
+      // A record of an earlier era can follow a checkpoint, because the checkpoint at the head of a
+      // segment precedes the items that were waiting for that segment.
       index.put(JournalItems.entries(JournalItems.RECORD, content, protocols, eras.all()), frame);
       return;
     }
@@ -142,9 +145,10 @@ public final class JournalHistory {
     index.put(record.entries(), frame);
   }
 
-  /// Drops the oldest records if they hold only decided entries, so that the records of a long
-  /// journal fit into memory. The record with the last decided entry stays, because it holds that
-  /// entry's term. All later ones stay too, because they may have replaced a part of it.
+  /// Raises the decided index. Drops the oldest records if they hold only decided entries, so that
+  /// the records of a long journal fit into memory. The record with the last decided entry stays,
+  /// because it holds that entry's term. All later ones stay too, because they may have replaced a
+  /// part of it.
   private void raiseDecided(long upTo) {
     decided = max(decided, upTo);
     var oldest = records.iterator();
@@ -188,8 +192,8 @@ public final class JournalHistory {
 
   /// The index of the last entry that the journal or the state proves to be decided.
   ///
-  /// An entry of which the state has applied some commands counts, though perhaps no journal record
-  /// says that it is decided. The state machine can give no image before it has applied the rest,
+  /// A partly applied entry counts as decided, even if no journal record says so. That is needed
+  /// because the state machine cannot give an image before it has applied the rest of the entry,
   /// and the replica that has to decide the entry may need an image.
   public long decidedWith(StateMachine.Durable state) {
     return max(decided, state.applied().index() + (state.appliedCommands() > 0 ? 1 : 0));

@@ -15,16 +15,16 @@ import java.util.function.Function;
 
 /// The items that a replica writes to the journal, and their binary forms.
 public final class JournalItems {
-  /// A record of the era's machine: era number, record.
+  /// A record of the era's consensus machine. Content: the era number, and the record.
   static final int RECORD = 1;
 
-  /// Entries up to this index are decided: index.
+  /// Says that the entries up to an index are decided. Content: the index.
   static final int DECIDED = 2;
 
-  /// Decided entries that were fetched from another replica: entries.
+  /// Decided entries that were fetched from another replica. Content: the entries.
   static final int FETCHED = 3;
 
-  /// The replica takes part in the first era from here on: era.
+  /// The replica takes part in the first era from here on. Content: the era.
   public static final int ERA_START = 4;
 
   /// The state machine was replaced by another replica's image: see [Installed].
@@ -93,7 +93,8 @@ public final class JournalItems {
     for (var record : checkpoint.records) {
       protocol.records().write(record, out);
     }
-    // Below the feature level of changes the item ends here, as earlier versions expect.
+    // Before the first change of eras, the item ends here, as versions below that feature level
+    // expect.
     if (checkpoint.era.number() > 1 || checkpoint.addedIn > 1) {
       out.varint(checkpoint.addedIn);
       out.list(checkpoint.earlier, Era.CODEC::write);

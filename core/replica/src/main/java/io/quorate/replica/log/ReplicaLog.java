@@ -47,8 +47,8 @@ public final class ReplicaLog {
   private long bytesSinceFlush;
   private boolean isFlushing;
 
-  /// Whether the group has no checkpoint in the present journal segment. It must be the group's
-  /// first item there.
+  /// Whether the group has no checkpoint in the present journal segment. A checkpoint must be the
+  /// group's first item in a segment.
   private boolean isCheckpointDue;
 
   /// Whether older segments may still be kept for this group.
@@ -131,8 +131,8 @@ public final class ReplicaLog {
     hasNewRecords = true;
   }
 
-  /// Writes the decided index if it has risen. Only beside new records: it is a hint that saves
-  /// work after a start, and not worth a flush of its own.
+  /// Writes the decided index if it has risen, but only together with new records. The index is a
+  /// hint that saves work after a start, and is not worth a flush of its own.
   public void writeDecidedBesideRecords(long decided) {
     if (hasNewRecords && decided > journaledDecided) {
       journaledDecided = decided;
@@ -172,7 +172,7 @@ public final class ReplicaLog {
         protocol);
   }
 
-  /// From now on, a start ignores the group.
+  /// Writes the deletion of the group. A later start ignores the group.
   public long writeDeleted() {
     isHeld = false;
     isCheckpointDue = false; // it would undo the deletion
@@ -213,8 +213,8 @@ public final class ReplicaLog {
     return isCheckpointDue || keepsOlder;
   }
 
-  /// Writes everything that a start needs, except for decided entries. So no older segment has to
-  /// be kept for it.
+  /// Writes everything that a start needs, except for decided entries. Older segments are then
+  /// needed only for those entries.
   public long writeCheckpoint(EraConsensus machine, Point decided) {
     var era = machine.era();
     var earlier = eras.all().stream().filter(each -> each.number() < era.number()).toList();

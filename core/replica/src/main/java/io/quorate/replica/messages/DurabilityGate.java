@@ -22,7 +22,8 @@ public final class DurabilityGate {
   private final Journal journal;
   private final Delivery delivery;
 
-  /// Two queues, because a notice waits for fewer frames than a message that was sent before it.
+  /// Notices and other messages have separate queues, because a notice may wait for an earlier
+  /// frame than a message that was sent before it.
   private final ArrayDeque<HeldMessage> notices = new ArrayDeque<>();
 
   private final ArrayDeque<HeldMessage> messages = new ArrayDeque<>();
@@ -63,8 +64,8 @@ public final class DurabilityGate {
     actions.addLast(new HeldAction(frame, action));
   }
 
-  /// Allows no step before `frame` is durable: it holds entries that the next step reports to the
-  /// machine as decided and durable.
+  /// Allows no step of the consensus machine before `frame` is durable. That frame holds entries
+  /// which the next step reports to the machine as decided and durable.
   public void stepAfter(long frame) {
     stepFrame = frame;
   }
@@ -81,7 +82,8 @@ public final class DurabilityGate {
 
   /// More frames are durable.
   ///
-  /// @param isWithheld whether messages stay held, because the replica takes no part
+  /// @param isWithheld whether messages stay held, because the replica does not take part in its
+  ///     group at present
   public void onDurable(boolean isWithheld) {
     long durable = journal.durable();
     if (!isWithheld) {

@@ -16,7 +16,8 @@ public final class EarlyMessages {
 
   private final ArrayDeque<EarlyMessage> messages = new ArrayDeque<>();
 
-  /// If there is no room, the oldest messages are dropped, as if the network had lost them.
+  /// The memory budget. If it is exceeded, the oldest messages are dropped, as if the network had
+  /// lost them.
   private final SharedBudget.Part room;
 
   public EarlyMessages(SharedBudget.Part room) {

@@ -31,7 +31,7 @@ public sealed interface ReplicaMessage {
   ///
   /// @param image the image's number, valid until the sender closes it
   /// @param era the number of the sender's era
-  /// @param bytes about how much of a disk the state takes; 0 if the sender does not tell
+  /// @param bytes the approximate size of the state on disk; 0 if the sender does not tell
   /// @param maxPieces how many pieces a [PullPiece] may ask for
   record Offer(long request, long image, long era, Point at, long bytes, int maxPieces)
       implements ReplicaMessage {}
@@ -52,7 +52,8 @@ public sealed interface ReplicaMessage {
   /// The image is closed: begin again with [Pull].
   record ImageGone(long image) implements ReplicaMessage {}
 
-  /// The leader sleeps, and the receiver may do so too if it holds the same.
+  /// Says that the leader has gone to sleep. The receiver may sleep too if it has the same leader
+  /// and term, and has applied the same entries.
   ///
   /// @param term the term of the leader, as clients see it
   record Sleep(long era, long term, long decided) implements ReplicaMessage {}
@@ -71,7 +72,8 @@ public sealed interface ReplicaMessage {
     long term();
   }
 
-  /// The leader asks the voters to acknowledge an entry to its origin too.
+  /// The leader asks the voters to acknowledge an entry also to its origin, the replica that
+  /// proposed it.
   record Mark(long era, long term, ReplicaId origin, long index) implements OfCounting {}
 
   /// Tells an origin that the sender durably holds the log of a term's leader up to an index.
@@ -87,12 +89,13 @@ public sealed interface ReplicaMessage {
   /// The largest answer to a [Pull].
   int MAX_ANSWER_BYTES = 1 << 20;
 
-  /// The largest piece that a replica asks for. In one room, one is under way at a time, and
-  /// between busy nodes each round trip waits for several threads.
+  /// The largest piece that a replica asks for. Pieces are large, because on a local network only
+  /// one may be in flight at a time, and between busy nodes each round trip waits for several
+  /// threads.
   int MAX_PIECE_BYTES = 4 << 20;
 
-  /// The most pieces of an image that are under way at a time. The pieces of a node's two images
-  /// must stay below the backlog at which a link takes no forwarded calls.
+  /// The most pieces of an image that are under way at a time. A node transfers up to two images,
+  /// and their pieces together must stay below the backlog at which a link refuses forwarded calls.
   int MAX_PIECES = 3;
 
   private static int pieces(WireReader in) throws MalformedException {
