@@ -40,8 +40,8 @@ public final class CatchUp implements ImageLimits.Receiver {
   /// The longest pause after an image that has failed, in timeouts.
   private static final int MAX_PAUSE_TIMEOUTS = 64;
 
-  /// A group counts as shrunk if it is smaller than the replica's state by at least an eighth, and
-  /// by at least the minimum size below. The margin is needed because equal states differ a little
+  /// A group counts as shrunk if it is smaller than the replica's state by more than an eighth, and
+  /// by more than the minimum size below. The margin is needed because equal states differ a little
   /// in their estimated size.
   private static final int SHRUNK_PART = 8;
 

@@ -93,8 +93,7 @@ public final class JournalItems {
     for (var record : checkpoint.records) {
       protocol.records().write(record, out);
     }
-    // Before the first change of eras, the item ends here, as versions below that feature level
-    // expect.
+    // In the first era, the item ends here, as versions below the feature level for changes expect.
     if (checkpoint.era.number() > 1 || checkpoint.addedIn > 1) {
       out.varint(checkpoint.addedIn);
       out.list(checkpoint.earlier, Era.CODEC::write);
