@@ -342,7 +342,7 @@ public final class KvReads {
 
   /// Computes the hash of a piece.
   ///
-  /// @param then gets null if the store is deleted, or has too many reads
+  /// @param then gets null if the store is deleted
   public void hash(Piece piece, Consumer<Piece.@Nullable Hash> then) {
     Consumer<Optional<Piece.Hash>> last = hash -> then.accept(hash.orElse(null));
     begin(
