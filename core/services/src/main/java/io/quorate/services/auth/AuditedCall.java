@@ -35,7 +35,7 @@ final class AuditedCall implements CallAudit {
   private final Rpc.Metadata metadata;
   private final CheckedCaller caller;
 
-  /// The groups in which the present request has a line already.
+  /// The groups for which a change of the current request has already been logged.
   private final List<String> changed = new ArrayList<>(0);
 
   AuditedCall(
@@ -56,7 +56,8 @@ final class AuditedCall implements CallAudit {
     return true;
   }
 
-  /// A tree reports its requests singly, although several of them share a command.
+  /// Logs a change of keys, unless it is a tree's. A tree reports each of its requests separately,
+  /// because several of them share one command.
   @Override
   public void onChange(String group, long revision) {
     if (revision != 0 && !method.descriptor().equals(TreeService.CONNECT)) {
@@ -74,9 +75,10 @@ final class AuditedCall implements CallAudit {
     }
   }
 
-  /// Writes a line for each group of a request, unless the line of its change says the same.
+  /// Writes a line for each group of a request, unless the request has succeeded and its change in
+  /// that group is already logged.
   ///
-  /// @param request empty if it must not be parsed
+  /// @param request empty if the request must not be parsed
   void onRequest(Bytes request, Code outcome) {
     if (includesRead(outcome.name()) || !isRead(request)) {
       var target = method.targetOf(request, authorizer.minVersions().policy());
@@ -103,7 +105,8 @@ final class AuditedCall implements CallAudit {
                 .allMatch(use -> use.written().isEmpty()));
   }
 
-  /// While authentication is off, a certificate still tells who has called.
+  /// The user's name for the log. While authentication is off, it is the common name of the
+  /// client's certificate, if there is one.
   private String user() {
     var commonName = metadata.credentials().commonName();
     boolean hasUsers = authorizer.minVersions().policy().isEnabled();

@@ -36,13 +36,13 @@ public record AuthPorts(
     }
   }
 
-  /// Tokens that carry their own proof (etcd-A4).
+  /// Signs and verifies tokens that the cluster need not store, such as JWTs (etcd-A4).
   public interface SignedTokens {
     boolean canSign();
 
     String sign(String user, long revision, long nowMillis);
 
-    /// Runs on the loop.
+    /// Verifies a token. This runs on the node loop, not on the worker.
     ///
     /// @return null if the token is not valid
     @Nullable Claims verify(String token, long nowMillis);
@@ -51,7 +51,8 @@ public record AuthPorts(
   /// What a signed token says.
   ///
   /// @param revision the revision of the policy at the time of the login. It is [Long#MAX_VALUE] if
-  ///   another service has left it out, so no change of the policy ends that token
+  ///     another service issued the token without a revision, so no change of the policy ends that
+  ///     token
   /// @param hash identifies the token. It leaves out the signature, because a client can give a
   ///   signature another valid form
   public record Claims(String user, long revision, Bytes hash, long expiresMillis) {}
@@ -59,7 +60,7 @@ public record AuthPorts(
   /// One line of the audit log. It has no value, password or token.
   ///
   /// @param user empty if no user is known
-  /// @param identities those of a ZooKeeper client; otherwise empty
+  /// @param identities the identities of a ZooKeeper client; empty for other callers
   /// @param call the full name of the method
   /// @param target the user or role that an `Auth` call concerns; otherwise empty
   /// @param outcome the name of the gRPC status, or of ZooKeeper's error

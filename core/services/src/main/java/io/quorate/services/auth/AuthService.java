@@ -59,7 +59,8 @@ import org.jspecify.annotations.Nullable;
 /// etcd's `Auth`, except logins: reads and changes users and roles (etcd-A1, A11, A15, A19).
 /// Permissions belong to the group that the call's metadata name.
 ///
-/// A tenant's administrator manages that tenant's users and roles, by the names of [PolicyView].
+/// A tenant's administrator manages that tenant's users and roles, under the short names that
+/// [PolicyView] gives them.
 final class AuthService {
   static final MethodTable<AuthService> METHODS =
       MethodTable.of(
@@ -145,7 +146,7 @@ final class AuthService {
           ApiMethod.of(EtcdMoveGrpc.getTenantMethod(), Scope.ABOUT_GROUP, Right.OWNER_READS)
               .unary(afterBarrier((service, call) -> service.inGroup(call, "", service::tenant))));
 
-  /// bcrypt ignores further bytes.
+  /// The maximum length of a password, because bcrypt ignores further bytes.
   private static final int MAX_PASSWORD_BYTES = 72;
 
   private static final ByteString ALL_KEYS_END = ByteString.copyFrom(new byte[1]);
@@ -192,7 +193,8 @@ final class AuthService {
     return (service, metadata, request, reply) -> service.begin(metadata, request, reply, then);
   }
 
-  /// For a method that needs the newest users, roles and groups.
+  /// A handler that first waits for a read barrier, for a method that needs the newest users, roles
+  /// and groups.
   private static <T> ApiMethod.Handler<AuthService, T> afterBarrier(
       BiConsumer<AuthService, Call<T>> then) {
     return (service, metadata, request, reply) ->
@@ -221,7 +223,8 @@ final class AuthService {
     return served.header(served.store().revision());
   }
 
-  /// For a tenant's role, `default` stands for the tenant's home.
+  /// Continues with the number of the group that the call names. For a tenant's role, `default`
+  /// stands for the tenant's home group.
   private <T> void inGroup(Call<T> call, String roleName, ObjIntConsumer<Call<T>> then) {
     var name = call.metadata.groupName();
     var role = call.view.role(roleName);
@@ -326,7 +329,8 @@ final class AuthService {
 
   // Changes
 
-  /// For a tenant, authentication is always on.
+  /// Turns authentication on. A tenant's call succeeds without a change, because authentication is
+  /// always on for a tenant.
   private void enable(Call<AuthEnableRequest> call) {
     if (call.view.isOfTenant()) {
       call.reply.complete(AuthEnableResponse.newBuilder().setHeader(header()));
@@ -344,7 +348,8 @@ final class AuthService {
     }
   }
 
-  /// Without a password, the request may have a hash in base64 (etcd-A15).
+  /// Changes a user's password. Instead of a password, the request may carry its hash in base64
+  /// (etcd-A15).
   private void changePassword(Call<AuthUserChangePasswordRequest> call) {
     var name = call.view.userName(call.request.getName());
     var user = call.view.user(name);
@@ -421,10 +426,12 @@ final class AuthService {
         group, type, Bytes.of(key.toByteArray()), Bytes.of(rangeEnd.toByteArray()));
   }
 
-  /// Also a failed change waits for the minimum versions, because it may repeat one that has had no
-  /// answer.
+  /// Proposes a change of the policy, and answers when the groups have raised their minimum
+  /// versions. A failed change waits for that too, because it may be the retry of a change that was
+  /// applied but not answered.
   ///
-  /// The check of the caller may be outdated: `default` knows the policy, and checks it again.
+  /// This node may have checked the caller against an outdated policy, so the group `default`
+  /// checks it again when it applies the change.
   private void propose(Call<?> call, PolicyChange change) {
     var command = change.command();
     if (command.request().length() > Policy.MAX_RECORD_BYTES) {
@@ -444,7 +451,8 @@ final class AuthService {
         ServedGroup.replyTo(
             reply,
             outcome -> {
-              // A name may have passed from a tenant to the cluster in the meantime.
+              // The name may have passed from a tenant to the cluster in the meantime. Waiting for
+              // the home group alone is not enough then.
               boolean staysInHome =
                   outcome instanceof Outcome.Done
                       && minVersions.policy().versionOf(User.NO_HOME) == before;

@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 
 /// One unary call on its way through the [Authorizer], and its answer on the way back.
 final class AuthorizedCall implements Rpc.Reply, Authorizer.Lasting {
-  /// How often a call is checked again because the policy keeps changing.
+  /// The maximum number of times that a call is checked again because the policy keeps changing.
   private static final int MAX_RETRIES = 20;
 
   private final Authorizer authorizer;
@@ -35,7 +35,7 @@ final class AuthorizedCall implements Rpc.Reply, Authorizer.Lasting {
   private final long beganAt;
   private @Nullable Demand demand;
 
-  /// Stops the service's waiting; null if it does not wait.
+  /// Makes the service stop waiting; null if the service is not waiting.
   private @Nullable Runnable cancel;
 
   private int retries;
@@ -214,12 +214,14 @@ final class AuthorizedCall implements Rpc.Reply, Authorizer.Lasting {
     }
   }
 
-  /// An error such as "no leader of the election" also reveals a write.
+  /// Whether an error may reveal data. An error such as "no leader of the election" reveals a
+  /// write, just as a response does.
   private static boolean isAboutData(RpcError error) {
     return error.code() != Code.UNAVAILABLE && error.code() != Code.DEADLINE_EXCEEDED;
   }
 
-  /// Whether the service has denied the call before this node has caught up.
+  /// Whether the service may have denied the call by outdated rights, because this node had not yet
+  /// caught up with the policy.
   private boolean mayHaveUsedOldRights(RpcError error) {
     return retries == 0
         && error.is(Failure.PERMISSION_DENIED)
@@ -277,7 +279,8 @@ final class AuthorizedCall implements Rpc.Reply, Authorizer.Lasting {
     }
   }
 
-  /// While authentication is off, a certificate still tells who has called.
+  /// Describes the call for the list of slow calls. While authentication is off, the client's
+  /// certificate still identifies the caller.
   private CallSummary summary(Bytes parsed, int responseBytes, @Nullable RpcError error) {
     var credentials = metadata.credentials();
     var user = caller.name().isEmpty() ? credentials.commonName() : caller.name();

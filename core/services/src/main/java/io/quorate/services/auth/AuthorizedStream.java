@@ -22,7 +22,7 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// One stream between its client and its service. Checks each request, and holds responses back
-/// until the stream is known to have its right still.
+/// until it is known that the stream is still authorized.
 ///
 /// While responses are held back, the service sees a client that does not read. So a watcher gets
 /// no events then, and none of its events have to be dropped.
@@ -39,7 +39,8 @@ final class AuthorizedStream implements StreamRpc.Requests, Authorizer.Lasting {
   /// Null until the stream is allowed.
   private StreamRpc.@Nullable Requests service;
 
-  /// The request that determines the stream's demand; null before it has come, and for watchers.
+  /// The request that determines which rights the stream needs. It is null before that request
+  /// arrives, and for watch streams.
   private @Nullable Bytes first;
 
   /// The version of the policy under which the whole stream was last found allowed.
@@ -48,7 +49,7 @@ final class AuthorizedStream implements StreamRpc.Requests, Authorizer.Lasting {
   /// What the client has sent during a check.
   private final ArrayDeque<Runnable> arrived = new ArrayDeque<>();
 
-  /// Responses that wait until the stream is known to have its right.
+  /// Responses that wait until the stream is known to be still authorized.
   private final ArrayDeque<Runnable> held = new ArrayDeque<>();
 
   private boolean isChecking;
@@ -138,7 +139,8 @@ final class AuthorizedStream implements StreamRpc.Requests, Authorizer.Lasting {
 
   @Override
   public void onRequest(Bytes request) {
-    // A tree counts the requests in these frames itself.
+    // A frame for a tree does not count as a call, because the tree itself counts the requests in
+    // it.
     count(isOfTree() ? 0 : 1, request.length(), 0, null);
     arrived.addLast(() -> take(request));
     takeArrived();
@@ -176,7 +178,8 @@ final class AuthorizedStream implements StreamRpc.Requests, Authorizer.Lasting {
         this::abort);
   }
 
-  /// The requests of a watch stream only wait, because Go's client would end all its watches.
+  /// Whether a request is within the rate limit. On a watch stream, a request over the limit waits
+  /// and is never refused, because Go's client would then end all its watches.
   private boolean isWithinRate(Runnable later) {
     var limit = authorizer.rates().of(metadata.groupName(), caller);
     if (limit == null || service instanceof StreamRpc.Forwarded || !RateLimits.applyTo(method)) {
@@ -204,7 +207,8 @@ final class AuthorizedStream implements StreamRpc.Requests, Authorizer.Lasting {
       intake.release();
       requests.onRequest(request);
     } else if (requests instanceof StreamRpc.Watchers) {
-      // The hub counts what a watcher keeps.
+      // The request's memory is released here, because the watch hub accounts for what a watcher
+      // keeps.
       Runnable released =
           () -> {
             intake.release();
@@ -290,8 +294,8 @@ final class AuthorizedStream implements StreamRpc.Requests, Authorizer.Lasting {
 
   @Override
   public void onPolicyChange() {
-    // A caller without a home renews its permit, because it may be in the group of the tenant that
-    // has changed.
+    // A caller without a home group always renews its permit, because it may be using the group of
+    // the tenant whose policy has changed.
     if (isOver
         || service == null
         || (caller.home() != User.NO_HOME && held.isEmpty() && maySend())) {
@@ -311,8 +315,8 @@ final class AuthorizedStream implements StreamRpc.Requests, Authorizer.Lasting {
     }
   }
 
-  /// Begins in a later turn, because a failure would close watchers while their hub goes through
-  /// them.
+  /// Checks the stream against the newest policy. The check begins in a later turn, because a
+  /// failure would close watchers while their hub iterates over them.
   private void catchUp() {
     if (!isCatchingUp) {
       isCatchingUp = true;
@@ -352,7 +356,7 @@ final class AuthorizedStream implements StreamRpc.Requests, Authorizer.Lasting {
   // The service's side
 
   private final class Responses implements StreamRpc.Responses {
-    /// The service is done with the earlier requests, so their memory counts no longer.
+    /// Releases the memory of the earlier requests, because the service is done with them.
     @Override
     public void requestNext() {
       intake.release();
@@ -364,13 +368,14 @@ final class AuthorizedStream implements StreamRpc.Requests, Authorizer.Lasting {
       return isOpen() && client.isReady() && hasRoom();
     }
 
-    /// If not, the stream resumes when its account has room.
+    /// Whether the caller's account has room for responses. If not, the stream resumes when it has.
     private boolean hasRoom() {
       return method.limitsItself()
           || caller.charge().hasRoomOrAwaits(0, AuthorizedStream.this::onReady);
     }
 
-    /// If not, the stream resumes when the policy has changed, or when this node has caught up.
+    /// Whether responses may be sent at once. If not, the stream resumes when the policy has
+    /// changed, or when this node has caught up.
     private boolean isOpen() {
       if (authorizer.minVersions().isBehind(caller.home())) {
         catchUp();

@@ -30,8 +30,8 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// The one check that all calls of clients pass, before they are routed to a group: of their
-/// rights, and of their account. They then take turns at the [Gate].
+/// Checks the rights and the account of every client call before the call is routed to a group. The
+/// calls then take turns at the [Gate].
 public final class Authorizer {
   public static final List<MethodTable<?>> TABLES =
       List.of(AuthService.METHODS, LoginService.METHODS, PermissionService.METHODS);
@@ -54,15 +54,15 @@ public final class Authorizer {
   /// The open streams and waiting calls. Each is checked again when the policy has changed.
   private final Set<Lasting> lasting = new LinkedHashSet<>();
 
-  /// A call that may outlast its right.
+  /// A call that may still be running when its caller loses the right to make it.
   interface Lasting {
     void onPolicyChange();
 
-    /// Some token has been logged out.
+    /// Called when any token has been logged out.
     void onLogout();
   }
 
-  /// Also offers etcd's `Auth`.
+  /// Creates the authorizer, and also registers the methods of etcd's `Auth` service.
   ///
   /// @param served the group `default`
   public Authorizer(
@@ -99,7 +99,7 @@ public final class Authorizer {
     minVersions.onPolicyChange(() -> List.copyOf(lasting).forEach(Lasting::onPolicyChange));
   }
 
-  /// The same methods, for callers who have the right.
+  /// Wraps the methods, so that only callers with the required rights reach them.
   ///
   /// @param declared gives the declaration of a method by its full name
   /// @param isMetered false for forwarded calls, which the client's own node counts
@@ -129,7 +129,8 @@ public final class Authorizer {
     node.after(0, action);
   }
 
-  /// The caller must release its charge.
+  /// Creates the caller object for one call. Whoever uses this method must release that object's
+  /// charge.
   CheckedCaller caller(
       ApiMethod<?> method, Rpc.Metadata metadata, Responder client, Supplier<Demand> standing) {
     var timer = method.isTimed() ? slowCalls.newTimer() : CallTimer.NONE;
@@ -168,7 +169,8 @@ public final class Authorizer {
     return !hasUsers || (user != null && user.isRoot());
   }
 
-  /// A user with a home pays there, whatever group it names.
+  /// Charges a call to an account. A user with a home group is charged in that group, whichever
+  /// group the call names.
   ///
   /// @return the group of the account
   private String identify(Charge charge, Rpc.Metadata metadata, @Nullable User user) {
@@ -187,7 +189,8 @@ public final class Authorizer {
     return group;
   }
 
-  /// A call that has ended before its caller was known counts for the strangers.
+  /// The traffic meter of a call. A call that ended before its caller was identified counts under
+  /// the account for strangers.
   Traffic.Meter meterOf(CheckedCaller caller, Rpc.Metadata metadata) {
     var meter = caller.meter();
     return meter != null
@@ -227,7 +230,8 @@ public final class Authorizer {
     return slowCalls;
   }
 
-  /// The groups that a call concerns. The home of an owner has its own name.
+  /// The groups that a call concerns. An owner's home group is listed under its real name, not as
+  /// `default`.
   List<String> groupsOf(
       ApiMethod<?> method, Rpc.Metadata metadata, Bytes request, CheckedCaller caller) {
     var groups = served.store().groups();
@@ -236,7 +240,8 @@ public final class Authorizer {
         .toList();
   }
 
-  /// How long local reads delay a call to these groups. A commit across groups takes three steps.
+  /// How long the option for local reads delays a call to these groups. A commit across groups is
+  /// delayed three times, because it takes three steps.
   long applyDelayNanos(List<String> groups) {
     long longest = 0;
     for (var name : groups) {

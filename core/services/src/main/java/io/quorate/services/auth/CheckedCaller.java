@@ -42,12 +42,14 @@ final class CheckedCaller implements Caller {
   private final Charge charge;
   private final Gate gate;
 
-  /// Gives what the call needs as long as it lasts. It is only asked while authentication is on.
+  /// Supplies the rights that the call needs for as long as it lasts. It is only used while
+  /// authentication is on.
   private final Supplier<Demand> standing;
 
   private Permit permit = Permit.ANONYMOUS;
 
-  /// The user of the token when it was first accepted. Its expiry ends no call.
+  /// The token's user at the time when the token was first accepted. A call continues even if its
+  /// token expires later.
   private @Nullable User loggedIn;
 
   private @Nullable Token acceptedToken;
@@ -55,10 +57,11 @@ final class CheckedCaller implements Caller {
   /// The home of the user, as of the last check that has found the user.
   private int home = User.NO_HOME;
 
-  /// Whether the call has gone to its group. From then on, another home ends it.
+  /// Whether the call has been routed to its group. From then on, a change of the user's home group
+  /// ends the call.
   private boolean isRouted;
 
-  /// For the audit log; empty if no user is known.
+  /// The user's name for the audit log; empty if no user is known.
   private String name = "";
 
   /// Null until it is known whose call it is.
@@ -149,7 +152,8 @@ final class CheckedCaller implements Caller {
         || !metadata.groupName().equals(GroupEntry.DEFAULT)) {
       return false;
     }
-    // A monitor needs no role, and must get the status of a node that has no quorum.
+    // The check is skipped here, because a monitoring user needs no role, and must get the status
+    // of a node that has no quorum.
     if (method.scope() == Scope.DIAGNOSTIC && !minVersions.knowsLeader()) {
       return false;
     }
@@ -213,7 +217,8 @@ final class CheckedCaller implements Caller {
     return passes;
   }
 
-  /// Continues if authentication is off, or if the caller is some user. Allows no request yet.
+  /// Continues if authentication is off, or if the caller is a known user. This does not yet
+  /// authorize any request.
   ///
   /// @param failed takes the error if the newest policy is out of reach
   void requireUser(Runnable then, Consumer<Failure> denied, Consumer<RpcError> failed) {
@@ -328,7 +333,7 @@ final class CheckedCaller implements Caller {
     return user != null && user.hasHome();
   }
 
-  /// Sets the name. The errors follow etcd-A7.
+  /// Checks that the client's certificate names a user, and sets `name`. The errors follow etcd-A7.
   private @Nullable Failure checkCertificate(Policy policy, Demand demand) {
     var commonName = credentials.certifiedName(policy);
     if (commonName == null) {
@@ -343,7 +348,7 @@ final class CheckedCaller implements Caller {
         : Failure.PERMISSION_DENIED;
   }
 
-  /// Sets the name.
+  /// Checks that the token is valid, and sets `name` to its user.
   private @Nullable Failure checkToken(Policy policy, String token, Demand demand) {
     if (loggedIn != null) {
       var present = policy.user(loggedIn.name());
@@ -364,7 +369,8 @@ final class CheckedCaller implements Caller {
     return null;
   }
 
-  /// A group that does not exist looks like one without permissions.
+  /// Whether the rights cover all keys that a call uses. A group that does not exist is treated
+  /// like one in which the caller has no permissions.
   private boolean mayUse(Rights rights, Demand demand) {
     for (var use : demand.uses()) {
       boolean isHome = GroupDirectory.meansHome(use.group(), home);

@@ -64,7 +64,8 @@ final class GuardedStream implements StreamRpc.Responses {
     }
   }
 
-  /// The service learns it in a later turn, because it may be going through its streams now.
+  /// Fails the stream. The service is told in a later turn, because it may be iterating over its
+  /// streams at this moment.
   private void refuse(RpcError why) {
     if (!isOver) {
       fail(why);

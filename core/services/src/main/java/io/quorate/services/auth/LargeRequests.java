@@ -17,10 +17,12 @@ final class LargeRequests {
   /// The limit for [RequestParts], beside the parts that `--max-txn-ops` allows.
   private static final long BASE_PARTS = 50_000;
 
-  /// A compare, and an operation of two messages in each branch.
+  /// The parts of one transaction operation: a compare, and two messages in each of the two
+  /// branches.
   private static final long PARTS_PER_OP = 5;
 
-  /// A request is copied once, into its command or into its parsed form.
+  /// How many copies of a request are in memory. It is copied once, into its command or into its
+  /// parsed form.
   private static final long COPIES = 2;
 
   /// Estimated heap use of a parsed part.

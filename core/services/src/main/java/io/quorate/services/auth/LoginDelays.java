@@ -15,15 +15,16 @@ import java.util.function.Consumer;
 ///
 /// The attempts of a [Source] are spaced by a delay that grows until one of them succeeds. Other
 /// sources are not affected. An attacker may also share the source of the real user, as behind a
-/// proxy. So if a source has ever logged in, each of its attempts only waits by itself, and none
-/// waits for another.
+/// proxy. So if a source has ever logged in, each of its attempts waits only for its own delay, and
+/// does not queue behind other attempts.
 final class LoginDelays {
-  /// The sources that are remembered, both of those with attempts and of those with a success.
+  /// The maximum number of sources that are remembered. It applies separately to sources with
+  /// attempts and to sources with a successful login.
   static final int MAX_SOURCES = 10_000;
 
   private static final int FREE_ATTEMPTS = 3;
 
-  /// The delay stays at a second, because `etcdctl` gives a login only two seconds.
+  /// The longest delay. It is only a second, because `etcdctl` gives a login only two seconds.
   private static final long LONGEST_NANOS = 1_000_000_000;
 
   private static final int DOUBLINGS = 3;
@@ -32,9 +33,9 @@ final class LoginDelays {
   private static final long MAX_WAIT_NANOS = 10 * LONGEST_NANOS;
   private static final int MAX_NAME_LENGTH = 64;
 
-  /// Who tries which name.
+  /// The origin of login attempts, together with the user name that they try.
   ///
-  /// @param name its beginning, and the hash code of all of it
+  /// @param name the beginning of the user name, followed by the hash code of the whole name
   /// @param certificate the hash code of the common name
   record Source(String name, String address, int certificate) {
     static Source of(String name, Credentials credentials) {
@@ -58,7 +59,7 @@ final class LoginDelays {
   private final Scheduler node;
   private final Consumer<String> log;
 
-  // In both, the source that was unused for longest comes first.
+  // In both collections, the least recently used source comes first.
   private final LinkedHashMap<Source, History> histories = new LinkedHashMap<>();
   private final LinkedHashSet<Source> successful = new LinkedHashSet<>();
 
@@ -141,7 +142,8 @@ final class LoginDelays {
 
   /// The newest attempt goes first, so that a user need not wait for all guesses of an attacker.
   private void beginNewest(History history) {
-    // A timer from before a cancellation finds the delay running, and a newer timer exists then.
+    // A timer that was set before a cancellation may fire while the delay is still running. It does
+    // nothing, because a newer timer exists then.
     if (!history.waiting.isEmpty() && delayLeft(history) == 0) {
       begin(history, history.waiting.removeLast().check);
 

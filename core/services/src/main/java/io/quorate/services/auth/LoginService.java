@@ -62,7 +62,8 @@ final class LoginService {
     this.queue = queue;
   }
 
-  /// An unknown name may be a password that was typed into the wrong field.
+  /// The user name for the audit log. An unknown name is left out, because it may be a password
+  /// that was typed into the wrong field.
   private static String knownName(AuthenticateRequest request, Policy policy) {
     return policy.user(request.getName()) == null ? "" : request.getName();
   }
@@ -85,8 +86,8 @@ final class LoginService {
         });
   }
 
-  /// An unknown name takes as long as a wrong password, so that the time does not reveal which
-  /// users exist.
+  /// Checks a password. An unknown name takes as long as a wrong password, so that the time does
+  /// not reveal which users exist.
   private void check(
       LoginDelays.Source source, @Nullable User user, String password, Rpc.Reply reply) {
     var hash = user == null ? null : user.password();
@@ -129,7 +130,8 @@ final class LoginService {
     }
   }
 
-  /// An owner gets no term, because its client compares it with the terms of its home.
+  /// Answers with the token. A user with a home group gets no Raft term in the header, because its
+  /// client would compare that term with the terms of its home group.
   private void answer(User user, String token, Rpc.Reply reply) {
     var header = served.header(served.store().revision()).toBuilder();
     if (user.home() != User.NO_HOME) {
@@ -169,8 +171,8 @@ final class LoginService {
   }
 
   /// Continues when the reachable nodes have caught up with `default`, as they do before they
-  /// answer `AuthStatus`. A logout is no change of the policy, because any user could then hold up
-  /// all calls.
+  /// answer `AuthStatus`. A logout does not count as a change of the policy, because any user could
+  /// then hold up all calls.
   private void awaitOtherNodes(Runnable then) {
     var node = served.node();
     var others =

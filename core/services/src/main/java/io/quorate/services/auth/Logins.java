@@ -63,7 +63,7 @@ final class Logins {
 
   /// Stores a new random token for a user whose password was checked.
   ///
-  /// @param call gets the failure otherwise
+  /// @param call gets the failure if the token could not be stored
   void issue(User user, Callback<Outcome> call, Consumer<String> then) {
     var random = new byte[TOKEN_BYTES];
     node.random().nextBytes(random);
@@ -106,7 +106,7 @@ final class Logins {
 
   private @Nullable Login ofClaims(AuthPorts.@Nullable Claims claims) {
     var user = claims == null ? null : policy().user(claims.user());
-    // The revision of a version is that version plus one.
+    // The revision that clients see is the policy's version plus one.
     if (claims == null || user == null || claims.revision() <= user.passwordVersion()) {
       return null;
     }
@@ -126,7 +126,7 @@ final class Logins {
         .onProgress(() -> {
           var present = policy().loggedOut();
 
-          // An image replaces the whole list.
+          // Installing a snapshot replaces the whole list, so its count of additions is not enough.
           if (!present.equals(seenLogouts) || present.additions() != seenAdditions) {
             seenLogouts = present;
             seenAdditions = present.additions();
@@ -147,7 +147,8 @@ final class Logins {
     return new Login(requireNonNull(policy().user(token.user())), token, false);
   }
 
-  /// The call does not wait for the outcome. After a failure, the next use tries again.
+  /// Extends the lifetime of a token in the background. The client's call does not wait for that.
+  /// After a failure, the next use of the token tries again.
   private void extend(Token token) {
     if (extending.add(token.hash())) {
       var later = new Token(token.hash(), token.user(), node.wallMillis() + ports.tokenTtlMillis());

@@ -72,14 +72,16 @@ public final class MinPolicyVersions {
     listener = action;
   }
 
-  /// This node's copy.
+  /// This node's copy of the policy.
   Policy policy() {
     return ofDefault.store().policy();
   }
 
-  /// Whether a group may have data here that a newer policy protects.
+  /// Whether this node's policy is older than a minimum version that it has applied. A group may
+  /// then have data here that a newer policy protects.
   ///
-  /// @param home a caller with a home reaches no other group, so only that group counts
+  /// @param home the caller's home group, if any. A caller with a home reaches no other group, so
+  ///     only that group counts
   boolean isBehind(int home) {
     return policy().version() < (home > User.NO_HOME ? ahead.getOrDefault(home, 0L) : highest);
   }

@@ -28,10 +28,11 @@ import org.jspecify.annotations.Nullable;
 /// If many jobs of a user and address wait, the newest runs first. The callers of the oldest are
 /// about to give up, so nobody would get an answer in time.
 final class PasswordQueue {
-  /// A further job of the same user and address displaces the oldest.
+  /// The maximum number of waiting jobs per user and address. A further job displaces the oldest.
   private static final int MAX_IN_LINE = 256;
 
-  /// About half a second of work.
+  /// Up to this many waiting jobs of a sender run oldest first. That is about half a second of
+  /// work.
   private static final int MAX_IN_ORDER = 8;
 
   private static final class Job<T> {
@@ -57,7 +58,8 @@ final class PasswordQueue {
 
   private record Sender(int home, String address, String user) {}
 
-  /// The jobs of one sender. A line has one place among the turns, even if its jobs are cancelled.
+  /// The waiting jobs of one sender. A line has exactly one entry in the fair queue, even if its
+  /// jobs are cancelled.
   private record Line(Sender sender, Charge charge, ArrayDeque<Job<?>> jobs) {}
 
   private final Worker worker;
@@ -98,7 +100,8 @@ final class PasswordQueue {
     runNext();
   }
 
-  /// The address takes the second level of the accounts, and the user the third.
+  /// Creates the line of a sender. In the tree of accounts, the address is on the second level, and
+  /// the user on the third.
   private Line open(Sender sender) {
     var charge = accounts.openAlone(sender.user, () -> {}, 0);
     charge.chargeTo(String.valueOf(sender.home), sender.address);
@@ -107,7 +110,8 @@ final class PasswordQueue {
     return line;
   }
 
-  /// Runs the second job of a call before all that wait. Call it when the first job has ended.
+  /// Runs the second job of a call ahead of all waiting jobs. Call this when the first job has
+  /// ended.
   <T> void continueWith(Supplier<T> work, Consumer<T> then) {
     require(!isRunning, "a job of the password queue is still running");
     run(new Job<>(work, then, _ -> {}));

@@ -63,7 +63,8 @@ final class PermissionService {
     reply.complete(PermissionsResponse.newBuilder().addAllPermissions(permissions.toList()));
   }
 
-  /// A user may have the role `root` even if it was never added.
+  /// The permissions that one role gives a user. The role may be missing from the policy, because a
+  /// user may have the role `root` even if it was never added.
   private Stream<RolePermission> permissionsOf(String name, User user, PolicyView view) {
     var role =
         requireNonNullElse(view.policy().roles().get(name), new Role(name, List.of(), user.home()));
@@ -91,7 +92,7 @@ final class PermissionService {
                 .build());
   }
 
-  /// Empty if there is no such group.
+  /// The name of a group; empty if there is no such group.
   private String nameOf(int group) {
     return requireNonNullElse(served.store().groups().nameOf(group), "");
   }

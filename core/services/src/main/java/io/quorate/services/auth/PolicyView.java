@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 /// The users and roles as one caller sees and names them. A caller with a home sees only its
 /// [Tenant], under short names. Any other caller sees everything, under full names.
 ///
-/// @param home the caller's, or [User#NO_HOME]
+/// @param home the caller's home group, or [User#NO_HOME]
 /// @param group the name of that home
 record PolicyView(Policy policy, int home, String group) {
   boolean isOfTenant() {
@@ -36,7 +36,8 @@ record PolicyView(Policy policy, int home, String group) {
     return user != null && sees(user.home()) ? user : null;
   }
 
-  /// A tenant's user who asks for itself must not get an owner with the same short name.
+  /// Finds the user that a caller asks about. A tenant's ordinary user always gets its own record,
+  /// because it must not get an owner that has the same short name.
   @Nullable User userFor(@Nullable User caller, String given) {
     return user(
         caller != null && caller.isTenantUser() && !caller.isAdministrator()

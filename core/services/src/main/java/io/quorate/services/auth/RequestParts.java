@@ -13,7 +13,7 @@ import java.io.IOException;
 /// unknown fields. A parser makes objects for each part, and two bytes can encode one. The count
 /// allocates nothing.
 final class RequestParts {
-  /// The parsers refuse messages that are nested less deeply than this.
+  /// The maximum nesting depth. The parsers already refuse messages at a lower depth than this.
   private static final int MAX_DEPTH = 300;
 
   private final CodedInputStream in;
@@ -71,7 +71,8 @@ final class RequestParts {
     return true;
   }
 
-  /// Whether a parser keeps only the last value. With another wire type, the field is unknown.
+  /// Whether a parser keeps only the last value of a field. A field that arrives with an unexpected
+  /// wire type counts as unknown instead.
   private static boolean isSingle(FieldDescriptor field, int wire) {
     return !field.isRepeated() && field.getLiteType().getWireType() == wire;
   }

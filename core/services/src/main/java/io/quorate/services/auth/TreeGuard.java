@@ -36,9 +36,10 @@ import org.jspecify.annotations.Nullable;
 /// tree.
 public final class TreeGuard {
   /// @param isOn false if the operator allows the bypass
-  /// @param served the groups that this node has a port for. They count as protected if no replica
-  ///   can tell
-  /// @param withLogin those whose ports admit no anonymous client. They need no ACL to be protected
+  /// @param served the trees that this node has a port for. They count as protected if no replica
+  ///     can tell whether they are
+  /// @param withLogin the trees whose ports admit no anonymous client. They are protected even
+  ///     without an ACL
   public record Settings(boolean isOn, Set<String> served, Set<String> withLogin) {}
 
   /// These methods neither show nor change a znode, and give no rights. The others are guarded.
@@ -49,10 +50,11 @@ public final class TreeGuard {
                + " List Overview Activity Create Switch Resolve Takeovers State Stop Start")
               .split(" "));
 
-  /// They are called in a group, but give a new node the data of all groups.
+  /// These methods are called in one group, but give a new node the data of all groups.
   private static final List<String> OF_CLUSTER = List.of("MemberAdd", "MemberUpdate");
 
-  /// The node with the replica answers this read, or refuses it like any other.
+  /// A read that tests whether a group on another node is protected. The node with the replica
+  /// answers or refuses it like any other read.
   private static final Bytes PROBE =
       Bytes.of(
           RangeRequest.newBuilder()
@@ -110,7 +112,8 @@ public final class TreeGuard {
     return groups.ofDefault().store().policy().isEnabled();
   }
 
-  /// A read is checked again with its answer, because it may have waited for the first ACL.
+  /// Guards a unary method. A read is checked again before its answer is sent, because the tree may
+  /// have got its first ACL while the read waited.
   private Rpc unary(ApiMethod<?> method, Rpc rpc) {
     return (metadata, request, reply) -> {
       if (hasUsers() || isExempt(method, metadata)) {
@@ -126,8 +129,9 @@ public final class TreeGuard {
     };
   }
 
-  /// A stream outlasts the first ACL, and the end of authentication. A backup needs only one check,
-  /// because it has taken all its snapshots before its first response.
+  /// Guards a streaming method. A stream is checked repeatedly, because it may still be open when
+  /// the first ACL is set or authentication is turned off. A backup needs only one check, because
+  /// it has taken all its snapshots before its first response.
   private StreamRpc stream(ApiMethod<?> method, StreamRpc rpc) {
     return (metadata, responses) -> {
       if (isExempt(method, metadata)) {
@@ -155,7 +159,8 @@ public final class TreeGuard {
     check.onAnswer(null);
   }
 
-  /// A call that names no group concerns all of them.
+  /// The numbers of the groups that a call concerns. A call that names no group concerns all of
+  /// them.
   private List<Integer> concerned(ApiMethod<?> method, Rpc.Metadata metadata, Bytes request) {
     var directory = groups.ofDefault().store().groups();
     Stream<String> names;
@@ -181,7 +186,7 @@ public final class TreeGuard {
     } else if (served != null && (isHere || !groups.isElsewhere(number))) {
       served.restrictions().ask(isRestricted -> then.accept(isRestricted ? denial(name) : null));
     } else if (groups.locate(number) instanceof GroupLocation.Loading(var replica)) {
-      // Its ACLs may arrive after its data.
+      // The group is being restored, and its ACLs may arrive after its data.
       boolean mayBeTree = settings.served.contains(replica.entry().name());
       then.accept(mayBeTree ? RpcError.of(CallFailure.NO_REPLICA) : null);
     } else if (isHere || plain.get(number) || !groups.isElsewhere(number)) {
@@ -225,7 +230,8 @@ public final class TreeGuard {
             .formatted(tree));
   }
 
-  /// Ends with the first refusal, or with the last answer.
+  /// Collects the answers for several groups. It refuses the call at the first refusal, and allows
+  /// it after the last answer.
   private static final class Check {
     private final Runnable allowed;
     private final Consumer<RpcError> refused;

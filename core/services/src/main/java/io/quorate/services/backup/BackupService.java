@@ -26,7 +26,7 @@ public final class BackupService {
           ApiMethod.of(BackupsGrpc.getSaveMethod(), Scope.CLUSTER, Right.ROOT_READS).stream(
               Right.ToOpen.ROOT, (service, _, responses) -> service.open(responses)));
 
-  /// Maximum number of running backups. Each keeps the files of all groups.
+  /// Maximum number of running backups. Each keeps the files of all groups from being deleted.
   private static final int MAX_STREAMS = 4;
 
   private final ServedGroup ofDefault;
@@ -58,7 +58,7 @@ public final class BackupService {
   private final class Stream implements StreamRpc.Requests {
     private final StreamRpc.Responses responses;
 
-    /// The first one is being sent.
+    /// The snapshots that are not completely sent yet. The first one is being sent.
     private final ArrayDeque<CutPart> unsent = new ArrayDeque<>();
 
     private @Nullable ConsistentCut cut;
@@ -101,7 +101,7 @@ public final class BackupService {
       }
     }
 
-    /// The only request has arrived.
+    /// Does nothing, because the client ends its side of the stream after its only request.
     @Override
     public void onEnd() {}
 
@@ -115,7 +115,7 @@ public final class BackupService {
       unsent.clear();
     }
 
-    /// Takes the snapshot of one group.
+    /// Receives the snapshot of one group, and passes it on to the client.
     private final class OfGroup implements StreamRpc.Responses {
       @Override
       public void requestNext() {}

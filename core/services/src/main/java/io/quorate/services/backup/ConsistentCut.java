@@ -33,7 +33,7 @@ import java.util.function.Consumer;
 final class ConsistentCut {
   private static final long SECOND = 1_000_000_000;
 
-  /// The maximum length of each pause. They are shorter than the usual timeouts of clients.
+  /// The maximum length of each pause. The pauses are shorter than the usual timeouts of clients.
   private static final List<Long> PAUSES = List.of(2 * SECOND, 4 * SECOND, 4 * SECOND);
 
   /// Writes run for this time between two pauses.
@@ -146,7 +146,8 @@ final class ConsistentCut {
       if (isOver) {
         return;
       } else if (addParts()) {
-        // The snapshots also need recent leases, which have no revision.
+        // A new part passes a barrier first, because its snapshot also needs the recent leases, and
+        // changes of leases have no revision.
         run(Step.BARRIER, _ -> take());
       } else {
         run(Step.TAKE, _ -> confirm());
@@ -154,7 +155,7 @@ final class ConsistentCut {
     });
   }
 
-  /// Gives exactly the groups of the directory a part.
+  /// Adds and drops parts, so that exactly the groups in the directory have one.
   ///
   /// @return whether a part is new
   private boolean addParts() {
@@ -178,7 +179,8 @@ final class ConsistentCut {
     } else if (parts.size() == 1) {
       succeed();
     } else {
-      // The first step saves the barriers if a group is known to have changed.
+      // The first step is local, and avoids the barriers if a group is already known to have
+      // changed.
       ifConfirmed(Step.LOOK, () -> ifConfirmed(Step.BARRIER, this::succeed));
     }
   }

@@ -14,7 +14,7 @@ interface CutPart {
   /// Sends the snapshot as `SaveBackupResponse`s, and completes or fails `to`. No step follows.
   void send(StreamRpc.Responses to);
 
-  /// The receiver of the snapshot reads again.
+  /// Called when the receiver of the snapshot is ready for more data.
   void onReady();
 
   /// Releases the snapshot. May be repeated.

@@ -74,7 +74,7 @@ public final class CutServer implements StreamRpc.Requests {
     }
   }
 
-  /// The other node ends the stream only by cancelling it.
+  /// Does nothing, because the other node ends the stream only by cancelling it.
   @Override
   public void onEnd() {}
 

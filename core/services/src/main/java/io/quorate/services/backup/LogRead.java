@@ -34,7 +34,8 @@ final class LogRead {
   private final List<Entry> entries = new ArrayList<>();
   private long bytesLeft;
 
-  /// The room in the caller's account for the entries, until they count as its response.
+  /// The room that is reserved for the entries in the caller's account, until they are charged as
+  /// its response.
   private long reservedBytes;
 
   LogRead(
@@ -53,7 +54,8 @@ final class LogRead {
     this.bytesLeft = Math.clamp(Integer.toUnsignedLong(request.getMaxBytes()), 1, MAX_BYTES);
   }
 
-  /// A replica that is cut off must not answer, because its group would look idle.
+  /// Fails the call if the replica is stopped or unavailable. A replica that is cut off must not
+  /// answer, because its group would look idle.
   ///
   /// @return whether the call has failed
   boolean refuseIfUnfit() {
@@ -155,8 +157,8 @@ final class LogRead {
     }
   }
 
-  /// Entries that were applied during the call are left out, so that the revision belongs to the
-  /// last entry of most responses.
+  /// Adds entries to the response. Entries that were applied during the call are left out, so that
+  /// the revision belongs to the last entry of most responses.
   private void add(List<Entry> read) {
     for (var entry : read) {
       if (entry.index() <= response.getApplied()) {
@@ -184,7 +186,8 @@ final class LogRead {
     reply.complete(response.setHeader(ofDefault.header(0)).setResult(result));
   }
 
-  /// It leaves out the term, which is not part of the replicated state. It is never 0.
+  /// The checksum of an entry, which is never 0. It leaves out the term, because the term is not
+  /// part of the replicated state.
   private static int checksumOf(Entry entry) {
     var checksum = new CRC32C();
     checksum.update(Payload.CODEC.encode(entry.payload()).asByteBuffer());

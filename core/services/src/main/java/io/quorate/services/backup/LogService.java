@@ -116,7 +116,8 @@ public final class LogService {
     return known.calls;
   }
 
-  /// The answers follow in the next turn, because the replica may be applying an entry now.
+  /// Answers the waiting calls in the next turn, because the replica may be applying an entry at
+  /// this moment.
   private void onChange(Waiting at) {
     at.calls.forEach(call -> ofDefault.node().after(0, call::answer));
     at.calls.clear();

@@ -17,11 +17,12 @@ import java.util.function.Consumer;
 /// Searches the journals of all nodes for entries that this node's replica lacks. After a move,
 /// they may be only on a node that no longer has the group.
 public final class OlderEntries {
-  /// How long a backup waits for a node that may have its next entry. That outlasts a restart. It
-  /// is not longer, because later writes to the group are not safe before the next base.
+  /// How long a backup waits for a node that may have its next entry. The time is enough for a
+  /// restart of that node. It is not longer, because later writes to the group are not backed up
+  /// until the next base snapshot.
   private static final long PATIENCE_NANOS = 30_000_000_000L;
 
-  /// @param entries empty if no node that has answered has the first one
+  /// @param entries empty if none of the nodes that answered has the first requested entry
   /// @param haveAllAnswered whether all nodes that were asked have answered
   record Found(List<Entry> entries, boolean haveAllAnswered) {}
 

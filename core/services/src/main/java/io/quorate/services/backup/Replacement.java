@@ -10,15 +10,16 @@ import io.quorate.store.etcd.commit.TransactionCommands;
 import io.quorate.store.etcd.request.Outcome;
 
 /// Prepares a group for its replacement by a restore. The group suspends its transactions, and
-/// waits until the other groups have followed its decisions. They would take its deletion for an
-/// abort.
+/// waits until the other groups have followed its decisions. Otherwise they would take its deletion
+/// for an abort.
 ///
 /// A group that does not answer is replaced all the same, because a restore is the last resort for
 /// a lost group.
 final class Replacement {
   private static final long RETRY_NANOS = 200_000_000;
 
-  /// Election timeouts within which a group with a quorum answers and settles its decisions.
+  /// The number of election timeouts within which a group with a quorum answers and settles its
+  /// decisions.
   private static final int PATIENCE = 4;
 
   private final Scheduler node;
@@ -30,7 +31,7 @@ final class Replacement {
   private boolean hasDecisionsLeft;
   private boolean isOver;
 
-  /// @param reply fails if decisions are left
+  /// @param reply fails if other groups have not yet followed all decisions of the group
   Replacement(
       Scheduler node,
       Participants participants,

@@ -100,8 +100,8 @@ public final class RestoreService {
         });
   }
 
-  /// A group whose zones are lost continues in the zones of its other replicas, which have its data
-  /// already.
+  /// The zones in which a recovered group has its replicas. If its configured zones are lost, it
+  /// continues in the zones of its other replicas, which have its data already.
   private List<String> zonesOfRecovered(BeginRestoreRequest request) {
     var plan = served.store().plan();
     var recovered = served.store().groups().numbered(request.getRecoveredGroup());
@@ -135,7 +135,8 @@ public final class RestoreService {
     if (replaced != null && request.getProtocol().isEmpty()) {
       complete.setProtocol(served.store().plan().confirmed(replaced).protocol());
     }
-    // The plan gives a recovered group its options after the copy, which the delay would slow down.
+    // A recovered group gets its options from the plan after the copy, because the delay for local
+    // reads would slow the copy down.
     boolean getsOptionsLater = restore.getRecoveredGroup() != 0 && served.store().plan().hasBegun();
     if (replaced != null && !request.hasLocalReadsMillis() && !getsOptionsLater) {
       complete.setLocalReadsMillis(
@@ -173,8 +174,8 @@ public final class RestoreService {
         });
   }
 
-  /// A replica applies only decided entries. So if this one is complete, a quorum has all parts on
-  /// disk.
+  /// Finishes a restore if this node's replica has applied all parts. A replica applies only
+  /// decided entries, so a quorum then has all parts on disk.
   private void finish(Rpc.Metadata metadata, EndRestoreRequest request, Rpc.Reply reply) {
     var step = new RestoreStep.Finish(request.getId());
     findReplica(
@@ -197,7 +198,8 @@ public final class RestoreService {
                         reply::fail)));
   }
 
-  /// A recovery has settled the transactions of its old group itself.
+  /// Continues when the group that a restore replaces has settled its transactions. A recovery need
+  /// not wait, because it has settled the transactions of its old group itself.
   private void whenReplaceable(int restored, Rpc.Reply reply, Runnable then) {
     var directory = served.store().groups();
     var begun = directory.restores().pending().get(restored);

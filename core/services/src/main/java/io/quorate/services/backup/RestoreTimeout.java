@@ -12,10 +12,12 @@ import io.quorate.store.cluster.restore.GroupLoader;
 import io.quorate.store.etcd.command.Authority;
 import io.quorate.store.etcd.request.Outcome;
 
-/// Cancels a restore whose command has stopped sending, so that its group does not stay forever.
+/// Cancels a restore whose client has stopped sending parts, so that its group does not stay
+/// forever.
 ///
-/// The group's leader decides, because a follower may merely lag. If the group has no leader, that
-/// of `default` does. All replicas count the time, so that a change of leader does not restart it.
+/// The group's leader decides, because a follower may merely lag. If the group has no leader, the
+/// leader of `default` decides. All replicas count the time, so that a change of leader does not
+/// restart it.
 public final class RestoreTimeout {
   private static final long INTERVAL_NANOS = 2_000_000_000;
   private static final long PATIENCE_NANOS = 30_000_000_000L;

@@ -30,7 +30,8 @@ import org.jspecify.annotations.Nullable;
 /// Keeps a restore by the administrator of a tenant within that tenant. Its snapshot is untrusted
 /// input, and must not store what the tenant's ordinary calls could not.
 public final class TenantRestores {
-  /// A tenant may only ask to replace its own group. All settings are the business of `root`.
+  /// The right to begin a restore. A tenant may only ask to replace its own group. Only `root` may
+  /// give any settings.
   static final Right<BeginRestoreRequest> TO_BEGIN =
       call -> {
         var name = call.request().getGroup().getName();
@@ -41,10 +42,12 @@ public final class TenantRestores {
         return asked.build().equals(plain.build()) ? Demand.toMaintain(name) : Demand.ROOT;
       };
 
-  /// Each restore changes the directory of all nodes, and makes them erase a group.
+  /// The minimum time between two restores of a tenant, because each restore changes the directory
+  /// on all nodes, and makes them erase a group.
   private static final long PAUSE_SECONDS = 10;
 
-  /// A full group may exceed its quota by this part, and must still be able to restore itself.
+  /// A snapshot may exceed the quota by the quota divided by this number. A full group may exceed
+  /// its quota by that much, and must still be able to restore itself.
   private static final int SLACK_PART = 8;
 
   private final ServedGroup served;
@@ -85,7 +88,7 @@ public final class TenantRestores {
     return isDeleted ? Failure.RESTORE_NOT_FOUND : Failure.PERMISSION_DENIED;
   }
 
-  /// Returns false after it has failed the call.
+  /// Whether a tenant may begin a restore. If not, this method fails the call.
   boolean admitsBegin(BeginRestoreRequest request, Rpc.Reply reply) {
     var name = request.getGroup().getName();
     if (!FeatureLevel.REVISION_FLOOR.isReachedAt(served.store().featureLevel())) {

@@ -24,9 +24,11 @@ import java.util.function.IntFunction;
 import org.jspecify.annotations.Nullable;
 
 /// Ends the transactions that the surviving replica of a group without a quorum knows, before a
-/// recovery deletes that group. Afterwards, no decision and no prepare of the group would count.
+/// recovery deletes that group. After the deletion, the group's decisions and prepares would be
+/// void.
 ///
-/// Each step only follows a decision. So it does no harm if the group gets its quorum back.
+/// Each step only follows a coordinator's decision, so it does no harm if the group gets its quorum
+/// back.
 public final class LastTransactions {
   /// The remaining replicas of another group that has no quorum.
   ///
@@ -41,7 +43,8 @@ public final class LastTransactions {
   private final Map<TransactionId, Request.Txn> committed = new TreeMap<>();
   private @Nullable RpcError error;
 
-  /// @param lost gives null for a group that has a quorum, or is deleted
+  /// @param lost gives the survivors of a group by its number; null if the group has a quorum, or
+  ///     is deleted
   public LastTransactions(
       ServedGroup own,
       GroupRegistry groups,
@@ -78,8 +81,10 @@ public final class LastTransactions {
         });
   }
 
-  /// A participant without a quorum needs the decision for its own recovery. A coordinator's name
-  /// comes before the names of its participants, so two groups never wait for each other.
+  /// Delivers a commit decision to a participant. If the participant has no quorum either, this
+  /// fails, because it needs the decision for its own recovery and must be recovered first. A
+  /// coordinator's name sorts before the names of its participants, so two groups never wait for
+  /// each other.
   private void deliver(Committed decision, PreparedGroup prepared, Runnable done) {
     int number = prepared.group();
     if (lost.apply(number) != null) {
@@ -99,7 +104,8 @@ public final class LastTransactions {
                 participant, decision.id(), prepared.position(), step(number, _ -> {}, done)));
   }
 
-  /// If the coordinator has no quorum, a decision counts only if one of its survivors knows it.
+  /// Learns the decision on a prepared transaction. If the coordinator has no quorum, a decision
+  /// counts only if one of its survivors knows it.
   private void settle(Prepared prepared, Runnable done) {
     var id = prepared.id();
     int number = id.coordinator();
@@ -132,7 +138,7 @@ public final class LastTransactions {
     return all;
   }
 
-  /// Skips a group that is deleted.
+  /// Runs an action for a group, unless the group is deleted.
   private void inGroup(int number, Runnable done, Consumer<Participant> action) {
     participants.find(
         number,

@@ -28,7 +28,8 @@ import java.util.function.Consumer;
 ///
 /// @param isAbandoned whether the client has gone; any thread may ask
 record LocalParticipant(ServedGroup group, BooleanSupplier isAbandoned) implements Participant {
-  /// A group without a leader passes no barrier.
+  /// How long the listing of open transactions waits for a barrier. A group without a leader would
+  /// never pass it.
   private static final long BARRIER_PATIENCE_NANOS = 2_000_000_000;
 
   LocalParticipant(ServedGroup group) {
@@ -122,7 +123,8 @@ record LocalParticipant(ServedGroup group, BooleanSupplier isAbandoned) implemen
             });
   }
 
-  /// Before the barrier, the replica may know transactions that ended long ago.
+  /// Lists the open transactions. It tries a barrier first, because a lagging replica may still
+  /// know transactions that ended long ago.
   private void listOpen(Callback<Outcome> call) {
     var waiting = new ArrayDeque<>(List.of(call));
     Runnable answer =
@@ -151,8 +153,9 @@ record LocalParticipant(ServedGroup group, BooleanSupplier isAbandoned) implemen
         Caller.NODE, group, step.id(), step.acknowledged(), Callback.of(then, call::onFailure));
   }
 
-  /// A participant forgets a transaction when it ends. So it has followed the decision if it no
-  /// longer holds the prepare that the decision names.
+  /// Answers which of the prepares this group still holds. A participant forgets a transaction when
+  /// it ends. So it has followed the decision if it no longer holds the prepare that the decision
+  /// names.
   private Outcome findHeld(List<Step.Decided> prepares) {
     var answers = new WireWriter(prepares.size());
     for (var each : prepares) {

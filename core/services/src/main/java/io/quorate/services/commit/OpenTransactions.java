@@ -21,11 +21,11 @@ import java.util.stream.Stream;
 /// @param held the transactions that have locked keys in the group
 /// @param committed those that the group coordinates, and whose decision to commit it still keeps
 record OpenTransactions(List<Held> held, List<TransactionId> committed) {
-  /// Keys of a transaction that are listed for each group.
+  /// The maximum number of a transaction's keys that are listed for each group.
   private static final int MAX_LISTED_KEYS = 20;
 
   /// @param acknowledged see [Holding#acknowledged]
-  /// @param keys the first ones that the transaction will write, or has reserved
+  /// @param keys the first keys that the transaction will write, or has reserved
   record Held(TransactionId id, long acknowledged, List<Bytes> keys) {
     private static Held of(Holding held) {
       Stream<Bytes> keys =

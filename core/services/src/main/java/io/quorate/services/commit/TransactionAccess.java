@@ -42,7 +42,7 @@ final class TransactionAccess {
     return metadata.sequence() == null ? demand.checked() : demand;
   }
 
-  /// The same request, in which the home of an owner has its own name.
+  /// The same request, with the real name of the caller's home group in place of `default`.
   static CommitRequest resolved(CommitRequest request, Caller caller, GroupDirectory groups) {
     if (caller.home() == User.NO_HOME) {
       return request;
@@ -54,7 +54,8 @@ final class TransactionAccess {
     return resolved.build();
   }
 
-  /// The service skips the ranges that the caller may not write.
+  /// The rights that a reservation needs. They include no keys, because the service skips the
+  /// ranges that the caller may not write.
   static Demand toReserve(ReserveRequest request) {
     var parts = request.getPartsList();
     return Demand.of(parts.stream().map(part -> new KeyUses(part.getGroup()).use()).toList());
@@ -76,7 +77,7 @@ final class TransactionAccess {
         .toList();
   }
 
-  /// Empty if the id is not valid.
+  /// The number of the coordinator group; empty if the transaction's id is not valid.
   static OptionalInt coordinatorOf(ResolveTransactionRequest request) {
     try {
       return OptionalInt.of(TransactionId.parse(request.getId()).coordinator());
@@ -85,7 +86,8 @@ final class TransactionAccess {
     }
   }
 
-  /// Invented names must not multiply the lines. Without an existing group, the first name stays.
+  /// Keeps the names of existing groups, so that invented names cannot multiply the lines of the
+  /// audit log. If none of the groups exists, the first name is kept.
   private static List<String> existing(List<String> names, GroupDirectory groups) {
     var named = new TreeSet<>(names);
     var found =

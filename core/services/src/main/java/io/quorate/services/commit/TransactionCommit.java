@@ -37,7 +37,7 @@ final class TransactionCommit {
   /// A group's share in the transaction.
   record Share(Participant group, TransactionPart part) {}
 
-  /// Takes the end of the transaction. One of its methods is called, once.
+  /// Receives the result of the transaction. Exactly one of its methods is called, once.
   interface Result {
     /// @param revisions by the number of the group
     void onCommitted(Map<Integer, Long> revisions);
@@ -68,7 +68,7 @@ final class TransactionCommit {
 
   private @Nullable CallFailure lost;
 
-  /// @param shares the coordinator's first
+  /// @param shares the shares of all groups, with the coordinator's share first
   TransactionCommit(
       Caller caller,
       SessionId.Sequence sequence,
@@ -88,7 +88,7 @@ final class TransactionCommit {
   /// @param holds what the transaction holds in each group, by its number
   void begin(Map<Integer, Step.Holds> holds) {
     if (holds.values().stream().anyMatch(Step.Holds::hasLocks)) {
-      // Claims may be waiting for these locks.
+      // The transaction does not wait for claims, because they may be waiting for its own locks.
       prepare(holds.values().stream().allMatch(Step.Holds.RESERVATION::equals));
       return;
     }
@@ -103,9 +103,9 @@ final class TransactionCommit {
         () -> Hold.afterAll(pauses, () -> prepare(false)));
   }
 
-  /// A transaction that has reserved all its keys waits for their readers instead of being aborted.
-  /// It cannot deadlock, because reservations exclude each other. It is also prepared in its
-  /// coordinator, because a decision cannot wait.
+  /// Prepares the transaction in the groups. A transaction that has reserved all its keys waits for
+  /// their readers instead of being aborted. It cannot deadlock, because reservations exclude each
+  /// other. It is also prepared in its coordinator, because a decision cannot wait.
   private void prepare(boolean waits) {
     Countdown.forAll(
         waits ? shares : others, (share, done) -> prepare(share, waits, done), this::onPrepared);
@@ -221,7 +221,8 @@ final class TransactionCommit {
     TransactionEnd.finish(participant.group, id, position, call);
   }
 
-  /// The client must not hear "committed" before all groups show the writes.
+  /// Commits in the other groups, and then answers. The client must not hear "committed" before all
+  /// groups show the writes.
   private void commit(long revision) {
     lost = null;
     var revisions = new TreeMap<Integer, Long>();

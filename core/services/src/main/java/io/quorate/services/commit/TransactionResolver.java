@@ -79,7 +79,8 @@ public final class TransactionResolver {
     return true;
   }
 
-  /// Follows the coordinator's decision. If it is deleted, it has decided nothing that counts.
+  /// Follows the coordinator's decision. If the coordinator is deleted, the transaction counts as
+  /// aborted.
   private void resolve(Holding held) {
     var id = held.id();
     participants.find(
