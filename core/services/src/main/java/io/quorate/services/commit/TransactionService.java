@@ -48,7 +48,8 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/// Takes transactions across groups. It serves the whole cluster.
+/// Serves the calls that reserve keys for transactions across groups, and commit them. One instance
+/// serves the whole cluster.
 public final class TransactionService {
   public static final MethodTable<TransactionService> METHODS =
       MethodTable.of(
@@ -90,7 +91,8 @@ public final class TransactionService {
     this.settings = settings;
   }
 
-  /// The group whose name comes first. A node with its replica drives the transaction.
+  /// The coordinator of a transaction, which is the group whose name sorts first. A node with a
+  /// replica of that group drives the transaction.
   private static <P> String coordinatorOf(List<P> parts, Function<P, String> nameOf) {
     return parts.stream().map(nameOf).sorted().findFirst().orElse("");
   }
@@ -119,7 +121,7 @@ public final class TransactionService {
         shares -> begin(request, metadata, shares, reply));
   }
 
-  /// What a transaction does in a group.
+  /// Reads the part of a request that says what a transaction does in one group.
   private interface Reader<P, T> {
     /// Returns null and fails the call if the part is not valid.
     @Nullable T read(P part, Participant group);
@@ -168,7 +170,8 @@ public final class TransactionService {
     then.accept(found);
   }
 
-  /// Continues in a later turn, if a group exists that this node has not opened yet.
+  /// Looks for a group that this node has not opened yet. Continues in a later turn if the group
+  /// exists, and otherwise fails the call.
   private void whenOpen(String name, Rpc.Reply reply, Runnable then) {
     groups.find(
         name,
@@ -252,7 +255,8 @@ public final class TransactionService {
         });
   }
 
-  /// Returns null and fails the call if the replica has moved away since the call was routed.
+  /// The coordinator's replica on this node. Returns null and fails the call if that replica has
+  /// moved away since the call was routed.
   private static @Nullable ServedGroup coordinator(Participant first, Rpc.Reply reply) {
     if (first instanceof LocalParticipant local) {
       return local.group();
@@ -453,7 +457,8 @@ public final class TransactionService {
         });
   }
 
-  /// A repeated call does not wait, because claims may be waiting for its locks.
+  /// Waits for the claims and pauses that came before a reservation. A repeated call does not wait,
+  /// because claims may be waiting for the locks that it already holds.
   private static void awaitEarlier(
       ServedGroup coordinator, TransactionId id, List<Reservation> all, Runnable then) {
     if (coordinator.store().transactions().holding(id) != null) {

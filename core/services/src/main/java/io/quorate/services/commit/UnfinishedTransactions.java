@@ -155,8 +155,9 @@ public final class UnfinishedTransactions {
             || coordinator.store().authorizer().belongsToAnother(id.session(), user.id()));
   }
 
-  /// Asks the groups with locks twice, because the transaction may end while a silent group delays
-  /// the first round. Its decision would then be forgotten, and look like an abort.
+  /// Finds the groups in which a transaction holds locks. They are asked twice, because the
+  /// transaction may end while a silent group delays the first round. Its decision would then be
+  /// forgotten, and the transaction would look aborted.
   private void findLocks(TransactionId id, Consumer<List<Locks>> then) {
     survey(all -> {
       var holders = locksOf(id, all).stream().map(each -> each.group.number()).toList();
@@ -214,7 +215,7 @@ public final class UnfinishedTransactions {
         });
   }
 
-  /// @param coordinator null if it is deleted
+  /// @param coordinator null if the coordinator is deleted
   private void finish(
       TransactionId id, @Nullable ServedGroup coordinator, List<Locks> holding, Rpc.Reply reply) {
     var next = holding.getFirst().group;

@@ -3,7 +3,7 @@
 ///
 /// [TransactionCommit] drives a commit, on a node with the replica of the coordinator. A
 /// [Participant] takes its steps in one group, on this node or another. [TransactionResolver] ends
-/// what such a node has left behind. Requests that meet a lock wait in
+/// the transactions that a driving node has left unfinished. Requests that meet a lock wait in
 /// [io.quorate.services.contention.LockWaits].
 @NullMarked
 package io.quorate.services.commit;

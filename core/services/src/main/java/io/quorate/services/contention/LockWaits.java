@@ -31,13 +31,15 @@ import org.jspecify.annotations.Nullable;
 /// Runs the reads and commands of a group that may meet a lock of a transaction across groups. Each
 /// is tried again once the transaction has ended on this node, until the group's timeout.
 public final class LockWaits {
-  /// Requests that wait; further ones fail.
+  /// The maximum number of waiting requests; further ones fail.
   private static final int MAX_WAITING = 100_000;
 
-  /// Requests of this node that may have a claim. Further ones get theirs at a later lock.
+  /// The maximum number of this node's requests that have a claim. A further request can claim its
+  /// keys when it meets a later lock.
   private static final int MAX_CLAIMS = 64;
 
-  /// Size of the commands that wait for a backup; further ones fail.
+  /// The maximum total size of the commands that wait while a backup pauses writes; further ones
+  /// fail.
   private static final long MAX_PAUSED_BYTES = 32 << 20;
 
   private static final Outcome LOCKED = new Outcome.Failed(Failure.LOCKED);
@@ -49,7 +51,8 @@ public final class LockWaits {
   private final KvStore store;
   private final Notices notices;
 
-  /// Not ordered by time: a request may wait for several transactions in turn.
+  /// The waiting requests. They are not ordered by age, because a request may wait for several
+  /// transactions in turn.
   private final List<Waiting> waiting = new ArrayList<>();
 
   private int claims;
@@ -106,8 +109,8 @@ public final class LockWaits {
     propose(command, () -> true, caller, call);
   }
 
-  /// @param isWanted is asked before each attempt. If not, the command fails like one whose keys
-  ///   stay locked
+  /// @param isWanted is asked before each attempt. If it returns false, the command fails like one
+  ///     whose keys stay locked
   public void propose(Bytes command, BooleanSupplier isWanted, Callback<Outcome> call) {
     propose(command, isWanted, Caller.NODE, call);
   }
@@ -141,7 +144,7 @@ public final class LockWaits {
     private final Consumer<T> then;
     private boolean hasWaited;
 
-    /// Releases its claim; null if it has none.
+    /// Releases the request's claim; null if it has none.
     private @Nullable Runnable release;
 
     private long claimedAt;

@@ -25,7 +25,7 @@ public final class Notices {
   private final Scheduler node;
   private final Group<Outcome> group;
 
-  /// By the position of the notice.
+  /// The holds of the notices in force, by the log position of each notice.
   private final Map<Long, Hold> holds = new TreeMap<>();
 
   private final Map<Hold, Footprint> claims = new LinkedHashMap<>();
@@ -99,7 +99,7 @@ public final class Notices {
         .toList();
   }
 
-  /// Sets who passes the pauses in this group's log on to all groups.
+  /// Sets the listener that passes the pauses in this group's log on to all groups.
   public void onPause(Consumer<Hold> listener) {
     pauseListener = listener;
   }

@@ -11,7 +11,8 @@ import java.util.Optional;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/// Passes calls to a [NodeControl]. A server has none, and refuses them all.
+/// Passes calls to a [NodeControl]. An ordinary server has no such control, and refuses all these
+/// calls.
 public final class DevService {
   public static final MethodTable<DevService> METHODS =
       MethodTable.of(

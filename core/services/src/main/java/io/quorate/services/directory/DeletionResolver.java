@@ -17,7 +17,8 @@ import io.quorate.store.etcd.request.Outcome;
 /// A replacement likewise suspends the transactions of the old group first. They resume if the
 /// restore is cancelled.
 public final class DeletionResolver {
-  /// The time that the node of the deletion gets, and the time between two attempts.
+  /// How long this node leaves a deletion to the node that began it. It is also the time between
+  /// two attempts.
   private static final long PATIENCE_NANOS = 2_000_000_000;
 
   private final Node<Outcome> node;

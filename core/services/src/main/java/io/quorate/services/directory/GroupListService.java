@@ -85,7 +85,7 @@ public final class GroupListService {
     Countdown.forAll(elsewhere, this::askVoter, () -> reply.complete(response));
   }
 
-  /// Without an answer, the group shows no leader.
+  /// Asks a voter for the status of a group. If none answers, the group is shown without a leader.
   private void askVoter(GroupStatus.Builder status, Runnable done) {
     var number = groups.numberOf(status.getName());
     if (number.isEmpty()) {

@@ -71,7 +71,7 @@ public final class GroupService {
     if (knowsZones || request.getSettings().getZones().getNamesCount() == 0) {
       createNow(metadata, request, reply);
     } else {
-      // Nodes that have just started are about to name their zones.
+      // Waits a moment, because nodes that have just started are about to report their zones.
       served.node().after(ZONE_WAIT_NANOS, () -> createNow(metadata, request, reply));
     }
   }
@@ -95,7 +95,8 @@ public final class GroupService {
         reply);
   }
 
-  /// A former owner has lost its rights everywhere when the call is answered.
+  /// Changes the settings of a group. If the owner changes, the call is answered only when the
+  /// former owner has lost its rights everywhere.
   private void configure(Rpc.Metadata metadata, ConfigureGroupRequest request, Rpc.Reply reply) {
     GroupSetup setup;
     try {
@@ -154,7 +155,8 @@ public final class GroupService {
                 services,
                 served.node().now(),
                 reply,
-                // The closed group is as good as deleted, whatever becomes of the caller's rights.
+                // The node finishes the deletion on its own authority. The closed group is as good
+                // as deleted, even if the caller loses its rights meanwhile.
                 () -> delete(Caller.NODE, services.name(), services.number(), reply));
           }
         });

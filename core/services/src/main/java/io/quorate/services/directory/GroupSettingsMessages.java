@@ -128,7 +128,7 @@ public final class GroupSettingsMessages {
   }
 
   /// @param owner empty for none
-  /// @param limits those that hold on this node
+  /// @param limits the limits that are in effect on this node
   static GroupSettings.Builder messageOf(String owner, GroupLimits limits) {
     var settings = GroupSettings.newBuilder().setOwner(owner).setQuotaBytes(limits.quotaBytes());
     if (limits.voters() > 0) {

@@ -49,7 +49,8 @@ public final class LeaderMoveService {
         });
   }
 
-  /// The barrier wakes the group, and shows that this node knows its present leader.
+  /// Moves the leader after a read barrier. The barrier wakes the group, and confirms that this
+  /// node knows its current leader.
   private void move(ServedGroup served, long target, Rpc.Reply reply) {
     var node = served.node();
     served.afterBarrier(

@@ -27,17 +27,19 @@ public final class NewGroups {
     this(served, List.of());
   }
 
-  /// @param refuges the zones in which the group may begin if its own ones have no node that is up
+  /// @param refuges the zones in which the group may begin if no node in its own zones is up
   public NewGroups(ServedGroup served, List<String> refuges) {
     this.refuges = refuges;
     this.served = served;
   }
 
-  /// Returns null after it has failed the call.
+  /// Builds the command that creates the group. Returns null and fails the call if the request is
+  /// refused.
   public GroupChanges.@Nullable CreateGroup of(CreateGroupRequest request, Rpc.Reply reply) {
     var own = served.group().replica().era();
     var voters = staying(own.voters());
-    // The removal of another node would wait forever for a group without a quorum.
+    // A group must not begin without a quorum, because the removal of another node would wait for
+    // that group forever.
     if (served.store().plan().hasBegun() && !reachesMajority(voters)) {
       reply.fail(reachesMajority(own.voters()) ? Failure.MEMBERS_CHANGED : Failure.NO_LEADER);
       return null;
@@ -64,7 +66,8 @@ public final class NewGroups {
         > voters.size() / 2;
   }
 
-  /// If all nodes that are up are drained or full, the group begins on the voters of `default`.
+  /// Chooses the voters of a placed group. If all nodes that are up are drained or full, the group
+  /// begins on the voters of `default`.
   private List<ReplicaId> placed(GroupLimits limits, Era own, List<ReplicaId> ofDefault) {
     var store = served.store();
     var plan = store.plan().hasBegun() ? store.plan() : ClusterPlan.first(own, store.groups());
@@ -86,7 +89,8 @@ public final class NewGroups {
         : chosen.stream().map(node -> new ReplicaId(node, 1)).sorted().toList();
   }
 
-  /// With placement, `default` has a learner on each further node. Other groups have not.
+  /// The learners of a new group. With placement, `default` has a learner on each node without a
+  /// voter, but other groups have learners only on nodes with the role of a learner.
   private List<ReplicaId> learners(Era own) {
     boolean isPlacing = served.store().plan().topology().isInUse();
     return staying(own.learners()).stream()
@@ -94,8 +98,8 @@ public final class NewGroups {
         .toList();
   }
 
-  /// The named voter leads without an election. With the protocol of `default`, the group also gets
-  /// the options of `default`.
+  /// Builds the group's first era. The era names a voter that leads without an election. A group
+  /// with the protocol of `default` also gets the options of `default`.
   private Era firstEra(
       CreateGroupRequest request,
       Era own,
@@ -134,8 +138,9 @@ public final class NewGroups {
     return inZone.isEmpty() ? near : inZone;
   }
 
-  /// New groups name the voters in turn, beginning after the leader of `default`. So no node leads
-  /// two groups more than another, which would cause a hand-over a few seconds later.
+  /// Chooses the first leader. New groups take the voters in turn, beginning after the leader of
+  /// `default`. So no node leads two groups more than another, which would cause a hand-over a few
+  /// seconds later.
   private ReplicaId firstLeader(List<ReplicaId> voters) {
     var leader = served.group().leadership().leader();
     int place = leader == null ? 0 : voters.indexOf(new ReplicaId(leader.node(), 1));

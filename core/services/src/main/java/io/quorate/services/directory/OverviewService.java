@@ -40,7 +40,8 @@ public final class OverviewService {
   private final RecentWork work;
   private final Survey<NodeProgress> positions;
 
-  /// The encoded [NodeActivity] of each node. Its process gives that answer.
+  /// Collects the encoded [NodeActivity] of each node. The process around a node supplies that
+  /// report.
   private final Survey<Bytes> activity;
 
   /// @param served the group `default`

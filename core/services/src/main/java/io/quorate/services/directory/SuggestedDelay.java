@@ -8,7 +8,8 @@ import io.quorate.services.groups.ServedGroup;
 /// Suggests the delay for the local reads of a group, from the round trips between its replicas.
 
 public final class SuggestedDelay {
-  /// Below this round trip, a barrier costs little, and the pauses of a host may be all it shows.
+  /// No delay is suggested below this round-trip time. A barrier costs little then, and the
+  /// measured time may consist only of the host's pauses.
   private static final long NOTABLE_NANOS = 5_000_000;
 
   private static final int STEP_MILLIS = 10;

@@ -19,7 +19,7 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /// Tells the process when it may bind the addresses that it takes over from etcd, and tells
-/// `quorate move` which they are, and which limits their clients will meet.
+/// `quorate move` these addresses and the limits that their clients will meet.
 public final class TakeoverService {
   public static final MethodTable<TakeoverService> METHODS =
       MethodTable.of(
@@ -30,9 +30,9 @@ public final class TakeoverService {
   /// Whether the addresses of a group belong to this node.
   public enum Due {
     NO,
-    /// A cut-over is stopping etcd.
+    /// The addresses belong to this node unless the cut-over, which is stopping etcd, is undone.
     UNTIL_UNDONE,
-    /// The group has opened.
+    /// The addresses belong to this node permanently, because the group has opened for clients.
     FOR_GOOD
   }
 
@@ -64,10 +64,10 @@ public final class TakeoverService {
     reply.complete(response);
   }
 
-  /// Finds out whether the addresses of a group belong to this node now. Before that, an etcd that
-  /// restarts must find its ports free.
+  /// Finds out whether the addresses of a group belong to this node now. They must not be bound
+  /// earlier, because an etcd that restarts must find its ports free.
   ///
-  /// @param then takes nothing if no replica of the group answers
+  /// @param then takes an empty result if no replica of the group answers
   public void askIfDue(String group, Consumer<Optional<Due>> then) {
     var here = groups.named(group);
     var number = groups.numberOf(group);

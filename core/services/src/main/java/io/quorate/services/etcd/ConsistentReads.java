@@ -15,7 +15,7 @@ final class ConsistentReads {
 
   private static final String UNKNOWN = "unknown";
 
-  /// Reads that wait for a revision; further ones are refused.
+  /// The maximum number of reads that wait for a revision; further ones are refused.
   private static final int MAX_WAITING = 100_000;
 
   private record Waiting(long revision, long since, Rpc.Reply reply, Runnable read) {}
@@ -71,7 +71,7 @@ final class ConsistentReads {
     };
   }
 
-  /// In whole milliseconds, rounded up.
+  /// The age of this node's state, in whole milliseconds, rounded up.
   private String staleness() {
     OptionalLong age = served.group().stateAgeNanos();
     return age.isPresent() ? String.valueOf((age.getAsLong() + 999_999) / 1_000_000) : UNKNOWN;

@@ -41,7 +41,7 @@ import java.util.function.Function;
 
 /// Assembles the services of one group.
 public final class EtcdServices {
-  /// What is fixed for the life of a node.
+  /// The settings that stay fixed while a node runs.
   ///
   /// @param version the software version
   /// @param maxRequestBytes maximum size of a command
@@ -61,8 +61,10 @@ public final class EtcdServices {
   /// Which nodes may become members.
   ///
   /// @param autoJoin whether an empty node that asks to join is added, or replaces a lost one
-  /// @param areTrusted whether that also holds while clients must prove who they are
-  /// @param clientsNeedCertificates whether clients must do so even without authentication
+  /// @param areTrusted whether nodes may also join automatically while clients must prove who they
+  ///     are
+  /// @param clientsNeedCertificates whether clients must prove who they are even while
+  ///     authentication is off
   /// @param needTls whether this node accepts peers only with TLS
   public record PeerRules(
       boolean autoJoin, boolean areTrusted, boolean clientsNeedCertificates, boolean needTls) {}

@@ -74,7 +74,8 @@ final class FollowingService {
         served.replyTo(reply));
   }
 
-  /// A part without new data needs no space, so that a group at its quota can still be compacted.
+  /// Proposes a part of the data that is copied from etcd. A part without new data needs no space,
+  /// so that a group at its quota can still be compacted.
   private void feed(Rpc.Metadata metadata, MoveStepRequest request, Rpc.Reply reply) {
     var step = Bytes.of(request.getStep().toByteArray());
     try {

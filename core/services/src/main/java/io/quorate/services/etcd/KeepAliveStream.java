@@ -81,7 +81,7 @@ final class KeepAliveStream implements StreamRpc.Requests {
   private final StreamRpc.Responses responses;
   private final ArrayDeque<Renewal> underWay = new ArrayDeque<>();
 
-  /// Whether another request was asked for.
+  /// Whether the stream has asked the client for another request.
   private boolean asked;
 
   private boolean ended;

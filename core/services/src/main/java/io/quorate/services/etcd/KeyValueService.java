@@ -152,9 +152,10 @@ final class KeyValueService {
     return keys;
   }
 
-  /// Only eventual reads may see a part of a transaction across groups.
+  /// Runs a read. It waits for the locks on its keys, because only eventual reads may see a part of
+  /// a transaction across groups.
   ///
-  /// @param keys those that are read at the newest revision
+  /// @param keys the keys that are read at the newest revision
   private void read(
       Rpc.Metadata metadata,
       boolean serializable,
@@ -170,7 +171,8 @@ final class KeyValueService {
     }
   }
 
-  /// Answers the call and records the latency from now on.
+  /// Returns a callback that answers the call, and records the time that has passed since this
+  /// method was called.
   private Consumer<Outcome> timed(CallTimer timer, Rpc.Reply reply) {
     long start = served.node().now();
     timer.enterAt(Phase.READING, start);

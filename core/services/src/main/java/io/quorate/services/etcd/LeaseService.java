@@ -83,7 +83,8 @@ final class LeaseService {
         asked, reply, () -> admitTtl(asked, reply, ttl -> grant(ttl, asked.id(), metadata, reply)));
   }
 
-  /// A session may come with a new lease, for which a full group has a reserve.
+  /// Opens a session, possibly with a new lease. A group that has reached its quota still has a
+  /// reserve for such leases.
   private void openSession(Rpc.Metadata metadata, OpenSessionRequest request, Rpc.Reply reply) {
     var asked = new Request.LeaseGrant(request.getTtl(), 0);
     Runnable withNewLease =
@@ -122,8 +123,8 @@ final class LeaseService {
     }
   }
 
-  /// @param id 0: the node chooses one. If another lease has it, the node chooses again, except in
-  ///   a session, where the first answer is final
+  /// @param id the lease's id, or 0 to let the node choose one. If another lease has the chosen id,
+  ///     the node chooses again, except in a session, where the first answer is final
   private void grant(long ttlSeconds, long id, Rpc.Metadata metadata, Rpc.Reply reply) {
     var grant = new Request.LeaseGrant(ttlSeconds, id == 0 ? pick() : id);
     var answer = served.replyTo(reply);

@@ -29,7 +29,7 @@ public final class PrefixService {
   public static final int DEFAULT_LIMIT = 15;
   public static final int MAX_LIMIT = 1_000;
 
-  /// Each row of the response repeats the prefix.
+  /// The maximum length of the prefix. It is limited because each row of the response repeats it.
   public static final int MAX_PREFIX = 1_024;
 
   private final KvStore store;

@@ -113,7 +113,8 @@ final class RangeStreamService {
       }
     }
 
-    /// Only eventual reads of the newest state may see a part of a transaction across groups.
+    /// Whether a read need not wait for locks. That holds for a past revision, and for eventual
+    /// reads, which alone may see a part of a transaction across groups.
     private boolean ignoresLocks(Request.Range asked) {
       return asked.revision() > 0
           || Consistency.isEventual(metadata.consistency(), asked.serializable());
@@ -235,7 +236,7 @@ final class RangeStreamService {
       }
     }
 
-    /// The only request has arrived.
+    /// Does nothing, because the client ends its side of the stream after its only request.
     @Override
     public void onEnd() {}
 

@@ -111,7 +111,7 @@ public final class SnapshotSender {
     }
   }
 
-  /// The client reads again.
+  /// Called when the client is ready for more data.
   public void onReady() {
     if (waitsForClient) {
       readNext();

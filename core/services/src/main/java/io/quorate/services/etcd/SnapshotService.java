@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
 /// own tools can read the content (etcd-M13, M16).
 ///
 /// The replica first catches up with its leader. If it reaches none, it sends what it has, because
-/// that is how etcd's tools save a survivor.
+/// that is how etcd's tools save the data of a surviving node after a loss of quorum.
 final class SnapshotService {
   static final MethodTable<SnapshotService> METHODS =
       MethodTable.of(
@@ -32,7 +32,7 @@ final class SnapshotService {
               .at("maintenance/snapshot")
               .stream(Right.ToOpen.OWNER, SnapshotService::open));
 
-  /// Maximum number of open snapshots. Each keeps the files of its state.
+  /// Maximum number of open snapshots. Each keeps the files of its state from being deleted.
   private static final int MAX_STREAMS = 16;
 
   /// The memory of a snapshot that is being read: its buffers, and the piece that comes next.
@@ -138,7 +138,7 @@ final class SnapshotService {
       }
     }
 
-    /// The only request has arrived.
+    /// Does nothing, because the client ends its side of the stream after its only request.
     @Override
     public void onEnd() {}
 

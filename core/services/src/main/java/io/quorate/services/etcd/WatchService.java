@@ -58,8 +58,8 @@ final class WatchService {
     served.group().onProgress(hub::flushInTurns);
   }
 
-  /// A stream in `default` needs nothing, because etcd's clients expect a refusal for each watcher
-  /// (etcd-A14).
+  /// The rights that are needed to open a stream. A stream in `default` needs none, because etcd's
+  /// clients expect a separate refusal for each watcher (etcd-A14).
   private static Demand toOpen(Rpc.Metadata metadata) {
     boolean isDefault = metadata.groupName().equals(GroupEntry.DEFAULT);
     return isDefault ? Demand.NOTHING : Right.ToOpen.USER.of(metadata);
@@ -89,7 +89,8 @@ final class WatchService {
     leaderless.remove(responses);
   }
 
-  /// One timer serves all streams.
+  /// Starts the timer for progress notifications, unless it is running. One timer serves all
+  /// streams.
   private void tick() {
     if (ticking || streams.isEmpty()) {
       return;

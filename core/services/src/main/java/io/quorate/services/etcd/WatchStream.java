@@ -32,7 +32,8 @@ final class WatchStream implements StreamRpc.Watchers, EventSink {
   /// The watch id of responses that concern no watcher or all of them.
   private static final long NONE = -1;
 
-  /// A new watcher needs this much room, so that the watchers of a full account still get events.
+  /// The free room in its account that a new watcher needs, so that the existing watchers of a
+  /// nearly full account still get events.
   private static final int HEADROOM_BYTES = 256 << 10;
 
   private static final class OwnWatcher {
@@ -61,7 +62,8 @@ final class WatchStream implements StreamRpc.Watchers, EventSink {
   private final TreeMap<Long, OwnWatcher> watchers = new TreeMap<>();
   private final Map<Watcher, Long> ids = new LinkedHashMap<>();
 
-  /// All other watchers are synced. So a request for progress need not look at each watcher.
+  /// The watchers that may lag behind the store. All others are synced, so a request for progress
+  /// need not look at each watcher.
   private final SequencedSet<Watcher> mayLag = new LinkedHashSet<>();
 
   private long nextId;
@@ -157,7 +159,8 @@ final class WatchStream implements StreamRpc.Watchers, EventSink {
     hub.onReady(List.copyOf(mayLag));
   }
 
-  /// Events are still sent (etcd-139).
+  /// Does nothing, because events are still sent after the client has ended its requests
+  /// (etcd-139).
   @Override
   public void onEnd() {}
 
@@ -228,7 +231,8 @@ final class WatchStream implements StreamRpc.Watchers, EventSink {
     send(new WatchResponses(head(hub.revision()), id).created().done());
     var revisions = served.store().revisions();
     if (revisions.gap().contains(request.getStartRevision())) {
-      // The client has seen a history that a restore has lost. Earlier watchers pass over the gap.
+      // The start revision belongs to a history that was lost in a restore, so the watcher is
+      // cancelled as compacted. Watchers that start earlier skip the gap.
       send(
           new WatchResponses(head(0), id).cancelled(revisions.withoutGap().compacted(), "").done());
       return;
@@ -256,8 +260,8 @@ final class WatchStream implements StreamRpc.Watchers, EventSink {
     send(new WatchResponses(head(hub.revision()), id).cancelled(0, reason).done());
   }
 
-  /// Answers only if all watchers are synced. Otherwise the client has to ask again (etcd-146,
-  /// 148).
+  /// Answers a request for progress, but only if all watchers are synced. Otherwise the client has
+  /// to ask again (etcd-146, 148).
   private void progress() {
     hub.flush();
     while (!mayLag.isEmpty() && hub.isSynced(mayLag.getFirst())) {
@@ -327,7 +331,7 @@ final class WatchStream implements StreamRpc.Watchers, EventSink {
             .formatted(revision));
   }
 
-  /// The header has no revision here (etcd-118).
+  /// Cancels a watcher as compacted. The header of this response has no revision (etcd-118).
   private void endAsCompacted(Watcher watcher, long revision, String reason) {
     var id = ids.remove(watcher);
     mayLag.remove(watcher);

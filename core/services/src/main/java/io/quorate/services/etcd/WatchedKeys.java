@@ -4,13 +4,13 @@ import io.quorate.api.WatchCreateRequest;
 import io.quorate.base.Bytes;
 import io.quorate.store.storage.mvcc.KeyRange;
 
-/// The keys that a request to create a watcher means.
+/// The range of keys that a request to create a watcher refers to.
 final class WatchedKeys {
   private static final Bytes FIRST_KEY = Bytes.of(new byte[1]);
 
   private WatchedKeys() {}
 
-  /// An empty key stands for the first one.
+  /// An empty key stands for the smallest possible key.
   static KeyRange of(WatchCreateRequest request) {
     var key = request.getKey().isEmpty() ? FIRST_KEY : Bytes.of(request.getKey().toByteArray());
     return KeyRange.of(key, Bytes.of(request.getRangeEnd().toByteArray()));

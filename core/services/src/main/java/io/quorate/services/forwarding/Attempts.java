@@ -21,9 +21,10 @@ import java.util.Map;
 import java.util.function.IntFunction;
 import org.jspecify.annotations.Nullable;
 
-/// The way of one call to a serving node. It tries each voter once, until one has a fit replica.
+/// Finds a node that serves one forwarded call. It tries each voter once, until one has an
+/// available replica.
 final class Attempts implements Call.Receiver {
-  /// No call is forwarded on a connection on which this much waits.
+  /// No call is forwarded on a connection on which this many bytes wait to be sent.
   private static final long MAX_BACKLOG_BYTES = 32 << 20;
 
   /// Takes the answers of the serving node.
@@ -85,9 +86,9 @@ final class Attempts implements Call.Receiver {
     tryNext();
   }
 
-  /// A call prefers the leader, which has every write and needs no further hop. Until a node has
-  /// named it, groups and nodes begin with different voters. A silent or unreachable node comes
-  /// last.
+  /// Tries the next node. The leader is preferred, because it has every write and needs no further
+  /// hop. Until a serving node has named the leader, different groups and nodes begin with
+  /// different voters. A silent or unreachable node comes last.
   private void tryNext() {
     var voters = new ArrayList<>(votersOf.apply(open.group()));
     Collections.rotate(
@@ -113,8 +114,9 @@ final class Attempts implements Call.Receiver {
     fail(lastRefusal);
   }
 
-  /// Across regions, the nearest replica comes first, even a learner. It answers weak reads itself,
-  /// and its way to the leader is hardly longer than the direct one.
+  /// Across regions, puts the nearest replica first, even if it is a learner. That replica answers
+  /// weakly consistent reads itself, and the path through it to the leader is hardly longer than
+  /// the direct one.
   private void putNearestFirst(List<Long> nodes) {
     var distances = node.distances();
     if (!distances.hasFar()) {
@@ -214,7 +216,8 @@ final class Attempts implements Call.Receiver {
     tryNext();
   }
 
-  /// The call may have taken effect, so there is no further attempt.
+  /// Fails the call when its connection has closed. There is no further attempt, because the call
+  /// may have taken effect.
   @Override
   public void onClosed() {
     fail(CallFailure.UNKNOWN_DISCONNECTED);

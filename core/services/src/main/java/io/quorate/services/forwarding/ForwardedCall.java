@@ -27,7 +27,8 @@ final class ForwardedCall implements Attempts.Listener {
     reply.whenCancelled(this::cancel);
   }
 
-  /// The client reads this answer only if this node stops.
+  /// Cancels the call at the serving node. The client sees the resulting error only if the cause is
+  /// that this node stops.
   private void cancel() {
     if (attempts.close()) {
       onFailure(RpcError.of(Failure.STOPPED));

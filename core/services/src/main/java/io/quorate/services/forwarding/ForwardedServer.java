@@ -41,7 +41,7 @@ public final class ForwardedServer implements Call.Receiver {
 
   private boolean isOver;
 
-  /// The threads that read ask for it.
+  /// Volatile, because the threads that read from the store check it.
   private volatile boolean isCancelled;
 
   private ForwardedServer(
@@ -55,7 +55,7 @@ public final class ForwardedServer implements Call.Receiver {
 
   /// Takes the calls of other nodes from now on.
   ///
-  /// @param rpcs check the caller's rights, and forward nothing
+  /// @param rpcs the methods to serve. They check the caller's rights, and forward nothing
   public static void listen(
       Node<?> node, AccountTree accounts, Replicas replicas, RpcMethods rpcs) {
     node.calls().acceptWith(call -> new ForwardedServer(node, accounts, replicas, rpcs, call));
@@ -126,7 +126,8 @@ public final class ForwardedServer implements Call.Receiver {
     }
   }
 
-  /// The link carries the calls of many accounts, so it stays. The forwarding node fails the call.
+  /// Evicts the call by closing it, so that the forwarding node fails it. The link between the
+  /// nodes stays open, because it carries the calls of many accounts.
   private void evict() {
     if (!isCancelled) {
       call.close();

@@ -19,7 +19,7 @@ final class ForwardedStream implements StreamRpc.Forwarded, Attempts.Listener {
   /// Whether a node has taken the stream. Until then, the next attempt may go to another one.
   private boolean isServed;
 
-  /// What the client has sent before that.
+  /// What the client has sent before a node has taken the stream.
   private final ArrayDeque<Message> early = new ArrayDeque<>(2);
 
   private boolean hasResponded;
@@ -88,7 +88,8 @@ final class ForwardedStream implements StreamRpc.Forwarded, Attempts.Listener {
     } else if (wantedBytes > 0 && !charge.hasRoomOrAwaits(0, this::onReady)) {
       return;
     }
-    // An earlier grant may have crossed the question.
+    // An earlier grant may have crossed the serving node's request for room, so what is already
+    // granted is subtracted.
     long more = Math.max(0, wantedBytes - reservedBytes);
     charge.addUnread(more);
     reservedBytes += more;

@@ -23,8 +23,8 @@ sealed interface Message {
   /// @param request the request of a unary method; empty for a stream
   record Open(String method, int group, Rpc.Metadata metadata, Bytes request) implements Message {}
 
-  /// Precedes an [Open] whose client gives the call up after this time. Only nodes that support the
-  /// level `REVISION_FLOOR` get it.
+  /// Precedes an [Open] whose client gives the call up after this time. It is sent only to nodes
+  /// that support the level `REVISION_FLOOR`.
   record Timeout(long nanos) implements Message {}
 
   /// A request of a stream. Each follows a [Next].
@@ -55,10 +55,12 @@ sealed interface Message {
     }
   }
 
-  /// Responses of this size wait for a [Taken]. Only from the level `ACCOUNTS` on.
+  /// Responses of this size wait for a [Taken]. This message is sent only from the feature level
+  /// `ACCOUNTS` on.
   record Waiting(long bytes) implements Message {}
 
-  /// Names the node that leads the group, for the next call. Only from the level `ACCOUNTS` on.
+  /// Names the node that leads the group, for the next call. This message is sent only from the
+  /// feature level `ACCOUNTS` on.
   record Leader(long node) implements Message {}
 
   /// Ends a call.

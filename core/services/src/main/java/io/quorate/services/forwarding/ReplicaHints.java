@@ -17,7 +17,8 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /// Names the nodes with a replica in the header of a forwarded response, so that the client can
-/// call them next time. The metadata cannot carry them, because a watch gets those only at its end.
+/// call them next time. The metadata cannot carry them, because a watch stream gets its metadata
+/// only when it ends.
 public final class ReplicaHints {
   /// The responses of these methods begin with a header of the group that the client has named.
   private static final List<String> METHODS =
@@ -35,7 +36,7 @@ public final class ReplicaHints {
           .map(MethodDescriptor::getFullMethodName)
           .toList();
 
-  /// Field 1, with a length.
+  /// The protobuf tag of the header: field 1, length-delimited.
   private static final int HEADER_TAG = 1 << 3 | 2;
 
   /// A response in two parts, so that its body is not copied.
@@ -48,7 +49,8 @@ public final class ReplicaHints {
     this.ofDefault = ofDefault;
   }
 
-  /// Without placement, a node lacks a replica only for a short time, so it gives no hint.
+  /// Adds the hint to a response. Without placement there is no hint, because a node then lacks a
+  /// replica only for a short time.
   ///
   /// @param voters the nodes to name, in this order
   Response addTo(Bytes response, String method, List<Long> voters) {

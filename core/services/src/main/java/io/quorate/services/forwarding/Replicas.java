@@ -11,7 +11,7 @@ public interface Replicas {
   /// The nodes that follow that era without a vote.
   List<Long> learnersOf(int group);
 
-  /// Finds out whether this node can answer a call for a group itself. It can if the group is
+  /// Finds out whether this node can answer a call for a group itself. It also can if the group is
   /// deleted.
   void checkOwn(int group, Consumer<Boolean> then);
 }

@@ -10,18 +10,19 @@ import java.util.ArrayDeque;
 import java.util.List;
 
 /// The responses of one forwarded call on the serving node. They count as unread there until they
-/// have left.
+/// are sent.
 ///
-/// A response leaves when the forwarding node has granted its bytes. That node grants a little in
+/// A response is sent when the forwarding node has granted its bytes. That node grants a little in
 /// advance, and the rest when its client reads and its own account has room.
 final class ResponseQueue {
   /// The bytes that a stream may send without asking.
   static final int STREAM_CREDIT_BYTES = 16 << 10;
 
-  /// The same for a unary call. Such responses are never refused.
+  /// The bytes that a unary call may send without asking. A response up to this size is never
+  /// refused.
   static final int UNARY_CREDIT_BYTES = 64 << 10;
 
-  /// A stream is not ready while this much of it waits.
+  /// A stream is not ready while this many bytes of its responses wait.
   private static final int WINDOW_BYTES = 256 << 10;
 
   /// @param bytes the size of its response
@@ -100,7 +101,7 @@ final class ResponseQueue {
     charge.release();
   }
 
-  /// The call has ended early.
+  /// Discards the queued responses, because the call has ended early.
   void drop() {
     queued.forEach(this::release);
     queued.clear();

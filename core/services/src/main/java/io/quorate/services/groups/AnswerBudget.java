@@ -16,11 +16,12 @@ import java.util.function.Consumer;
 
 /// Shares a group's memory for stored answers among its users.
 ///
-/// The check comes before the proposal, so that replicas of all versions apply alike. It uses this
-/// node's state, and counts the commands under way with their largest answers.
+/// The check comes before the proposal, so that replicas of all versions apply commands in the same
+/// way. It uses this node's state, and counts each command in flight with its largest possible
+/// answer.
 ///
-/// Settling has a larger budget than writing. A client whose write was refused may have to settle
-/// it before it can acknowledge later answers.
+/// Settling has a larger budget than writing. That is because a client whose write was refused may
+/// have to settle it before it can acknowledge later answers.
 public final class AnswerBudget {
   private static final long ONLY_FOR_SETTLING = WriteLimits.MAX_ANSWER_BYTES / 16;
   private static final long WARNING_BYTES = WriteLimits.MAX_ANSWER_BYTES / 4;
@@ -32,7 +33,7 @@ public final class AnswerBudget {
 
   private final ServedGroup served;
 
-  /// By the id of the user.
+  /// The bytes that are counted for commands in flight, by the id of the user.
   private final Map<Long, Long> underWayBy = new TreeMap<>();
 
   private long underWay;
@@ -70,7 +71,8 @@ public final class AnswerBudget {
             }));
   }
 
-  /// A repeated command always fits. So does one that acknowledges as much as it may add.
+  /// Whether the answer to a command fits into the budget. A repeated command always fits. So does
+  /// one that acknowledges at least as many bytes of answers as it may add.
   boolean fits(Caller caller, SessionId.Sequence sequence, boolean isSettling) {
     var sessions = served.store().subject(Sessions.class);
     long user = userOf(caller);
@@ -122,7 +124,8 @@ public final class AnswerBudget {
     }
   }
 
-  /// Names the leases whose sessions take up most, if the answers fill much of the budget.
+  /// A warning that names the leases whose sessions store the most answers; empty unless the
+  /// answers fill much of the budget.
   public Optional<String> warning() {
     var sessions = served.store().subject(Sessions.class);
     if (sessions.answerBytes() < WARNING_BYTES) {

@@ -7,7 +7,8 @@ import io.quorate.store.cluster.restore.GroupLoader;
 import io.quorate.store.etcd.command.Command;
 import io.quorate.store.storage.mvcc.RevisionFloor;
 
-/// Gives a group of a restored cluster its [RevisionFloor]. Until then, it refuses its clients.
+/// Gives a group of a restored cluster its [RevisionFloor]. Until the group has its floor, it
+/// refuses its clients.
 final class FloorGate {
   private final ServedGroup served;
 

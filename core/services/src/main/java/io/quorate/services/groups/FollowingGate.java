@@ -24,7 +24,8 @@ public final class FollowingGate {
     this.reportedAt = node.now();
   }
 
-  /// The error must not be "no leader", which ends the watches of etcd's clients for good.
+  /// The error for clients while the group is closed to them; otherwise null. It must not be "no
+  /// leader", because that ends the watches of etcd's clients for good.
   @Nullable RpcError refusal() {
     return store.following().phase().isClosed() ? RpcError.of(Failure.FOLLOWING) : null;
   }
@@ -37,7 +38,7 @@ public final class FollowingGate {
     }
   }
 
-  /// Empty if the group has never followed.
+  /// The progress of following; empty if the group has never followed an etcd.
   public Optional<FollowingFigures> figures() {
     var state = store.following();
     if (state.phase() == Following.Phase.NONE) {

@@ -31,7 +31,7 @@ public final class GroupLoad {
     }
   }
 
-  /// Since the group was opened.
+  /// The number of calls since the group was opened.
   public long calls() {
     return calls;
   }

@@ -5,7 +5,7 @@ public sealed interface GroupLocation {
   /// This node has the replica, and no other node is known to serve it better.
   record Here(ServedGroup services) implements GroupLocation {}
 
-  /// The group exists. This node has no replica that serves it, or one that is unfit.
+  /// The group exists. This node has no replica that serves it, or only one that is unavailable.
   record Elsewhere() implements GroupLocation {}
 
   /// This node has the replica of a restored group, which no client may use yet.
