@@ -33,8 +33,8 @@ import org.jspecify.annotations.Nullable;
 /// Opens and deletes this node's replicas of other groups, as the directory in the group `default`
 /// says.
 ///
-/// A node has the replicas that confirmed eras name. So it may lack a group that exists, while it
-/// joins or leaves. Only the directory records whether a group is deleted.
+/// A node has only the replicas that the confirmed eras assign to it. So while it joins or leaves,
+/// it may lack a group that exists. Only the directory records whether a group is deleted.
 public final class GroupRegistry {
   /// Starts what serves the clients of a group on this node.
   public interface Starter {
@@ -48,13 +48,13 @@ public final class GroupRegistry {
   private final Starter starter;
   private final Consumer<LoadingReplica> onLoading;
 
-  /// Null if the operator has turned it off.
+  /// Null if the operator has turned the guard off.
   private final @Nullable OldVoterGuard oldVoters;
 
   /// The groups that are open here, by number, with `default` as the first one.
   private final Map<Integer, ServedGroup> served = new TreeMap<>();
 
-  /// The numbers of those whose replica is not fit.
+  /// The numbers of the open groups whose replica is unavailable.
   private final Set<Integer> unfit = new TreeSet<>();
 
   /// The open groups by name.
@@ -77,7 +77,7 @@ public final class GroupRegistry {
   /// Whether a replica was deleted since the last update. The plan may name a newer one here.
   private boolean mayOpenSuccessor;
 
-  /// Run when the limits of a group may have changed, by its number.
+  /// The listener of each group, by its number. It runs when the group's limits may have changed.
   private final Map<Integer, Runnable> limitListeners = new TreeMap<>();
 
   /// @param onLoading takes each replica of a restored group when it is opened
@@ -99,8 +99,8 @@ public final class GroupRegistry {
     serve(ofDefault);
   }
 
-  /// Opens the groups that this node knows from an earlier life, and follows the directory from now
-  /// on.
+  /// Opens the groups that this node knows from before its restart, and follows the directory from
+  /// now on.
   ///
   /// @throws DamageException if the data of a group are damaged
   public void open() throws DamageException {
@@ -187,8 +187,8 @@ public final class GroupRegistry {
     }
     if (!ended.isEmpty()) {
       ended.forEach(number -> retire(number, existing.contains(number)));
-      // A restart takes the directory back to its durable state, which must not name these
-      // replicas.
+      // The deletion waits until the directory is durable, because a restart takes the directory
+      // back to its durable state, which must not name deleted replicas.
       store.makeDurable(() -> ended.forEach(this::delete));
     }
     existing.add(Node.DEFAULT_GROUP);
@@ -296,8 +296,8 @@ public final class GroupRegistry {
     onLoading.accept(replica);
   }
 
-  /// Whether a loading replica may be served now. The name alone does not suffice, because this
-  /// replica may lag behind the quorum.
+  /// Whether a loading replica may be served. It is not enough that the restore is finished and the
+  /// group has its name, because this replica may lag behind the quorum.
   private boolean isLoaded(int number) {
     var replica = loading.get(number);
     return replica != null
@@ -315,7 +315,8 @@ public final class GroupRegistry {
     return served.containsKey(number) || listed.containsKey(number);
   }
 
-  /// False if no group that has a name is [GroupLocation.Elsewhere].
+  /// Whether the calls for some group may have to be forwarded. If false, no group that has a name
+  /// is [GroupLocation.Elsewhere].
   public boolean mayLackSome() {
     var seat = plan.seats().get(node.id());
     return !isComplete()
@@ -324,7 +325,7 @@ public final class GroupRegistry {
         || (seat != null && seat.isLeaving());
   }
 
-  /// The one lookup for a call that needs a group.
+  /// Finds out where a group is served. All calls that need a group use this lookup.
   public GroupLocation locate(int number) {
     var here = served.get(number);
     var restored = loading.get(number);
@@ -340,8 +341,9 @@ public final class GroupRegistry {
         : new GroupLocation.Deleted();
   }
 
-  /// A replica without a quorum stays in use, because its state may be all that is left. Calls for
-  /// `default` are never forwarded, because this node checks their rights with its own replica.
+  /// Whether calls should go to another node, although this node has a replica. A replica without a
+  /// quorum stays in use, because its state may be all that is left. Calls for `default` are never
+  /// forwarded, because this node checks their rights with its own replica.
   private boolean isBetterElsewhere(ServedGroup here) {
     var group = here.group();
     return here.number() != Node.DEFAULT_GROUP
@@ -374,7 +376,7 @@ public final class GroupRegistry {
     return isHome ? OptionalInt.of(caller.home()) : numberOf(name);
   }
 
-  /// Empty if this node knows no group with this name.
+  /// The number of a group; empty if this node knows no group with this name.
   public OptionalInt numberOf(String name) {
     var here = byName.get(name);
     if (here != null) {
@@ -384,7 +386,7 @@ public final class GroupRegistry {
     return entry == null ? OptionalInt.empty() : OptionalInt.of(entry.number());
   }
 
-  /// Empty if this node knows no group with this number.
+  /// The name of a group; empty if this node knows no group with this number.
   public String nameOf(int number) {
     return Objects.requireNonNullElse(directory.nameOf(number), "");
   }

@@ -15,7 +15,7 @@ import java.util.TreeMap;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 
-/// Opens the key-value stores of a node's groups, during one life of the node.
+/// Opens the key-value stores of a node's groups, from one start of the node until it stops.
 public final class KvStores implements Node.StateMachines<Outcome> {
   private final StorePorts ports;
   private final GroupEngines ofOthers;
@@ -26,7 +26,7 @@ public final class KvStores implements Node.StateMachines<Outcome> {
   /// The stores of groups that are not served yet, by number.
   private final Map<Integer, KvStore> unserved = new TreeMap<>();
 
-  /// Stores whose other groups together may cache as much as the group `default`.
+  /// Creates stores in which all other groups together may cache as much as the group `default`.
   public KvStores(
       StorePorts ports,
       GroupEngines ofOthers,
@@ -93,7 +93,7 @@ public final class KvStores implements Node.StateMachines<Outcome> {
     return store;
   }
 
-  /// No services will ask for the store of this group.
+  /// Drops the store of a group from the unserved ones, because no services will ask for it.
   void forget(int group) {
     unserved.remove(group);
   }

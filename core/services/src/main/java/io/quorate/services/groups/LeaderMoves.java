@@ -8,8 +8,8 @@ import java.util.function.Consumer;
 
 /// Moves the leader of a group for an operator, and waits for the new one.
 public final class LeaderMoves {
-  /// How long no other leader moves by itself after an operator has moved one, who may have a plan
-  /// for all of them.
+  /// How long automatic moves of leaders are suspended after an operator has moved one. The
+  /// operator may have a plan for all leaders.
   private static final long LEADERS_STAY_NANOS = 600_000_000_000L;
 
   private record Move(long target, Consumer<Boolean> then) {}
@@ -24,8 +24,9 @@ public final class LeaderMoves {
     group.onLeadership(_ -> onLeadership());
   }
 
-  /// A leader silently cancels the transfer after an election timeout. If the target took over at
-  /// the last moment, this node learns of it within another one.
+  /// Asks for a transfer of leadership, and waits for two election timeouts or longer. A leader
+  /// silently cancels the transfer after one election timeout. If the target took over at the last
+  /// moment, this node learns of it within another one.
   ///
   /// @param target the node of a voter
   /// @param then takes whether the target has taken over

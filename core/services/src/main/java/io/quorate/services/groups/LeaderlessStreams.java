@@ -137,7 +137,7 @@ public final class LeaderlessStreams {
     endOpen(why);
   }
 
-  /// The error of [#endAll]; null before.
+  /// The error that was passed to [#endAll]; null until then.
   public @Nullable RpcError end() {
     return end;
   }

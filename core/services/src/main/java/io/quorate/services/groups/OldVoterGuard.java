@@ -8,7 +8,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
 
-/// Keeps a node that starts from serving a group that was recovered without it. Its old voters
+/// Keeps a starting node from serving a group that was recovered without it. The group's old voters
 /// could otherwise form a quorum, and acknowledge writes that are dropped when they meet the other
 /// nodes.
 ///
@@ -29,7 +29,8 @@ final class OldVoterGuard {
     this.whenCurrent = whenCurrent;
   }
 
-  /// Is called before a group gets its first call, while the node follows its current directory.
+  /// Makes a group wait for `default` if necessary. It is called before the group gets its first
+  /// call, while the node follows its current directory.
   void guard(Group<?> group) {
     var ofDefault = node.group();
     if (ofDefault.barrierAgeNanos().isEmpty() && !votersOf(group).equals(votersOf(ofDefault))) {

@@ -9,13 +9,13 @@ import java.util.function.LongSupplier;
 ///
 /// This only saves work: the store refuses a part that is out of order, and the client repeats it.
 public final class PartOrder {
-  /// After this time, a part is proposed although its predecessor has not come.
+  /// After this time, a part is proposed even if its predecessor has not arrived.
   private static final long PATIENCE_NANOS = 1_000_000_000;
 
   private final Scheduler node;
   private final LongSupplier appliedParts;
 
-  /// Proposes each waiting part, by its index.
+  /// The action that proposes each waiting part, by the part's index.
   private final TreeMap<Long, Runnable> waiting = new TreeMap<>();
 
   private long proposedParts;

@@ -16,12 +16,13 @@ import java.util.function.Supplier;
 /// The memory of the replicated state that clients create on this node. No eviction can free it, so
 /// it may take half of the accounts' limit, which the groups share by the rule of [SharedBudget].
 ///
-/// A node refuses growth before it proposes it. Applying never asks, so replicas cannot diverge.
-/// Other replicas may have a smaller heap or more groups, so they report when they are short.
+/// A node refuses growth before it proposes it. Applying a command never checks this limit, so
+/// replicas cannot diverge. Other replicas may have a smaller heap or more groups, so they report
+/// when they are short of memory.
 public final class ReplicatedMemory {
   private static final long INTERVAL_NANOS = 1_000_000_000;
 
-  /// What a request may add.
+  /// The kinds of replicated state that a request may add.
   public enum Kind {
     LEASES_AND_SESSIONS,
     STORED_ANSWERS,
@@ -47,7 +48,7 @@ public final class ReplicatedMemory {
     this.budget = new SharedBudget(accounts.limit() / 2);
   }
 
-  /// Follows what other nodes add and remove.
+  /// Measures all groups periodically, to account for the state that other nodes add and remove.
   ///
   /// @param tasks the tasks of the group `default`
   public void addTo(GroupTasks tasks, Supplier<Collection<ServedGroup>> groups) {

@@ -52,7 +52,8 @@ public final class ServedGroup {
   private static final int LOCAL_READS_TAG = 17 << 3;
   private static final int HEADER_TAG = 1 << 3 | 2;
 
-  /// Decided entries that may wait to be applied before new requests are refused (etcd-14).
+  /// The maximum number of decided entries that wait to be applied. Beyond it, new requests are
+  /// refused (etcd-14).
   private static final long MAX_UNAPPLIED = 5_000;
 
   private static final RpcError CORRUPT = RpcError.of(CallFailure.CORRUPT);
@@ -142,7 +143,7 @@ public final class ServedGroup {
     return warningsForRoot.get();
   }
 
-  /// Sets who knows what the snapshots of this group must record about its protection.
+  /// Sets the source of the protection that the snapshots of this group must record.
   public void protectBy(Supplier<Protection> source) {
     protection = source;
   }
@@ -204,8 +205,8 @@ public final class ServedGroup {
     return waitingReads;
   }
 
-  /// Whether the group is a tree, or may become one with the first session. A restored tree shows
-  /// only once its feature level has risen.
+  /// Whether the group is a tree, or may become one with the first session. A restored tree is
+  /// recognized as a tree only once its feature level has risen.
   public boolean mayBeTree() {
     return number() != Node.DEFAULT_GROUP
         && (store().kind() == GroupKind.TREE
@@ -230,12 +231,14 @@ public final class ServedGroup {
     return quota;
   }
 
-  /// The group has replaced others, which have had this many eras.
+  /// Raises the terms that clients see above those of the groups that this group has replaced.
+  /// These groups have had the given number of eras.
   public void continueTermsAfter(int eras) {
     termsBefore = (long) eras << Integer.SIZE;
   }
 
-  /// The term that clients see. Those that know a group only by its name never see it fall.
+  /// The term that clients see. It never falls for a client that knows the group only by its name,
+  /// even if a restore replaces the group.
   public long term() {
     return termsBefore + group.leadership().term();
   }
@@ -439,8 +442,9 @@ public final class ServedGroup {
 
   /// Encodes a command with the authority of its caller.
   ///
-  /// A check that is older than this node's policy does not count. So a new group needs no minimum
-  /// version at first: a node that serves it knows the policy of its creation.
+  /// A check of rights that is older than this node's policy does not count. So a new group needs
+  /// no minimum version at first, because a node that serves the group knows the policy from the
+  /// time of its creation.
   ///
   /// @param call gets the failure if the command must not be proposed
   public void authorize(
@@ -464,7 +468,8 @@ public final class ServedGroup {
   }
 
   /// Whether this replica may take a call that needs the leader. Otherwise the call fails without
-  /// effect. A corrupt replica may, so that an operator can list and disarm its alarm.
+  /// effect. A corrupt replica may take such calls, so that an operator can list and disarm its
+  /// alarm.
   public boolean isFit(Callback<?> call) {
     var refusal = group.fitness() == Fitness.CORRUPT ? null : group.fitness().refusal();
     if (refusal != null) {

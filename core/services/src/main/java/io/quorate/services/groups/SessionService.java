@@ -98,8 +98,8 @@ public final class SessionService {
     return served.store().subject(Sessions.class);
   }
 
-  /// Continues if the caller may use an [admitted][#admit] session. Other groups than the session's
-  /// own cannot check that.
+  /// Continues if the caller may use an [admitted][#admit] session. Only the session's own group
+  /// can check that.
   ///
   /// @param call gets the failure otherwise
   public void requireOwner(Caller caller, long session, Callback<Outcome> call, Runnable then) {
@@ -130,7 +130,8 @@ public final class SessionService {
       served.answer(outcome, reply);
       return;
     }
-    // The store ignores the salt below its feature level.
+    // The stored salt counts, because the store ignores the proposed one below the feature level
+    // that introduces salts.
     long salt = stored().saltOf(done.position()).orElse(open.salt());
     var session =
         new SessionId(served.node().members().cluster() ^ salt, served.number(), done.position());
@@ -155,7 +156,8 @@ public final class SessionService {
     }
   }
 
-  /// Parses the place of a request. Returns null and fails the call if it is not valid.
+  /// Parses the session and the sequence number of a request. Returns null and fails the call if
+  /// they are not valid.
   private static SessionId.@Nullable Sequence sequence(
       String session, long number, long acknowledged, Rpc.Reply reply) {
     try {
@@ -200,7 +202,8 @@ public final class SessionService {
     }
   }
 
-  /// Neither the quota nor an alarm refuses these commands, because they free space.
+  /// Proposes a command that settles or acknowledges. Neither the quota nor an alarm refuses these
+  /// commands, because they free space.
   private void propose(
       Caller caller,
       CommandType type,

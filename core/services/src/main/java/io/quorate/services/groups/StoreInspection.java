@@ -55,7 +55,8 @@ final class StoreInspection {
     return found;
   }
 
-  /// The replica would begin empty, and delete the other state as a remainder.
+  /// The error for a group whose state is missing, while another state of it exists. The replica
+  /// would otherwise begin empty, and delete that other state as a leftover.
   private static DamageException replaced(Stored stored) {
     return new DamageException(
         ("the journal names a state in %s that is missing, and its group has another one. So the"
@@ -72,7 +73,8 @@ final class StoreInspection {
     return stored;
   }
 
-  /// The groups of a restored cluster have data before the journal knows them.
+  /// Checks the stores of groups that the journal does not know yet. The groups of a restored
+  /// cluster have data before the journal knows them.
   private void requireUnbegunGroups(EngineView ofDefault, long node, Map<Integer, String> begun)
       throws DamageException {
     var plan = Directory.PLAN.get(ofDefault, ClusterPlan.NONE);

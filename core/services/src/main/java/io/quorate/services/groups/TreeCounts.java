@@ -7,7 +7,7 @@ public final class TreeCounts {
   private long connections;
   private long watches;
 
-  /// 0 until they are counted, shortly after the start.
+  /// The number of znodes. It is 0 until they are counted, shortly after the start.
   public long znodes() {
     return znodes;
   }

@@ -9,8 +9,8 @@ import java.util.List;
 import java.util.function.Consumer;
 
 /// Knows whether a replica has held znodes that ACLs protect. The tree itself remembers the ACLs
-/// that commands have written. Those of an import or of an older version need a scan, which runs at
-/// the first question.
+/// that commands have written. ACLs from an import or from an older version are found by a scan,
+/// which runs when the answer is first needed.
 public final class TreeRestrictions {
   private final KvStore store;
   private final List<Consumer<Boolean>> waiting = new ArrayList<>();
@@ -31,7 +31,8 @@ public final class TreeRestrictions {
     images++;
   }
 
-  /// Answers at once, unless the tree has to be scanned. If that fails, it counts as restricted.
+  /// Answers whether the tree is restricted: at once, unless it has to be scanned. If the scan
+  /// fails, the tree counts as restricted.
   public void ask(Consumer<Boolean> then) {
     isRestricted |= store.subject(Tree.class).wasRestricted();
     if (isRestricted || isScanned || store.kind() != GroupKind.TREE) {

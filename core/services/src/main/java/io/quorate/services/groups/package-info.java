@@ -6,8 +6,8 @@
 /// **Sessions**
 ///
 /// [SessionService] opens sessions. [ServedGroup] adds the session of a request to its command, and
-/// marks the answer as final if the applied command gave it. A refusal by this node is never final,
-/// because the client may have sent the same write to another node.
+/// marks the answer as final if it comes from applying the command. A refusal by this node is never
+/// final, because the client may have sent the same write to another node.
 @NullMarked
 package io.quorate.services.groups;
 

@@ -24,9 +24,9 @@ import java.util.TreeSet;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// One lessorship of this node. A lease expires one TTL after its grant, its last renewal, or the
-/// start of the lessorship, whichever is latest. A long lease begins a lessorship with the time
-/// that it has left, see [LeaseTime].
+/// One lessorship of this node, which is a period in which it measures the time of leases. A lease
+/// expires one TTL after its grant, its last renewal, or the start of the lessorship, whichever is
+/// latest. A long lease begins a lessorship with the time that it has left, see [LeaseTime].
 ///
 /// A renewal is answered after a barrier that began when it arrived. So this node was still the
 /// lessor after the client had sent the renewal, and the next lessor starts its timers later. Once
@@ -111,7 +111,7 @@ final class ActiveLessor {
     store.leases().ttls().forEach(this::onGranted);
   }
 
-  /// Keeps ticks going while there are long leases.
+  /// Schedules the next tick command, as long as there are long leases.
   private void planTick() {
     if (isTicking || hasEnded || store.leases().starts().isEmpty()) {
       return;
@@ -135,7 +135,7 @@ final class ActiveLessor {
         });
   }
 
-  /// At least one and a half election timeouts (etcd-155).
+  /// The minimum TTL, which is at least one and a half election timeouts (etcd-155).
   static long minTtlSeconds(Self.Timing timing) {
     return Math.max(1, Math.ceilDiv(3 * timing.electionNanos(), 2 * NANOS_PER_SECOND));
   }
@@ -165,8 +165,9 @@ final class ActiveLessor {
     return order;
   }
 
-  /// Clients renew after a third of the TTL, so the holder of such a lease is probably gone. A long
-  /// lease does not count, because it keeps its time under the next lessor.
+  /// Whether a lease is expiring, or has less than half of its TTL left. Clients renew after a
+  /// third of the TTL, so the holder of such a lease is probably gone. A long lease does not count,
+  /// because it keeps its remaining time under the next lessor.
   boolean hasLeaseRunningOut() {
     long now = node.now();
     return expiriesInFlight > 0
@@ -272,7 +273,8 @@ final class ActiveLessor {
     }
   }
 
-  /// The next lessor must not count the time before this renewal.
+  /// Records the renewal of a long lease in the log, because the next lessor must not count the
+  /// time before this renewal as used.
   private void recordRenewal(Lease lease, Consumer<@Nullable LeaseState> answer) {
     lease.renewals++;
     Consumer<Boolean> then =
@@ -330,8 +332,8 @@ final class ActiveLessor {
     return !byDue.isEmpty() && byDue.first().due <= node.now();
   }
 
-  /// Runs a barrier first: after a pause or a partition, this node may have missed renewals or a
-  /// new lessor.
+  /// Runs a barrier before leases expire. After a pause or a partition, this node may have missed
+  /// renewals or a new lessor.
   private void confirm() {
     isConfirming = true;
     group.barrier(
@@ -360,8 +362,9 @@ final class ActiveLessor {
     }
   }
 
-  /// Each lease gets a command of its own. If a transaction had locked one of several leases, the
-  /// effect on the others would depend on what each replica has in memory.
+  /// Proposes the expiry of a lease. Each lease gets a command of its own. If a transaction had
+  /// locked one of several leases, the effect on the others would depend on what each replica has
+  /// in memory.
   private void propose(Lease lease) {
     expiriesInFlight++;
     var expiry = LeaseExpiry.CODEC.encode(new LeaseExpiry(lessorship.number(), List.of(lease.id)));
@@ -377,9 +380,9 @@ final class ActiveLessor {
     return leases.get(lease.id) == lease;
   }
 
-  /// The lease is still present if an alarm or a lock has stopped the command, or if its outcome is
-  /// unknown. The command may still take effect, so the lease is not renewed, and its expiry is
-  /// proposed again.
+  /// Handles the end of an expiry command. The lease is still present if an alarm or a lock has
+  /// stopped the command, or if its outcome is unknown. The command may still take effect, so the
+  /// lease is not renewed, and its expiry is proposed again.
   private void onExpiryEnd(Lease lease, long pause) {
     expiriesInFlight--;
     if (isPresent(lease)) {

@@ -24,8 +24,8 @@ import org.jspecify.annotations.Nullable;
 /// This node's part in expiring leases. The leader takes the lessorship with a command that gives
 /// it the next number, and starts the timers when the command has taken effect here.
 ///
-/// Entries contain no times. A new lessor gives each lease its full TTL, without the time that a
-/// long one has certainly used. So a change of leader never shortens a lease. A lessor that was
+/// Entries contain no times. A new lessor gives each lease its full TTL, minus the time that a long
+/// lease has certainly used. So a change of leader never shortens a lease. A lessor that was
 /// replaced without knowing it does no harm: it answers only after a barrier, and its expiry
 /// commands have an outdated number (L6).
 public final class Lessor implements LeaseHandler, LeaseObserver {
@@ -41,7 +41,7 @@ public final class Lessor implements LeaseHandler, LeaseObserver {
   /// This node's leadership; null if it does not lead.
   private @Nullable Leadership ownLeadership;
 
-  /// The lessorship that was proposed in that leadership.
+  /// The lessorship that this node has proposed during its current leadership.
   private @Nullable Lessorship proposed;
 
   /// The current lessorship; null while this node is not the lessor.
@@ -174,7 +174,8 @@ public final class Lessor implements LeaseHandler, LeaseObserver {
 
   // Requests
 
-  /// Encodes an authority for [Group#askLessor]. Versions without users know only the empty one.
+  /// Encodes an authority for [Group#askLessor]. The anonymous authority is encoded as empty bytes,
+  /// because versions without users know only that encoding.
   public static Bytes encoded(Authority authority) {
     return authority.equals(Authority.ANONYMOUS) ? Bytes.EMPTY : Authority.CODEC.encode(authority);
   }

@@ -9,9 +9,9 @@
 ///    ([ActiveLessor]).
 /// 3. Keep-alives are forwarded to the leader. The lessor waits for a read barrier, which shows
 ///    that it has not been replaced. Then the TTL begins again.
-/// 4. When a lease is due, the lessor waits for another barrier and proposes its expiry. One
-///    command expires up to 500 leases and contains the lessor's number. Renewals of these leases
-///    wait for the outcome.
+/// 4. When a lease is due, the lessor waits for another barrier and proposes its expiry. Each lease
+///    gets a command of its own, which contains the lessor's number. Renewals of that lease wait
+///    for the outcome.
 /// 5. The command takes effect only if that lessor is still the current one. Each lease and its
 ///    keys are deleted in one revision.
 ///

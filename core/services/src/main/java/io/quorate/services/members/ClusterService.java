@@ -26,7 +26,7 @@ import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /// etcd's `Cluster` (etcd-C2 to C9, C13, C14). Its clients see roles, not eras: an added voter is
-/// listed as a voter at once, but counts in no quorum until it is in step.
+/// listed as a voter at once, but counts in no quorum until it has caught up.
 final class ClusterService {
   static final MethodTable<ClusterService> METHODS =
       MethodTable.of(
@@ -145,11 +145,12 @@ final class ClusterService {
         });
   }
 
-  /// Answers only when no group names the node any more, because tools such as kubeadm then wipe
-  /// its disk.
+  /// Removes a member. The call is answered only when no group names the node any more, because
+  /// tools such as kubeadm then wipe its disk.
   private void remove(Rpc.Metadata metadata, MemberRemoveRequest request, Rpc.Reply reply) {
     long id = request.getID();
-    // A node that removes itself leaves the directory before the directory says so.
+    // A node that removes itself stops following the directory before its removal is recorded
+    // there, so it relies on being told by another node.
     BooleanSupplier isGone =
         () ->
             ofDefault.store().plan().removed().contains(id)

@@ -33,7 +33,8 @@ import org.jspecify.annotations.Nullable;
 /// A request starts at most one step, and is answered at once. The node repeats it until it is
 /// accepted.
 final class JoinService implements Join.Handler {
-  /// The members that an answer names. It has to fit the frame of a hello.
+  /// The maximum number of members that an answer names. The answer has to fit into the frame of a
+  /// hello.
   private static final int MAX_NAMED = 9;
 
   private static final String DISTRUST =
@@ -65,7 +66,8 @@ final class JoinService implements Join.Handler {
     this.rules = rules;
   }
 
-  /// A member gets all data without a login, so it would bypass the checks of clients.
+  /// Whether automatic joins are refused because clients must prove who they are and peers are not
+  /// trusted. A member gets all data without a login, so it would bypass the checks of clients.
   @Override
   public boolean distrustsPeers() {
     return rules.autoJoin()
@@ -139,7 +141,8 @@ final class JoinService implements Join.Handler {
     if (isHere) {
       withOtherDisk.add(entry.id());
     }
-    // At a node that has not got this request, the name would repeat an unfinished replacement.
+    // The advice gives the id unless the member has its role. A node that has not got this join
+    // request would take a replacement by name for the repetition of an unfinished one.
     boolean isClear = !planner.nameOf(entry).isEmpty() && new Roles(plan).hasItsRole(entry.id());
     var name = isClear ? planner.nameOf(entry) : Long.toHexString(entry.id());
     return new Join.NotYet(
@@ -147,7 +150,8 @@ final class JoinService implements Join.Handler {
             .formatted(name, name, isHere ? "" : " --peer-urls " + String.join(",", urls), whyNot));
   }
 
-  /// A node that lags learns only within [Planner#consider] that authentication is on.
+  /// Runs a step of an automatic join. It checks the trust in peers again, because a node that lags
+  /// learns only within [Planner#consider] that authentication is on.
   private Join.Answer automatically(Join join, BiConsumer<QuorumCheck, Planner.Result> change) {
     return step(
         join,
@@ -222,7 +226,7 @@ final class JoinService implements Join.Handler {
 
     @Override
     public void onFailure(RpcError error) {
-      // These mean that another node was faster.
+      // These errors mean that another node has made the change first.
       boolean isRace =
           Stream.of(Failure.MEMBER_EXISTS, Failure.PEER_URL_EXISTS, Failure.MEMBER_NOT_FOUND)
               .anyMatch(error::is);

@@ -20,7 +20,8 @@ final class Margin {
   private final Set<Long> inSync = new TreeSet<>();
 
   /// @param eras the confirmed eras of all groups
-  /// @param reports of the nodes that have answered, so their links work in both directions
+  /// @param reports the reports of the nodes that have answered, whose links therefore work in both
+  ///     directions
   /// @param up those nodes, and the ones that have both links but have not answered in time. A busy
   ///   node must not count as lost, because the cluster may depend on it
   Margin(Collection<Era> eras, SortedMap<Long, NodeReport> reports, Set<Long> up) {
@@ -70,8 +71,8 @@ final class Margin {
     return report != null && !report.missingLinks().contains(to);
   }
 
-  /// Whether a group keeps its quorum if a node stops. That also counts as true if waiting would
-  /// not help: if the group has all its voters but too few to spare one, or has no quorum anyway.
+  /// Whether a group keeps its quorum if a node stops. The result is also true if waiting would not
+  /// help: if the group has all its voters but too few to spare one, or has no quorum anyway.
   boolean canLose(Era era, long node) {
     var unreliable = unreliableVoters(era);
     var remaining = Placement.of(era).voters();

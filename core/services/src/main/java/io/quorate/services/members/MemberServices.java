@@ -121,13 +121,14 @@ public final class MemberServices {
     return redundancy;
   }
 
-  /// The groups of the cluster whose voters that this node reaches are no quorum.
+  /// The number of groups in the cluster in which the voters that this node reaches do not form a
+  /// quorum.
   public long groupsWithoutQuorum() {
     return confirmedEras().values().stream().filter(era -> !hasQuorum(era)).count();
   }
 
-  /// The groups of the cluster with a voter that this node does not reach, or that has stopped
-  /// following.
+  /// The number of groups in the cluster with a voter that this node does not reach, or that has
+  /// stopped following.
   public long groupsLackingVoter() {
     return confirmedEras().entrySet().stream()
         .filter(group -> lacksVoter(group.getKey(), group.getValue()))
@@ -140,7 +141,7 @@ public final class MemberServices {
         .anyMatch(voter -> !node.isReachable(voter) || node.fullDisks().hasStopped(group, voter));
   }
 
-  /// By the numbers of their groups.
+  /// The confirmed era of each group, by the group's number.
   private SortedMap<Integer, Era> confirmedEras() {
     var eras = new TreeMap<Integer, Era>();
     eras.put(Node.DEFAULT_GROUP, node.group().replica().era());

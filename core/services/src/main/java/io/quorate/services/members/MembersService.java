@@ -47,7 +47,7 @@ final class MembersService {
 
   private static final long NANOS_PER_MILLI = 1_000_000;
 
-  /// The reason of a waiting group that lacks what its zoning names.
+  /// The reason that is shown for a group that waits because its zone settings cannot be met.
   private static final String ZONES_UNMET = "zones_unmet";
 
   private final ServedGroup served;
@@ -110,7 +110,8 @@ final class MembersService {
         .toList();
   }
 
-  /// Returns null after it has failed the call.
+  /// The only one of the named members that is not leaving. Returns null and fails the call if
+  /// there is none, or more than one.
   private static @Nullable NodeEntry onlyStaying(
       List<NodeEntry> named, QuorumCheck check, Rpc.Reply reply) {
     var staying = named.stream().filter(entry -> !seatOf(entry, check).isLeaving()).toList();
@@ -148,9 +149,9 @@ final class MembersService {
     }
   }
 
-  /// Whether a node is the successor of an unfinished replacement. It is silent while it starts
-  /// again with its new id. So it counts as lost only if the request names that id, or if another
-  /// data directory has asked for its place.
+  /// Whether a node is the successor of an unfinished replacement. Such a node is silent while it
+  /// starts again with its new id. So it counts as lost only if the request names that id, or if
+  /// another data directory has asked for its place.
   private boolean isUnderWay(NodeEntry entry, String named, QuorumCheck check) {
     var seat = seatOf(entry, check);
     if (seat.formerName().isEmpty() || !seat.hasJoined()) {
@@ -270,7 +271,8 @@ final class MembersService {
     } else if (!seat.hasJoined()) {
       return NodeState.Stage.ADDED;
     }
-    // A vote proves that the replica was in step. A learner has only its own word for it.
+    // A voter has caught up, or it would not have got its vote. For a learner, only its own report
+    // shows that.
     var report = check.up().get(entry.id());
     boolean lags =
         seat.isLearner()

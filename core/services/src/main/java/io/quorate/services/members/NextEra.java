@@ -15,14 +15,15 @@ import org.jspecify.annotations.Nullable;
 
 /// Chooses the next era of a group on the way to its plan.
 ///
-/// It adds missing nodes as learners, promotes those that are in step, and drops surplus learners.
-/// A surplus voter goes once all voters of the plan vote, so a move keeps the redundancy. Only one
-/// that is dead or removed goes at once: after a pause, a voter is needed again.
+/// It adds missing nodes as learners, promotes those that have caught up, and drops surplus
+/// learners. A surplus voter is removed once all voters of the plan vote, so a move keeps the
+/// redundancy. Only a voter whose node is dead or removed is dropped at once, because a voter that
+/// has merely paused is needed again.
 final class NextEra {
   private NextEra() {}
 
-  /// @param inStep the members that have just answered the leader and lack few entries, with the
-  ///   leader
+  /// @param inStep the members that have just answered the leader and lack few entries, including
+  ///     the leader
   /// @param isGone whether a node is down, and will not be back soon
   /// @param successor chooses the first leader among voters, if the present one does not stay a
   ///   voter
@@ -57,7 +58,7 @@ final class NextEra {
               chosen,
               learners(era, wanted, chosen),
               chosen.contains(leader) ? leader : successor.apply(answering));
-      // There is no way back from a stop-sign, so a quorum of the new voters must have answered.
+      // A stop-sign cannot be undone, so a quorum of the new voters must have answered.
       if (Quorum.ofElectedTerms(next).suffices(inStep::contains)) {
         return target.isMetBy(era) && Placement.of(next).equals(Placement.of(era)) ? null : next;
       }

@@ -9,7 +9,8 @@ import org.jspecify.annotations.Nullable;
 
 /// Checks the peer URLs in a request (etcd-C4).
 final class PeerUrls {
-  /// All URLs of a node travel in each of its hellos.
+  /// The maximum total length of a node's URLs, because each of its hello messages carries all of
+  /// them.
   private static final int MAX_LENGTH = 1_000;
 
   private static final int MAX_PORT = 65_535;

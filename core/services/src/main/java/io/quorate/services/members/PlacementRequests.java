@@ -8,8 +8,8 @@ import io.quorate.store.cluster.directory.PlanChange;
 import io.quorate.store.etcd.request.Outcome;
 import java.util.function.Consumer;
 
-/// Writes into the plan what this node's flags and the directory of groups ask for: the node's
-/// zone, and the beginning of the plan once a group has a number of replicas.
+/// Writes into the plan what this node's flags and the directory of groups ask for. It records the
+/// node's zone, and begins the plan once a group has a configured number of replicas.
 final class PlacementRequests implements Planner.Result {
   private static final long PAUSE_NANOS = 1_000_000_000;
 

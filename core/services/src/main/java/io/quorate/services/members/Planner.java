@@ -104,7 +104,8 @@ final class Planner {
     return plain != null ? plain : PeerUrls.checkFree(urls, staying(), owner, node.members());
   }
 
-  /// A cluster that moves to TLS, or back from it, listens with both schemes, and may mix them.
+  /// Checks that the URLs use TLS, if this node accepts peers only with TLS. A cluster that moves
+  /// to TLS, or back from it, listens with both schemes, and may mix them.
   @Nullable Objection checkScheme(List<String> urls) {
     return needsTls ? PeerUrls.checkTls(urls) : null;
   }
@@ -148,7 +149,8 @@ final class Planner {
     });
   }
 
-  /// Proposes a change, after all that the first change of a cluster needs.
+  /// Proposes a change. Before the first change of a cluster, it proposes the beginning of the
+  /// plan.
   void propose(PlanChange change, Result result) {
     Runnable proposing =
         () -> {
@@ -254,7 +256,8 @@ final class Planner {
     node.after(PATIENCE_NANOS, giveUp);
   }
 
-  /// Something has changed that calls may wait for.
+  /// Checks the conditions of the waiting calls, because something has changed that they may wait
+  /// for.
   void onChange() {
     for (var waiter : List.copyOf(waiters)) {
       if (waiter.isDone.getAsBoolean() && waiters.remove(waiter)) {

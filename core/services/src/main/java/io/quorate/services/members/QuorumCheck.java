@@ -22,8 +22,8 @@ import org.jspecify.annotations.Nullable;
 /// Checks a change against the nodes that are up now. Each method returns null if the change may go
 /// on.
 ///
-/// This view may be outdated at once, so safety does not depend on it. It spares the operator a
-/// change that would wait forever: [NextEra] never leaves a group without a quorum.
+/// This view may be outdated at once, so safety does not depend on it. It only spares the operator
+/// a change that would wait forever, because [NextEra] never chooses an era that has no quorum.
 ///
 /// @param up the reports of the nodes that are up
 record QuorumCheck(

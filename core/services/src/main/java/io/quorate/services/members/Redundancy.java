@@ -55,9 +55,9 @@ public final class Redundancy {
     this.info = info;
   }
 
-  /// Checks that a rollout may stop the next node after this one has started. Once that is so, the
-  /// check keeps passing, because a later failure of another node must not take this node out of a
-  /// load balancer.
+  /// Checks that a rollout may stop the next node after this one has started. Once it has passed,
+  /// the check keeps passing, because a later failure of another node must not take this node out
+  /// of a load balancer.
   public void checkRollout(Consumer<Optional<String>> then) {
     if (hasPassedRolloutCheck) {
       then.accept(Optional.empty());
@@ -88,9 +88,9 @@ public final class Redundancy {
     return new Margin(eras.get().values(), answers, up);
   }
 
-  /// One node must pass the check even in a degraded cluster, or a load balancer would have no node
-  /// left. A StatefulSet restarts the lowest name last, so after this node, it stops only nodes
-  /// that the cluster does not count on.
+  /// Whether a rollout restarts this node last. One node must pass the check even in a degraded
+  /// cluster, or a load balancer would have no node left. A StatefulSet restarts the lowest name
+  /// last, so after this node, it stops only nodes that the cluster does not count on.
   private boolean isLastInRollout(Margin margin) {
     return margin.up().stream()
         .filter(each -> !node.isLearner(each))
@@ -187,7 +187,7 @@ public final class Redundancy {
         });
   }
 
-  /// The checks run every few seconds, so only a new obstacle is logged.
+  /// Logs an obstacle only if it is new, because the checks run every few seconds.
   private void logChange(String line) {
     if (!line.equals(lastLogged)) {
       lastLogged = line;

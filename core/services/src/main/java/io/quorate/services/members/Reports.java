@@ -12,7 +12,7 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
-/// Asks the other nodes how they are.
+/// Collects the other nodes' reports of their state.
 final class Reports {
 
   private final Node<Outcome> node;

@@ -29,25 +29,25 @@ import org.jspecify.annotations.Nullable;
 /// directory lags could undo a later change. A group sleeps only when it has reached its plan, or
 /// waits for its turn or for a node that is down.
 final class Steering {
-  /// The time between two looks at groups that have not reached their plan. It doubles while none
-  /// of them moves, because a node may be down for days.
+  /// The time between two checks of the groups that have not reached their plan. It doubles while
+  /// none of them makes progress, because a node may be down for days.
   private static final long MIN_INTERVAL_NANOS = 10_000_000;
 
   private static final long MAX_INTERVAL_NANOS = 160_000_000;
 
-  /// Stop-signs that a node has open at a time. Each era costs flushes of the journal, which the
-  /// clients share.
+  /// The maximum number of stop-signs that a node has in flight. Each era costs flushes of the
+  /// journal, which the clients share.
   private static final int MAX_OPEN = 16;
 
-  /// Groups whose members a node changes at a time. The others sleep until their turn, because the
-  /// heartbeats of 1,000 groups would leave little time for catching up.
+  /// The maximum number of groups whose members a node changes at a time. The others sleep until
+  /// their turn, because the heartbeats of 1,000 groups would leave little time for catching up.
   private static final int MAX_MOVING = 8;
 
-  /// After this time a group no longer counts as one of them, so that a slow one does not block the
-  /// others.
+  /// After this time, a group stops counting toward `MAX_MOVING`, so that a slow group does not
+  /// block the others.
   private static final long TURN_NANOS = 10_000_000_000L;
 
-  /// A continuous backup that keeps up has read an entry after this time.
+  /// The time within which a continuous backup that keeps up has read an entry.
   private static final long BACKUP_LAG_NANOS = 2_000_000_000L;
 
   private static final int MAX_CONFIRMED_AT_ONCE = 256;
@@ -63,7 +63,8 @@ final class Steering {
   private final long deadAfterNanos;
   private final GroupTasks.Timer nextLook;
 
-  /// By the number of the group. They count as lost after an election timeout.
+  /// The stop-signs in flight, by the number of the group. They count as lost after an election
+  /// timeout.
   private final Map<Integer, Proposal> stopSigns = new TreeMap<>();
 
   /// When each group got its turn, by number, until it has reached its plan.
@@ -178,7 +179,7 @@ final class Steering {
     }
     replica.wake();
     if (replica.decided() == era.base()) {
-      // A leader of Zab appends no entry of its own accord.
+      // The era needs a decided entry, and a leader of Zab appends none of its own accord.
       if (replica.status().last() == era.base()
           && replica.status().leadership().isLedBy(replica.id())) {
         replica.proposeNoOp();
@@ -222,8 +223,9 @@ final class Steering {
     }
   }
 
-  /// A node that leaves `default` takes its journal with it. So it stays until a continuous backup
-  /// has had the time to read the entries that new voters lack.
+  /// Whether the next era has to wait for a continuous backup. A node that leaves `default` takes
+  /// its journal with it. So it stays until the backup has had the time to read the entries that
+  /// new voters lack.
   private boolean losesUnreadEntries(Group<Outcome> group, Era next) {
     return group.number() == Node.DEFAULT_GROUP
         && node.now() < keepsJournalsUntil
@@ -250,7 +252,8 @@ final class Steering {
       return false;
     } else if (isBlocked(group, plan, wanted)) {
       moving.remove(group.number());
-      // A node that was added has to be started first, which the list of changes shows.
+      // Only a voter that is down is reported here. A node that was added has to be started first,
+      // which the list of changes already shows.
       var setbacks = group.replica().setbacks();
       setbacks.onEnd(Work.CHANGE);
       group.replica().voters().stream()

@@ -20,7 +20,8 @@ final class ZoneReport {
 
   private ZoneReport() {}
 
-  /// Why a group at rest lacks what its zoning names; empty if it has all of it.
+  /// Why a group that has reached its plan does not meet its zone settings; empty if it meets all
+  /// of them.
   ///
   /// @param replicas the number of voters that the group should have; 0 if it has none of its own
   static Optional<String> unmet(ClusterPlan plan, int group, Zoning zoning, int replicas) {
@@ -76,7 +77,8 @@ final class ZoneReport {
     return List.copyOf(rows);
   }
 
-  /// A node without a replica forwards the write to the nearest one.
+  /// The expected latency of a write that arrives at a node. A node without a replica forwards the
+  /// write to the nearest replica.
   private static long ofWrite(Node<?> node, long from, long leader, Era era) {
     var distances = node.distances();
     return era.members().stream()
@@ -86,7 +88,7 @@ final class ZoneReport {
         .orElseThrow();
   }
 
-  /// The nodes that are up.
+  /// The nodes that are up, by zone. A node without a zone is listed under its own name.
   private static SortedMap<String, List<Long>> nodesByZone(Node<?> node, ClusterPlan plan) {
     var zones = new TreeMap<String, List<Long>>();
     for (var member : node.members().nodes().values()) {

@@ -4,7 +4,7 @@ package io.quorate.services.peers;
 /// nodes.
 public final class Cut {
   public enum Step {
-    /// Only reports.
+    /// Only reports the replica's state.
     LOOK,
     /// Reports after a barrier.
     BARRIER,
@@ -15,7 +15,7 @@ public final class Cut {
   }
 
   public enum State {
-    /// The replica is as its snapshot shows it, and has no prepared writes.
+    /// The replica has not changed since its snapshot, and has no prepared writes.
     CONFIRMED,
     /// It has no prepared writes, but it has changed or has no snapshot.
     CHANGED,
@@ -28,7 +28,7 @@ public final class Cut {
 
   public record Request(int group, Step step) {}
 
-  /// A replica after a step.
+  /// The state of a replica after a step.
   public record Report(State state, long revision) {
     public static final Report LOST = new Report(State.LOST, 0);
   }

@@ -60,7 +60,7 @@ public final class NodeApi {
               (holds, out) -> out.raw(Bytes.utf8(holds.name())),
               in -> named(Step.Holds.values(), REST.read(in).toUtf8())));
 
-  /// The state of the group with a name.
+  /// Asks for the status of a group by its name.
   public static final NodeMethod<String, GroupStatus> GROUP_STATUS =
       new NodeMethod<>(
           "node/GroupStatus",
@@ -84,7 +84,7 @@ public final class NodeApi {
               },
               in -> new PieceAnswer(Piece.Hash.CODEC.read(in), in.count())));
 
-  /// The nodes that answer the called one. The request is empty.
+  /// Asks a node which nodes answer it. The request is empty.
   public static final NodeMethod<Bytes, List<Long>> WHO_IS_UP =
       new NodeMethod<>(
           "node/WhoIsUp",

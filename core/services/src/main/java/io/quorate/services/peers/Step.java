@@ -20,7 +20,8 @@ public sealed interface Step {
   /// Proposes a command until it meets no lock.
   record ProposeUnlocked(Bytes command) implements Step {}
 
-  /// The same while a transaction holds its reservation.
+  /// Proposes a command until it meets no lock, but only while the transaction holds its
+  /// reservation.
   record ProposeReserved(TransactionId id, Bytes command) implements Step {}
 
   /// Waits for the present claims on some keys.
@@ -51,7 +52,7 @@ public sealed interface Step {
   /// What a transaction holds in a group. The names are sent between nodes.
   enum Holds {
     NOTHING,
-    /// Nothing, and other requests have claimed some of its keys.
+    /// The transaction holds nothing, and other requests have claimed some of its keys.
     NOTHING_BESIDE_CLAIMS,
     SOME_LOCKS,
     /// A reservation of all keys of its part.

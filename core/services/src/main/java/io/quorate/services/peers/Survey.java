@@ -8,8 +8,8 @@ import java.util.SortedMap;
 import java.util.function.Consumer;
 import java.util.function.LongPredicate;
 
-/// Asks this node and all that it reaches one kind of question. This wakes no group. An open link
-/// does not prove that a node is up, but an answer does.
+/// Asks one kind of question of this node and of all nodes that it reaches. This wakes no group. An
+/// open link does not prove that a node is up, but an answer does.
 ///
 /// @param <A> the answer of a node
 public final class Survey<A> {
@@ -21,7 +21,7 @@ public final class Survey<A> {
   private final long timeoutNanos;
   private final List<Consumer<SortedMap<Long, A>>> sharing = new ArrayList<>();
 
-  /// @param questions of the group `default`
+  /// @param questions the questions of the group `default`
   /// @param timeoutNanos the longest time of a round
   public Survey(Node<?> node, Questions<A> questions, long timeoutNanos) {
     this.node = node;

@@ -14,10 +14,12 @@ import org.jspecify.annotations.Nullable;
 /// 1. It brings a voter into the zones that the group names.
 /// 2. It spreads the group better over the zones.
 /// 3. It evens out the [shares][Disks] of two nodes that differ by a tenth.
-/// 4. It evens out two nodes that differ by two replicas, and makes no disk the fuller one by much.
+/// 4. It evens out two nodes that differ by two replicas, unless that makes the target's disk much
+///    fuller than another.
 ///
-/// No move undoes one of the first two kinds. The others lower a sum of squares, and the fourth
-/// kind stays within half of the difference at which the third begins. So the moves come to rest.
+/// No move undoes one of the first two kinds. The other kinds lower a sum of squares, and the
+/// fourth kind keeps the shares within half of the difference at which the third kind begins. So
+/// the moves eventually end.
 ///
 /// The loads and disks must not count the group in question.
 record Balance(NodeLoads loads, Disks disks, GroupDirectory directory) {
@@ -68,8 +70,8 @@ record Balance(NodeLoads loads, Disks disks, GroupDirectory directory) {
     };
   }
 
-  /// Why a move that has begun is still worth its copy; null if it is not. Less is asked of it than
-  /// at its start, because the figures change meanwhile.
+  /// Why a move that has begun is still worth its copy; null if it is not. The conditions are
+  /// weaker than at its start, because the figures change meanwhile.
   @Nullable Reason reasonToGoOn(int group, Set<Long> voters, long from, long to) {
     int fitGain = fitGain(group, without(voters, from), from, to);
     if (fitGain != 0) {
@@ -99,7 +101,8 @@ record Balance(NodeLoads loads, Disks disks, GroupDirectory directory) {
     return loads.inZoneOf(from, staying) - loads.inZoneOf(to, staying);
   }
 
-  /// With the group, the difference is at least two.
+  /// Whether the source has at least two replicas more than the target. The loads leave out the
+  /// moving group, so a difference of one in them is enough.
   private boolean hasMore(int group, long from, long to) {
     return group != ClusterPlan.DEFAULT_GROUP && loads.of(from) > loads.of(to);
   }

@@ -41,17 +41,19 @@ final class Disks {
     largest.forEach((group, size) -> sizes.merge(moverOf(group), size, Long::sum));
   }
 
-  /// The groups that are not placed move with the voters of `default`.
+  /// The group with whose voters a group moves. A placed group moves by itself, and the others move
+  /// with the voters of `default`.
   private int moverOf(int group) {
     return plan.isPlaced(group) ? group : ClusterPlan.DEFAULT_GROUP;
   }
 
-  /// What a node gets with a vote in a group. Each node has `default` anyway.
+  /// The bytes that a node has to store if it gets a vote in a group. The data of `default` do not
+  /// count, because each node has them anyway.
   long sizeOf(int group) {
     return sizes.getOrDefault(group, 0L);
   }
 
-  /// @param sign 1 if the plan has these voters, and -1 if it has them no longer
+  /// @param sign 1 to add these voters to the planned sizes, and -1 to remove them
   void count(int group, Collection<Long> voters, int sign) {
     var confirmed = plan.of(group).confirmed();
     for (long node : voters) {

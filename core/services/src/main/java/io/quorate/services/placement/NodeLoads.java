@@ -64,8 +64,8 @@ public final class NodeLoads {
     return nodes.stream().filter(each -> plan.topology().zoneOf(each).equals(zone)).count();
   }
 
-  /// How much a voter on a node does for a group's zoning, beside other voters. To be in one of its
-  /// zones counts more than to be the first in its leader zone.
+  /// Scores how much a voter on a node does for a group's zone settings, given the other voters.
+  /// Being in one of the group's zones counts more than being the first voter in its leader zone.
   int fitOf(long node, Collection<Long> beside, Zoning zoning) {
     var zone = plan.topology().zoneOf(node);
     boolean canLead = zoning.wantsLeaderIn(zone) && inZoneOf(node, beside) == 0;
@@ -82,7 +82,7 @@ public final class NodeLoads {
     return eligible;
   }
 
-  /// The eligible node that suits best beside some voters, among those that pass a test.
+  /// The eligible node that best complements some voters, among the nodes that pass a test.
   Optional<Long> best(Collection<Long> beside, Zoning zoning, Predicate<Long> test) {
     var byFit = Comparator.<Long>comparingInt(node -> -fitOf(node, beside, zoning));
     return eligible.stream().filter(test).min(byFit.thenComparing(byCrowding(beside)));
