@@ -21,8 +21,8 @@ import org.jspecify.annotations.Nullable;
 
 /// Decides which nodes should vote in the placed groups, and says why.
 ///
-/// Repairs come first: missing and surplus voters, and those on leaving, drained, dead and full
-/// nodes. Then [Balance] may improve a group that is at rest.
+/// Repairs come first. They concern missing and surplus voters, and voters on nodes that are
+/// leaving, drained, dead or full. Then [Balance] may improve a group that has reached its plan.
 ///
 /// The placer keeps no state. It derives each move under way again from the voters that the group
 /// has, and prefers the nodes that the plan names. So a move that has lost its reason, or does not
@@ -32,10 +32,10 @@ import org.jspecify.annotations.Nullable;
 /// then looks like a move without a reason. It is not taken back in turn, because the plan and the
 /// group could swap their voters endlessly.
 public final class Placer {
-  /// `default` grows to this many voters, unless it has a number of its own.
+  /// `default` grows to this many voters, unless its number of replicas is configured.
   public static final int DEFAULT_VOTERS = 7;
 
-  /// No move but a repair begins while this many groups have not reached their plan.
+  /// While this many groups have not reached their plan, only repairs may begin.
   static final int MAX_UNDER_WAY = 4;
 
   /// What the placer knows.
@@ -43,7 +43,7 @@ public final class Placer {
   /// @param down the nodes that do not answer
   /// @param dead those among them that have been down for so long that they should be replaced
   /// @param full the nodes whose disk is full, so that their replicas stop following
-  /// @param takenBack the groups whose last move was to take one back
+  /// @param takenBack the groups whose last move reverted an earlier move
   /// @param reports the reports of the nodes that are up
   public record View(
       ClusterPlan plan,
@@ -56,7 +56,7 @@ public final class Placer {
 
   /// @param moves at most one for each group
   /// @param reasons by group, for these moves, the moves under way, and the groups that wait
-  /// @param isUneven whether the disks differ by so much that a move is due if that lasts
+  /// @param isUneven whether the disks differ so much that a move is due if the difference lasts
   public record Decision(
       List<PlanChange.Move> moves, SortedMap<Integer, Reason> reasons, boolean isUneven) {}
 
@@ -77,7 +77,8 @@ public final class Placer {
     this.balance = new Balance(loads, disks, view.directory);
     plan.topology().voters().keySet().forEach(group -> disks.count(group, plannedOf(group), 1));
 
-    // A drained node may be switched off for maintenance.
+    // A drained node that is down is no sign of a partition, because it may be switched off for
+    // maintenance.
     var members = plan.nodes(Seat::isMember);
     members.removeIf(node -> plan.topology().drained().contains(node) && view.down.contains(node));
     mayBePartition = 3 * members.stream().filter(view.down::contains).count() >= members.size();
@@ -134,7 +135,8 @@ public final class Placer {
       // Each round has added a voter.
     }
     boolean isShort = next.size() < wanted;
-    // Only a leaving voter goes without a substitute.
+    // If there are too few substitutes, present voters stay. Only a voter whose node leaves the
+    // cluster is dropped without a substitute.
     present.stream()
         .filter(node -> plan.isMember(node) && !next.contains(node))
         .sorted(Comparator.comparing(view.down::contains))
@@ -152,7 +154,8 @@ public final class Placer {
     return present;
   }
 
-  /// Continues an improvement while it still is one.
+  /// The voters of a group that needs no repair. A move that improves the group continues as long
+  /// as it is still an improvement.
   private NavigableSet<Long> withoutRepair(
       int group, NavigableSet<Long> present, NavigableSet<Long> planned) {
     if (planned.equals(present)) {
@@ -234,7 +237,8 @@ public final class Placer {
         .thenComparing(loads.byCrowding(voters));
   }
 
-  /// Prefers a node that may be copying the group already.
+  /// Adds the best further voter, and returns whether there was one. It prefers a node that may be
+  /// copying the group already.
   private boolean addBest(int group, Set<Long> voters, Set<Long> planned) {
     var best =
         planned.stream()
@@ -253,8 +257,8 @@ public final class Placer {
     return best.isPresent();
   }
 
-  /// The figures of a node include a part of its copy. So only the node knows whether the rest
-  /// fits.
+  /// Whether a node may continue to get a replica. Its disk figures already include a part of the
+  /// copy, so only the node itself knows whether the rest fits.
   private boolean mayContinue(int group, long node) {
     return plan.undrainedVoters().contains(node)
         && admits(group, node)
@@ -336,7 +340,7 @@ public final class Placer {
     return swap.isPresent();
   }
 
-  /// @param sign 1 if the plan has these voters, and -1 if it has them no longer
+  /// @param sign 1 to add these voters to the planned loads, and -1 to remove them
   private void count(int group, Set<Long> voters, int sign) {
     disks.count(group, voters, sign);
     if (group != ClusterPlan.DEFAULT_GROUP) {

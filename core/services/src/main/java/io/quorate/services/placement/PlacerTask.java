@@ -52,10 +52,11 @@ public final class PlacerTask {
   /// For how many election timeouts the disks must have been uneven before a replica moves.
   private static final int UNEVEN_TIMEOUTS = 30;
 
-  /// A cluster at rest is asked for its disks after this many election timeouts.
+  /// While nothing moves, the nodes are asked about their disks at an interval of this many
+  /// election timeouts.
   private static final int SURVEY_TIMEOUTS = 5;
 
-  /// The delay after a change of the plan, which joins the changes that come in a burst.
+  /// The delay after a change of the plan, so that a burst of changes causes only one run.
   private static final long SOON_NANOS = 50_000_000;
 
   /// For how many election timeouts a new node may take to write its zone into the plan.
@@ -74,8 +75,8 @@ public final class PlacerTask {
   /// The reasons of the last decision; empty unless this node leads.
   private SortedMap<Integer, Reason> reasons = new TreeMap<>();
 
-  /// The groups whose last move, among those that this node has planned, was to take one back. It
-  /// outlasts the leadership, which a move of `default` may interrupt.
+  /// The groups whose last move, among those that this node has planned, reverted an earlier one.
+  /// The set is kept when this node loses the leadership, which a move of `default` may interrupt.
   private final Set<Integer> takenBack = new TreeSet<>();
 
   private long surveysAt;
@@ -142,7 +143,8 @@ public final class PlacerTask {
     return new Situation(store.plan(), store.groups(), down, dead, node.diskStates().fullNodes());
   }
 
-  /// A node that has not answered gets no replica, because its room is unknown.
+  /// The placer's input. A node that has not answered counts as down, and so gets no replica,
+  /// because its free space is unknown.
   private Placer.View viewOf(Situation situation, Map<Long, NodeReport> reports) {
     var down = new TreeSet<>(situation.down);
     situation.plan.nodes(Seat::hasJoined).stream()
@@ -182,7 +184,7 @@ public final class PlacerTask {
     });
   }
 
-  /// Why groups move or wait, as this node sees it. It need not lead.
+  /// Why groups move or wait, as this node sees it. This node need not be the leader.
   ///
   /// @param reports the reports of the nodes that are up
   public Map<Integer, Reason> explain(Map<Long, NodeReport> reports) {
@@ -191,7 +193,8 @@ public final class PlacerTask {
         : new TreeMap<>();
   }
 
-  /// The time until a node that is down counts as dead; 0 if it does. Empty if it never will.
+  /// The time until a node that is down counts as dead: 0 if it already does, and empty if it never
+  /// will.
   public OptionalLong deadInNanos(long other) {
     return store.plan().topology().isInUse() && deadAfterNanos != Long.MAX_VALUE
         ? OptionalLong.of(Math.max(0, deadAfterNanos - node.health().downNanos(other)))
@@ -212,8 +215,8 @@ public final class PlacerTask {
     return reasons.values().stream().filter(reason -> reason.kind() == kind).count();
   }
 
-  /// The nodes that may yet name a zone. Until then they would pass for a zone of their own, and
-  /// could get a replica of a group that their real zone has already.
+  /// The nodes that may still report a zone. Until then each would pass for a zone of its own, and
+  /// could get a replica of a group that already has one in the node's real zone.
   private Set<Long> awaitingZone(long now) {
     var plan = store.plan();
     var zones = plan.topology().zones();

@@ -14,8 +14,8 @@ import io.quorate.store.etcd.lease.LeaseCommands;
 import io.quorate.store.etcd.request.Outcome;
 import java.util.function.Consumer;
 
-/// Removes what a failed call has left in a queue, and repeats that until it is certain. The node
-/// does this in its own name, because the client may have lost its rights.
+/// Removes what a failed call has left in a queue, and retries until the removal is certain. The
+/// node does this in its own name, because the client may have lost its rights.
 final class Cleanup {
   private static final long RETRY_NANOS = 500_000_000;
 

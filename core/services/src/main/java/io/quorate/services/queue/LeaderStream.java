@@ -133,8 +133,8 @@ final class LeaderStream implements StreamRpc.Requests, EventSink {
     findNext();
   }
 
-  /// Reads the next leader from the state of this node, which includes the event. Not at once,
-  /// because the hub may send events while a command is applied.
+  /// Reads the next leader from the state of this node, which includes the event. The read waits
+  /// for the next turn, because the hub may send events while a command is applied.
   private void findNext() {
     stopWatching();
     served
@@ -157,7 +157,7 @@ final class LeaderStream implements StreamRpc.Requests, EventSink {
 
   // The end
 
-  /// The only request has arrived.
+  /// Does nothing, because the client ends its side of the stream after its only request.
   @Override
   public void onEnd() {}
 

@@ -113,7 +113,7 @@ final class LiveQueue implements EventSink {
     }
   }
 
-  /// The revision of the places, after the keys were read.
+  /// The revision for which the places are valid, once the keys have been read.
   long revision() {
     return revision;
   }
@@ -160,7 +160,7 @@ final class LiveQueue implements EventSink {
     tellAll(Waiter::onEnd);
   }
 
-  /// A waiter may leave the queue meanwhile.
+  /// Notifies all waiters. It iterates over copies, because a waiter may leave the queue meanwhile.
   private void tellAll(Consumer<Waiter> what) {
     List.copyOf(waiters.values()).forEach(each -> List.copyOf(each).forEach(what));
   }

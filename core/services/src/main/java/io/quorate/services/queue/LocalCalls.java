@@ -97,7 +97,7 @@ final class LocalCalls {
     }
   }
 
-  /// Whether a call has failed only for now, and may have taken effect.
+  /// Whether a call has failed only temporarily. Such a call may have taken effect.
   static boolean isTransient(RpcError why) {
     return isUnanswered(why) || why.code() == Code.RESOURCE_EXHAUSTED;
   }

@@ -87,7 +87,8 @@ final class OwnerQueue {
     new Place(calls.of(metadata), request, reply, response).begin();
   }
 
-  /// Why this node may miss a deletion in the group, so that no call may wait; null if it will not.
+  /// The reason why no call may wait here, because this node may miss a deletion in the group; null
+  /// if calls may wait.
   private @Nullable RpcError obstacle() {
     var why = served.node().outOfService();
     var unfit = served.group().fitness().refusal();
@@ -117,12 +118,12 @@ final class OwnerQueue {
     return KeyUses.range(keys.getKey(), keys.getRangeEnd());
   }
 
-  /// What it needs to enter the queue of a name.
+  /// The rights that are needed to enter the queue of a name.
   static Demand toEnter(KeyUses keys, ByteString name) {
     return keys.readAndWrite(rangeOf(name)).demand().checked();
   }
 
-  /// The key of the owner.
+  /// A request for the oldest key of a name, which is the owner's key.
   static RangeRequest.Builder first(ByteString name) {
     return keysOf(name).setSortTarget(SortTarget.CREATE).setSortOrder(SortOrder.ASCEND).setLimit(1);
   }
@@ -305,7 +306,8 @@ final class OwnerQueue {
       }
     }
 
-    /// While a local call is under way, its result ends this call.
+    /// Cancels the call. If a local call is in flight, this call ends only when that result
+    /// arrives.
     private void cancel() {
       isCancelled = true;
       if (reader.isWatching()) {

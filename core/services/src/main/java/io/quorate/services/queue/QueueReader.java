@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
 final class QueueReader {
   /// The place of a key.
   ///
-  /// @param exists whether the key exists since the given revision
+  /// @param exists whether the key exists with the given create revision
   /// @param before the nearest older key; null if the key is the first
   record Place(ResponseHeader header, boolean exists, @Nullable ByteString before) {}
 

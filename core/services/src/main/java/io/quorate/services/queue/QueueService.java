@@ -150,8 +150,8 @@ final class QueueService {
       }
     }
 
-    /// Asks the leader, because this node may be cut off and miss a deletion. Then the call fails,
-    /// and the client calls another node.
+    /// Reads the place through the leader when the wait is over, because this node may be cut off
+    /// and miss a deletion. In that case the call fails, and the client calls another node.
     private void onTimeout() {
       isLate = true;
       if (queue != null || reader.isWatching()) {

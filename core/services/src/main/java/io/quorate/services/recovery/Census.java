@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.SortedMap;
 
-/// The nodes that are up, and how far their replicas are.
+/// The nodes that are up, and how much their replicas have applied.
 ///
 /// @param up the nodes that have answered this node, or another one that is up
 /// @param applied for each node that has answered this one, its applied indexes by group

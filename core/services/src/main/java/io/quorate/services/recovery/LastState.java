@@ -32,7 +32,8 @@ final class LastState {
 
   /// @param directory a name that no store of this group has had
   /// @param gone runs if the group has stopped on this node
-  /// @param then takes the state, which lasts until [#close]. It is omitted after that call
+  /// @param then takes the state, which lasts until [#close]. It is not called once that method has
+  ///     been called
   void open(String directory, Runnable gone, Consumer<KvStore> then) {
     var replica = survivor.group().replica();
     var era = replica.eraOfNextEntry();
@@ -84,7 +85,9 @@ final class LastState {
     }
   }
 
-  /// Other groups must not follow a decision that the group may still replace with an abort.
+  /// Whether a command decides a transaction for other groups. Such a command is not replayed,
+  /// because other groups must not follow a decision that this group may still replace with an
+  /// abort.
   private static boolean decidesForOthers(Bytes encoded) {
     try {
       var command = CommandTable.decode(encoded);

@@ -35,7 +35,8 @@ final class OtherNodes {
     return forwarder.only(other);
   }
 
-  /// Also asks the others whom they reach, because this node may be cut off from a working group.
+  /// Finds out which nodes are up. It also asks the others which nodes they reach, because this
+  /// node may be cut off from a working group.
   void count(Consumer<Census> then) {
     positions.ask(
         _ -> true,

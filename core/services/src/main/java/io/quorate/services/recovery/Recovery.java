@@ -89,7 +89,7 @@ final class Recovery {
             .formatted(name, name));
   }
 
-  /// @param attempt counts the recoveries in this life of the node
+  /// @param attempt counts the recoveries since the start of this node
   void begin(Census census, long attempt) {
     if (!mayContinue(census)) {
       return;
@@ -117,14 +117,15 @@ final class Recovery {
         .end(store.transactions(), committed -> takeSnapshot(store, committed), this::fail);
   }
 
-  /// The replica may know an era that the directory has not confirmed, or the reverse.
+  /// The newest known era of the group. The replica may know an era that the directory has not
+  /// confirmed, or the reverse.
   private Era era() {
     var own = survivor.group().replica().era();
     var confirmed = confirmed(survivor.number());
     return confirmed != null && confirmed.number() > own.number() ? confirmed : own;
   }
 
-  /// Null if the group is deleted.
+  /// The confirmed era of a group; null if the group is deleted.
   private @Nullable Era confirmed(int group) {
     var store = ports.served.store();
     var entry = store.groups().numbered(group);
@@ -161,7 +162,8 @@ final class Recovery {
     return !isOver;
   }
 
-  /// The restore begins after the measurement, which may take longer than a restore may pause.
+  /// Takes a snapshot and restores it. The restore begins only after the snapshot's size is
+  /// measured, because that may take longer than a restore may go without data.
   private void takeSnapshot(KvStore store, List<Request.Txn> committed) {
     if (isOver || survivor.group().isStopped()) {
       fail(GONE);
@@ -223,7 +225,8 @@ final class Recovery {
     }
   }
 
-  /// The missing nodes may have returned during the copy, and have acknowledged further writes.
+  /// Checks the quorum again, and then finishes the restore. The missing nodes may have returned
+  /// during the copy, and have acknowledged further writes.
   private void finish() {
     ports.others.count(census -> {
       if (mayContinue(census)) {

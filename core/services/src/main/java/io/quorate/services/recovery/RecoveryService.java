@@ -29,7 +29,8 @@ public final class RecoveryService {
               .auditGroups((request, _) -> List.of(request.getName()))
               .unary(RecoveryService::recover));
 
-  /// No revision of a store can reach [LoadPart#MAX_REVISION] in a few such steps.
+  /// The largest allowed bump of the revision. A few bumps of this size cannot take a store to
+  /// [LoadPart#MAX_REVISION].
   public static final long MAX_BUMP = 1_000_000_000_000_000L;
 
   private final ServedGroup served;

@@ -32,7 +32,7 @@ final class RestoreCalls {
   private final Rpc.Metadata metadata;
   private final Consumer<RpcError> failed;
 
-  /// 0 until the restore has begun.
+  /// The id of the restore; 0 until it has begun.
   private int id;
 
   private boolean isCancelled;
@@ -46,7 +46,7 @@ final class RestoreCalls {
     this.failed = failed;
   }
 
-  /// If a repetition begins a second restore, the cluster cancels the unused one.
+  /// Begins the restore. If a retry begins a second restore, the cluster cancels the unused one.
   ///
   /// @param recovered the number of the group that is replaced
   void begin(String name, int recovered, Runnable then) {
@@ -82,7 +82,7 @@ final class RestoreCalls {
     call(GroupsGrpc.getFinishRestoreMethod(), ending(), ATTEMPTS, _ -> then.run());
   }
 
-  /// No callback follows. If the cancellation fails, the restore times out.
+  /// Cancels the restore. No callback follows. If the cancellation fails, the restore times out.
   void cancel() {
     isCancelled = true;
     if (id != 0) {

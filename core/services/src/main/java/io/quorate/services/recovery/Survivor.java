@@ -45,7 +45,7 @@ import org.jspecify.annotations.Nullable;
 public final class Survivor {
   private static final int PIECE_BYTES = 1 << 20;
 
-  /// No group runs, so nothing waits for the journal.
+  /// A listener that does nothing. No group runs, so nothing waits for the journal.
   private static final Journal.Listener NO_OWNER =
       new Journal.Listener() {
         @Override

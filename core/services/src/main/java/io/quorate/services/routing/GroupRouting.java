@@ -20,7 +20,8 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/// Passes each call to the group that its metadata name. For an owner, `default` means the home.
+/// Passes each call to the group that its metadata name. For a user with a home group, `default`
+/// means that group.
 public final class GroupRouting {
   private final Node<Outcome> node;
   private final GroupRegistry groups;
@@ -78,14 +79,16 @@ public final class GroupRouting {
     };
   }
 
-  /// A question for the status is no load. Otherwise `status` would show an idle group as busy.
+  /// Counts a call as load of its group. A request for the status does not count, because `status`
+  /// would otherwise show an idle group as busy.
   private void count(ApiMethod<?> method, ServedGroup services) {
     if (method.scope() != Scope.DIAGNOSTIC) {
       services.load().onCall(node.now());
     }
   }
 
-  /// Finds a group beside `default`. The name may have passed to a new group since the check.
+  /// Finds a group other than `default`. The rights are checked again, because the name may have
+  /// passed to a new group since the first check.
   private void find(Rpc.Metadata metadata, Consumer<RpcError> failed, Consumer<ServedGroup> then) {
     var caller = metadata.caller();
     boolean isHome = namesDefault(metadata);

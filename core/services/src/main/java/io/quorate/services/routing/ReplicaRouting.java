@@ -61,7 +61,8 @@ public final class ReplicaRouting {
     };
   }
 
-  /// A stream for a group that this node has not heard of fails, and its client tries again.
+  /// Routes a stream. A stream for a group that this node has not heard of fails, and its client
+  /// tries again.
   private StreamRpc stream(ApiMethod<?> method, StreamRpc own) {
     return (metadata, responses) -> {
       int number =

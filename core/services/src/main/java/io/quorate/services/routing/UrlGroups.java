@@ -18,7 +18,7 @@ import java.util.List;
 import java.util.function.Function;
 
 /// Gives a client at the URL of a group the other URLs of that group, in each list of members. With
-/// the ordinary URLs, a client that follows the members would move to `default`.
+/// the ordinary URLs, a client that updates its endpoints from the list would move to `default`.
 public final class UrlGroups {
   private static final String MEMBERS = "members";
 

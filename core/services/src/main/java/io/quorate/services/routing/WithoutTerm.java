@@ -15,7 +15,7 @@ import io.quorate.services.rpc.Rpc;
 
 /// Removes the term from an answer of `default` to an owner, or to a client at the URL of a group.
 /// Such a client knows one cluster id, and with it the terms of its own group. Patroni refuses an
-/// answer with a lower term, but takes one without a term.
+/// answer with a lower term, but accepts one without a term.
 final class WithoutTerm {
   private static final int HEADER_TAG = 1 << 3 | WireFormat.WIRETYPE_LENGTH_DELIMITED;
 
@@ -36,7 +36,8 @@ final class WithoutTerm {
     return first != null && first.getName().equals("header");
   }
 
-  /// Rewrites the header. A second one would do for protobuf, but would replace the first in JSON.
+  /// Rewrites the header. Appending a second header would suffice for protobuf, but in JSON it
+  /// would replace the first.
   private static Bytes rewrite(Bytes response) {
     var in = new WireReader(response);
     var head = new WireWriter(80);

@@ -17,7 +17,8 @@ public final class AutoCompactor {
   private static final long HOUR = 60 * MINUTE;
   private static final long MIN_TICK = 1_000_000;
 
-  /// Checks between two compactions. A failed compaction is retried at the next check.
+  /// The number of checks between two compactions. A failed compaction is retried at the next
+  /// check.
   private static final int TICKS = 10;
 
   private final GroupTasks.Timer nextCheck;
@@ -34,14 +35,14 @@ public final class AutoCompactor {
   private long compactedAt = -TICKS;
   private boolean underWay;
 
-  /// It keeps all history until [#retain] is called.
+  /// Creates a compactor that keeps all history until [#retain] is called.
   public AutoCompactor(GroupTasks tasks, Group<Outcome> group, KeyView store) {
     this.nextCheck = tasks.timer(this::check);
     this.group = group;
     this.store = store;
   }
 
-  /// Another retention by time counts from now on.
+  /// Sets the retention. A new retention by time is measured from this call on.
   public void retain(Retention next) {
     if (next.equals(retention)) {
       return;
@@ -104,8 +105,9 @@ public final class AutoCompactor {
             _ -> underWay = false));
   }
 
-  /// The log of a machine is left to [MachineCompactor], and a group that follows an etcd compacts
-  /// when etcd does.
+  /// Whether a refused compaction needs no retry. The revision may be compacted already, the log of
+  /// a machine is left to [MachineCompactor], and a group that follows an etcd compacts when etcd
+  /// does.
   private static boolean isFinal(Outcome outcome) {
     return outcome instanceof Outcome.Failed(var why)
         && (why == Failure.COMPACTED || why == Failure.LOG_OF_MACHINE || why == Failure.FOLLOWING);

@@ -13,7 +13,8 @@ import java.util.TreeSet;
 /// Such a compaction keeps the deletions (etcd-93), and with long keys they take as much space as
 /// the keys did. So if a disk needs that space, a node compacts one revision more.
 final class DeleteCompactor {
-  /// Deletions are worth a further compaction above this fraction of the group, and this size.
+  /// Kept deletions are worth a further compaction if they exceed both the group's size divided by
+  /// this number, and `MIN_KEPT_BYTES`.
   private static final int KEPT_PART = 8;
 
   private static final long MIN_KEPT_BYTES = 64 << 10;

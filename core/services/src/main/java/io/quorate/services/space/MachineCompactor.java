@@ -83,7 +83,8 @@ public final class MachineCompactor {
     }
   }
 
-  /// A refusal is final until the next write. Only a proposal without an outcome is repeated.
+  /// Proposes a compaction. If it is refused, there is no further attempt until the next write.
+  /// Only a proposal without an outcome is repeated.
   private void compact(long upTo, long revision, GroupTasks.Done done) {
     group.propose(
         CompactionCommands.ofNode(upTo),

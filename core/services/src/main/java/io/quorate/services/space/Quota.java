@@ -39,11 +39,11 @@ public final class Quota {
   private static final int SLACK_PART = 8;
   private static final long MIN_SLACK_BYTES = 4 << 20;
 
-  /// Writes that may wait for those under way.
+  /// The maximum number of writes that wait for the writes in flight.
   private static final int MAX_WAITING = 10_000;
 
-  /// @param cost what it counts for the quota
-  /// @param mostBytes the most that it may store
+  /// @param cost what the write counts toward the quota
+  /// @param mostBytes the most bytes that the write may store
   private record Write(
       long cost, long mostBytes, Callback<Outcome> call, Consumer<Callback<Outcome>> propose) {}
 
@@ -63,7 +63,8 @@ public final class Quota {
   private @Nullable Baseline deletesSince;
   private boolean hasRefusedDelete;
 
-  /// The most that the writes on credit may have stored, since the last verdict without a purge.
+  /// The most that the writes on credit may have stored. It is reset whenever a write fits within
+  /// the quota, or is refused while no purge runs.
   private long creditedBytes;
 
   /// The most that the writes under way may store.
@@ -87,12 +88,12 @@ public final class Quota {
     this.maxValueBytes = maxValueBytes;
   }
 
-  /// Negative: no quota.
+  /// The quota in bytes; negative if there is none.
   public long limitBytes() {
     return limitBytes;
   }
 
-  /// A raised alarm stays until somebody disarms it.
+  /// Changes the quota. An alarm that is already raised stays until somebody disarms it.
   public void setLimit(long bytes) {
     limitBytes = bytes;
   }
@@ -102,8 +103,8 @@ public final class Quota {
     compactsEarly = isOn;
   }
 
-  /// The size up to which a conversion of old data may let the storage grow. Writes keep a quarter
-  /// of the quota, and half of the disk's room.
+  /// The size up to which a conversion of old data may let the storage grow. A quarter of the
+  /// quota, and half of the disk's room, remain for writes.
   public long bytesForConversion() {
     long byDisk =
         stored.store().disk().bytesInUse() + stored.node().diskStates().space().roomBytes() / 2;
@@ -111,7 +112,7 @@ public final class Quota {
   }
 
   /// Runs an action if there is space for a request, at once unless the group is at its quota.
-  /// Otherwise the call fails, at the quota after the alarm has been raised.
+  /// Otherwise the call fails. If the quota is the reason, the alarm is raised first.
   public void admit(Request request, Rpc.Reply reply, Runnable then) {
     long cost = QuotaCost.cost(request);
     long mostBytes = cost == 0 ? 0 : QuotaCost.mostStored(request, maxValueBytes);
@@ -131,7 +132,8 @@ public final class Quota {
         || (request instanceof Request.Txn txn && !txn.isReadOnly());
   }
 
-  /// Small deletes write their history at once. Enough of them would fill the reserve.
+  /// Whether the group accepts a delete. Small deletes write their history at once, so enough of
+  /// them would fill the disk's reserve.
   private boolean takesDelete() {
     boolean wasRefusing = hasRefusedDelete;
     hasRefusedDelete = refusesDeletes();
@@ -294,7 +296,7 @@ public final class Quota {
     isStartingWrites = false;
   }
 
-  /// Raises the alarm first, so that a client that was refused finds it raised.
+  /// Raises the alarm and then refuses a write, so that the refused client finds the alarm raised.
   private void refuseWithAlarm(Runnable refuse) {
     if (stored.store().alarms().raised().contains(noSpaceAlarm())) {
       refuse.run();

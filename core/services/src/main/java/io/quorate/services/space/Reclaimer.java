@@ -13,13 +13,14 @@ import java.util.stream.Stream;
 public final class Reclaimer {
   private static final long INTERVAL_NANOS = 1_000_000_000;
 
-  /// Groups that are measured in one interval.
+  /// The maximum number of groups that are measured in one interval.
   private static final int MEASURED_AT_ONCE = 32;
 
-  /// After a rewrite, the task rests this many times as long. So clients keep most of the disk.
+  /// After a rewrite, the task pauses this many times as long as the rewrite took. So clients keep
+  /// most of the disk's bandwidth.
   private static final int REST = 4;
 
-  /// A disk without room for replicas tolerates this fraction of the usual dead space.
+  /// On a disk without room for replicas, the tolerated dead space is divided by this number.
   private static final int CROWDED_PART = 16;
 
   private final Node<?> node;
@@ -52,7 +53,8 @@ public final class Reclaimer {
       quota.chargeDeletes();
       deletes.check(each);
     }
-    // Not earlier, because the program that has filled the disk would take that space too.
+    // The journal's spare segment is given up only at this point. Earlier, the program that has
+    // filled the disk would take that space too.
     if (node.diskStates().hangs()
         || open.stream().anyMatch(each -> each.store().disk().isPurging())) {
       node.giveUpSpareSegment();
@@ -76,8 +78,9 @@ public final class Reclaimer {
     }
   }
 
-  /// An image that arrives takes space beside the store, and is not dead. A rewrite waits for the
-  /// purge, and so would block this task if the purge waits for a delete.
+  /// The dead space that a rewrite of a group would free. It is 0 while a snapshot arrives, because
+  /// the snapshot takes space beside the store that is not dead. It is also 0 while the purge waits
+  /// for a delete, because a rewrite waits for the purge and would block this task.
   private long deadBytes(StoredGroup group) {
     var store = group.store();
     if (group.group().replica().isInstalling()

@@ -34,7 +34,7 @@ final class Load {
     refusals = Math.round((double) refusals / seconds);
   }
 
-  /// Makes calls, bytes and memory comparable.
+  /// One number that combines calls, bytes and memory, so that loads can be compared.
   long weight() {
     return (calls + refusals) * Prices.of(0) + Prices.of(requestBytes + responseBytes + heldBytes);
   }

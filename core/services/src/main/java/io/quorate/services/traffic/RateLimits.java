@@ -54,7 +54,7 @@ public final class RateLimits {
     return !method.isRenewal() && LIMITED.stream().anyMatch(method.name()::startsWith);
   }
 
-  /// Null if the group has no limits.
+  /// The limit of a group; null if it has none.
   public @Nullable RateLimit of(String group) {
     follow();
     return limits.get(group);
@@ -114,7 +114,8 @@ public final class RateLimits {
     };
   }
 
-  /// A transaction across groups is a call in each. The groups that it writes share its bytes.
+  /// Bills one call. A transaction across groups counts as a call in each group, and its bytes are
+  /// divided among the groups that it writes.
   private final class LimitedCall {
     private final Rpc rpc;
     private final Rpc.Metadata metadata;

@@ -16,7 +16,8 @@ import java.util.Map;
 final class Sample {
   private static final int MAX_ROWS = 4_096;
 
-  /// So a group with countless prefixes does not hide those of the others.
+  /// The maximum number of rows per group, so that a group with countless prefixes does not hide
+  /// those of the others.
   private static final int MAX_ROWS_OF_GROUP = 512;
 
   private static final int REPORTED_ROWS = 50;
@@ -78,9 +79,9 @@ final class Sample {
         group, ByteString.copyFrom(key.array(), key.offset(), prefixLength(key)), false);
   }
 
-  /// A prefix has up to two folders, which end with `/` or `:`. It ends before a folder that begins
-  /// with a digit, because that is probably an id. Without a folder, it ends before the first
-  /// digit.
+  /// The length of the prefix under which a key is counted. A prefix has up to two folders, which
+  /// end with `/` or `:`. It ends before a folder that begins with a digit, because that is
+  /// probably an id. Without a folder, it ends before the first digit.
   static int prefixLength(Bytes key) {
     int length = Math.min(key.length(), MAX_PREFIX_BYTES);
     int firstDigit = length;
@@ -102,7 +103,8 @@ final class Sample {
     return end > 0 ? end : firstDigit;
   }
 
-  /// The timer of a busy node is late, so its sample covers more than a second.
+  /// Scales all counters to one second. The timer of a busy node fires late, so its sample covers
+  /// more than a second.
   void divideBy(double seconds) {
     for (var table : List.of(groups, users, addresses, prefixes)) {
       table.rows.values().forEach(rows -> rows.values().forEach(load -> load.divideBy(seconds)));

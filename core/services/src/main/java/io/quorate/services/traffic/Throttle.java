@@ -6,8 +6,9 @@ import io.quorate.node.Node;
 import java.util.ArrayList;
 import org.jspecify.annotations.Nullable;
 
-/// Lets an amount per second pass. Callers that have to wait take turns. A pause saves the credit
-/// of one second. Work passes whenever there is no debt, so no request is too large for a rate.
+/// Limits an amount per second. Callers that have to wait take turns. An idle throttle saves up at
+/// most the credit of one second. Work passes whenever there is no debt, so no request is too large
+/// for a rate.
 final class Throttle {
   private static final double SECOND = 1e9;
 
@@ -28,7 +29,8 @@ final class Throttle {
       this.refused = refused;
     }
 
-    /// A throttle may keep it for a while, so it lets go of the request.
+    /// Ends the wait. It drops its references to the request, because a throttle may keep this
+    /// object for a while.
     void end(boolean isAdmitted) {
       var then = isAdmitted ? admitted : refused;
       admitted = null;
@@ -64,12 +66,12 @@ final class Throttle {
     this.node = node;
   }
 
-  /// 0 if there is no limit.
+  /// The amount per second; 0 if there is no limit.
   long rate() {
     return perSecond;
   }
 
-  /// A new rate forgives the debt of the old one.
+  /// Sets the rate. A new rate cancels the debt that was run up under the old one.
   void setRate(long rate) {
     if (rate != perSecond) {
       perSecond = rate;

@@ -40,8 +40,8 @@ public final class TopService {
                   _ -> Demand.ofUser(User::isAdministrator).repeated())
               .unary(TopService::top));
 
-  /// Takes the name of a group, or an empty one for all. Only nodes with
-  /// [FeatureLevel#REVISION_FLOOR] have it.
+  /// Asks a node for a sample of its load. The request is the name of a group, or empty for all
+  /// groups. Only nodes with [FeatureLevel#REVISION_FLOOR] have this method.
   private static final NodeMethod<String, TopResponse> SAMPLE =
       new NodeMethod<>(
           "node/Sample",
@@ -56,7 +56,7 @@ public final class TopService {
   private final AccountTree accounts;
   private final Forwarder forwarder;
 
-  /// All who look share the sample that is under way.
+  /// The callers that wait for the sample that is under way. They all share it.
   private final List<Consumer<Sample>> looking = new ArrayList<>();
 
   /// The calls that share a round, by the group that they ask for.

@@ -15,7 +15,7 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// Counts what clients do at this node. It always has totals for each group. Users, addresses and
-/// key prefixes are counted only while somebody looks.
+/// key prefixes are counted only while a call of `Top` takes a sample.
 public final class Traffic {
   /// What the clients of a group have done since the node's start.
   public static final class Totals {

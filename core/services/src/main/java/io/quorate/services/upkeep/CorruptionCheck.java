@@ -147,7 +147,9 @@ public final class CorruptionCheck {
                 () -> new Round(firstPiece(), 1, () -> done.after(0)).begin()));
   }
 
-  /// While the group follows an etcd, replicas may have different parts of the newest revision.
+  /// The piece with which a check begins or continues. While the group follows an etcd, the check
+  /// ends at the last complete revision, because replicas may have different parts of the newest
+  /// one.
   private Piece firstPiece() {
     var following = store.following();
     long last =

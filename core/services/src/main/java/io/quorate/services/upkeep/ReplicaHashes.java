@@ -13,14 +13,15 @@ import java.util.function.Consumer;
 
 /// Hashes the replicas of this node for the [CorruptionCheck] of their leaders.
 ///
-/// Each piece earns the node a rest, and its answer asks the leader to wait for the end of that
-/// rest. The rests of all groups add up. So the checks take a fixed share of the time of one
+/// After each piece, the node takes a rest, and its answer asks the leader to wait for the end of
+/// that rest. The rests of all groups add up. So the checks take a fixed share of the time of one
 /// reader, however large and however many the groups are.
 public final class ReplicaHashes {
   /// The node rests this many times as long as a piece has taken.
   private static final int REST = 24;
 
-  /// A piece that takes longer has met a stall, which should not delay the checks for hours.
+  /// The most time that is counted for one piece. A piece that takes longer has met a stall, which
+  /// should not delay the checks for hours.
   private static final long MAX_PIECE_NANOS = 1_000_000_000;
 
   private final Scheduler node;
@@ -44,7 +45,8 @@ public final class ReplicaHashes {
         });
   }
 
-  /// Waits for a barrier first, because the leader may have applied more entries than this replica.
+  /// Hashes a piece. It waits for a barrier first, because the leader may have applied more entries
+  /// than this replica.
   void hash(ServedGroup served, Piece piece, Runnable failed, Consumer<PieceAnswer> then) {
     served.group().barrier(Callback.of(_ -> read(served, piece, failed, then), _ -> failed.run()));
   }

@@ -19,7 +19,8 @@ import java.util.TreeSet;
 import java.util.function.Consumer;
 
 /// Tells the operator which work of this node's replicas keeps failing or has to wait, and why. The
-/// log gets a line when that begins, and when it ends. The node's status shows the present ones.
+/// log gets a line when that begins, and when it ends. The node's status shows the current
+/// setbacks.
 public final class SetbackReport {
   private static final long INTERVAL_NANOS = 1_000_000_000;
 
@@ -27,7 +28,8 @@ public final class SetbackReport {
   private final GroupRegistry groups;
   private final Consumer<String> info;
 
-  /// The groups of each sentence at the last look, and those that the log has named for it.
+  /// For each message, the groups that it applied to at the last check, and the groups that the log
+  /// has named for it.
   private Map<String, List<String>> seen = new TreeMap<>();
 
   private final Map<String, Set<String>> logged = new TreeMap<>();
@@ -54,7 +56,8 @@ public final class SetbackReport {
     return "in %s, %s".formatted(SpaceReport.list(List.copyOf(names)), sentence);
   }
 
-  /// A cause must last from one look to the next, because causes change while a cluster recovers.
+  /// Logs the setbacks that have begun or ended. A setback is logged only if it lasts from one
+  /// check to the next, because causes change while a cluster recovers.
   private void logChanges() {
     var present = present();
     for (var sentence : List.copyOf(logged.keySet())) {
@@ -75,7 +78,7 @@ public final class SetbackReport {
     seen = present;
   }
 
-  /// Each sentence, with the names of its groups.
+  /// The message of each current setback, with the names of the groups that it applies to.
   private Map<String, List<String>> present() {
     var names = new TreeMap<String, List<String>>();
     for (var group : node.groups()) {

@@ -17,7 +17,7 @@ import java.util.function.Consumer;
 import java.util.function.Predicate;
 
 /// Tells the operator what waits for disk space or for an image, why, and what to do. The log gets
-/// a line when a wait begins and when it ends. The node's status shows the present ones.
+/// a line when a wait begins and when it ends. The node's status shows the current waits.
 public final class SpaceReport {
   private static final long INTERVAL_NANOS = 1_000_000_000;
 
@@ -31,7 +31,7 @@ public final class SpaceReport {
   /// The last event of each image that arrives or waits, by the number of its group.
   private final Map<Integer, ImageEvent> images = new TreeMap<>();
 
-  /// The revisions of the deletes that the log knows to wait, by the number of their group.
+  /// The revisions of the deletes whose wait has been logged, by the number of their group.
   private final Map<Integer, Long> loggedDeletes = new TreeMap<>();
 
   private List<String> loggedStopped = List.of();
@@ -148,7 +148,8 @@ public final class SpaceReport {
 
   // Deletes
 
-  /// `DeleteCompactor` ends the wait of a delete whose revision is compacted already.
+  /// The wait of a group's delete for disk space. It is left out if its revision is compacted
+  /// already, because `DeleteCompactor` ends such a wait.
   private static Optional<DeleteWait> waitOf(ServedGroup group) {
     var store = group.store();
 
@@ -223,7 +224,7 @@ public final class SpaceReport {
     return GroupEntry.logLine(nameOf(number, groups), text);
   }
 
-  /// The size is rounded up.
+  /// Formats the size of a snapshot, rounded up.
   static String imageSize(long bytes) {
     return bytes < 1 << 20 ? Math.ceilDiv(bytes, 1 << 10) + " KiB" : DiskStates.inMebibytes(bytes);
   }

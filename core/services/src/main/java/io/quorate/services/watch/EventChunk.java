@@ -21,7 +21,8 @@ final class EventChunk {
   /// The number of references from lists.
   int users;
 
-  /// @param first see [#add]; it is not added
+  /// @param first the encoded event for which the chunk needs room. It still has to be passed to
+  ///     [#add]
   EventChunk(Bytes first) {
     capacity = Math.max(BYTES, EventList.FIELD_BYTES + first.length());
     fields = new WireWriter(capacity);

@@ -9,8 +9,8 @@ final class EventPacker {
   /// Estimated heap use of a list's reference to a chunk.
   private static final int REFERENCE_BYTES = 32;
 
-  /// Events with and without previous values have their own chunks, so that the events of a list
-  /// follow each other there.
+  /// Events with and without previous values have their own chunks, so that the events of one list
+  /// are consecutive in a chunk.
   private final Column alone = new Column();
 
   private final Column withPrevious = new Column();
@@ -37,7 +37,7 @@ final class EventPacker {
 
   /// Adds an event to a list.
   ///
-  /// @param change numbers the changes. All lists get one before any gets the next
+  /// @param change the number of the change. All lists get one change before any list gets the next
   void pack(long change, Event event, boolean previousToo, EventList list) {
     var column = previousToo ? withPrevious : alone;
     var chunk = column.endingWith(change, event.encoded(previousToo));
@@ -47,7 +47,7 @@ final class EventPacker {
     }
   }
 
-  /// A list is dropped.
+  /// Releases the chunks of a list that is dropped.
   void drop(EventList list) {
     lists--;
     for (var chunk : list.references()) {

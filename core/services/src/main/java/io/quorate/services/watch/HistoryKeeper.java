@@ -11,8 +11,8 @@ import org.jspecify.annotations.Nullable;
 /// Keeps the history that a compaction would take from watchers that were synced and have fallen
 /// behind. Only they read it. For all others, the compaction takes effect at once.
 ///
-/// Held history takes disk space, so three limits end it, and so do those of [HeldStates]. A
-/// watcher that still needs it then ends as compacted.
+/// Held history takes disk space, so it is released when one of the three limits below, or a limit
+/// of [HeldStates], is reached. A watcher that still needs it then ends as compacted.
 final class HistoryKeeper {
   /// How long a watcher's client may be not ready, in sum, before the watcher is synced again. The
   /// time that the node itself takes does not count.
@@ -38,10 +38,10 @@ final class HistoryKeeper {
   /// The watchers for which history is kept, with the seconds that their clients were not ready.
   private final Map<Watcher, Integer> behind = new LinkedHashMap<>();
 
-  /// The oldest first.
+  /// The held histories, oldest first.
   private final ArrayDeque<Hold> holds = new ArrayDeque<>();
 
-  /// Runs only while a watcher is behind.
+  /// A clock that counts seconds, and runs only while a watcher is behind.
   private long seconds;
 
   private boolean isTicking;
@@ -70,7 +70,8 @@ final class HistoryKeeper {
     releaseUnneeded();
   }
 
-  /// A watcher at the compacted revision itself would lose its previous values.
+  /// Holds the history if a watcher that is behind needs it. That includes a watcher at the
+  /// compacted revision itself, which would lose its previous values.
   void beforeCompaction(long revision) {
     boolean isHeld = !holds.isEmpty() && revision <= holds.getLast().history.newest();
     var history = isHeld || revision < lowestNeeded() ? null : store.reads().holdHistory();
@@ -83,7 +84,8 @@ final class HistoryKeeper {
     }
   }
 
-  /// Later history is of no use to the watchers that needed this one.
+  /// Releases a held history, and forgets the watchers that needed it, because later history is of
+  /// no use to them.
   private void giveUp(HeldHistory history) {
     history.release();
     holds.removeIf(hold -> hold.history.equals(history));
