@@ -31,7 +31,7 @@ final class Replay implements HeldHistory.Walk {
   /// Maximum number of changes in a pass.
   private static final int MAX_CHANGES = 100_000;
 
-  /// Further events of a revision are packed.
+  /// The maximum number of unpacked events of one revision. Further ones are packed.
   private static final int MAX_UNPACKED_EVENTS = 1_000;
 
   /// A step ends after this many changes of one revision. [Lane#SHORT] has no further step.
@@ -50,7 +50,7 @@ final class Replay implements HeldHistory.Walk {
     /// The lane that the revision `next` is known to need.
     Lane lane = Lane.SHORT;
 
-    /// Whether the events of the revision `next` can never be sent.
+    /// Whether the events of the revision `next` are too large to be ever sent.
     boolean isTooLarge;
 
     private final List<Event> events = new ArrayList<>();
@@ -108,7 +108,7 @@ final class Replay implements HeldHistory.Walk {
       lane = needed;
     }
 
-    /// All events, in order.
+    /// The total size of the events.
     long bytes() {
       return bytes;
     }
@@ -137,7 +137,8 @@ final class Replay implements HeldHistory.Walk {
   private long looked;
   private long bytes;
 
-  /// The size of the events that batches have got. Each counts once.
+  /// The total size of the events that the batches have got. An event that several batches share
+  /// counts once.
   private long made;
 
   /// @param watchers unsynced watchers, at least one
@@ -179,7 +180,7 @@ final class Replay implements HeldHistory.Walk {
     int ofRevision = 0;
     while (history.next()) {
       if (history.revision() > current) {
-        // Only between two revisions, because a batch never ends within one.
+        // The limits are checked only between two revisions, because a batch never ends within one.
         closeFullBatches();
         if (looked >= MAX_CHANGES || bytes >= MAX_TOTAL_BYTES || open == 0) {
           advance(current);
@@ -224,7 +225,7 @@ final class Replay implements HeldHistory.Walk {
     advance(current - 1);
   }
 
-  /// Watchers whose batches are not full have all events up to a revision.
+  /// Records that the watchers whose batches are not full have all events up to a revision.
   private void advance(long revision) {
     for (var part : batches) {
       if (part.isCut) {
@@ -279,8 +280,9 @@ final class Replay implements HeldHistory.Walk {
     }
   }
 
-  /// In the last lane, the last watcher that remains has all the room. So each pass there completes
-  /// or ends a watch.
+  /// Whether the packed events exceed their room. In the last lane, the last remaining watcher may
+  /// use all the room, so each pass there either completes the revision for a watcher or ends a
+  /// watch.
   private boolean lacksRoom() {
     return lane == Lane.LARGE
         ? packer.bytes() > maxPackedBytes && packer.lists() > 1

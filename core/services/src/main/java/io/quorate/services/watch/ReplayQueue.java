@@ -22,7 +22,7 @@ final class ReplayQueue {
   private final ReplayTurns.Turn turn;
   private final Consumer<ReplayQueue> begin;
 
-  /// Their clients keep up.
+  /// The watchers that wait for a replay, and whose clients are ready for events.
   private final SequencedSet<Watcher> waiting = new LinkedHashSet<>();
 
   /// The batches of the last replay whose clients were not ready.
@@ -59,7 +59,8 @@ final class ReplayQueue {
   }
 
   private boolean hasReadyWatcher() {
-    // A large response may have gone out since they were queued. They return with `onReady`.
+    // Drops the watchers whose clients are not ready, because a large response may have gone out
+    // since they were queued. `onReady` queues them again.
     while (!waiting.isEmpty() && !waiting.getFirst().sink().isReady()) {
       waiting.removeFirst();
     }

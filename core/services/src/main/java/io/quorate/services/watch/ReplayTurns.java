@@ -30,7 +30,7 @@ public final class ReplayTurns {
     };
   }
 
-  /// The memory of one replay.
+  /// The right to use the memory of one replay, which one group has at a time.
   final class Turn {
     private final ArrayDeque<Runnable> waiting = new ArrayDeque<>();
     private boolean isTaken;
@@ -46,8 +46,8 @@ public final class ReplayTurns {
       pass();
     }
 
-    /// The result stays until the next replay needs the memory, or for a limited time. Called
-    /// before [#release].
+    /// Keeps the result of a replay until the next replay needs the memory, or for a limited time.
+    /// Called before [#release].
     void keepUntil(Runnable evict) {
       eviction = evict;
       long kept = number;
@@ -65,7 +65,8 @@ public final class ReplayTurns {
       pass();
     }
 
-    /// Not recursive, because a group may return its turn at once.
+    /// Passes the turn on. This is a loop instead of a recursion, because a group may return its
+    /// turn at once.
     private void pass() {
       if (isPassing) {
         return;

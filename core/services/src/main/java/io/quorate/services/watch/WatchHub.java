@@ -41,14 +41,16 @@ public final class WatchHub {
   /// Estimated heap overhead of an event, rather too high.
   private static final int EVENT_OVERHEAD_BYTES = 100;
 
-  /// The watchers of a change share its event.
+  /// The heap use of a watcher's reference to an event. The watchers of a change share one event.
   private static final int REFERENCE_BYTES = 8;
 
-  /// Leaves room for keys beside all previous values of a revision. A heap of 128 MiB holds these
-  /// events three times: packed, as a response, and in an earlier response that is not read yet.
+  /// The lowest limit for the events of one revision. It leaves room for the keys beside all
+  /// previous values of a revision. A heap of 128 MiB holds these events three times: packed, as a
+  /// response, and in an earlier response that is not read yet.
   private static final long MIN_REVISION_BYTES = 24 << 20;
 
-  /// A write that gives all its watchers together more events is read from the history too.
+  /// If a write gives all its watchers together more events than this, they also read it from the
+  /// history.
   private static final int MAX_EVENTS_PER_WRITE = 200_000;
 
   private final KeyView store;
@@ -398,7 +400,8 @@ public final class WatchHub {
     synced.add(watcher.filter().keys(), watcher);
   }
 
-  /// The caller starts the replays when it has queued all its watchers, so that they share them.
+  /// Queues a watcher for a replay if its client is ready. The caller starts the replays only when
+  /// it has queued all its watchers, so that the watchers share replays.
   private void enqueue(Watcher watcher) {
     if (watcher.sink().isReady()) {
       queueOf(watcher).add(watcher);
@@ -458,7 +461,8 @@ public final class WatchHub {
     if (queue.lane() == Lane.SHORT) {
       recording.end();
     }
-    // Not earlier, because a replay that began above would have no recording.
+    // The queue is released only here, because a replay that began during the code above would have
+    // no recording.
     queue.end();
     replay();
   }

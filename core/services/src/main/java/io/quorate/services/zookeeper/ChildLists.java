@@ -18,9 +18,10 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Locks and elections read a list right after they have changed it. So the changes to a list are
 /// collected, and merged into it when it is asked for. A list may still be outdated, so each read
-/// compares its `pzxid`.
+/// compares the list's `pzxid` with that of the parent.
 final class ChildLists {
-  /// One list may take all of this, because ZooKeeper's clients accept lists of up to 1 MiB.
+  /// The maximum size of all lists together. One list may take all of it, because ZooKeeper's
+  /// clients accept lists of up to 1 MiB.
   private static final int MAX_BYTES = 1 << 20;
 
   private static final int MAX_CHANGE_BYTES = MAX_BYTES / 8;
@@ -40,7 +41,7 @@ final class ChildLists {
     final ArrayDeque<TreeChange.Children> changes = new ArrayDeque<>(1);
     long changeBytes;
 
-    /// What this counts in the size of all lists.
+    /// What this entry contributes to the size of all lists.
     long bytes;
 
     /// Brings the list up to date, or drops it if a change is missing.
@@ -118,7 +119,8 @@ final class ChildLists {
     resize(list.parent(), known);
   }
 
-  /// The names are copied, because they are parts of a larger command.
+  /// Records a change of a known list. The names are copied, because they are slices of a larger
+  /// command.
   void onChange(TreeChange.Children change) {
     var known = lists.get(change.parent());
     if (known != null) {

@@ -5,7 +5,7 @@ import io.quorate.api.errors.Failure;
 import io.quorate.services.rpc.RpcError;
 
 /// Why a node closes a connection. The client only sees the end, so the reason goes to the log of
-/// the node that it has connected to. `CANCELLED` marks the ends that are not worth a line.
+/// the node that it has connected to. `CANCELLED` marks the reasons that are not worth a log line.
 final class Closing {
   static final RpcError MALFORMED =
       of(Code.INVALID_ARGUMENT, "the client has sent a malformed frame");
@@ -40,7 +40,7 @@ final class Closing {
   static final RpcError TOO_MANY_IDENTITIES =
       of(Code.UNAUTHENTICATED, "the client's identities are too long");
 
-  /// The listener has logged the cause.
+  /// This reason is not logged, because the listener has already logged the cause.
   static final RpcError REFUSED = of(Code.CANCELLED, "the client has not authenticated");
 
   static final RpcError UNSUPPORTED =

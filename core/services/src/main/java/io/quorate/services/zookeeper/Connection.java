@@ -39,22 +39,24 @@ import org.jspecify.annotations.Nullable;
 ///
 /// It has one *step* under way: consecutive writes as one command, consecutive reads of one state,
 /// or one other request. Small reads between writes are part of their command. Two commands in
-/// flight could change places, because batches do.
+/// flight could be reordered, because batches can be.
 final class Connection implements StreamRpc.Requests, Watches.Client {
   /// What a write counts for the quota, without its bytes.
   private static final int WRITE_COST = 256;
 
-  /// A reply may have this part of the size of a response, because it is copied while it grows.
+  /// A reply may have the maximum size of a response divided by this number, because it is copied
+  /// while it grows.
   private static final int REPLY_PART = 4;
 
-  /// How long a write waits if requests have arrived before the reply to a reconnect has left. The
+  /// How long a write waits if requests have arrived before the reply to a reconnect was sent. The
   /// client may have given up this connection, and have written elsewhere since. Its host then
   /// answers the reply with a reset, which ends the connection before the write begins.
   private static final long EARLY_WRITE_NANOS = 250_000_000;
 
   private static final int MAX_READS_BETWEEN = 128;
 
-  /// Well below the shortest timeout of a session.
+  /// The interval of keep-alives while requests wait for a rate limit. It is well below the
+  /// shortest timeout of a session.
   private static final long KEEP_ALIVE_NANOS = 500_000_000;
 
   private final TreeService tree;
@@ -69,10 +71,11 @@ final class Connection implements StreamRpc.Requests, Watches.Client {
   private final StepTimer timer;
   private final RequestAudit audit;
 
-  /// Follows the requests in the inbox. No further request is taken until it is handled.
+  /// A login result that is handled after the requests in the inbox. No further request is taken
+  /// until then.
   private @Nullable LoginResult loginResult;
 
-  /// 0 before the first frame.
+  /// The id of the session; 0 before the first frame.
   private long session;
 
   /// Null until the command of the handshake is applied.
@@ -86,12 +89,13 @@ final class Connection implements StreamRpc.Requests, Watches.Client {
   /// The timeout of the session.
   private long timeoutNanos;
 
-  /// The zxid of the last read or write. Other replies repeat it: a client that has seen a higher
-  /// one would miss events when it sets its watches again.
+  /// The zxid of the last read or write. Other replies repeat it, because a client that has seen a
+  /// higher one would miss events when it sets its watches again.
   private long lastZxid;
 
-  /// The reply to the handshake is in the outbox. No step begins before that reply has left,
-  /// because a step may close the connection, and the client would never learn of its session.
+  /// Whether the reply to the handshake is still in the outbox. No step begins before that reply is
+  /// sent, because a step may close the connection, and the client would then never learn of its
+  /// session.
   private boolean isAccepting;
 
   private long writesWaitUntil = Long.MIN_VALUE;
@@ -104,7 +108,8 @@ final class Connection implements StreamRpc.Requests, Watches.Client {
   /// rest of a command that ends early is proposed again.
   private int readsBetween = MAX_READS_BETWEEN;
 
-  /// The client has asked to end its session, and has left. Its requests still take effect.
+  /// Whether the client has asked to end its session, and has disconnected. Its requests still take
+  /// effect.
   private boolean hasLeft;
 
   private boolean isStepping = true;
@@ -264,8 +269,9 @@ final class Connection implements StreamRpc.Requests, Watches.Client {
         || limit.admits(caller.charge(), unpaid.size(), bytes, this::endStep, null);
   }
 
-  /// Keeps the session while requests wait for a rate limit. A client that sends requests sends no
-  /// pings, and leaves if it hears nothing. If the inbox is full, its pings do not even arrive.
+  /// Keeps the session alive while requests wait for a rate limit. A client that sends requests
+  /// sends no pings, and leaves if it hears nothing. If the inbox is full, its pings do not even
+  /// arrive.
   private void keepAlive() {
     if (isKeepingAlive) {
       return;
@@ -497,7 +503,8 @@ final class Connection implements StreamRpc.Requests, Watches.Client {
             });
   }
 
-  /// Clients drop an event that precedes the reply which sets its watch.
+  /// Sends the replies to reads, and sets their watches. Events for the new watches come after the
+  /// replies, because clients drop an event that precedes the reply which sets its watch.
   private void onRead(TreeRead.Result result) {
     tree.childLists().learnFrom(result);
     watches.fireUpTo(result.revision());
@@ -577,7 +584,8 @@ final class Connection implements StreamRpc.Requests, Watches.Client {
   }
 
   private void sendAtOnce(Consumer<WireWriter> frame) {
-    // A client that only sends pings would keep its unread replies forever.
+    // A stalled client is disconnected, because one that only sends pings would otherwise keep its
+    // unread replies in memory forever.
     if (!outbox.addAtOnce(frame) || outbox.isStalledFor(timeoutNanos)) {
       close(Closing.UNREAD_EVENTS);
     }
@@ -595,7 +603,8 @@ final class Connection implements StreamRpc.Requests, Watches.Client {
     }
   }
 
-  /// The client continues on another connection, as long as its session lasts.
+  /// Closes the connection. The client can continue on another connection, as long as its session
+  /// lasts.
   @Override
   public void close(RpcError why) {
     if (!isClosed) {

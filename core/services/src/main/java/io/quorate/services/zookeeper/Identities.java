@@ -37,7 +37,8 @@ final class Identities {
         .toList();
   }
 
-  /// Any secret proves a digest, although no ACL may name it.
+  /// Adds the identity that an `addauth` request proves. Any secret proves some digest identity,
+  /// even if no ACL names that identity.
   ///
   /// @return false if the scheme is not supported, or if the connection has too many identities
   boolean add(Operation.Authenticate request) {

@@ -61,7 +61,8 @@ final class Inbox {
 
   /// Takes the next step: consecutive writes, consecutive reads, or one other request.
   ///
-  /// @param rates a step takes only a small part of them, so that other clients do not wait long
+  /// @param rates the rate limits of the tree. A step uses only a small part of them, so that other
+  ///     clients do not wait long
   /// @param readsBetween how many small reads may stand between the writes
   List<Packet> takeStep(Rates rates, int readsBetween) throws MalformedException {
     long maxRequests = partOf(rates.calls(), STEP_REQUESTS);
@@ -106,7 +107,7 @@ final class Inbox {
         || (first instanceof Operation.Read && next instanceof Operation.Read);
   }
 
-  /// Returns the end of a step that was not answered.
+  /// Puts the unanswered requests at the end of a step back at the front of the inbox.
   void putBack(List<Packet> packets) {
     putBack += packets.size();
     for (var packet : packets.reversed()) {

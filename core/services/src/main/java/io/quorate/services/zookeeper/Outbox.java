@@ -20,10 +20,11 @@ final class Outbox {
 
   private static final int TIGHT_BUDGET_BYTES = 16 << 10;
 
-  /// The most events and pings that wait for one client.
+  /// The maximum total size of the events and ping replies that wait for one client.
   private static final long MAX_EVENT_BYTES = 16 << 20;
 
-  /// A client with less is not to blame for a full account.
+  /// A client with at most this many bytes of waiting events is not disconnected when its account
+  /// is full.
   private static final long FEW_BYTES = 64 << 10;
 
   private final StreamRpc.Responses responses;
@@ -32,8 +33,8 @@ final class Outbox {
 
   private Bytes first = Bytes.EMPTY;
 
-  /// Follows [#first]; null while nothing does. Most messages are the replies of one step, which
-  /// then need no copy.
+  /// The frames after [#first]; null while there are none. Most messages are the replies of one
+  /// step, which then need no copy.
   private @Nullable WireWriter rest;
 
   private long countedBytes;
@@ -72,7 +73,7 @@ final class Outbox {
     return stalledSince.isPresent() && clock.getAsLong() - stalledSince.getAsLong() > nanos;
   }
 
-  /// Takes further frames.
+  /// The writer to which further frames are appended.
   WireWriter writer() {
     if (rest == null) {
       rest = new WireWriter(128);

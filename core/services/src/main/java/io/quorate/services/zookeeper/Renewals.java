@@ -19,8 +19,9 @@ final class Renewals {
   private static final long MILLISECOND = 1_000_000;
   private static final long INTERVAL_NANOS = 1_000 * MILLISECOND;
 
-  /// An idle client pings after T/3. The last renewal may be one interval older than its last
-  /// request, and half a second is left for the ping's way.
+  /// The time that is added to T/3 for the window in which the node may send. An idle client pings
+  /// after T/3. The last renewal may be one interval older than its last request, and half a second
+  /// remains for the ping's transit.
   private static final long GRACE_NANOS = 1_500 * MILLISECOND;
 
   private final ServedGroup served;

@@ -14,9 +14,10 @@ import io.quorate.store.zookeeper.wire.ConnectRequest;
 /// Opens the session of a connection, or reconnects to it. Both are commands. So when the node
 /// answers, it has applied all that the client has seen at other nodes.
 ///
-/// A session keeps its password.
+/// A session keeps its password when its client reconnects.
 final class SessionHandshake {
-  /// Each session stays on the heap of every replica. Those that are being opened can exceed this.
+  /// The maximum number of sessions, because each stays on the heap of every replica. Sessions that
+  /// are still being opened can take the number above this.
   static final int MAX_SESSIONS = 100_000;
 
   private static final int SECRET_BYTES = ConnectRequest.PASSWORD_BYTES - Integer.BYTES;
@@ -34,7 +35,8 @@ final class SessionHandshake {
       var drawn = new byte[ConnectRequest.PASSWORD_BYTES];
       random.nextBytes(drawn);
       this.password = Bytes.of(drawn);
-      // ZooKeeper's clients take some negative owners for containers and TTLs.
+      // The id is positive, because ZooKeeper's clients take some negative ephemeral owners for the
+      // marks of containers and TTLs.
       this.session = random.nextLong(1, Long.MAX_VALUE);
     } else {
       this.password = request.password();
@@ -73,8 +75,8 @@ final class SessionHandshake {
     return hasUsualLength ? password.slice(0, SECRET_BYTES) : password;
   }
 
-  /// The hash also covers the cluster and the group. A session in a restored tree may have missed
-  /// writes that its client has seen, so it has to count as expired.
+  /// Hashes a secret. The hash also covers the cluster and the group. A session in a restored tree
+  /// may have missed writes that its client has seen, so it has to count as expired.
   private Bytes hash(Bytes secret) {
     var text = new WireWriter();
     text.u64(served.node().members().cluster());

@@ -44,7 +44,7 @@ final class StepTimer {
     timer.enter(first);
   }
 
-  /// Has no effect between steps.
+  /// Ends the timing of the current step. It has no effect between steps.
   void stop(int replyBytes, @Nullable RpcError error) {
     if (timer.stop() && timer.isSlowBeyond(tree.services().options().applyDelayNanos())) {
       tree.slowCalls().add(timer, () -> summary(replyBytes, error));
@@ -55,7 +55,8 @@ final class StepTimer {
     packets = List.of();
   }
 
-  /// The authorizer counts the bytes of the connection.
+  /// Counts the requests of a step, without their bytes. The authorizer counts the bytes of the
+  /// connection.
   private void count(int bytesOfEachReply) {
     meter.count(packets.size(), 0, 0, false);
     meter.time(tree.services().node().now() - beganAt);

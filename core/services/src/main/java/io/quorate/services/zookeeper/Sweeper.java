@@ -22,7 +22,8 @@ final class Sweeper {
 
   private final ServedGroup served;
 
-  /// As in [DueZnodes]: at most one entry for each second.
+  /// The times at which revisions have arrived, as [DueZnodes] takes them. There is at most one
+  /// entry for each second.
   private final NavigableMap<Long, Long> arrivals = new TreeMap<>();
 
   private long seenRevision;

@@ -37,14 +37,15 @@ import org.jspecify.annotations.Nullable;
 
 /// The connections of ZooKeeper's clients to one group on this node.
 public final class TreeService {
-  /// Its messages are frames of ZooKeeper's protocol. The client port does not offer it.
+  /// The streaming method of a connection. Its messages are frames of ZooKeeper's protocol. The
+  /// client port does not offer it.
   public static final MethodDescriptor<Bytes, Bytes> CONNECT =
       MethodDescriptor.newBuilder(new Unchanged(), new Unchanged())
           .setType(MethodDescriptor.MethodType.BIDI_STREAMING)
           .setFullMethodName("quorate.v1.Trees/Connect")
           .build();
 
-  /// No key is empty.
+  /// The range of all keys. It can begin at the zero byte, because no key is empty.
   private static final KeyRange ALL_KEYS = new KeyRange(Bytes.of(new byte[1]), null, false);
 
   public static final MethodTable<TreeService> METHODS =
@@ -75,10 +76,10 @@ public final class TreeService {
   private final LargeZnodes largeZnodes;
   private final ChildLists childLists = new ChildLists();
 
-  /// By session. One has several while its client reconnects.
+  /// The connections by session. A session has several while its client reconnects.
   private final Map<Long, List<Connection>> connections = new TreeMap<>();
 
-  /// Those that have got events in this turn.
+  /// The connections that have got events in this turn.
   private final Set<Connection> notified = new LinkedHashSet<>();
 
   private TreeService(
@@ -114,7 +115,8 @@ public final class TreeService {
     new SpaceAlarms(services).addTo(services.tasks());
   }
 
-  /// ACLs restrict a connection further, but etcd's permissions do not know them.
+  /// The rights that a connection needs: to read and write all keys of the group. ACLs restrict a
+  /// connection further, but etcd's permissions do not know them.
   private static Demand demand(Rpc.Metadata metadata) {
     return usesOf(metadata.groupName()).demand();
   }
@@ -155,7 +157,7 @@ public final class TreeService {
     return slowCalls;
   }
 
-  /// Null if the tree has no limits.
+  /// The rate limit of the tree; null if it has none.
   @Nullable RateLimit rateLimit() {
     return rates.of(services.name());
   }
@@ -196,7 +198,7 @@ public final class TreeService {
     services.treeCounts().addConnections(-1);
   }
 
-  /// The connection sends its events when the round has applied its entries.
+  /// Makes a connection send its events once the current round has applied its entries.
   void flushLater(Connection connection) {
     notified.add(connection);
   }
@@ -219,7 +221,8 @@ public final class TreeService {
         znodes.countAgain();
         childLists.clear();
         largeZnodes.clear();
-        // Their clients set the watches again, and so get the events that the image hides.
+        // The connections are closed. Their clients then set their watches again, and so get the
+        // events that the installed snapshot has skipped.
         connections.values().stream()
             .flatMap(List::stream)
             .toList()

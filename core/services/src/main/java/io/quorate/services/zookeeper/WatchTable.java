@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 /// Finds the connections that watch a changed znode, and keeps the changes for those whose events
 /// are paused.
 final class WatchTable {
-  /// The most changes that are kept for a paused connection.
+  /// The maximum total size of the changes that are kept for a paused connection.
   private static final long MAX_KEPT_BYTES = 16 << 20;
 
   /// The estimated heap use of a kept change, without its path and the entries of its ACL.
@@ -24,7 +24,8 @@ final class WatchTable {
 
   private static final int ACL_ENTRY_BYTES = 128;
 
-  /// A kept change. The list is linked forward only, so changes that all have handled are garbage.
+  /// A kept change. The list is linked forward only, so a change is garbage once all paused
+  /// connections have handled it.
   static final class Link {
     private final TreeChange.@Nullable Event event;
 
@@ -55,7 +56,8 @@ final class WatchTable {
   private final Map<Bytes, Set<Watches>> byPath = new LinkedHashMap<>();
   private long recursive;
 
-  /// In the order of their pauses, each with the [Link#totalBytes] at that time.
+  /// The paused connections in the order of their pauses, each with the [Link#totalBytes] at that
+  /// time.
   private final LinkedHashMap<Watches, Long> paused = new LinkedHashMap<>();
 
   private Link last = new Link(null, 0);
@@ -114,7 +116,8 @@ final class WatchTable {
     }
   }
 
-  /// The path is copied, because it is a part of a larger command.
+  /// Keeps a change for the paused connections. The path is copied, because it is a slice of a
+  /// larger command.
   private void keep(TreeChange.Event event) {
     long bytes =
         CHANGE_OVERHEAD

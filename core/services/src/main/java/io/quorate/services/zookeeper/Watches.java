@@ -44,7 +44,7 @@ final class Watches {
     this.client = client;
   }
 
-  /// Closes the connection if the watch does not fit into memory.
+  /// Adds a watch, or closes the connection if the watch does not fit into memory.
   void add(Bytes path, WatchKind kind) {
     if (isEnded) {
       return;
@@ -152,7 +152,7 @@ final class Watches {
     table.resume(this);
   }
 
-  /// The table keeps no more changes for this connection.
+  /// Closes the connection, because the table has stopped keeping changes for it.
   void onOverflow() {
     client.close(Closing.SLOW_READ);
   }

@@ -21,7 +21,7 @@ final class ZnodeCounter {
   private final TreeCounts counts;
   private boolean isCounted;
 
-  /// While a worker counts: how each revision has changed the numbers. Otherwise null.
+  /// How each revision has changed the numbers while a worker counts; null at other times.
   private @Nullable TreeMap<Long, Change> meanwhile;
 
   ZnodeCounter(KeyView store, TreeCounts counts) {
