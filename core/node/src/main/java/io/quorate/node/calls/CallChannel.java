@@ -24,14 +24,15 @@ import org.jspecify.annotations.Nullable;
 final class CallChannel {
   static final int PIECE_BYTES = 64 << 10;
 
-  /// The limit of unacknowledged pieces. Messages of consensus share the link, and wait behind no
-  /// more than this.
+  /// The maximum size of the unacknowledged pieces. Consensus messages share the link, and wait
+  /// behind no more than this.
   static final int WINDOW_BYTES = 1 << 20;
 
-  /// What a piece or a queued message counts, without its bytes.
+  /// The size that is counted for a piece or a queued message, in addition to its bytes.
   private static final int OVERHEAD_BYTES = 64;
 
-  /// An acknowledgement may wait for one tick of the other end.
+  /// The ticks without progress after which pieces are sent again. An acknowledgement may wait for
+  /// one tick of the other end.
   private static final int TICKS_TO_REPEAT = 2;
 
   /// A part of a message that waits.
@@ -91,7 +92,7 @@ final class CallChannel {
     return isClosed;
   }
 
-  /// Whether it needs no ticks.
+  /// Whether the channel is closed or has nothing to do, and so needs no ticks.
   boolean isIdle() {
     return isClosed || (calls.isEmpty() && unacknowledged.isEmpty() && owedBytes == 0);
   }
@@ -120,7 +121,7 @@ final class CallChannel {
     }
   }
 
-  /// Closes both ends, unless the message is lost.
+  /// Closes this end, and sends a reset that closes the other end unless it is lost.
   void reset() {
     if (!isClosed) {
       send(new Segment.Reset());
@@ -135,7 +136,7 @@ final class CallChannel {
       send(new Segment.Ack());
       return;
     }
-    // Only a part of the window, because the link may be slow rather than lossy.
+    // Only a part of the window is sent again, because the link may be slow rather than lossy.
     long left = WINDOW_BYTES / 4;
     for (var pieces = unacknowledged.iterator(); pieces.hasNext() && left > 0; ) {
       var piece = pieces.next();
@@ -315,7 +316,8 @@ final class CallChannel {
     }
 
     void onPiece(Piece piece) {
-      // Copies, because a service may keep a part of a request, but not a whole frame.
+      // The bytes are copied, because a service may keep a part of a request, which must not keep a
+      // whole frame in memory.
       switch (piece.ending()) {
         case NOTHING -> incomplete.add(piece.bytes().compact());
         case MESSAGE -> {

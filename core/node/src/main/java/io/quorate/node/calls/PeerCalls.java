@@ -11,8 +11,9 @@ import org.jspecify.annotations.Nullable;
 
 /// Opens calls to other nodes, and accepts theirs.
 ///
-/// A repeated segment must not open a call again. So a connection is meant for one life of the
-/// called node, and that life remembers the highest number of a connection from each caller.
+/// A repeated segment must not open a call again. So a connection is meant for one incarnation of
+/// the called node, and that incarnation remembers the highest number of a connection from each
+/// caller.
 public final class PeerCalls {
   /// A connection breaks after this many election timeouts of silence.
   private static final int PATIENCE_TIMEOUTS = 2;
@@ -33,7 +34,7 @@ public final class PeerCalls {
     /// See [io.quorate.consensus.Links#underWayNanos].
     long underWayNanos(long node);
 
-    /// The segment may be lost, repeated or overtaken.
+    /// Sends a segment, which may be lost, duplicated or reordered.
     void send(long node, Segment segment);
   }
 
@@ -58,14 +59,14 @@ public final class PeerCalls {
     acceptor = own;
   }
 
-  /// Returns null if the node is down, or if its version takes no calls.
+  /// Opens a call. Returns null if the node is down, or if its version takes no calls.
   public @Nullable Call open(long to, Call.Receiver receiver) {
     var incarnation = links.incarnationOf(to);
     if (incarnation.isEmpty()) {
       return null;
     }
     var connection = outgoing.get(to);
-    // The other node may have closed its end of an idle connection unnoticed.
+    // An idle connection is replaced, because the other node may have closed its end unnoticed.
     if (connection == null || connection.isIdle()) {
       var id = new ConnectionId((links.incarnation() << 32) + ++opened, incarnation.getAsLong());
       connection = new CallChannel(id, to, segment -> links.send(to, segment), null);
@@ -126,7 +127,8 @@ public final class PeerCalls {
     }
   }
 
-  /// Silence is counted in ticks, so a node that was paused does not blame the others.
+  /// Silence is counted in ticks instead of time, so that a node that was paused does not mistake
+  /// its own pause for a failure of the others.
   private void tick() {
     isTickPlanned = false;
     var timing = links.timing();

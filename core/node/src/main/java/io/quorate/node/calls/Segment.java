@@ -13,7 +13,7 @@ import io.quorate.base.WireWriter;
 public record Segment(
     ConnectionId connection, boolean isFromCaller, long received, Content content) {
   /// @param number higher than the numbers of all earlier connections of the calling node
-  /// @param calleeIncarnation the life of the called node for which the connection is meant
+  /// @param calleeIncarnation the incarnation of the called node for which the connection is meant
   public record ConnectionId(long number, long calleeIncarnation) {}
 
   public sealed interface Content {}
@@ -33,7 +33,7 @@ public record Segment(
   public enum Ending {
     NOTHING,
     MESSAGE,
-    /// The piece has no bytes.
+    /// The piece ends its call, and has no bytes.
     CALL
   }
 

@@ -15,8 +15,8 @@ import java.util.function.LongSupplier;
 /// arrived or is lost, and so have the answers to it.
 ///
 /// The links count as busy only while there are signs that data move: data arrive, or a probe of
-/// the other node says that ours do. So the backlog towards a failed node ends before an election
-/// timeout does. Idle links carry no probes.
+/// the other node says that this node's data arrive there. So the backlog towards a failed node
+/// ends before an election timeout does. Idle links carry no probes.
 public final class Backlogs {
   /// Links that carry this much within a tick are busy.
   private static final int BUSY_BYTES = 32 << 10;
@@ -82,7 +82,7 @@ public final class Backlogs {
     }
   }
 
-  /// The data that make a link busy began to flow at most a tick ago.
+  /// Marks a link as busy. The data that make it busy began to flow at most a tick ago.
   private void markBusy(long node, Link link) {
     long now = clock.getAsLong();
     long roundTrip = network.roundTripNanos(node);

@@ -18,20 +18,23 @@ import org.jspecify.annotations.Nullable;
 
 /// The round trips between all nodes. Everything that depends on distance asks this table.
 ///
-/// Each node measures its own row. It tells the others only while some node is far, or some link is
-/// late or missing, so a healthy cluster in one room sends no message for this. A link that is down
-/// or has not been measured counts as the longest one.
+/// Each node measures its own row of the table. It sends the row to the others only while some node
+/// is far, or some link is late or missing, so a healthy cluster in one room sends no message for
+/// this. A link that is down or has not been measured counts as the longest one.
 public final class Distances implements Proximity {
-  /// A longer round trip is far: saving it is worth additional messages.
+  /// A round trip above this counts as far, which means that saving it is worth additional
+  /// messages.
   private static final long FAR_NANOS = 2_000_000;
 
   /// Above this round trip, small requests do not wait for each other.
   private static final long PIPELINED_NANOS = 1_000_000;
 
-  /// Small requests in one round trip: the longer it is, the further apart they are sent.
+  /// The maximum number of small requests in one round trip. So the longer the round trip is, the
+  /// further apart they are sent.
   private static final int MAX_PER_ROUND_TRIP = 32;
 
-  /// The pauses of a busy host stay below this.
+  /// The tolerance for noise when round trips are compared. The pauses of a busy host stay below
+  /// it.
   private static final long NOISE_NANOS = 20_000_000;
 
   /// A row is sent this often, and is forgotten after four times as long.
@@ -95,7 +98,8 @@ public final class Distances implements Proximity {
     }
     rows.values().removeIf(row -> now - row.heardAt > VALID_NANOS);
     longest = longestOf(own);
-    // Each link is missing for a moment at a start.
+    // A missing link is notable only after a while, because each link is missing for a moment after
+    // a start.
     boolean isNotable = isWanted || isFar(longest) || now - completeAt > REPORT_NANOS;
     boolean isOutdated = now < reportAt + VALID_NANOS && !own.keySet().equals(reported);
     if ((isNotable && now >= reportAt) || isOutdated) {
@@ -151,7 +155,7 @@ public final class Distances implements Proximity {
     return row == null ? longest : row.getOrDefault(to, longest);
   }
 
-  /// Null if the node has not sent its row lately.
+  /// The round trips that a node has measured; null if it has not sent its row lately.
   private @Nullable Map<Long, Long> rowOf(long node) {
     var row = rows.get(node);
     return node == self.getAsLong() ? own : row == null ? null : row.nanos;
@@ -176,8 +180,8 @@ public final class Distances implements Proximity {
         && own.keySet().stream().anyMatch(other -> hasReportedLink(other, node));
   }
 
-  /// How many voters a node can reach, with itself. Without its row, it is taken to reach those
-  /// that are up.
+  /// How many voters a node can reach, including itself. If its row is unknown, it is assumed to
+  /// reach those that are up.
   public long reachOf(long node, Era era) {
     return reachOf(node, era.voters());
   }
@@ -231,8 +235,9 @@ public final class Distances implements Proximity {
     return hasRival(node, era, best -> isMuchFarther(toQuorum(node, era), best));
   }
 
-  /// Whether a voter is less than halfway to being [remote][#isRemote]. Then a small change of the
-  /// round trips does not take its groups away again.
+  /// Whether a voter's distance from a quorum is less than halfway to making it
+  /// [remote][#isRemote]. A small change of the round trips then does not take its leaderships away
+  /// again.
   public boolean isCentral(long node, Era era) {
     return !hasRival(node, era, best -> toQuorum(node, era) > best + tolerance(best) / 2);
   }

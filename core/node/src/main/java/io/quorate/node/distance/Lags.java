@@ -79,7 +79,7 @@ public final class Lags {
     reports.put(node, new Heard(delays, now));
   }
 
-  /// Whether some node has a notable delay, or lacks a link.
+  /// Whether some node has a notable delay, or lacks a link to another node.
   public boolean hasTrouble() {
     return reports.values().stream().anyMatch(heard -> isNotable(heard.delays));
   }
@@ -115,8 +115,9 @@ public final class Lags {
             .orElse(0);
   }
 
-  /// The worse view of a link counts. A node that runs only now and then pings when it runs, and
-  /// gets its answers at once.
+  /// The lag of a voter's acknowledgement to a leader. The worse of the two nodes' views of their
+  /// link counts, because a node that runs only now and then sends its pings while it runs, and so
+  /// gets the answers at once.
   private long toAcknowledgement(long leader, long voter) {
     if (leader == voter) {
       return 0;
@@ -124,14 +125,15 @@ public final class Lags {
     return Math.max(ofLink(leader, voter), ofLink(voter, leader)) + reportOf(voter).flushNanos();
   }
 
-  /// A late loop delays all its links. Pings may miss that for seconds, because they are rare until
-  /// one of them is late.
+  /// The lag of a link, which is at least the lateness of the sender's loop. A late loop delays all
+  /// its links. Pings may miss that for seconds, because they are rare until one of them is late.
   private long ofLink(long from, long to) {
     var report = reportOf(from);
     return Math.max(report.loopNanos(), report.links().getOrDefault(to, 0L));
   }
 
-  /// A slow loop also sees its flushes end late, so it comes first.
+  /// The likely cause of a node's lag. The loop is checked first, because a slow loop also sees its
+  /// flushes end late.
   SickNodes.Cause causeOf(long node, long lag) {
     var report = reportOf(node);
     if (FACTOR * report.loopNanos() >= lag) {

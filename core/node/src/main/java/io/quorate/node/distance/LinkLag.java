@@ -6,13 +6,15 @@ public final class LinkLag {
   /// The time between two pings.
   public static final long PING_NANOS = 1_000_000_000;
 
-  /// The same while pings are late, so that the mean soon has enough of them.
+  /// The time between two pings while pings are late. It is short, so that the mean soon has enough
+  /// samples.
   public static final long FAST_PING_NANOS = 100_000_000;
 
-  /// For how long a ping counts.
+  /// How long the result of a ping counts toward the lag.
   public static final long MEMORY_NANOS = RecentDelays.WINDOW_NANOS;
 
-  /// Its multiples spread evenly between 0 and 1.
+  /// The fractional part of the golden ratio. Its multiples, modulo 1, spread evenly between 0 and
+  /// 1.
   private static final double GOLDEN_FRACTION = 0.618034;
 
   private static final long NEVER = Long.MAX_VALUE;
@@ -37,8 +39,8 @@ public final class LinkLag {
     }
   }
 
-  /// A time around the usual one between two pings. Evenly spaced pings could all meet the moments
-  /// in which a node with a CPU limit runs.
+  /// Varies the time between two pings around the usual one. Evenly spaced pings could all coincide
+  /// with the moments in which a node with a CPU limit runs.
   public long vary(long usualNanos) {
     phase = (phase + GOLDEN_FRACTION) % 1;
     return (long) (usualNanos * (0.75 + phase / 2));
@@ -49,7 +51,7 @@ public final class LinkLag {
     return now < lateUntil;
   }
 
-  /// A ping that is long overdue counts with its age.
+  /// The current lag. While a ping is long overdue, the lag is the age of that ping.
   public long nanos(long now) {
     boolean isOverdue = waitingSince != NEVER && now - waitingSince > PING_NANOS;
     return isOverdue

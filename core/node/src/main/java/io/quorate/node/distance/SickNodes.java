@@ -41,7 +41,7 @@ public final class SickNodes {
     }
   }
 
-  /// Election timeouts, of at least a second, that a symptom must last.
+  /// For how many election timeouts a symptom must last. Each timeout counts as at least a second.
   private static final int SLOW_TIMEOUTS = 5;
 
   private static final int MISSING_TIMEOUTS = 3;
@@ -50,7 +50,8 @@ public final class SickNodes {
   /// their lag disappears for moments.
   private static final long GAP_NANOS = 1_500_000_000;
 
-  /// The first and the longest pause after a sickness. It doubles with each relapse.
+  /// The first and the longest time for which a node still counts as lately slow after it has
+  /// recovered. The time doubles with each relapse.
   private static final long FIRST_PAUSE_NANOS = 60_000_000_000L;
 
   private static final long LAST_PAUSE_NANOS = 30 * FIRST_PAUSE_NANOS;
@@ -113,7 +114,7 @@ public final class SickNodes {
     this.log = log;
   }
 
-  /// @param voters those of the nodes that may lead
+  /// @param voters the nodes that may lead
   public void judge(long now, Set<Long> nodes, List<Long> voters) {
     patients.keySet().retainAll(nodes);
     boolean hasTrouble = lags.hasTrouble();
@@ -229,8 +230,8 @@ public final class SickNodes {
     return moves > 0 && now - movedAt < pauseAfter(moves);
   }
 
-  /// A sentence for each sick node. Only that node adds its lag, so that the sentences of the
-  /// others are equal, and can share a line.
+  /// A warning for each sick node. Only the slow node itself adds its lag, so that the other nodes'
+  /// warnings about it are equal, and can share a line.
   public List<String> warnings() {
     var lines = new ArrayList<String>();
     patients.forEach((node, patient) -> {

@@ -53,7 +53,7 @@ public sealed interface GroupMessage {
   /// The receiver is not the lessor, or not yet.
   record NoLessor(long number) implements GroupMessage {}
 
-  /// For this time, no node hands groups over just to spread their leaders. Sent in the group
+  /// For this time, no node hands a leadership over just to balance the leaders. Sent in the group
   /// `default`, for all groups.
   record KeepLeaders(long nanos) implements GroupMessage {}
 
@@ -71,7 +71,7 @@ public sealed interface GroupMessage {
   /// Asks the leader to hand over to the voter on a node.
   record AskTransfer(long node) implements GroupMessage {}
 
-  /// Asks a node how far its replicas are. Sent in the group `default`.
+  /// Asks a node how much its replicas have applied. Sent in the group `default`.
   ///
   /// @param number echoed by the answer
   record AskPositions(long number) implements OfQuestions {}
@@ -86,7 +86,7 @@ public sealed interface GroupMessage {
   /// @param report in a format of the services
   record Activity(long number, Bytes report) implements OfQuestions {}
 
-  /// What the sender leads. Sent in the group `default`.
+  /// How many groups the sender leads, and their load. Sent in the group `default`.
   ///
   /// @param load the requests per second that it handles as a leader
   record Leading(long groups, long load) implements OfNode {}
@@ -109,7 +109,7 @@ public sealed interface GroupMessage {
   /// `default`.
   ///
   /// @param full the nodes that it has counted as full
-  /// @param sparing the groups that go on without them, by number, each with its size
+  /// @param sparing the groups that continue without these nodes, by number, each with its size
   /// @param refusing the numbers of the groups that must not grow
   record Verdicts(
       SortedSet<Long> full, SortedMap<Integer, Long> sparing, SortedSet<Integer> refusing)
@@ -155,12 +155,13 @@ public sealed interface GroupMessage {
     public static final Delays NONE = new Delays(0, 0, Collections.emptySortedMap());
   }
 
-  /// Asks the leader whether a batch has arrived. It answers only if it lacks the batch.
+  /// Asks the leader whether a batch has arrived. The leader answers only if it lacks the batch.
   record AskOrdered(BatchId id) implements GroupMessage {}
 
   record NotOrdered(BatchId id) implements GroupMessage {}
 
-  /// A far reader asks a voter for its term, and the leader for a read index too: see `ReadRoute`.
+  /// A reading node that is far from the leader asks a voter for its term. The leader also answers
+  /// with a read index: see `ReadRoute`.
   ///
   /// @param number echoed by the answer
   record AskTerm(long number) implements GroupMessage {}
@@ -170,7 +171,8 @@ public sealed interface GroupMessage {
   record Term(long number, long era, long term, long readIndex) implements GroupMessage {}
 
   /// The number of the message's type on the wire. A new kind must wait for a feature level,
-  /// because a node drops the link on which it gets an unknown one. 9, 10 and 22 are not reused.
+  /// because a node drops the link on which it gets an unknown one. The numbers 9, 10 and 22 must
+  /// not be reused.
   default int kind() {
     return switch (this) {
       case Forward _ -> 1;

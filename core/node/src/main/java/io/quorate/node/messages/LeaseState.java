@@ -14,7 +14,7 @@ public record LeaseState(long ttlSeconds, long remainingNanos, @Nullable Refusal
     PERMISSION_DENIED
   }
 
-  /// Never granted, revoked or expired.
+  /// The state of a lease that was never granted, or is revoked or expired.
   public static final LeaseState GONE = new LeaseState(0, 0);
 
   public static final LeaseState OUTDATED = new LeaseState(0, 0, Refusal.POLICY_CHANGED);

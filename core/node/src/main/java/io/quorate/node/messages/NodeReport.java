@@ -36,7 +36,7 @@ public record NodeReport(
   /// A node's disk, in bytes.
   ///
   /// @param room see [io.quorate.replica.ports.DiskRoom#roomBytes]
-  /// @param sizes of its replicas, by group
+  /// @param sizes the sizes of its replicas, by group
   /// @param shortages see [io.quorate.replica.catchup.ImageLimits#shortages]
   public record Space(
       long total,

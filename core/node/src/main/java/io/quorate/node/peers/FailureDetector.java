@@ -8,8 +8,8 @@ import java.util.TreeMap;
 /// Finds the nodes that are down, for the groups that sleep. Nodes with such groups send heartbeats
 /// to each other, and any other message counts as well.
 ///
-/// Silence is counted in ticks instead of time. So a node that was paused does not blame the
-/// others.
+/// Silence is counted in ticks instead of time. So a node that was paused does not mistake its own
+/// pause for a failure of the others.
 public final class FailureDetector {
   /// Takes the changes.
   public interface Listener {

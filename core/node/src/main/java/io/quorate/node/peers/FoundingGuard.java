@@ -6,18 +6,20 @@ import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
-/// Keeps an empty founder from serving a second cluster in the place of a lost member.
+/// Keeps a founding node with an empty data directory from starting a second cluster at the address
+/// of a member that has lost its data.
 ///
 /// The nodes that know an address keep connecting to it, so their hellos are the sign of a running
-/// cluster. Its id need not be the id of the flags: it may have been forced or restored, or the
-/// node may have moved.
+/// cluster. That cluster's id need not be the one that follows from the flags, because the cluster
+/// may have been forced or restored, or the node may have moved.
 public final class FoundingGuard {
   /// This empty file says that the node has founded a cluster where another one expects a member.
   /// It keeps the node out of service, also after a restart.
   public static final String FILE = "contested";
 
-  /// Several founders do not wait for hellos before they begin. The nodes of a cluster that ran at
-  /// that moment connect within this time.
+  /// How long after its founding a cluster of several nodes can be contested. Such founders do not
+  /// wait for hellos before they begin, but the nodes of a cluster that ran at that moment connect
+  /// within this time.
   private static final long CONTESTABLE_NANOS = 5_000_000_000L;
 
   private static final String END_OLD_CLUSTER =
@@ -36,7 +38,8 @@ public final class FoundingGuard {
   /// Whether a node of this node's own cluster had begun when it welcomed this one.
   private boolean isLate;
 
-  /// When the node began its first era; null unless that was in this life.
+  /// When the node began its first era; null if that was before the last restart, or has not
+  /// happened.
   private @Nullable Long foundedAt;
 
   public FoundingGuard(
@@ -48,7 +51,7 @@ public final class FoundingGuard {
     this.log = log;
   }
 
-  /// Reads what an earlier life has found.
+  /// Reads whether the founding was contested before the last restart.
   public void open() {
     if (disk.list("").contains(FILE)) {
       disown(contested("another cluster expects a member at this address"));
@@ -91,8 +94,9 @@ public final class FoundingGuard {
       peers.onHello(hello.from(), hello.peerUrls());
       return true;
     }
-    // A restored node has data, and may meet the cluster that it is to replace. An address in the
-    // flags answers this node's own hello, also after a new founder has taken it over.
+    // Only a founder of an empty cluster is guarded, and only against unknown senders. A restored
+    // node has data, and may meet the cluster that it is to replace. A node at an address in the
+    // flags answers this node's own hello, even after a new founder has taken that address over.
     if (!node.isFounder() || node.era().origin() != 0 || peers.isConfigured(hello.peerUrls())) {
       return false;
     }
@@ -101,7 +105,8 @@ public final class FoundingGuard {
 
   private boolean hasLostData(Hello hello, DiskId own) {
     var bound = hello.situation().receiverDisk();
-    // A cluster that has only ever had this node has no other node that could have begun.
+    // If this node believes that it has always been the only member, a hello from a running node of
+    // its cluster shows that it has lost its data.
     return (hello.to() == peers.self() && bound != null && !bound.equals(own)) || isAlone();
   }
 
@@ -126,7 +131,9 @@ public final class FoundingGuard {
     return true;
   }
 
-  /// A cluster of an earlier life may have served for long, so no other cluster can stop it.
+  /// Whether a hello contests the cluster that this node has just founded. A cluster that was
+  /// founded before the last restart may have served for a long time, so no other cluster can stop
+  /// it.
   private boolean contests(Hello hello) {
     boolean isNew =
         foundedAt != null && (isAlone() || clock.getAsLong() - foundedAt < CONTESTABLE_NANOS);

@@ -33,7 +33,7 @@ public final class Handshake {
     /// The era that the group `default` is in here, or will begin with.
     Era era();
 
-    /// Whether the group `default` has begun here, in this life or an earlier one.
+    /// Whether the group `default` has begun here, before or after the last restart.
     boolean hasBegun();
 
     /// Whether the node has its ids from its flags.
@@ -83,7 +83,7 @@ public final class Handshake {
 
   private @Nullable String outdatedReason;
 
-  /// @param version the software version, for people
+  /// @param version the software version, which is only shown to people
   public Handshake(
       NodeState node,
       Peers peers,
@@ -270,7 +270,8 @@ public final class Handshake {
           "expected node %x at this address, but it is node %x: unless that member is being replaced, check --initial-cluster"
               .formatted(hello.to(), self));
     }
-    // All nodes that this one knows may have left while it was down. So an unknown one is welcome.
+    // An unknown node is welcome, because all nodes that this one knows may have left while it was
+    // down.
     return hello.from() == self
         ? new Refusal(
             "node %x is not another member of cluster %x: unless a member is being replaced, check --initial-cluster on both"
@@ -313,8 +314,8 @@ public final class Handshake {
   }
 
   /// The data directory that belongs to the sender's id, if the sender has another one. A node that
-  /// joined later may have met a founder only after its disk was wiped, so it trusts the directory
-  /// alone.
+  /// joined later may have first met a founder after that founder's disk was wiped, so it trusts
+  /// only the directory of nodes.
   private @Nullable DiskId otherDisk(Hello hello) {
     var bound = peers.boundDisk(hello.from());
     if (bound != null && !bound.equals(hello.disk())) {
@@ -371,8 +372,8 @@ public final class Handshake {
     return false;
   }
 
-  /// Such a refusal is part of every join. The empty successor of a replaced member first calls
-  /// with the id of that member, which it takes from its flags.
+  /// Whether a refusal is a normal part of a join. The empty successor of a replaced member first
+  /// connects with the id of that member, which it takes from its flags.
   private boolean precedesJoin(Cause cause) {
     return cause == Cause.NOT_JOINED || (cause == Cause.REMOVED && !node.hasBegun());
   }
