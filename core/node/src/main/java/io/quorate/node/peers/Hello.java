@@ -15,8 +15,9 @@ import org.jspecify.annotations.Nullable;
 /// @param to the node that the sender expects
 /// @param disk the id of the sender's data directory
 /// @param incarnation the sender's latest start
-/// @param version the sender's software version, for people
-/// @param agreement how the sender's group agrees, or will: [io.quorate.consensus.Era#agreement]
+/// @param version the sender's software version, which is only shown to people
+/// @param agreement the protocol and options that the sender's group uses, or will use. See
+///     [io.quorate.consensus.Era#agreement]
 /// @param understands the highest feature level that the sender supports
 /// @param starts the sender's latest starts
 /// @param replaces in a welcome: whether the sender knew another disk of the welcomed node before
@@ -32,23 +33,25 @@ public record Hello(
     List<StartHistory.Start> starts,
     boolean replaces,
     Situation situation) {
-  /// The highest kind of group message of version 0.8.0, which sends a node no higher kind than its
-  /// hello names. A later kind must wait for a feature level instead.
+  /// The highest kind of group message in version 0.8.0. That version sends a node no higher kind
+  /// than the node's hello names. A later kind must wait for a feature level instead.
   private static final int KINDS = 37;
 
   /// The sender's view of the members.
   ///
-  /// @param peerUrls its own, so that a node that has never heard of it can connect
+  /// @param peerUrls the sender's own addresses, so that a node that has never heard of it can
+  ///     connect
   /// @param hasBegun whether it belongs to a running cluster
-  /// @param receiverDisk the data directory that its directory binds to the receiver's id; null if
-  ///   none
+  /// @param receiverDisk the data directory that the sender's directory of nodes binds to the
+  ///     receiver's id; null if none
   record Situation(
       List<String> peerUrls, boolean hasBegun, @Nullable DiskId receiverDisk, KnownGroups groups) {
-    /// Versions before 0.3.0 do not say whether they have data, so [FoundingGuard] must assume it.
+    /// The situation of a sender that reports none. Versions before 0.3.0 do not say whether they
+    /// have data, so [FoundingGuard] must assume that they do.
     static final Situation UNTOLD = new Situation(List.of(), true, null, KnownGroups.NONE);
   }
 
-  /// The start of the agreement of a group that is past its first era.
+  /// The text with which the agreement begins once a group is past its first era.
   private static final String CHANGED = "a changed protocol";
 
   private static final String ORIGIN = " from snapshot ";
@@ -167,8 +170,8 @@ public record Hello(
     return new StartHistory(incarnation, starts);
   }
 
-  /// What a node in an era says of its agreement. Protocol and options must match only in the first
-  /// era, which each founder takes from its own flags. Later eras come from the log.
+  /// The agreement that a node in an era names in its hellos. Protocol and options must match only
+  /// in the first era, which each founder takes from its own flags. Later eras come from the log.
   static String agreementOf(Era era) {
     return era.number() == 1 ? era.agreement() : CHANGED + originOf(era.agreement());
   }
@@ -201,7 +204,8 @@ public record Hello(
     /// @param reason a sentence for the operator of the refused node
     record Exclusion(Cause cause, String reason) implements Answer {}
 
-    /// The names are sent, so they must never change.
+    /// The cause of an exclusion. The names of the constants are sent between nodes, so they must
+    /// never change.
     enum Cause {
       /// The sender belongs to a running cluster with another id.
       OTHER_CLUSTER,

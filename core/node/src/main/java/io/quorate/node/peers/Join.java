@@ -63,7 +63,8 @@ public record Join(String name, List<String> peerUrls, DiskId disk, long underst
             return new Join(in.string(), in.strings(), DiskId.CODEC.read(in), in.count());
           });
 
-  /// The kinds differ from those of [Hello.Answer], with which a node refuses an invalid request.
+  /// The codec of answers. Their kinds differ from those of [Hello.Answer], with which a node
+  /// refuses an invalid request.
   public static final Codec<Answer> ANSWER_CODEC =
       new Codec<>() {
         @Override

@@ -33,7 +33,7 @@ public record KnownGroups(int lastNumber, SortedSet<Integer> numbers) {
     return lastNumber - numbers.size();
   }
 
-  /// Knows the deletions of both.
+  /// Merges two views. The result knows the deletions of both.
   public KnownGroups with(KnownGroups other) {
     var both = new TreeSet<>(numbers);
     both.addAll(other.numbers);

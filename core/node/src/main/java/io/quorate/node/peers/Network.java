@@ -8,7 +8,7 @@ import java.util.function.Consumer;
 /// repeated, reordered or damaged.
 ///
 /// Each node opens a link to every other node and sends on that link only. The other node just
-/// answers the hello on it. So both ends notice at once when the other one is gone.
+/// answers the hello on it. So each end notices at once when the other one is gone.
 public interface Network {
   /// The largest frame.
   int MAX_FRAME_BYTES = 64 << 20;
@@ -63,7 +63,7 @@ public interface Network {
     /// Another node has opened a link. The greeting may be answered later.
     void onHello(Bytes hello, Greeting greeting);
 
-    /// A node has answered the hello.
+    /// A node has answered the hello that this node has sent.
     ///
     /// @return whether the link may be used
     boolean onAnswer(long from, Bytes answer);

@@ -9,9 +9,10 @@ import java.util.Optional;
 /// this before the node sees the frame.
 ///
 /// @param isJoin whether it asks to join, and so has no id
-/// @param peerUrls its own
+/// @param peerUrls the sender's own addresses
 public record PeerClaim(boolean isJoin, long node, List<String> peerUrls) {
-  /// Empty if the frame is neither a hello nor a request to join. The node refuses such a frame.
+  /// Reads the claim in a frame. The result is empty if the frame is neither a hello nor a request
+  /// to join. The node refuses such a frame.
   public static Optional<PeerClaim> of(Bytes frame) {
     try {
       if (Join.isJoin(frame)) {

@@ -32,7 +32,7 @@ public final class PeerDiskIds {
   /// @param disk the id of its data directory
   /// @param incarnation its latest start that was met; 0 if unknown
   /// @param random the random number of that start; 0 if unknown
-  /// @param durable the latest journal frame that it called durable; 0 if unknown
+  /// @param durable the latest journal frame that it has reported as durable; 0 if unknown
   /// @param replaces whether it had another disk before, while this node had not taken part yet
   /// @param frame the frame of this node's journal that holds the disk and the start
   private record Peer(
@@ -52,7 +52,7 @@ public final class PeerDiskIds {
   private long unreleasedFrame = Long.MAX_VALUE;
   private StartHistory starts = StartHistory.NONE;
 
-  /// Adds an item that an earlier life of the node journaled.
+  /// Adds an item that the node journaled before its restart.
   ///
   /// @throws MalformedException if no node writes such an item
   public void add(long frame, int type, Bytes content) throws MalformedException {
@@ -104,7 +104,7 @@ public final class PeerDiskIds {
     out.bool(knownPeer.replaces);
   }
 
-  /// Begins a new life of the node, and makes it durable.
+  /// Begins a new incarnation of the node, and makes that start durable.
   ///
   /// @param random the random number of this start
   public void begin(Identity own, Journal written, long random) {
@@ -117,8 +117,8 @@ public final class PeerDiskIds {
     out.varint(starts.incarnation());
     out.u64(random);
     written.end();
-    // Durable before the first hello. Otherwise a crash could erase a start that others have seen,
-    // and they would take the next start for the start of an older copy.
+    // The start must be durable before the first hello. Otherwise a crash could erase a start that
+    // others have seen, and they would take the next start for the start of an older copy.
     written.force();
   }
 

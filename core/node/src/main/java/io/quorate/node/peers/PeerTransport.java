@@ -34,7 +34,8 @@ public final class PeerTransport implements Network.Listener {
   public static final int CALL_LAYER = 4;
 
   /// A frame of this size is sent at once, even within a turn. The receiver handles only whole
-  /// frames, so a narrow link would be idle after a frame with all data that may be in flight.
+  /// frames. If one frame held all the data that may be in flight, a narrow link would be idle
+  /// after it.
   static final int FULL_FRAME_BYTES = 256 << 10;
 
   private static final int HEADER_BYTES = 4;

@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 /// Addresses come from hellos, from the directory and from the flags, and all are tried. A node
 /// that was down for long may know no address of a present member, until that member sends a hello.
 public final class Peers {
-  /// Nodes that are known from their hellos alone.
+  /// The maximum number of nodes that are known only from their hellos.
   private static final int MAX_STRANGERS = 64;
 
   private final Network network;
@@ -111,7 +111,8 @@ public final class Peers {
     relink();
   }
 
-  /// A founder that has not published its name has the one from the flags.
+  /// Completes a member's name. A founder that has not published its name gets the one from the
+  /// flags.
   private Members.Member named(Members.Member listed) {
     var known = first.nodes().get(listed.id());
     return known == null || !listed.name().isEmpty()
@@ -196,8 +197,9 @@ public final class Peers {
     return rank(known, node) == 0 && fromHellos.containsKey(node);
   }
 
-  /// Decides who has a URL that a leaving node shares with its successor. The leaving node may
-  /// still run there, and be needed for a quorum, until the successor has joined.
+  /// Ranks the nodes that share a URL, such as a leaving node and its successor. The higher rank
+  /// gets the URL. The leaving node may still run there, and be needed for a quorum, until the
+  /// successor has joined.
   private static int rank(Roster roster, long node) {
     return roster.leaving().contains(node) ? 1 : roster.disks().containsKey(node) ? 2 : 0;
   }

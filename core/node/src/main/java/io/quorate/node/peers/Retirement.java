@@ -71,7 +71,7 @@ public final class Retirement {
     OLD_NODES.write(disk, OldNode.LIST.encode(nodes));
   }
 
-  /// Reads what an earlier life has found.
+  /// Reads the old nodes, and whether this node is retired, from the data directory.
   public void open() throws DamageException {
     try {
       var content = OLD_NODES.read(disk);
@@ -96,7 +96,7 @@ public final class Retirement {
     return told.contains(oldNode);
   }
 
-  /// It is durable when the call returns.
+  /// Marks old nodes as retired. That is durable when this method returns.
   public void retire(Collection<Long> ids) {
     var next =
         oldNodes.stream().map(each -> ids.contains(each.id) ? each.retired() : each).toList();

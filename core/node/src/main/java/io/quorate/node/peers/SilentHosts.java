@@ -18,16 +18,17 @@ import java.util.function.LongConsumer;
 ///
 /// The result is only a hint for elections, so safety depends on none of the times here.
 public final class SilentHosts {
-  /// Several probes outlast the loss of a packet.
+  /// The number of probes. There are several, so that the loss of one packet causes no false alarm.
   private static final int PROBES = 3;
 
-  /// Linux delays an acknowledgement by up to 40 ms.
+  /// How long the probes wait for an acknowledgement, in addition to two round trips. Linux delays
+  /// an acknowledgement by up to 40 ms.
   private static final long PATIENCE_NANOS = 80_000_000;
 
   /// A kernel counts the age of an acknowledgement in ticks of up to this length.
   private static final long KERNEL_TICK_NANOS = 10_000_000;
 
-  /// For how long a false alarm doubles the patience with its node.
+  /// For how long a false alarm doubles the time that this node waits for the same host.
   private static final long CAUTION_NANOS = 600_000_000_000L;
 
   private static final long NEVER = Long.MAX_VALUE;
@@ -50,7 +51,7 @@ public final class SilentHosts {
   private final LongConsumer prober;
   private final Map<Long, Host> hosts = new TreeMap<>();
 
-  /// Replaced by each change.
+  /// The silent nodes. Each change replaces the set with a new one.
   private SortedSet<Long> silent = Collections.emptySortedSet();
 
   /// @param prober sends a small message to a node
@@ -105,7 +106,8 @@ public final class SilentHosts {
     return now - host.falseAlarmAt < CAUTION_NANOS ? host.falseAlarms : 0;
   }
 
-  /// Must follow a read of the sockets.
+  /// Sends the probes that are due, and judges their hosts. It must be called after the sockets
+  /// have been read.
   public void turn(long now) {
     for (var each : hosts.entrySet()) {
       if (now >= each.getValue().dueAt) {
@@ -114,8 +116,8 @@ public final class SilentHosts {
     }
   }
 
-  /// Each step counts from the one before. So the last probes get their time, also if this node was
-  /// paused after the first.
+  /// Sends the next probe, or judges the host after the last one. Each step is timed from the one
+  /// before, so the last probes get their full time even if this node was paused after the first.
   private void probeOrJudge(long now, long node, Host host) {
     if (network.isReceivingFrom(node)) {
       onHeard(now, node);

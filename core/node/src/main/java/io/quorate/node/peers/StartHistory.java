@@ -11,7 +11,8 @@ import org.jspecify.annotations.Nullable;
 /// @param incarnation the number of the last start; 0 if there was none
 /// @param starts the latest starts, oldest first
 record StartHistory(long incarnation, List<Start> starts) {
-  /// Starts that are remembered. A node that has missed more starts cannot recognize a copy.
+  /// The maximum number of starts that are remembered. A node that has missed more starts of
+  /// another node cannot recognize an older copy of that node's directory.
   private static final int MAX_STARTS = 256;
 
   static final StartHistory NONE = new StartHistory(0, List.of());

@@ -9,14 +9,14 @@ import java.util.List;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// The linearizable reads that wait on this node for one group. The reads that have collected share
-/// one barrier: a request for the read index. A barrier always begins after the reads that it
+/// The linearizable reads that wait on this node for one group. The reads that have accumulated
+/// share one barrier: a request for the read index. A barrier always begins after the reads that it
 /// serves (R11). A read may proceed once this node has applied its read index.
 ///
 /// Usually one barrier is under way, and reads that arrive meanwhile wait for the next one. Over a
 /// long round trip, barriers do not wait for each other.
 public final class Barriers {
-  /// A barrier without an answer is repeated under another number after this time, and a round
+  /// A barrier without an answer is repeated under another number after this time plus a round
   /// trip.
   private static final long RETRY_NANOS = 500_000_000;
 
@@ -44,8 +44,9 @@ public final class Barriers {
     final Moment begun;
     final List<Read> reads;
 
-    /// Its first request. An answer to any request since then is valid, because all its reads began
-    /// before. Without this rule a distant leader could never answer in time.
+    /// The number of its first request. An answer to that request or any later one is valid,
+    /// because all the barrier's reads began before. Without this rule a distant leader could never
+    /// answer in time.
     long firstNumber;
 
     long overdueAt;
@@ -62,7 +63,7 @@ public final class Barriers {
   private final Supplier<Moment> clocks;
   private final Route route;
 
-  /// Waiting reads. If there is no room, new ones are refused.
+  /// The memory budget for waiting reads. If it is used up, new reads are refused.
   private final SharedBudget.Part room;
 
   private List<Read> collecting = new ArrayList<>();
@@ -83,8 +84,8 @@ public final class Barriers {
   private long retries;
   private long failures;
 
-  /// @param incarnation the node's, so that request numbers of an earlier life are not used again:
-  ///   the leader may still answer those (R11)
+  /// @param incarnation the node's incarnation. It keeps the request numbers from before a restart
+  ///     from being used again, because the leader may still answer those requests (R11)
   public Barriers(
       long incarnation,
       long timeoutNanos,
@@ -118,7 +119,7 @@ public final class Barriers {
     }
   }
 
-  /// Sets who learns that [#current] has advanced.
+  /// Sets the listener that runs when [#current] has advanced.
   void onCurrent(Runnable listener) {
     currentListener = listener;
   }

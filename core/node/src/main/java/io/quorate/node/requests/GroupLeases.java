@@ -13,10 +13,11 @@ import org.jspecify.annotations.Nullable;
 /// Carries requests about leases between a group's nodes: it asks the lessor, and serves the others
 /// while this node is the lessor.
 public final class GroupLeases {
-  /// Open lease requests of other nodes; further ones are dropped, as if the network had lost them.
+  /// The maximum number of open lease requests of other nodes. Further ones are dropped, as if the
+  /// network had lost them.
   private static final int MAX_LEASE_REQUESTS = 100_000;
 
-  /// A request as the node that sent it knows it.
+  /// Identifies a request by its sender and the sender's number for it.
   private record RequestId(ReplicaId from, long number) implements Comparable<RequestId> {
     @Override
     public int compareTo(RequestId other) {
@@ -35,7 +36,7 @@ public final class GroupLeases {
 
   private LeaseHandler handler = (renew, lease, authority, answer) -> answer.accept(null);
 
-  /// @param requests makes this node's own requests, for a route
+  /// @param requests creates the tracker of this node's own requests from the route that sends them
   public GroupLeases(
       ReplicaId self,
       GroupMessage.Sender sender,

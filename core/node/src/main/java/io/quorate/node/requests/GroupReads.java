@@ -16,7 +16,8 @@ import java.util.function.LongSupplier;
 /// Carries the requests for read indexes between a group's nodes: it sends the requests of this
 /// node, and passes all that arrive to the replica.
 public final class GroupReads implements ReadRoute.GroupAccess {
-  /// Open barriers; further ones of other nodes are dropped, as if the network had lost them.
+  /// The maximum number of open barriers. Further ones of other nodes are dropped, as if the
+  /// network had lost them.
   private static final int MAX_BARRIERS = 10_000;
 
   /// For how many entries the leader announces its decisions at once, after one request.
@@ -48,7 +49,7 @@ public final class GroupReads implements ReadRoute.GroupAccess {
   private long nextRead = 1;
   private long awaitedUpTo;
 
-  /// @param barriers makes this node's own requests, for a route
+  /// @param barriers creates the tracker of this node's own barriers from the route that sends them
   public GroupReads(
       int groupNumber,
       ReplicaId self,
@@ -163,7 +164,8 @@ public final class GroupReads implements ReadRoute.GroupAccess {
     }
   }
 
-  /// The consensus machine of a new era knows none of the open requests.
+  /// Reports all open requests as lost, because the consensus machine of a new era knows none of
+  /// them.
   public void onEra() {
     for (long number : List.copyOf(openBarriers.keySet())) {
       onUnconfirmed(new ReadId(incarnation, number));
@@ -178,7 +180,8 @@ public final class GroupReads implements ReadRoute.GroupAccess {
     }
   }
 
-  /// A new leader has not got the last request for prompt decisions.
+  /// Repeats the request for prompt announcements of decisions, because a new leader has not got
+  /// it.
   public void renewAwaiting() {
     if (awaitedUpTo > 0 && awaitedUpTo > replica().decided()) {
       sendAwaiting();

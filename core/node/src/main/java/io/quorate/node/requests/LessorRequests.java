@@ -52,18 +52,18 @@ public final class LessorRequests {
   private final LeaderTracker leader;
   private final Route route;
 
-  /// The requests. If there is no room, new ones are refused.
+  /// The memory budget for the requests. If it is used up, new ones are refused.
   private final SharedBudget.Part room;
 
-  /// By number, and so by age.
+  /// The open requests by number, and so by age.
   private final TreeMap<Long, Request> requests = new TreeMap<>();
 
   private final PriorityQueue<Retry> retries = new PriorityQueue<>();
 
   private long lastNumber;
 
-  /// @param incarnation the node's, so that answers to requests of an earlier life are not mistaken
-  ///   for answers to new ones
+  /// @param incarnation the node's incarnation, so that answers to requests from before a restart
+  ///     are not mistaken for answers to new ones
   /// @param timeoutNanos after this time a call without an answer fails
   public LessorRequests(
       long incarnation,

@@ -12,13 +12,15 @@ import java.util.function.Supplier;
 /// its [delay][io.quorate.replica.apply.ApplyDelay] has passed. For that time, this replica's state
 /// includes all that any client has seen.
 public final class LocalReads {
-  /// This clock may be 1 % slow, and that of another replica 1 % fast: 0.99 / 1.01 is above 0.98.
+  /// The part of the apply delay for which a barrier is valid, in percent. This clock may be 1 %
+  /// slow, and that of another replica 1 % fast, and 0.99 / 1.01 is above 0.98.
   private static final int VALID_PERCENT = 98;
 
   /// Barriers are renewed until no read has come for this time. Then the group can sleep.
   private static final long RENEWING_NANOS = 10_000_000_000L;
 
-  /// With the suggested delay, a barrier takes four of these parts, so the next one is in time.
+  /// How often barriers are renewed within one apply delay. With the suggested delay, a barrier
+  /// takes four of these intervals, so the next one completes in time.
   private static final int RENEWALS_PER_DELAY = 6;
 
   /// Keeps a very short delay from filling the links with barriers.

@@ -11,7 +11,7 @@ public record Moment(long monotonic, long wall) {
     return Math.max(later.monotonic - monotonic, later.wall - wall);
   }
 
-  /// This moment, or the earlier one at which the monotonic clock had a reading.
+  /// This moment, or the earlier moment at which the monotonic clock showed the given reading.
   Moment notAfter(long reading) {
     long since = Math.max(0, monotonic - reading);
     return new Moment(monotonic - since, wall - since);

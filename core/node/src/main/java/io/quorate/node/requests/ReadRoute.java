@@ -14,8 +14,8 @@ import org.jspecify.annotations.Nullable;
 
 /// Gets the read index of a barrier in the shortest of three ways.
 ///
-/// - Where all nodes are near, or with a leader lease, the leader answers and vouches for its
-///   answer.
+/// - If all nodes are near, or the leader has a lease, the leader itself confirms the index and
+///   answers.
 /// - Otherwise that takes two round trips, so the reader *polls*. The leader names its term and an
 ///   index at once, and the voters name the highest term that they have promised. The index holds
 ///   if the voters without a later term meet every electing quorum: then no later leader existed
@@ -27,7 +27,8 @@ final class ReadRoute implements Barriers.Route {
   /// quorum that this node does not reach.
   private static final long PAUSE_NANOS = 5_000_000_000L;
 
-  /// Open polls; the oldest ones are dropped, because a later one serves their reads too.
+  /// The maximum number of open polls. Beyond it, the oldest ones are dropped, because a later poll
+  /// serves their reads too.
   private static final int MAX_POLLS = 1_000;
 
   /// The rest of the group.
@@ -127,7 +128,7 @@ final class ReadRoute implements Barriers.Route {
     onAnswer(self, answer(number));
   }
 
-  /// This replica's answer to a poll. If it must not count, it names no era.
+  /// This replica's answer to a poll. An answer that must not count names no era.
   GroupMessage.Term answer(long number) {
     var replica = group.replica();
     var standing = replica.standing();

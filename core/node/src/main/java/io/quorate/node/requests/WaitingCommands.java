@@ -14,10 +14,11 @@ import java.util.List;
 ///
 /// @param <R> the result of a command
 final class WaitingCommands<R> {
-  /// This many batches leave in one turn, so their order delays no caller.
+  /// Up to this many batches are sent in one turn, so the order of their commands delays no caller.
   private static final int FEW_BATCHES = 4;
 
-  /// It is no record, because equal commands of one caller are different entries.
+  /// A waiting command. It is not a record, because equal commands of one caller must be different
+  /// entries.
   static final class Waiting<R> {
     final Bytes command;
     final Charge charge;
@@ -32,12 +33,13 @@ final class WaitingCommands<R> {
     }
   }
 
-  /// They have arrived after all commands of the backlog.
+  /// The commands outside the backlog. They have arrived after all commands in it.
   private final ArrayDeque<Waiting<R>> fresh = new ArrayDeque<>();
 
   private final LinkedHashSet<Waiting<R>> backlog = new LinkedHashSet<>();
 
-  /// The backlog, and commands that have expired in it.
+  /// The order in which the backlog is served. It may also hold commands that have expired in the
+  /// backlog.
   private FairQueue<Waiting<R>> turns = new FairQueue<>();
 
   private long bytes;

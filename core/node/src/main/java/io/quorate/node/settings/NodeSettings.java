@@ -7,13 +7,13 @@ import io.quorate.node.peers.Members;
 import java.util.function.Function;
 import java.util.function.IntFunction;
 
-/// What is fixed for the life of a node.
+/// The settings that stay fixed while a node runs.
 ///
 /// @param self this node's id, unless it has joined with another one
 /// @param members the nodes that the cluster began with, or those that an empty node asks to join
 /// @param firstEra the settings with which a new cluster begins
 /// @param protocols finds a protocol by the number of a group and by its name
-/// @param version the software version, for people
+/// @param version the software version, which is only shown to people
 /// @param snapshotBytes see [ReplicaSettings]
 /// @param catchUpBytesPerSecond the limit for the images that the node receives
 public record NodeSettings(
@@ -31,8 +31,8 @@ public record NodeSettings(
   /// How a node without data starts.
   ///
   /// @param joins whether it joins a running cluster instead of founding one
-  /// @param listenNanos how long a sole founder first waits for hellos, which would show that its
-  ///   cluster exists already
+  /// @param listenNanos how long the only founder of a cluster first waits for hellos, which would
+  ///     show that its cluster exists already
   /// @param isAutomatic whether the cluster replaces a member without a command of an operator
   public record Start(boolean joins, long listenNanos, boolean isAutomatic) {
     public static final Start FOUNDER = new Start(false, 0);
