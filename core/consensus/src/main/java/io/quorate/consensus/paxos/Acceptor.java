@@ -120,8 +120,8 @@ final class Acceptor {
         new PaxosMessage.Accepted(promised, accept.round(), Slots.of(accepted), log.decided()));
   }
 
-  /// A member that is catching up also accepts proposals, up to a limit. It learns the rest later.
-  /// The limit is twice what a leader may have undecided.
+  /// Whether there is room to accept an entry. A member that is catching up also accepts proposals,
+  /// up to a limit. It learns the rest later. The limit is twice what a leader may have undecided.
   private boolean hasRoom(Entry entry) {
     return paxos.log.undecidedBytes() + entry.size() <= 2 * paxos.self.limits().undecidedBytes()
         || entry.index() == paxos.log.decided() + 1;

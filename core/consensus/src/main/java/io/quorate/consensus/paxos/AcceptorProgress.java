@@ -54,7 +54,8 @@ final class AcceptorProgress {
     this.acceptedAt = now;
   }
 
-  /// Whether to send the proposal of a slot. A decided one is sent once, and not repeated.
+  /// Whether to send the proposal of a slot. A slot that the leader has decided is sent once, and
+  /// not repeated.
   boolean lacks(long slot) {
     return slot > decided && (slot >= unsent || !accepted.contains(slot));
   }

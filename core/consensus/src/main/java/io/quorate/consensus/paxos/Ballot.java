@@ -9,8 +9,8 @@ import io.quorate.base.WireReader;
 /// A proposal number ("Paxos Made Simple" 2.2). Ballots are totally ordered, and no two proposers
 /// use the same one.
 ///
-/// Each bid uses a higher round, made durable before, so a proposer never repeats a ballot. The
-/// place among the voters tells proposers apart.
+/// Each bid (an attempt to become the leader) uses a higher round, which is made durable first, so
+/// a proposer never repeats a ballot. The place among the voters tells proposers apart.
 ///
 /// @param place the proposer's place among the era's voters, from 1; 0 for none
 public record Ballot(long round, int place) implements Comparable<Ballot> {

@@ -100,7 +100,7 @@ final class PaxosElection {
     return leaderIsAlive(now) && !proposer.equals(paxos.leader());
   }
 
-  // The question before a bid changes no durable state
+  // Asking before a bid, which changes no durable state
 
   private void ask(long now, Effects out) {
     attempts++;
@@ -166,8 +166,8 @@ final class PaxosElection {
     onBallot(paxos.promised());
     paxos.stepDown(now, causeOfBid(paxos.self.id(), transfer), out);
     paxos.acceptor.promise(seen.next(paxos.place(paxos.self.id())), out);
-    // Both sides of phase 1 write to disk. Waiting is safe, because a proposer learns when it is
-    // outbid.
+    // The timeout is extended, because both sides of phase 1 write to disk. Waiting is safe,
+    // because a proposer learns when it is outbid.
     timer.extend();
     var phase1 = new Phase1(paxos, suspected, transfer, now);
     paxos.role(phase1);

@@ -53,7 +53,7 @@ final class PaxosLeader implements PaxosRole {
   /// The latest ballot check. All messages carry its number, and answers return it.
   private long round;
 
-  /// Another member had decided this slot at this time.
+  /// A slot that another member had decided before this leader, and when the leader learned that.
   private long aheadUpTo;
 
   private long aheadSince;
@@ -237,8 +237,9 @@ final class PaxosLeader implements PaxosRole {
     onDecidedThere(from, answer.decided(), out);
   }
 
-  /// Asks for values that another member has decided first. An origin does that with its marked
-  /// slots all the time, so the leader then waits for the acceptances that are under way.
+  /// Asks for values that another member has decided first. The member at which a write arrived
+  /// routinely decides its marked slots first, by counting acceptances itself. For such slots, the
+  /// leader waits for the acceptances that are in flight instead.
   private void onDecidedThere(ReplicaId member, long decided, Effects out) {
     if (aheadUpTo <= paxos.log.decided()) {
       aheadUpTo = decided;
@@ -324,7 +325,7 @@ final class PaxosLeader implements PaxosRole {
   // Leadership transfer and end
 
   /// Tells another voter to bid, and rejects proposals until it does or an election timeout has
-  /// passed. The other's phase 1 brings whatever it lacks.
+  /// passed. That voter gets whatever it lacks through its own phase 1.
   void transfer(ReplicaId to, Effects out) {
     if (paxos.era.voters().contains(to) && !to.equals(paxos.self.id())) {
       transfer.begin(to, now);

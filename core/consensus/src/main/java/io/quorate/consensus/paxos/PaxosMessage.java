@@ -10,8 +10,8 @@ import io.quorate.consensus.ReadId;
 import java.util.ArrayList;
 import java.util.List;
 
-/// The messages of Multi-Paxos. Promises (1b) and acceptances (2b) must wait for the disk, all
-/// others are notices.
+/// The messages of Multi-Paxos. Promises (1b) and acceptances (2b) must wait for the disk. All
+/// other messages are notices, which need not wait.
 public sealed interface PaxosMessage extends Message {
   /// Messages that a proposer sends after its phase 1 is complete.
   sealed interface OfLeader extends PaxosMessage {
@@ -39,8 +39,8 @@ public sealed interface PaxosMessage extends Message {
   /// 1b: promises to accept nothing below the ballot, and reports the slots from `from` up to, but
   /// without, `next`. The proposer asks for the rest from there, unless it is [#END].
   ///
-  /// @param compactedUpTo the slot up to which all are decided and no longer in memory; nothing may
-  ///   be proposed for them (P8)
+  /// @param compactedUpTo all slots up to this one are decided, and are not in memory any more.
+  ///     Nothing may be proposed for them (P8)
   /// @param proposals accepted or chosen values, in ascending order of their slots
   record Promise(Ballot ballot, long from, long compactedUpTo, List<Proposal> proposals, long next)
       implements PaxosMessage {

@@ -37,7 +37,7 @@ final class QuorumReads {
   private final List<Waiting> waiting = new ArrayList<>();
   private long questions;
 
-  /// The highest slot in the answers since no question was open.
+  /// The highest slot in all answers since the last moment at which no question was open.
   private long highest;
 
   private long askAgainAt = NEVER;
