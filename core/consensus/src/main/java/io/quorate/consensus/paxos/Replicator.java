@@ -44,7 +44,8 @@ final class Replicator {
     return paxos.self.timing().heartbeatNanos();
   }
 
-  /// Acceptances of slots up to here no longer matter.
+  /// Treats the slots up to here as accepted by all members, because they are decided and need not
+  /// be sent again.
   void decidedUpTo(long decided) {
     progress.values().forEach(peer -> peer.accepted.addUpTo(decided));
   }

@@ -11,8 +11,8 @@ import java.util.NavigableMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/// The slots that a member holds in memory: one accepted or chosen proposal each, with gaps, and a
-/// bounded window of decided ones.
+/// The slots that a member holds in memory: the undecided ones, each with one accepted or chosen
+/// proposal and possibly with gaps, and a bounded window of decided ones.
 ///
 /// A single slot is *chosen*, in any order. A slot is *decided* when it and all slots before it are
 /// chosen. The replica holds all decided entries.
@@ -58,7 +58,7 @@ final class SlotLog {
     return stopSign != NONE;
   }
 
-  /// Returns null for a gap, and for slots that are not in memory.
+  /// The proposal of a slot; null for a gap, and for slots that are not in memory.
   @Nullable Proposal at(long slot) {
     return slots.get(slot);
   }

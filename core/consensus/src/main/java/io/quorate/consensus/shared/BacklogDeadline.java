@@ -5,7 +5,7 @@ import io.quorate.consensus.ReplicaId;
 import io.quorate.consensus.Self;
 import java.util.Collection;
 
-/// The end of a wait for other members. It comes later while their messages may wait in a
+/// The end of a wait for other members. It is postponed while their messages may wait in a
 /// [backlog][Links#backlogNanos].
 public final class BacklogDeadline {
   private final Self self;

@@ -9,7 +9,7 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.LongFunction;
 
-/// When a leader tells the other members what is decided.
+/// Decides when a leader tells the other members which entries are decided.
 ///
 /// Each message with entries carries the decided index, so a busy leader needs few notices. A
 /// member that [awaits][Input.Awaits] decisions gets one at the end of the step. The others get one

@@ -200,7 +200,7 @@ public final class ElectionTimer {
         : new Cause(Reason.ELECTION_TIMEOUT, leader, now - leaderHeard);
   }
 
-  /// Whether a leader lease may still rely on this member.
+  /// Whether a leader lease may still rely on this member not to start an election.
   public boolean isBound(long now) {
     return now < boundUntil;
   }

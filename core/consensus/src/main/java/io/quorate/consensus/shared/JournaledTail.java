@@ -16,8 +16,8 @@ public final class JournaledTail {
   /// everything before is decided.
   public void replace(long from, List<Entry> replacing) {
     if (replacing.isEmpty() || from < first || from > last() + 1) {
-      // The entries do not adjoin the tail. So what lies between was decided, and the replica holds
-      // it.
+      // The entries do not adjoin the tail, so everything between the two was decided, and the
+      // replica holds it.
       entries.clear();
       first = from;
     } else {

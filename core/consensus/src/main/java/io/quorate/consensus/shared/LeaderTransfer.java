@@ -5,8 +5,9 @@ import io.quorate.consensus.Self;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// A leader's attempt to hand over to another voter. It lasts one election timeout at most, and
-/// longer while the entries, their acknowledgement and the order wait behind other data.
+/// A leader's attempt to hand over to another voter. It lasts at most one election timeout, plus
+/// the time that the entries, their acknowledgement and the order to take over wait behind other
+/// data.
 public final class LeaderTransfer {
   private final Self self;
   private @Nullable ReplicaId target;
@@ -43,8 +44,8 @@ public final class LeaderTransfer {
     toldAt = now;
   }
 
-  /// A member has answered as a follower. If the target still does so a heartbeat after the order
-  /// can have arrived, it has missed the order.
+  /// A member has answered as a follower. If the target still answers as a follower a heartbeat
+  /// after the order to take over could have arrived, it has missed that order.
   public void onFollowing(ReplicaId member, long now) {
     if (member.equals(target)
         && now - toldAt >= self.timing().heartbeatNanos() + self.links().underWayNanos(member)) {

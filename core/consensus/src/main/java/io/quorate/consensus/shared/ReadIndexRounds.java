@@ -54,7 +54,7 @@ public final class ReadIndexRounds {
 
   /// Answers the barriers of the current round if enough voters have confirmed it.
   ///
-  /// @param followed returns who has answered a round or a later one
+  /// @param followed gives the members that have answered a given round or a later one
   public void confirm(Quorum quorum, LongFunction<Predicate<ReplicaId>> followed, Effects out) {
     if (!underWay.isEmpty() && quorum.confirmsRead(followed.apply(round))) {
       for (var id : underWay) {

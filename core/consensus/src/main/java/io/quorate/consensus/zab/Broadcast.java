@@ -58,7 +58,7 @@ final class Broadcast {
     }
   }
 
-  /// ACK of the leader to itself.
+  /// Handles the ACK that the leader sends to itself once its entries are durable.
   void onOwnAck(long upTo, Effects out) {
     ackedHere = Math.max(ackedHere, upTo);
     commit(out);
@@ -97,7 +97,8 @@ final class Broadcast {
     notices.tellAwaiting(zab.history.decided(), id -> tellCommitted(learners.get(id), out));
   }
 
-  /// COMMIT-LD with the latest committed index, which the follower may not have acknowledged yet.
+  /// Sends COMMIT-LD with the latest committed index, which the follower may not have acknowledged
+  /// yet.
   void commitLeader(LearnerHandler learner, Effects out) {
     learner.committedTold = zab.history.decided();
     say(learner, new Said.CommitLeader(zab.history.decided()), out);

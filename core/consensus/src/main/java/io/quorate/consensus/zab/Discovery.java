@@ -33,7 +33,7 @@ final class Discovery {
     return epoch;
   }
 
-  /// CEPOCH.
+  /// Handles a CEPOCH, in which a member reports the last epoch that it has accepted.
   ///
   /// @return whether this message completes the quorum that chooses the epoch
   boolean onCEpoch(ReplicaId member, long acceptedEpoch, Effects out) {
@@ -51,7 +51,7 @@ final class Discovery {
     return true;
   }
 
-  /// ACK-E.
+  /// Handles an ACK-E, by which a member accepts the new epoch.
   ///
   /// @return whether a quorum has accepted the epoch
   boolean onAckEpoch(ReplicaId from, AckEpoch answer) {

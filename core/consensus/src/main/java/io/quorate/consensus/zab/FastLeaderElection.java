@@ -116,7 +116,8 @@ final class FastLeaderElection implements ZabRole {
         preferred = zab.self.id();
       }
       if (notifications.put(from, notification) == null) {
-        // It may have missed the last notification to all.
+        // The sender gets an answer, because it may have missed the last notification that went to
+        // all voters.
         unanswered.add(from);
       }
     }
@@ -124,7 +125,7 @@ final class FastLeaderElection implements ZabRole {
     reconsider();
   }
 
-  /// CEPOCH that was sent together with a vote.
+  /// Keeps a CEPOCH that was sent together with a vote, in case this member becomes the leader.
   void onCEpoch(ReplicaId from, ZabMessage.CEpoch question) {
     followers.put(from, question);
   }
@@ -168,8 +169,9 @@ final class FastLeaderElection implements ZabRole {
     }
   }
 
-  /// The target of a transfer may be farther away than a quorum is. Its notification must still be
-  /// able to arrive, or the nearer members would elect one of themselves.
+  /// The extra time to wait for the preferred candidate. The target of a transfer may be farther
+  /// away than a quorum is. Its notification must still be able to arrive, or the nearer members
+  /// would elect one of themselves.
   private long waitForPreferred() {
     return Stream.concat(Stream.of(notification()), notifications.values().stream())
         .map(Notification::preferred)

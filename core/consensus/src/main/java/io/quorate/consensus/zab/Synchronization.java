@@ -76,7 +76,7 @@ final class Synchronization {
     learner.say(said, epoch, zab.now(), out);
   }
 
-  /// ACK-LD.
+  /// Handles an ACK-LD, by which a member confirms that it durably holds the leader's history.
   ///
   /// @return whether the epoch is established
   boolean onAckLeader(ReplicaId from) {

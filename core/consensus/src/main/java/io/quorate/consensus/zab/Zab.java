@@ -294,9 +294,9 @@ public final class Zab implements Consensus {
   /// the point itself. Otherwise they belong to another history and are undecided.
   ///
   /// A leader whose epoch a quorum has accepted holds everything that older epochs have decided
-  /// (Z9). So a later epoch has decided what it lacks. If the leader's own epoch is established,
-  /// the missing entry belongs to that later epoch. Otherwise it may be an older entry of the later
-  /// leader's history.
+  /// (Z9). So if this leader lacks a decided entry, a later epoch has decided it. If the leader's
+  /// own epoch is established, the missing entry belongs to that later epoch. Otherwise it may be
+  /// an older entry of the later leader's history.
   private void onCaughtUp(Point point, Effects out) {
     boolean deposed = point.term() > epochs.accepted();
     epochs.atLeast(point.term());

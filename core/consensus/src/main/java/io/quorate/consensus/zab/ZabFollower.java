@@ -124,7 +124,8 @@ final class ZabFollower implements ZabRole {
     ackEpoch(out);
   }
 
-  /// Sends ACK-E. A leader for which it does not count still learns the state of this history.
+  /// Sends ACK-E. Even if the answer does not count toward the leader's quorum, the leader learns
+  /// the state of this history from it.
   private void ackEpoch(Effects out) {
     out.sendDurably(
         leader,
@@ -171,7 +172,8 @@ final class ZabFollower implements ZabRole {
     out.journal(new ZabRecord.History(entries.getFirst().index(), entries));
   }
 
-  /// The follower opens another link once it holds the entries that the leader lacks in memory.
+  /// Handles the notice that this follower needs entries that the leader does not hold in memory.
+  /// The follower opens another link once its replica has fetched them.
   private void onBehind(long committed, Effects out) {
     onCommit(committed, out); // so that it does not fetch the entries that it holds
     phase = Phase.SYNCHRONIZATION;
@@ -226,7 +228,9 @@ final class ZabFollower implements ZabRole {
     }
   }
 
-  /// Before NEWLEADER, the history may be another one, and the next leader would ignore a DIFF.
+  /// The index up to which this member holds the leader's history. It is 0 before NEWLEADER,
+  /// because the history may be another one until then, and the next leader would ignore the
+  /// entries of a DIFF.
   @Override
   public long held() {
     return isSynchronized ? zab.history.lastIndex() : 0;
@@ -317,7 +321,7 @@ final class ZabFollower implements ZabRole {
     }
   }
 
-  /// The leader's next message may wait behind data.
+  /// Postpones the timeout while the leader's next message may wait behind other data on the link.
   private void awaitBacklog() {
     long now = zab.now();
     if (now >= leavesAt && leavesAt >= silentAt) {

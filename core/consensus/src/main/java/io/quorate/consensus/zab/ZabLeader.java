@@ -32,7 +32,7 @@ import org.jspecify.annotations.Nullable;
 /// phases themselves are [Discovery], [Synchronization] and [Broadcast].
 ///
 /// A leader returns to the election if discovery takes too long, or if no quorum answers for an
-/// election timeout. During synchronization it waits for two.
+/// election timeout. During synchronization it waits for two election timeouts.
 final class ZabLeader implements ZabRole {
   private final Zab zab;
   private final Map<ReplicaId, LearnerHandler> learners = new TreeMap<>();
@@ -49,7 +49,7 @@ final class ZabLeader implements ZabRole {
 
   /// The deadline of discovery. A quorum has one election timeout to follow, and then two to accept
   /// the epoch, because both sides write to disk. After an ACK-E that does not count, the whole
-  /// phase has only one.
+  /// phase has only one election timeout.
   private BacklogDeadline discoveryEnds;
 
   private final long began;
@@ -106,8 +106,8 @@ final class ZabLeader implements ZabRole {
 
   // Phase 1
 
-  /// CEPOCH. A member that has accepted a later epoch cannot follow. A quorum may have accepted
-  /// that epoch too, so the leader returns to the election to find a higher one.
+  /// Handles a CEPOCH. A member that has accepted a later epoch cannot follow. A quorum may have
+  /// accepted that epoch too, so the leader returns to the election to find a higher one.
   void onCEpoch(ReplicaId from, CEpoch question, Effects out) {
     var learner = learner(from);
     recordContact(learner);
@@ -135,7 +135,7 @@ final class ZabLeader implements ZabRole {
     }
   }
 
-  /// ACK-E.
+  /// Handles an ACK-E, by which a member accepts the new epoch.
   void onAckEpoch(ReplicaId from, AckEpoch answer, Effects out) {
     if (answer.epoch() != epoch) {
       return;
@@ -160,7 +160,7 @@ final class ZabLeader implements ZabRole {
 
   // Phase 2
 
-  /// ACK-LD.
+  /// Handles an ACK-LD, by which a member confirms that it durably holds the leader's history.
   void onAckLeader(ReplicaId from, AckLeader answer, Effects out) {
     if (answer.epoch() != epoch) {
       return;
@@ -213,7 +213,8 @@ final class ZabLeader implements ZabRole {
     }
   }
 
-  /// ACK. It follows ACK-LD, and replaces it if it arrives first (ZK-4685).
+  /// Handles an ACK of proposals. A follower sends it after ACK-LD, so it also counts as ACK-LD if
+  /// it arrives first (ZK-4685).
   void onAck(ReplicaId from, Ack answer, Effects out) {
     if (answer.epoch() != epoch) {
       return;
@@ -372,8 +373,8 @@ final class ZabLeader implements ZabRole {
     }
   }
 
-  /// How long a quorum may be silent. A follower that is synchronized is silent while it writes its
-  /// currentEpoch to disk, so the leader then waits longer.
+  /// How long a quorum may be silent. A follower that is being synchronized is silent while it
+  /// writes its currentEpoch to disk, so the leader then waits longer.
   private long patience() {
     long election = zab.self.timing().electionNanos();
     return synchronization != null && broadcast == null ? 2 * election : election;

@@ -9,7 +9,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// The messages of Zab, with the names of the paper (DSN 2011, section IV). Acknowledgements must
-/// wait for the disk, all others are notices.
+/// wait for the disk. All other messages are notices, which need not wait.
 public sealed interface ZabMessage extends Message {
 
   /// A notification of fast leader election (Medeiros, section 4.2).
@@ -81,7 +81,7 @@ public sealed interface ZabMessage extends Message {
     /// COMMIT-LD: the epoch is established, and everything up to this index is committed.
     record CommitLeader(long committed) implements Said {}
 
-    /// PROPOSE.
+    /// PROPOSE: append these new entries of the leader's epoch.
     ///
     /// @param committed see [Commit]
     record Propose(List<Entry> entries, long committed) implements Said {}
