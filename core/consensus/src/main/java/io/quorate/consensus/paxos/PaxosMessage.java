@@ -40,7 +40,7 @@ public sealed interface PaxosMessage extends Message {
   /// without, `next`. The proposer asks for the rest from there, unless it is [#END].
   ///
   /// @param compactedUpTo all slots up to this one are decided, and are not in memory any more.
-  ///     Nothing may be proposed for them (P8)
+  ///   Nothing may be proposed for them (P8)
   /// @param proposals accepted or chosen values, in ascending order of their slots
   record Promise(Ballot ballot, long from, long compactedUpTo, List<Proposal> proposals, long next)
       implements PaxosMessage {

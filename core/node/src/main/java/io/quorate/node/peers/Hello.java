@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 /// @param incarnation the sender's latest start
 /// @param version the sender's software version, which is only shown to people
 /// @param agreement the protocol and options that the sender's group uses, or will use. See
-///     [io.quorate.consensus.Era#agreement]
+///   [io.quorate.consensus.Era#agreement]
 /// @param understands the highest feature level that the sender supports
 /// @param starts the sender's latest starts
 /// @param replaces in a welcome: whether the sender knew another disk of the welcomed node before
@@ -40,10 +40,10 @@ public record Hello(
   /// The sender's view of the members.
   ///
   /// @param peerUrls the sender's own addresses, so that a node that has never heard of it can
-  ///     connect
+  ///   connect
   /// @param hasBegun whether it belongs to a running cluster
   /// @param receiverDisk the data directory that the sender's directory of nodes binds to the
-  ///     receiver's id; null if none
+  ///   receiver's id; null if none
   record Situation(
       List<String> peerUrls, boolean hasBegun, @Nullable DiskId receiverDisk, KnownGroups groups) {
     /// The situation of a sender that reports none. Versions before 0.3.0 do not say whether they

@@ -85,7 +85,7 @@ public final class Barriers {
   private long failures;
 
   /// @param incarnation the node's incarnation. It keeps the request numbers from before a restart
-  ///     from being used again, because the leader may still answer those requests (R11)
+  ///   from being used again, because the leader may still answer those requests (R11)
   public Barriers(
       long incarnation,
       long timeoutNanos,

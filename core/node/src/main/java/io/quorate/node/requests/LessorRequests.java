@@ -63,7 +63,7 @@ public final class LessorRequests {
   private long lastNumber;
 
   /// @param incarnation the node's incarnation, so that answers to requests from before a restart
-  ///     are not mistaken for answers to new ones
+  ///   are not mistaken for answers to new ones
   /// @param timeoutNanos after this time a call without an answer fails
   public LessorRequests(
       long incarnation,

@@ -32,7 +32,7 @@ public record NodeSettings(
   ///
   /// @param joins whether it joins a running cluster instead of founding one
   /// @param listenNanos how long the only founder of a cluster first waits for hellos, which would
-  ///     show that its cluster exists already
+  ///   show that its cluster exists already
   /// @param isAutomatic whether the cluster replaces a member without a command of an operator
   public record Start(boolean joins, long listenNanos, boolean isAutomatic) {
     public static final Start FOUNDER = new Start(false, 0);

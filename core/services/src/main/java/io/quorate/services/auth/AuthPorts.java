@@ -51,8 +51,8 @@ public record AuthPorts(
   /// What a signed token says.
   ///
   /// @param revision the revision of the policy at the time of the login. It is [Long#MAX_VALUE] if
-  ///     another service issued the token without a revision, so no change of the policy ends that
-  ///     token
+  ///   another service issued the token without a revision, so no change of the policy ends that
+  ///   token
   /// @param hash identifies the token. It leaves out the signature, because a client can give a
   ///   signature another valid form
   public record Claims(String user, long revision, Bytes hash, long expiresMillis) {}

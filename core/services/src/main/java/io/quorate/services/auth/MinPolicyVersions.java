@@ -81,7 +81,7 @@ public final class MinPolicyVersions {
   /// then have data here that a newer policy protects.
   ///
   /// @param home the caller's home group, if any. A caller with a home reaches no other group, so
-  ///     only that group counts
+  ///   only that group counts
   boolean isBehind(int home) {
     return policy().version() < (home > User.NO_HOME ? ahead.getOrDefault(home, 0L) : highest);
   }

@@ -37,9 +37,9 @@ import org.jspecify.annotations.Nullable;
 public final class TreeGuard {
   /// @param isOn false if the operator allows the bypass
   /// @param served the trees that this node has a port for. They count as protected if no replica
-  ///     can tell whether they are
+  ///   can tell whether they are
   /// @param withLogin the trees whose ports admit no anonymous client. They are protected even
-  ///     without an ACL
+  ///   without an ACL
   public record Settings(boolean isOn, Set<String> served, Set<String> withLogin) {}
 
   /// These methods neither show nor change a znode, and give no rights. The others are guarded.

@@ -44,7 +44,7 @@ public final class LastTransactions {
   private @Nullable RpcError error;
 
   /// @param lost gives the survivors of a group by its number; null if the group has a quorum, or
-  ///     is deleted
+  ///   is deleted
   public LastTransactions(
       ServedGroup own,
       GroupRegistry groups,

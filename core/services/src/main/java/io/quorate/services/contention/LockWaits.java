@@ -110,7 +110,7 @@ public final class LockWaits {
   }
 
   /// @param isWanted is asked before each attempt. If it returns false, the command fails like one
-  ///     whose keys stay locked
+  ///   whose keys stay locked
   public void propose(Bytes command, BooleanSupplier isWanted, Callback<Outcome> call) {
     propose(command, isWanted, Caller.NODE, call);
   }

@@ -62,9 +62,9 @@ public final class EtcdServices {
   ///
   /// @param autoJoin whether an empty node that asks to join is added, or replaces a lost one
   /// @param areTrusted whether nodes may also join automatically while clients must prove who they
-  ///     are
+  ///   are
   /// @param clientsNeedCertificates whether clients must prove who they are even while
-  ///     authentication is off
+  ///   authentication is off
   /// @param needTls whether this node accepts peers only with TLS
   public record PeerRules(
       boolean autoJoin, boolean areTrusted, boolean clientsNeedCertificates, boolean needTls) {}

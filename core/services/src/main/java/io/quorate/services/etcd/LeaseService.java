@@ -124,7 +124,7 @@ final class LeaseService {
   }
 
   /// @param id the lease's id, or 0 to let the node choose one. If another lease has the chosen id,
-  ///     the node chooses again, except in a session, where the first answer is final
+  ///   the node chooses again, except in a session, where the first answer is final
   private void grant(long ttlSeconds, long id, Rpc.Metadata metadata, Rpc.Reply reply) {
     var grant = new Request.LeaseGrant(ttlSeconds, id == 0 ? pick() : id);
     var answer = served.replyTo(reply);

@@ -18,8 +18,8 @@ final class ResponseQueue {
   /// The bytes that a stream may send without asking.
   static final int STREAM_CREDIT_BYTES = 16 << 10;
 
-  /// The bytes that a unary call may send without asking. A response up to this size is never
-  /// refused.
+  /// The bytes that a unary call may send without asking. The forwarding node never refuses a
+  /// response up to this size.
   static final int UNARY_CREDIT_BYTES = 64 << 10;
 
   /// A stream is not ready while this many bytes of its responses wait.

@@ -21,7 +21,7 @@ final class Margin {
 
   /// @param eras the confirmed eras of all groups
   /// @param reports the reports of the nodes that have answered, whose links therefore work in both
-  ///     directions
+  ///   directions
   /// @param up those nodes, and the ones that have both links but have not answered in time. A busy
   ///   node must not count as lost, because the cluster may depend on it
   Margin(Collection<Era> eras, SortedMap<Long, NodeReport> reports, Set<Long> up) {

@@ -23,7 +23,7 @@ final class NextEra {
   private NextEra() {}
 
   /// @param inStep the members that have just answered the leader and lack few entries, including
-  ///     the leader
+  ///   the leader
   /// @param isGone whether a node is down, and will not be back soon
   /// @param successor chooses the first leader among voters, if the present one does not stay a
   ///   voter

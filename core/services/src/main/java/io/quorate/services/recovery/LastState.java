@@ -33,7 +33,7 @@ final class LastState {
   /// @param directory a name that no store of this group has had
   /// @param gone runs if the group has stopped on this node
   /// @param then takes the state, which lasts until [#close]. It is not called once that method has
-  ///     been called
+  ///   been called
   void open(String directory, Runnable gone, Consumer<KvStore> then) {
     var replica = survivor.group().replica();
     var era = replica.eraOfNextEntry();

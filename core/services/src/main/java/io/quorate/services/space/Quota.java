@@ -64,7 +64,7 @@ public final class Quota {
   private boolean hasRefusedDelete;
 
   /// The most that the writes on credit may have stored. It is reset whenever a write fits within
-  /// the quota, or is refused while no purge runs.
+  /// the quota, or is refused at the quota while no purge runs.
   private long creditedBytes;
 
   /// The most that the writes under way may store.

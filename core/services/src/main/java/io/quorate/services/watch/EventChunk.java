@@ -22,7 +22,7 @@ final class EventChunk {
   int users;
 
   /// @param first the encoded event for which the chunk needs room. It still has to be passed to
-  ///     [#add]
+  ///   [#add]
   EventChunk(Bytes first) {
     capacity = Math.max(BYTES, EventList.FIELD_BYTES + first.length());
     fields = new WireWriter(capacity);

@@ -113,6 +113,7 @@ final class Replay implements HeldHistory.Walk {
       return bytes;
     }
 
+    /// All events, in order.
     List<Event> events() {
       return packed == null ? events : packed;
     }

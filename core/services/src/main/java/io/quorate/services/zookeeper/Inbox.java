@@ -62,7 +62,7 @@ final class Inbox {
   /// Takes the next step: consecutive writes, consecutive reads, or one other request.
   ///
   /// @param rates the rate limits of the tree. A step uses only a small part of them, so that other
-  ///     clients do not wait long
+  ///   clients do not wait long
   /// @param readsBetween how many small reads may stand between the writes
   List<Packet> takeStep(Rates rates, int readsBetween) throws MalformedException {
     long maxRequests = partOf(rates.calls(), STEP_REQUESTS);
