@@ -86,7 +86,7 @@ final class AuditLog implements Consumer<AuditRecord> {
     }
   }
 
-  /// Clients choose these strings.
+  /// Truncates a string, because clients choose these strings and could make them very long.
   private static String cut(String text) {
     return text.length() <= MAX_TEXT_LENGTH ? text : text.substring(0, MAX_TEXT_LENGTH) + "…";
   }

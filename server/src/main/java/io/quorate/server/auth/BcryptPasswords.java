@@ -8,7 +8,8 @@ import java.nio.charset.StandardCharsets;
 
 /// Password hashes in etcd's format, so that its users keep their passwords.
 public record BcryptPasswords(int cost) implements AuthPorts.Passwords {
-  /// The cost that a tenant's hash may have on every node.
+  /// The highest bcrypt cost that every node accepts in a tenant's hash. A node that is configured
+  /// with a higher cost accepts up to that.
   private static final int USUAL_COST = 12;
 
   @Override

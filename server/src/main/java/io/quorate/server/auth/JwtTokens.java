@@ -45,11 +45,12 @@ final class JwtTokens implements AuthPorts.SignedTokens {
   private final Duration ttl;
   private final String userClaim;
 
-  // Both are null, or neither.
+  // The issuer and the audience are either both set or both null.
   private final @Nullable String issuer;
   private final @Nullable String audience;
 
-  /// Only the loop uses it. The token that was unused for longest comes first.
+  /// The tokens that have been verified, least recently used first. Only the node loop uses this
+  /// map.
   private final LinkedHashMap<String, Verified> verified = new LinkedHashMap<>(16, 0.75f, true);
 
   /// @param options the options of `--auth-token`, by name
@@ -157,8 +158,8 @@ final class JwtTokens implements AuthPorts.SignedTokens {
         : known.claims;
   }
 
-  /// Checks all but the time. As in etcd, a token without `exp` never expires, unless an issuer is
-  /// set.
+  /// Checks a token's signature and claims, but does not compare its times with the clock. As in
+  /// etcd, a token without `exp` never expires, unless an issuer is set.
   private @Nullable Verified check(String text) {
     try {
       var token = SignedJWT.parse(text);

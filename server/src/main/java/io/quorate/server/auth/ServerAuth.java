@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/// The [AuthPorts] of a server, as its flags say.
+/// The [AuthPorts] of a server, configured by its flags.
 public final class ServerAuth {
   private final ServerConfig.Auth config;
   private final @Nullable JwtTokens signedTokens;

@@ -50,7 +50,8 @@ public record CacheSizes(
     }
   }
 
-  /// Otherwise, the kernel would kill the node only when its caches have filled.
+  /// Refuses a budget above the memory of the machine or container. Otherwise the node would start,
+  /// and the kernel would kill it later, when its caches have filled.
   private static long withinMemory(long budget, String text, int nodes) {
     if (ManagementFactory.getOperatingSystemMXBean() instanceof OperatingSystemMXBean system
         && budget > system.getTotalMemorySize() / nodes) {
@@ -64,8 +65,9 @@ public record CacheSizes(
     return budget;
   }
 
-  /// Live versions get the most, because a put reads from the storage unless all of them fit. The
-  /// storage also has the kernel's page cache. It gets whatever the heap has no room for.
+  /// Divides a budget among the caches. Live versions get the most, because a put reads from the
+  /// storage unless all of them fit. The storage can also use the kernel's page cache. Its own
+  /// cache gets the part of the budget for which the heap has no room.
   private static CacheSizes divide(long budget, long heapBytes) {
     long onHeap = Math.min(budget - part(budget, 4, 48 * MIB), part(heapBytes, 8, 32 * MIB));
     long otherGroups = onHeap / 4;

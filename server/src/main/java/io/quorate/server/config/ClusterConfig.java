@@ -62,7 +62,8 @@ public record ClusterConfig(
         flags.get(ServerFlags.SERVE_WITHOUT_DEFAULT));
   }
 
-  /// A node dials an http URL in plain text, and trusts any host that answers there.
+  /// Refuses an http peer URL if this node accepts peers only with TLS. A node dials such a URL in
+  /// plain text, and trusts any host that answers there.
   private static void requireTls(InitialCluster initial, List<Endpoint> listen) {
     var plain =
         initial.nodes().values().stream()

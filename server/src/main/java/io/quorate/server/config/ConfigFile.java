@@ -29,7 +29,8 @@ import org.snakeyaml.engine.v2.schema.CoreSchema;
 final class ConfigFile {
   private static final int MOST_BYTES = 1 << 20;
 
-  /// etcd nests sections this deep. An alias could make them endless.
+  /// The limit for nested sections, which is as deep as etcd nests them. Without a limit, a YAML
+  /// alias could nest them endlessly.
   private static final int MAX_DEPTH = 3;
 
   private static final char NO_BREAK_SPACE = '\u00a0';
@@ -132,7 +133,8 @@ final class ConfigFile {
     }
   }
 
-  /// Files such as `/etc/etcd/etcd.conf` hold variables for systemd.
+  /// Refuses a file of environment variables. Files such as `/etc/etcd/etcd.conf` hold variables
+  /// for systemd, not YAML.
   private void requireNoVariables(String content) {
     var lines = content.lines().toList();
     for (int i = 0; i < lines.size(); i++) {

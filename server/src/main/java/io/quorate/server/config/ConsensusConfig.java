@@ -56,7 +56,7 @@ public record ConsensusConfig(
     }
   }
 
-  /// See etcd-F10.
+  /// Checks the election timeout against the heartbeat interval and the upper limit (etcd-F10).
   private static void requireElectable(long heartbeat, long election) {
     if (5 * heartbeat > election) {
       throw new UsageException(

@@ -149,7 +149,7 @@ public record Endpoint(String url, String host, int port) {
     return parts.group(1).replaceAll("[\\[\\]]", "");
   }
 
-  /// Whether port 0 is allowed. It is not where other nodes connect.
+  /// Whether a flag may have port 0. That is not allowed in the URLs that other nodes connect to.
   private static boolean mayHaveAnyPort(String flag) {
     return flag.startsWith("listen-") || flag.equals("advertise-client-urls");
   }
@@ -160,7 +160,7 @@ public record Endpoint(String url, String host, int port) {
   public SocketAddress bindAddress() {
     var file = socketFile();
     if (file.isPresent()) {
-      // Each of Netty's transports has a type of its own for this.
+      // Each of Netty's transports has its own type for the address of a Unix socket.
       return Epoll.isAvailable()
           ? new DomainSocketAddress(file.get().toString())
           : UnixDomainSocketAddress.of(file.get());

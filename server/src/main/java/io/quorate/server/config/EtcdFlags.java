@@ -14,7 +14,7 @@ import java.util.stream.Stream;
 /// Most are accepted with a warning, so that configurations written for etcd work. Flags that users
 /// rely on, such as those for discovery, are refused until the feature exists.
 final class EtcdFlags {
-  /// Values that request nothing.
+  /// Values that leave a setting unused.
   private static final Set<String> NOTHING =
       Set.of("", "false", "f", "no", "n", "off", "*", "simple", "0");
 
@@ -27,7 +27,8 @@ final class EtcdFlags {
 
   private static final String DISCOVERY = "discovery; list the nodes in --initial-cluster";
 
-  /// The other keys of that section have no effect without these.
+  /// The keys that turn discovery on. Without them, the other keys of `discovery-config` have no
+  /// effect.
   private static final Set<String> DISCOVERY_KEYS =
       Set.of(
           "discovery-config.token",
@@ -235,14 +236,14 @@ final class EtcdFlags {
     return Optional.ofNullable(NOT_OFFERED.get(name));
   }
 
-  /// The alternative in Quorate, as a clause after a colon.
+  /// What Quorate offers instead of an etcd flag, worded to follow a colon in a warning.
   static Optional<String> instead(String name) {
     return name.equals("snapshot-count")
         ? Optional.of("--snapshot-bytes controls when the store is flushed to disk")
         : Optional.empty();
   }
 
-  /// The name of a flag while it was experimental in etcd.
+  /// Removes the prefix that a flag's name had while the flag was experimental in etcd.
   static String withoutExperimentalPrefix(String name) {
     return name.startsWith(EXPERIMENTAL) ? name.substring(EXPERIMENTAL.length()) : name;
   }

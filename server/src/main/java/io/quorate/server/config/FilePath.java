@@ -8,11 +8,12 @@ import java.util.regex.Pattern;
 public final class FilePath {
   private static final String UNDECODED = "\ufffd";
 
-  /// What a shell would have expanded.
+  /// Matches paths with a `~` or a variable that a shell would have expanded.
   private static final Pattern UNEXPANDED =
       Pattern.compile("(?s)~.*|\\$[A-Za-z_{(].*|(?!\\./).*(\\$\\{|\\$\\(|\\$[A-Z_]+\\b).*");
 
-  /// Marks that a shell would have removed, and the marks of word processors.
+  /// Matches paths that begin with a quotation mark: one that a shell would have removed, or a
+  /// typographic one from a word processor.
   private static final Pattern QUOTED = Pattern.compile("(?s)[\"'\u2018-\u201f\u00ab\u00bb].*");
 
   private static final String URL = "file:";
@@ -52,7 +53,7 @@ public final class FilePath {
     return path;
   }
 
-  /// The same for the value of a flag, which the message names.
+  /// Parses a path that is the value of a flag. An error message names the flag.
   static Path parse(String flag, String text) {
     try {
       return parse(text);

@@ -32,7 +32,7 @@ record FlagType<T>(String placeholder, Notation notation, BiFunction<String, Str
   private static final Set<String> YES = Set.of("true", "t", "yes", "y", "on", "1");
   private static final Set<String> NO = Set.of("false", "f", "no", "n", "off", "0");
 
-  /// Values that programs write for nothing, but that are names of files.
+  /// Words that programs write for a missing value, but that would be taken as file names.
   private static final Set<String> MEANT_AS_NOTHING =
       Set.of("none", "null", "nil", "undefined", "~");
 

@@ -18,10 +18,11 @@ import org.jspecify.annotations.Nullable;
 /// variables (`QUORATE_NAME`, then `ETCD_NAME`; etcd-F1), and a file.
 ///
 /// Unlike in etcd, flags and variables override the file. Unknown flags and keys are errors. An
-/// unknown variable is one too if it is misspelled or about TLS, and else causes a warning.
+/// unknown variable is an error if it is a misspelling or concerns TLS, and otherwise causes a
+/// warning.
 final class Flags {
-  /// Variables with the prefix of flags that are not flags. Variables of the launcher, the other
-  /// commands and etcd's images.
+  /// Variables that have the prefix of flags, but belong to the launcher, the other commands or
+  /// etcd's container images.
   private static final Set<String> NO_FLAGS =
       Set.of(
           "QUORATE_JAVA_OPTS",
@@ -34,13 +35,15 @@ final class Flags {
   private static final String OURS = "QUORATE_";
   private static final String ETCDS = "ETCD_";
 
-  /// Defaults for packages and images, which all other settings override.
+  /// The prefix of the variables with which packages and container images set defaults. All other
+  /// settings override them.
   private static final String DEFAULTS = OURS + "DEFAULT_";
 
   private static final Pattern ABOUT_TLS =
       Pattern.compile("\\b(ca|cacert|cert|crl|m?tls|ssl|auth|allowed)\\b");
 
-  /// Narrower, because scripts for etcdctl often have variables such as `ETCD_CERT`.
+  /// Recognizes the `ETCD_` variables that concern TLS. It is narrower than the pattern for
+  /// Quorate's variables, because scripts for etcdctl often have variables such as `ETCD_CERT`.
   private static final Pattern ABOUT_ETCDS_TLS =
       Pattern.compile("\\b(trusted|crl|client-(cert-)?auth|allowed)\\b");
 

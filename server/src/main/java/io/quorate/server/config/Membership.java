@@ -71,7 +71,8 @@ public record Membership(Members members, long self) {
     return null;
   }
 
-  /// The start of the node reports damage.
+  /// The stored identity, or null if it is missing or damaged. The start of the node reports the
+  /// damage later.
   private static @Nullable Identity identityOrNull(Disk disk) {
     try {
       return Identity.read(disk);
@@ -133,7 +134,8 @@ public record Membership(Members members, long self) {
     }
   }
 
-  /// Null if the file is missing or unreadable: then the flags must name the members.
+  /// The stored members, or null if the file is missing or unreadable. The flags must then name the
+  /// members.
   private static @Nullable Members read(Disk disk) {
     try {
       return isStored(disk) ? decode(content(disk)) : null;
@@ -143,7 +145,7 @@ public record Membership(Members members, long self) {
     }
   }
 
-  /// The other members as this node last knew them, for a look before the start. Empty for a new
+  /// The other members as this node last knew them, for use before the node starts. Empty for a new
   /// node, and if the file is unreadable, which the start reports.
   public static List<Members.Member> storedOthers(ServerConfig config) {
     try (var in = Files.newInputStream(config.dataDir().resolve(FILE))) {

@@ -14,7 +14,8 @@ public final class Misspellings {
   private static final Pattern OF_SERVICE =
       Pattern.compile(".*_(SERVICE_HOST|PORT|SERVICE_PORT_.*|PORT_\\d+_(TCP|UDP|SCTP).*)");
 
-  /// With more edits, the name is more likely one of another program.
+  /// The largest edit distance of a misspelling. A name that differs more is more likely a variable
+  /// of another program.
   private static final int MAX_EDITS = 3;
 
   private static final int LETTERS_PER_EDIT = 5;
@@ -25,7 +26,8 @@ public final class Misspellings {
     return OF_SERVICE.matcher(variable).matches();
   }
 
-  /// Names that begin in lower case are left to scripts.
+  /// Refuses misspelled variables. Names that begin in lower case are ignored, because they belong
+  /// to scripts.
   ///
   /// @param read the variables that have an effect
   /// @param others the variables that are right too, although they have none
@@ -53,7 +55,8 @@ public final class Misspellings {
         });
   }
 
-  /// Scripts have variables such as `ETCD1_NAME`, so only the prefix `QUORATE` is compared loosely.
+  /// Whether a name looks like a misspelling of a known one. A typo in the prefix counts only for
+  /// `QUORATE`, because scripts have variables such as `ETCD1_NAME`.
   private static boolean isNear(String typed, String name) {
     var given = typed.split("_", 2);
     var known = name.split("_", 2);

@@ -45,7 +45,7 @@ public record SaslConfig(
             names,
             superUsers,
             isRequired,
-            // As in ZooKeeper, the requirement wins.
+            // As in ZooKeeper, a failed login always ends the connection if SASL is required.
             flags.get(ServerFlags.ZOOKEEPER_ALLOW_FAILED_SASL) && !isRequired,
             flags.get(ServerFlags.ZOOKEEPER_PASSWORDS_WITH_KEYTAB)));
   }

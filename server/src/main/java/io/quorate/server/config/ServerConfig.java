@@ -60,7 +60,8 @@ public record ServerConfig(
           flags.get(ServerFlags.CLIENT_LOOPS).orElse(loopsFor(cores)));
     }
 
-    /// With up to four cores, the hand-offs between loops cost more than they gain.
+    /// The default number of client loops. It is 0 with up to four cores, because the hand-offs
+    /// between loops then cost more than they gain.
     static int loopsFor(int cores) {
       return cores <= 4 ? 0 : Math.min(cores / 3, 8);
     }
@@ -203,7 +204,7 @@ public record ServerConfig(
     return parse(arguments, environment, 1);
   }
 
-  /// The same for one of several nodes in this process, which share its memory.
+  /// Reads the configuration of one of several nodes in this process, which share its memory.
   public static ServerConfig parse(
       List<String> arguments, Map<String, String> environment, int nodesInProcess) {
     var flags = new Flags(ServerFlags.all());
@@ -275,7 +276,7 @@ public record ServerConfig(
         .anyMatch(endpoint -> !endpoint.isLoopback() && !endpoint.isTls());
   }
 
-  /// Holds the data of the nodes that warm up the JVM.
+  /// The directory for the data of the temporary nodes that warm up the JVM.
   public Path warmUpDir() {
     return dataDir().resolve(WARM_UP_DIRECTORY);
   }

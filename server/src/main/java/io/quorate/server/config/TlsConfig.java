@@ -193,7 +193,8 @@ public record TlsConfig(
     return certificate.map(file -> new KeyFiles(file, key.orElseThrow()));
   }
 
-  /// Without a CA of the operator's choice, anybody could make a certificate that passes a check.
+  /// Requires a trusted CA if any check of certificates is configured. Without a CA of the
+  /// operator's choice, anybody could make a certificate that passes a check.
   ///
   /// @param others prefix of the flags for the certificates of others
   private static void requireTrust(Side side, String others) {

@@ -61,7 +61,8 @@ public record UrlConfig(
     }
   }
 
-  /// Clients drop the path of a URL, so only the address tells the groups apart.
+  /// Requires a separate address for each group. Clients drop the path of a URL, so only the
+  /// address tells the groups apart.
   private static void requireOneGroupEach(List<Endpoint> urls) {
     var groups = new HashMap<SocketAddress, Endpoint>();
     for (var url : urls) {
@@ -87,8 +88,8 @@ public record UrlConfig(
     }
   }
 
-  /// A client that follows the members would reach another group at an advertised URL without a
-  /// listener.
+  /// Requires a listen URL for each group that an advertised URL names. Otherwise a client that
+  /// takes its endpoints from the member list would reach another group at that URL.
   private static void requireSameGroups(
       List<Endpoint> listen, List<Endpoint> advertised, Flags flags) {
     var served = listen.stream().flatMap(url -> url.group().stream()).toList();

@@ -43,7 +43,7 @@ public record ZooKeeperConfig(
   /// @param group `default` if it names none, which stands for the home of each client's user
   /// @param user the user of clients without a certificate
   public record Url(Endpoint endpoint, String group, Optional<String> user) {
-    /// Whether all tenants share it.
+    /// Whether all tenants share this URL, which is so if it names no group.
     public boolean isShared() {
       return group.equals(GroupEntry.DEFAULT);
     }
@@ -137,7 +137,7 @@ public record ZooKeeperConfig(
     return new UsageException("--%s: \"%s\" %s, as in %s".formatted(flag, text, rule, EXAMPLE));
   }
 
-  /// The message leaves out the text, which may be a password.
+  /// Checks the format of a digest. The error message leaves out the text, which may be a password.
   static String digest(String flag, String text) {
     var digest = text.strip();
     if (!digest.isEmpty() && !DIGEST.matcher(digest).matches()) {
@@ -148,7 +148,8 @@ public record ZooKeeperConfig(
     return digest;
   }
 
-  /// The subject in the form of RFC 2253, which identities have.
+  /// Converts a certificate's subject to the form of RFC 2253, which the identities of clients
+  /// have.
   static String subject(String flag, String text) {
     try {
       return new X500Principal(text.strip()).getName();

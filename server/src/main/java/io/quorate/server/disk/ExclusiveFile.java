@@ -27,7 +27,8 @@ public final class ExclusiveFile implements Closeable {
   private final Path path;
   private final FileChannel channel;
 
-  /// False once the name may belong to another command.
+  /// Whether the path still names this file. It is false once another command may have taken the
+  /// path.
   private boolean hasName = true;
 
   private ExclusiveFile(Path path, FileChannel channel) {

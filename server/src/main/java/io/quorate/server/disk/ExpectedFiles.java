@@ -7,8 +7,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 
-/// Files that must keep their names. Writes to an open file succeed after its deletion, so only a
-/// look at the name shows the loss. Any thread may call the methods.
+/// Files that nobody else may delete or move. Writes to an open file succeed after its deletion, so
+/// only a look at the name shows the loss. Any thread may call the methods.
 public final class ExpectedFiles {
   private final Set<Path> files = new HashSet<>();
   private long removals;

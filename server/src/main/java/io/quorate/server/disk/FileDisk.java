@@ -179,7 +179,7 @@ public final class FileDisk implements Disk {
     return total == 0 ? Space.UNLIMITED : new Space(total, free);
   }
 
-  /// Lets [#findLostFile] also check a file that is closed, if it exists now.
+  /// Lets [#findLostFile] also check a file that is not open, provided that it exists at this call.
   public void expect(String name) {
     if (Files.exists(path(name))) {
       expected.add(path(name));

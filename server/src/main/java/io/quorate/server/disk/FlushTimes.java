@@ -2,11 +2,12 @@ package io.quorate.server.disk;
 
 import io.quorate.node.DurationHistogram;
 
-/// Durations of flushes, and of the last ones. Written by the flushing thread and read by the loop.
+/// Histograms of all flush durations, and the average of the latest ones. Written by the flushing
+/// thread and read by the loop.
 public final class FlushTimes {
   private static final int WINDOW = 128;
 
-  /// If flushes take longer on average, they must not run on the loop: nanoseconds.
+  /// The average flush duration, in nanoseconds, from which flushes must not run on the loop.
   private static final long SLOW = 1_000_000;
 
   private final long[] last = new long[WINDOW];
@@ -33,8 +34,8 @@ public final class FlushTimes {
     next = (next + 1) % WINDOW;
   }
 
-  /// Whether the last flushes took less than a millisecond on average. A few may take longer: on a
-  /// busy machine, that is the scheduler, not the disk.
+  /// Whether the last flushes took less than a millisecond on average. A few may take longer,
+  /// because on a busy machine the scheduler causes such outliers, not the disk.
   synchronized boolean areShort() {
     return sum < SLOW * WINDOW;
   }

@@ -25,7 +25,8 @@ public final class ScratchDirectory implements Closeable {
     path = Files.createTempDirectory(parent.toRealPath(), prefix, OwnerOnly.DIRECTORY);
     OWN.add(path);
     lock = DirectoryLock.take(path);
-    // Until this exists, another command could take the directory for an abandoned one.
+    // The content directory is created after the lock is taken, because other commands delete an
+    // unlocked directory that has one.
     Files.createDirectory(content(), OwnerOnly.DIRECTORY);
     try (var others = Files.newDirectoryStream(parent.toRealPath(), prefix + "*")) {
       others.forEach(this::deleteIfAbandoned);

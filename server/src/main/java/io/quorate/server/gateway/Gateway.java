@@ -36,14 +36,16 @@ public final class Gateway implements HttpApi, AutoCloseable {
     turnsAway = condition;
   }
 
-  /// A web page has only this node, so it gets the error.
+  /// Whether a request comes from one of etcd's clients, which can try another node. A web page can
+  /// use only this node, so it gets an error response instead of a closed connection.
   private static boolean isOfEtcdClient(Exchange exchange) {
     return !exchange.path().startsWith(Routes.OWN_PREFIX)
         && !exchange.path().endsWith(ETCD_STATUS)
         && !exchange.request().headers().contains(HttpHeaderNames.ORIGIN);
   }
 
-  /// Filled by the first request, so that the start of a node does not pay for it.
+  /// The routes by path. The first request fills the map, so that the start of a node does not pay
+  /// for it.
   private synchronized Map<String, Route> routes() {
     if (routes.isEmpty()) {
       var served = services.methods();

@@ -27,18 +27,20 @@ final class JsonCall extends ImitatedCall
   private static final String METADATA_PREFIX = "Grpc-Metadata-";
 
   /// The headers that become metadata (etcd-J7). Binary metadata have no use here. Quorate's own
-  /// need no prefix: without its group, a write would go to `default` unnoticed.
+  /// headers need no prefix, because a write whose group header was ignored would go to `default`
+  /// unnoticed.
   private static final Pattern METADATA =
       Pattern.compile("(?i)(?:" + METADATA_PREFIX + "|(?=quorate-))([a-z0-9_.-]+)(?<!-bin)");
 
-  /// Quorate has no such key, so the call is refused like any other with an unknown key.
+  /// Matches binary headers with Quorate's prefix. Quorate has no such key, so the call is refused
+  /// like any other with an unknown key.
   private static final Pattern OWN_BINARY =
       Pattern.compile("(?i)(?:" + METADATA_PREFIX + ")?quorate-[a-z0-9_.-]*(?<=-bin)");
 
   private static final Status TOO_LATE =
       Status.DEADLINE_EXCEEDED.withDescription("context deadline exceeded");
 
-  /// The time that a call keeps after its client has ended its side of the connection. The node
+  /// How long a call may continue after its client has ended its side of the connection. The node
   /// cannot tell such a client from one that has gone.
   private static final int LINGER_SECONDS = 5;
 
@@ -80,7 +82,7 @@ final class JsonCall extends ImitatedCall
       deadline = loop.schedule(() -> onFailure(TOO_LATE), nanos, TimeUnit.NANOSECONDS);
     }
     if (route.streamsResponses()) {
-      // Otherwise an idle watch of a client that has vanished would never end.
+      // Without TCP keepalive, an idle watch of a client that has vanished would never end.
       exchange.channel().config().setOption(ChannelOption.SO_KEEPALIVE, true);
     }
     onProgress();
@@ -148,7 +150,8 @@ final class JsonCall extends ImitatedCall
     return hasHandler() && !isClosed();
   }
 
-  /// A call with a single request starts when that is known to be valid.
+  /// Starts the call and passes it the parsed requests. A call with a single request starts only
+  /// when that request is known to be valid.
   @Override
   public void onProgress() {
     if (!isClosed() && !hasHandler() && (route.streamsRequests() || requests.hasNext())) {
@@ -243,7 +246,8 @@ final class JsonCall extends ImitatedCall
 
   @Override
   public Attributes getAttributes() {
-    // A browser shows its certificate for any page, but sends Origin with each POST and WebSocket.
+    // A client certificate names no user if the request comes from a web page, because a browser
+    // presents its certificate for any page. Browsers send Origin with each POST and WebSocket.
     boolean isFromPage = exchange.request().headers().contains(HttpHeaderNames.ORIGIN);
     return CallOrigin.on(exchange.channel(), certificatesNameUsers && !isFromPage);
   }

@@ -27,7 +27,8 @@ import org.jspecify.annotations.Nullable;
 /// It relies on two properties of the node's responses: a single field occurs once, and the
 /// elements of a repeated field follow each other.
 final class JsonPrinter {
-  /// Clients of etcd that map JSON to classes may refuse a field that they do not know.
+  /// Quorate's own fields of the response header. They are left out, because clients of etcd that
+  /// map JSON to classes may refuse a field that they do not know.
   private static final List<FieldDescriptor> OMITTED =
       Stream.of("disks", "replica_urls", "former_cluster_id", "local_reads_millis")
           .map(ResponseHeader.getDescriptor()::findFieldByName)

@@ -22,7 +22,7 @@ final class JsonRequests {
   /// Reading continues up to this many bytes of later requests, to notice a client that has gone.
   private static final int READ_AHEAD = 32 << 10;
 
-  /// The call.
+  /// The call that takes the requests.
   interface Receiver {
     /// [#hasNext] or [#isExhausted] may have become true.
     void onProgress();
@@ -45,7 +45,7 @@ final class JsonRequests {
   private int frameBytes;
   private boolean hasBodyEnded;
 
-  /// Whether further bytes of the body are discarded.
+  /// Whether all requests have been found, so that further bytes of the body are discarded.
   private boolean hasAll;
 
   private boolean isClosed;
@@ -82,7 +82,8 @@ final class JsonRequests {
     receiver.onProgress();
   }
 
-  /// A single request waits for the end of the body, so that a cut body has no effect.
+  /// Whether a parsed request is ready. The only request of a call waits for the end of the body,
+  /// so that a truncated body has no effect.
   boolean hasNext() {
     return parsed != null
         && !memory.isRefused()

@@ -25,10 +25,10 @@ import org.slf4j.LoggerFactory;
 final class JsonResponses {
   private static final Logger LOG = LoggerFactory.getLogger(JsonResponses.class);
 
-  /// Bounds the time of one task on the loop.
+  /// The size of one printed part. It bounds the time of one task on the loop.
   private static final int PART_BYTES = 256 << 10;
 
-  /// The call.
+  /// The call that sends the responses.
   interface Sender {
     /// [#unwrittenBytes] has fallen.
     void onWritten();
@@ -65,7 +65,8 @@ final class JsonResponses {
     this.sender = sender;
   }
 
-  /// A single response waits for [#finish], because its metadata come with the status.
+  /// Queues a response. The only response of a call is not written before [#finish], because its
+  /// metadata come with the status.
   void add(Bytes response) {
     if (!isOver) {
       waiting.add(response);

@@ -34,8 +34,9 @@ record Route(MethodDescriptor<?, ?> method, ServerMethodDefinition<InputStream, 
     return WAITING.contains(method);
   }
 
-  /// The first call loads protobuf's descriptors, which is too slow for the loop. The parser's
-  /// thread makes it, because a request precedes every response.
+  /// The method's protobuf descriptor. The first call loads protobuf's descriptors, which is too
+  /// slow for the loop. That call always happens on the parser's thread, because a request precedes
+  /// every response.
   Descriptors.MethodDescriptor schema() {
     var supplier = Objects.requireNonNull(method.getSchemaDescriptor());
     return ((ProtoMethodDescriptorSupplier) supplier).getMethodDescriptor();

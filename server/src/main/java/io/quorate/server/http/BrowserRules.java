@@ -89,9 +89,10 @@ public final class BrowserRules {
     return own.equals(origin(origin)) ? null : FOREIGN_ORIGIN;
   }
 
-  /// A GET to the page's own host has no origin. But browsers add `Accept-Language`, which a page
-  /// cannot remove. Node.js adds it too, together with `Sec-Fetch-Mode`. A page cannot set that
-  /// header, and browsers send it only with TLS or to loopback.
+  /// Whether a request without TLS comes from a browser. A GET to the page's own host has no
+  /// `Origin`. But browsers add `Accept-Language`, which a page cannot remove. Node.js adds it too,
+  /// together with `Sec-Fetch-Mode`. A page cannot set that header, and browsers send it only with
+  /// TLS or to loopback.
   private static boolean isPlainGetOfBrowser(HttpHeaders request) {
     return request.contains(HttpHeaderNames.ACCEPT_LANGUAGE) && !request.contains("Sec-Fetch-Mode");
   }

@@ -83,7 +83,7 @@ final class ConsoleFiles {
     return new File(name, () -> WebLibraries.resource(RESOURCES + name));
   }
 
-  /// It is read at its first request.
+  /// A file of the console. It is read when it is first requested.
   private static final class File implements HttpPages.Page {
     private final String type;
     private final Supplier<String> source;

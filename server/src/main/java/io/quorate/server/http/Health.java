@@ -15,7 +15,7 @@ public interface Health {
 
   boolean isLearner();
 
-  /// Whether the node lacks a vote that its role gives it, for example while it joins.
+  /// Whether the node should vote in a group but does not, for example while it joins.
   boolean lacksVotes();
 
   /// The active alarms, by their names in etcd.

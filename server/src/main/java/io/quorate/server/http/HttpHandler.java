@@ -46,14 +46,14 @@ import org.slf4j.LoggerFactory;
 /// written. So responses keep the order of the requests (RFC 9112, section 9.3.2), and a client
 /// that does not read costs at most one response.
 public final class HttpHandler extends ChannelDuplexHandler {
-  /// Gives the account of a connection, on the node loop.
+  /// The attribute that supplies a connection's account. The supplier is called on the node loop.
   public static final AttributeKey<Supplier<Client>> CLIENT =
       AttributeKey.valueOf("quorate-client");
 
   private static final int HEADER_BYTES = 64 << 10;
   private static final int IDLE_SECONDS = 60;
 
-  /// Reading pauses when later requests take this much.
+  /// Reading pauses when the pipelined requests that wait take this many bytes.
   private static final int READ_AHEAD_BYTES = 32 << 10;
 
   /// The memory of a part or a header, without its text.
@@ -302,7 +302,7 @@ public final class HttpHandler extends ChannelDuplexHandler {
     }
   }
 
-  /// Used on the node loop.
+  /// Sends a page as the response of an exchange. Used on the node loop.
   private record PageReader(PlainExchange exchange, Executor node) implements HttpPages.Reader {
     @Override
     public void answer(HttpPages.Answer answer) {
@@ -382,7 +382,8 @@ public final class HttpHandler extends ChannelDuplexHandler {
     }
   }
 
-  /// A client such as `nc` ends its side, and then reads the responses to its whole requests.
+  /// Handles the end of the client's input. A client such as `nc` closes its sending side, and then
+  /// still reads the responses to its complete requests.
   private void onEndOfInput(ChannelHandlerContext context) {
     if (exchange == null || !hasWholeRequest || isUpgraded) {
       context.close();
@@ -394,7 +395,8 @@ public final class HttpHandler extends ChannelDuplexHandler {
     listener.onEndOfInput();
   }
 
-  /// When gRPC shuts down, it closes all connections of its port. This one first ends its response.
+  /// Delays a close during a stop. When gRPC shuts down, it closes all connections of its port, but
+  /// this connection must first finish its response.
   @Override
   public void close(ChannelHandlerContext context, ChannelPromise promise) {
     if (isStopping) {

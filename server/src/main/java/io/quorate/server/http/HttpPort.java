@@ -40,7 +40,7 @@ public final class HttpPort {
                 });
   }
 
-  /// Off the loop.
+  /// Binds the addresses. Must not be called on the loop.
   ///
   /// @throws IOException if an address is not available
   public void listen(List<? extends SocketAddress> addresses) throws IOException {

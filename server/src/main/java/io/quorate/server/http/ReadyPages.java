@@ -45,7 +45,8 @@ final class ReadyPages {
     ready.put("non_learner", result -> result.onResult(whyNoVoter(health)));
   }
 
-  /// A rollout must not stop the next node before a new one has all its votes.
+  /// The reason why this node is not a full voter, or null. A rollout must not stop the next node
+  /// before a new one votes in all its groups.
   private static @Nullable String whyNoVoter(Health health) {
     if (health.lacksVotes()) {
       return "this node does not vote in all groups";
@@ -115,7 +116,8 @@ final class ReadyPages {
     }
     var next = selected.next();
     if (next.getKey().equals(ROLLOUT) && results.stream().anyMatch(each -> each.error != null)) {
-      // A pass of this check is final, and means nothing while the node has no quorum.
+      // Skips the rollout check after a failure. Once that check has passed it always passes, and a
+      // pass means nothing while the node has no quorum.
       runNext(selected, results, reader, done);
       return;
     }

@@ -42,7 +42,7 @@ final class WebSocketExchange extends SimpleChannelInboundHandler<WebSocketFrame
   private static final String KEY_SUFFIX = "258EAFA5-E914-47DA-95CA-C5AB0DC85B11";
   private static final String BEARER = "Bearer";
 
-  /// How long the client has to confirm the end.
+  /// How long the client has to confirm the closing of the WebSocket.
   private static final long CLOSE_MILLIS = 500;
 
   /// The context of the HTTP handler, which stays in the pipeline behind this one.
@@ -95,8 +95,9 @@ final class WebSocketExchange extends SimpleChannelInboundHandler<WebSocketFrame
     pipeline.addBefore(context.name(), null, new WebSocket13FrameEncoder(false));
     pipeline.addBefore(context.name(), null, new Decoder(api.maxFrameBytes()));
     pipeline.addBefore(context.name(), null, this);
-    // The start may already answer, so the encoder goes before it. The decoder goes after it,
-    // because it hands the frames that it has buffered to the listener.
+    // The HTTP encoder is removed before the API starts, because the API may answer at once. The
+    // HTTP decoder is removed afterwards, because it hands the frames that it has buffered to the
+    // listener.
     var codec = pipeline.get(HttpServerCodec.class);
     codec.removeOutboundHandler();
     listener = api.start(this);

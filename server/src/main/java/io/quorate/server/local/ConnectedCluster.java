@@ -127,7 +127,7 @@ public abstract class ConnectedCluster extends ProcessCluster {
     Thread.sleep(POLL_MILLIS);
   }
 
-  /// The message has the last line of each node's log.
+  /// An exception whose message includes the last line of each node's log.
   private IOException failure(String what) {
     var text = new StringBuilder("the %s cluster failed: %s".formatted(name, what));
     for (var host : hosts()) {

@@ -27,7 +27,7 @@ public final class ActivityRecorder {
       new RequestHistory(
           new RequestHistory.Reading(started, RpcCounters.newTimes(), RpcCounters.newTimes()));
 
-  /// Written in the background.
+  /// The latest measurement of memory and disk. The background worker writes it.
   private volatile NodeActivity resources = NodeActivity.getDefaultInstance();
 
   private boolean isMeasuring;

@@ -14,7 +14,7 @@ final class AllLocks {
     groups.add(group);
   }
 
-  /// The group is deleted.
+  /// Removes a group that was deleted.
   void remove(LockCounts group) {
     if (groups.remove(group)) {
       lostInDeleted += group.lost();

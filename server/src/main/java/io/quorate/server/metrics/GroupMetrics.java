@@ -18,9 +18,10 @@ import java.util.function.ToDoubleFunction;
 import java.util.function.ToLongFunction;
 
 /// The metrics with a series for each group. They name groups and users, so only the listeners of
-/// `--listen-metrics-urls` serve them, which no owner needs to reach.
+/// `--listen-metrics-urls` serve them. The owner of a group does not need access to those.
 public final class GroupMetrics {
-  /// The oldest groups get series of their own. So a group keeps its series while it exists.
+  /// The number of groups that get series of their own. The oldest groups are chosen, so that a
+  /// group keeps its series while it exists.
   static final int MAX_GROUPS = 250;
 
   /// The label of the sums of all further groups. No group has this name.
@@ -102,7 +103,8 @@ public final class GroupMetrics {
         values -> forTraffic(value, Long::sum, (sum, labels) -> values.add((double) sum, labels)));
   }
 
-  /// A node also has clients of groups of which it has no replica.
+  /// Reports a traffic value for each group in the directory, because a node also has clients of
+  /// groups of which it has no replica.
   private <T> void forTraffic(
       Function<Traffic.Totals, T> value, BinaryOperator<T> plus, BiConsumer<T, String[]> series) {
     groups.ifPresent(served -> {
@@ -150,7 +152,7 @@ public final class GroupMetrics {
                 tree -> (double) value.applyAsLong(tree)));
   }
 
-  /// Dashboards divide by a quota.
+  /// A quota as a metric. No limit is shown as infinity, because dashboards divide by the quota.
   static double quota(long bytes) {
     return bytes < 0 ? Double.POSITIVE_INFINITY : (double) bytes;
   }
@@ -177,7 +179,7 @@ public final class GroupMetrics {
     });
   }
 
-  /// In the Prometheus format. Called on the node's loop.
+  /// The metrics in the Prometheus format. Called on the node's loop.
   public String text() {
     return metrics.text();
   }

@@ -146,7 +146,8 @@ final class LockCounts implements WriteObserver {
 
   private void apply(Changes changes) {
     if (changes.isExpiry) {
-      // Before any removal: a lease may have both the holder's key and the next one.
+      // Counts the lost locks before any key is removed, because one lease may have both the
+      // holder's key and the next waiter's key.
       lost += changes.deleted.stream().filter(this::isHolder).count();
     }
     changes.deleted.forEach(this::remove);
@@ -219,7 +220,7 @@ final class LockCounts implements WriteObserver {
       return keys.size() - keys.values().stream().takeWhile(created -> created <= last).count();
     }
 
-    /// Keys of this kind with a later create revision have to wait.
+    /// The highest create revision with which a key of this kind holds the lock. Later keys wait.
     private long lastHolder(boolean isShared) {
       return isShared ? first(exclusive) : Math.min(first(exclusive), first(shared));
     }

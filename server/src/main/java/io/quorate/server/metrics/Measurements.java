@@ -31,7 +31,7 @@ public final class Measurements {
     }
   }
 
-  /// The node has sent heartbeats late while it was the leader.
+  /// Counts that the node has sent heartbeats late while it was the leader.
   public void onLateHeartbeats() {
     lateHeartbeats++;
   }

@@ -80,7 +80,8 @@ public final class ProcessFacts {
 
   /// The maximum number of open file descriptors (`ulimit -n`), or 0 if unknown.
   public static long maxOpenFiles() {
-    // The start of a node needs it. Loading the management classes for it would take 20 ms.
+    // The limit is read from /proc, because the start of a node needs it, and loading the
+    // management classes would take 20 ms.
     double limit = limit("Max open files");
     if (limit > 0) {
       return (long) limit;
@@ -98,7 +99,8 @@ public final class ProcessFacts {
         .orElse(0);
   }
 
-  /// As in Prometheus's own clients, 2^64 stands for "unlimited".
+  /// Reads a soft limit of the process. As in Prometheus's own clients, 2^64 stands for
+  /// "unlimited".
   private static double limit(String name) {
     return lines(LIMITS)
         .filter(line -> line.startsWith(name))

@@ -222,7 +222,7 @@ final class StoreMetrics {
             });
   }
 
-  /// Totals. [GroupMetrics] has the series of single groups.
+  /// Adds the totals over all groups. [GroupMetrics] has the series of single groups.
   private void groups() {
     metrics
         .gauge("quorate_groups", "Number of groups.", () -> ofGroups(GroupRegistry::count))

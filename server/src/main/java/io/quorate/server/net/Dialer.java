@@ -42,7 +42,8 @@ final class Dialer {
   private static final Logger LOG = LoggerFactory.getLogger(Dialer.class);
   private static final long FIRST_DELAY_MILLIS = 5;
 
-  /// A wait takes up to twice the delay. An empty founder must get a hello while it listens.
+  /// The longest delay between attempts; the actual wait takes up to twice as long. It is short,
+  /// because a founding member without data listens for hellos only for a limited time.
   private static final long LAST_DELAY_MILLIS = 500;
 
   /// A new link begins with a shorter interval between its pings, because the first answers of a
@@ -73,11 +74,12 @@ final class Dialer {
 
   private int addressCount = 1;
 
-  /// Whether that address is not from DNS. It may be a proxy's, so a failure there tells nothing.
+  /// Whether the address being tried is the source of an incoming link, and not from DNS. It may be
+  /// a proxy's, so a failure there says nothing about the node.
   private boolean isGuess;
 
-  /// Whether an address of the present URL has refused. Others may have no route, which tells
-  /// nothing.
+  /// Whether an address of the present URL has refused the connection. Its other addresses may be
+  /// unreachable, which says nothing about the node.
   private boolean isRefused;
 
   /// The addresses at which the last connection has timed out.
@@ -197,7 +199,8 @@ final class Dialer {
     dialNext();
   }
 
-  /// The line is no warning, because each restart of the other node causes it.
+  /// Counts a failed attempt, and logs repeated failures. That is no warning, because each restart
+  /// of the other node causes it.
   private void onFailure(String why) {
     lastFailure = why;
     if (++failures == Setbacks.NOTABLE_FAILURES) {
@@ -254,7 +257,7 @@ final class Dialer {
     next = network.loop().schedule(this::dial, wait, TimeUnit.MILLISECONDS);
   }
 
-  /// The other node is alive: starts a waiting attempt at once.
+  /// Starts the pending attempt at once. Called when the other node is known to be alive.
   void dialNow() {
     if (next != null && next.cancel(false)) {
       delay = FIRST_DELAY_MILLIS;
@@ -282,8 +285,9 @@ final class Dialer {
 
     private long pingNanos = FIRST_PING_NANOS;
 
-    /// Whether that ping ends a sample of the round trip. The additional pings of a late link are
-    /// no samples of their own, or the lag would soon count as distance.
+    /// Whether the unanswered ping is a regular one, which ends a sample of the round trip. The
+    /// additional pings on a lagging link are no samples of their own, because the lag would then
+    /// soon count as distance.
     private boolean isRegular;
 
     /// The shortest ping since the last regular one.

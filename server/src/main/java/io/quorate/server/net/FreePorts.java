@@ -57,7 +57,8 @@ public final class FreePorts {
             .formatted(FIRST, FIRST + BLOCKS * BLOCK_SIZE - 1));
   }
 
-  /// The search begins at a random block, because nodes of an ended process may still want theirs.
+  /// Claims another block of ports. The search begins at a random block, because the nodes that an
+  /// ended process has started may still need the ports of its blocks.
   private boolean claimBlock() throws IOException {
     int start = ThreadLocalRandom.current().nextInt(BLOCKS);
     for (int tried = 0; tried < BLOCKS && claims.size() < MAX_CLAIMS; tried++) {

@@ -18,6 +18,7 @@ public interface LinkGuard {
     return false;
   }
 
-  /// The answer to a hello that the sender has no right to; empty if the node may see the hello.
+  /// Checks the sender of a hello. Returns the answer that refuses it, or empty if the hello may be
+  /// passed to the node.
   Optional<Bytes> refusal(Channel link, Bytes hello);
 }

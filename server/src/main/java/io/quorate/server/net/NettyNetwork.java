@@ -96,8 +96,8 @@ public final class NettyNetwork implements Network {
     return listening.stream().map(Channel::localAddress).toList();
   }
 
-  /// If a node has an https URL, its http URLs are not tried. Otherwise, blocking the handshake
-  /// would be enough to get a link in plaintext.
+  /// Sets the URLs of the link to a node. If the node has an https URL, its http URLs are not
+  /// tried. Otherwise, blocking the handshake would be enough to get a link in plaintext.
   ///
   /// If all nodes were restarted with TLS at once, the directory still has their http URLs. So a
   /// node that accepts only TLS first tries such a URL with https.
@@ -212,8 +212,8 @@ public final class NettyNetwork implements Network {
   /// Configures a new link, incoming or outgoing.
   void prepare(Channel channel) {
     if (channel.config() instanceof EpollSocketChannelConfig config) {
-      // Otherwise the kernel retransmits to a dead machine for 15 minutes, and the receiving side
-      // never notices.
+      // Without these timeouts, the kernel retransmits to a dead machine for 15 minutes, and the
+      // receiving side never notices.
       int probe = Math.max(1, patience.silence / 2_000);
       config
           .setTcpUserTimeout(patience.silence)

@@ -11,7 +11,7 @@ import java.util.ArrayDeque;
 final class RoundTrip {
   private static final int SAMPLES = 16;
 
-  /// A link that has carried more since the ping before is busy.
+  /// A link counts as busy if it has carried this many bytes since the previous ping.
   private static final long IDLE_BYTES = 64 << 10;
 
   private final ArrayDeque<Long> samples = new ArrayDeque<>();

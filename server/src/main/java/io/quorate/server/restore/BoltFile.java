@@ -38,7 +38,8 @@ final class BoltFile {
   private static final int MAX_DEPTH = 32;
   private static final int MAX_KEY = 1 << 15;
 
-  /// Three times the largest request that etcd recommends. It fits the heap of a command.
+  /// The limit for a value: three times the largest request that etcd recommends. Such a value fits
+  /// into the heap of the `quorate` command.
   private static final int MAX_VALUE = 32 << 20;
 
   /// What [#walked] reaches at the end of a bucket.

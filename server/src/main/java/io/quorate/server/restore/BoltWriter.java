@@ -26,7 +26,8 @@ final class BoltWriter {
   private static final int META_TYPE = 4;
   private static final int META_PAGES = 2;
 
-  /// Makes bbolt find the free pages by a walk, as in etcd's own files.
+  /// Says that the file has no list of free pages. bbolt then finds them by walking the trees, as
+  /// in etcd's own files.
   private static final long NO_FREELIST = -1;
 
   /// A leaf takes further pages until it wastes at most this much, or has [#LARGE_LEAF] bytes.
@@ -35,7 +36,8 @@ final class BoltWriter {
 
   private static final int LARGE_LEAF = 8 * PAGE;
 
-  /// bbolt panics when it rebalances the only child of a branch.
+  /// The minimum number of children of a branch, because bbolt panics when it rebalances an only
+  /// child.
   private static final int MIN_CHILDREN = 2;
 
   /// An element of a leaf, which has a value, or of a branch, which has a child.

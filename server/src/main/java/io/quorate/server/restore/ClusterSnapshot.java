@@ -21,8 +21,8 @@ import java.util.Set;
 /// The data with which a cluster begins: one snapshot file for its group `default`, or a directory
 /// with the snapshot `NAME.db` of each group.
 ///
-/// The directory also has a list of the groups. It gets its final name last, so without it the
-/// directory is incomplete. Each line has the SHA-256 of a snapshot and the name of its group,
+/// The directory also has a list of the groups. The list gets its final name last, so a directory
+/// without it is incomplete. Each line has the SHA-256 of a snapshot and the name of its group,
 /// because a snapshot does not contain that name.
 ///
 /// @param skipHashCheck whether a file of etcd may have a wrong SHA-256, or none
@@ -52,7 +52,8 @@ public record ClusterSnapshot(Path path, boolean skipHashCheck, Progress progres
     return directory.resolve(group + SNAPSHOT);
   }
 
-  /// The suffix has a bit for each capital letter. No group has a tilde in its name.
+  /// The file of a group, with a suffix that has a bit for each capital letter of the name. It
+  /// cannot collide with another group's file, because no group has a tilde in its name.
   private static Path suffixedFile(Path directory, String group) {
     long capitals = 0;
     for (int i = 0; i < group.length(); i++) {

@@ -82,8 +82,8 @@ public final class EtcdExport {
         file.size(), HexFormat.of().formatHex(checksum.toArray()), users.isEnabled(), omitted);
   }
 
-  /// etcd knows no gaps, so it gets a compaction up to the end of the gap, which it runs at its
-  /// start.
+  /// Writes the current and the compacted revision. etcd does not support a gap in the revisions,
+  /// so the file schedules a compaction up to the end of the gap, which etcd runs at its start.
   private void putRevisions(Meta.Revisions revisions) throws IOException {
     if (revisions.newest() > lastRevision) {
       // etcd and etcdutl take the revision from the last record.

@@ -138,7 +138,7 @@ public final class EtcdSnapshot {
     return revision;
   }
 
-  /// The lease gets its full TTL, as after an election.
+  /// Reads a lease. It gets its full TTL again, as after an election.
   private static void lease(Bytes key, Bytes value, StoreImport.Sink sink)
       throws MalformedException {
     long id = 0;
@@ -208,7 +208,8 @@ public final class EtcdSnapshot {
       changes++;
     }
 
-    /// Each revision after the compacted one has changes, whose positions count from 0.
+    /// Checks that no change is missing. Each revision after the compacted one must have changes,
+    /// whose positions count from 0.
     private void requireNoGap(long mod, long position) throws MalformedException {
       boolean isNext =
           mod == last

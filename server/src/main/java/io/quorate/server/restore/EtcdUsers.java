@@ -49,7 +49,8 @@ final class EtcdUsers {
     return new StoreImport.Users(found.isEnabled, found.revision, found.users, found.roles);
   }
 
-  /// Damage here must not turn authentication off unnoticed.
+  /// Reads a setting for authentication. It is validated strictly, because damage must not turn
+  /// authentication off unnoticed.
   private void setting(Bytes key, Bytes value) throws MalformedException {
     var name = key.toUtf8();
     if (name.equals(ENABLED) && value.length() == 1 && (value.at(0) & ~1) == 0) {

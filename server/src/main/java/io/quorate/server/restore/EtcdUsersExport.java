@@ -48,7 +48,8 @@ final class EtcdUsersExport {
     }
   }
 
-  /// etcd finds a user's role by a binary search in the order of UTF-8.
+  /// Encodes a user. The roles are sorted by their UTF-8, because etcd finds them by a binary
+  /// search in that order.
   private static MessageLite user(User user) {
     var hash = user.password();
     return io.quorate.api.auth.User.newBuilder()

@@ -44,8 +44,8 @@ import org.slf4j.LoggerFactory;
 
 /// `--force-new-cluster`: restores a new cluster of one node from the node's own data.
 ///
-/// The old data stay as they are until the new ones are complete. One rename then decides for the
-/// new data, and each later start continues to put them in place.
+/// The old data stay as they are until the new ones are complete. One rename then commits the
+/// switch. If moving the new data into place is interrupted, the next start continues it.
 public final class ForcedCluster {
   private static final Logger LOG = LoggerFactory.getLogger(ForcedCluster.class);
 
@@ -55,10 +55,10 @@ public final class ForcedCluster {
   /// The subdirectory with the complete new data that are not in place yet.
   static final String COMPLETE = "forcing.done";
 
-  /// This file says that the cluster began with the flag.
+  /// The marker file that says that `--force-new-cluster` created this cluster.
   private static final String FORCED = "forced";
 
-  /// This file says that every start since then had the flag.
+  /// The marker file that says that the flag was applied, and that every start since then had it.
   private static final String SPENT = "forced.flag";
 
   /// The file with the ids that a node got when it joined the old cluster.
@@ -153,7 +153,8 @@ public final class ForcedCluster {
     }
   }
 
-  /// The identity comes first, so that no version takes the rest of the old data for its own.
+  /// The new files in the order in which they are moved. The identity comes first, so that no
+  /// version of Quorate can start with the old identity on the rest of the old data.
   static List<String> toMove(Path complete) throws IOException {
     if (Files.notExists(complete)) {
       return List.of();
@@ -217,7 +218,8 @@ public final class ForcedCluster {
     }
   }
 
-  /// The ids are random, because ids from the flags could be the ids of the old cluster.
+  /// The members of the new cluster, which is this node alone. The ids are random, because ids
+  /// derived from the flags could equal those of the old cluster.
   private Members newMembers(FileDisk disk, Identity old) {
     var stored = Membership.of(config, disk).members().nodes().get(old.node());
     var urls =
@@ -250,7 +252,7 @@ public final class ForcedCluster {
       Membership.keep(disk, members);
       Retirement.remember(disk, survivor.otherNodes());
     }
-    // Also without groups, so that it replaces the old directory.
+    // The directory is created even if there are no groups, so that it replaces the old one.
     Files.createDirectories(next.resolve(GroupStores.GROUPS), OwnerOnly.DIRECTORY);
     Files.createFile(next.resolve(FORCED), OwnerOnly.FILE);
     Files.createFile(next.resolve(SPENT), OwnerOnly.FILE);

@@ -85,9 +85,9 @@ public record GroupStores(
     return restored;
   }
 
-  /// The nodes of the next group. They are spread over its zones, and take turns in the order of
-  /// their ids, so all nodes choose the same. Other zones count only if the group admits them, or
-  /// if no node is known to be in its zones.
+  /// Chooses the nodes for the next group. They are spread over its zones, and take turns in the
+  /// order of their ids, so all nodes choose the same. Other zones count only if the group admits
+  /// them, or if no node is known to be in its zones.
   ///
   /// @param replicas 0 for all nodes
   private Members next(int replicas, Zoning zoning, Deque<Members.Member> turns) {
@@ -124,8 +124,9 @@ public record GroupStores(
     return reader.finish(trailer, bump, GroupDirectory.EMPTY);
   }
 
-  /// The directory of groups has the origin of each group. It depends on whether the group is the
-  /// log of a machine, which only a store can tell.
+  /// Restores a group that this node does not host, only to compute its origin, which the directory
+  /// of groups needs. The origin depends on whether the group is the log of a state machine, and
+  /// only a store can tell that.
   private Restored restoreAndDiscard(GroupEntry entry, Source source, Path scratch)
       throws IOException, MalformedException {
     try (var engines = new RocksEngines(scratch)) {

@@ -1,6 +1,6 @@
 package io.quorate.server.restore;
 
-/// Hears how far the work on a snapshot file is. It is called often.
+/// Receives the progress of the work on a snapshot file. It is called often.
 public interface Progress {
   Progress NONE = (_, _, _) -> {};
 

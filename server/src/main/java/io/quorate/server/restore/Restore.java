@@ -120,7 +120,8 @@ public record Restore(ServerConfig config, OptionalLong bump, boolean needsCerti
       boolean whole = false;
       try {
         Directories.delete(config.warmUpDir()); // of a warm-up that was killed
-        // This process has the lock, so only a restore that was killed can have left it.
+        // This process has the lock, so an existing subdirectory is left from a restore that was
+        // killed.
         Directories.delete(building);
         var restored = filling.fill(building);
         Ownership.copy(place, building);
@@ -137,8 +138,8 @@ public record Restore(ServerConfig config, OptionalLong bump, boolean needsCerti
     }
   }
 
-  /// The journal moves first: a node treats a journal without an identity as damaged, and does not
-  /// start.
+  /// Moves the finished files into the data directory. The journal moves first, because a node
+  /// treats a journal without an identity as damaged, and so never starts with partial data.
   private static void moveUp(Path building, Path place) throws IOException {
     var names = new ArrayList<>(List.of(JOURNAL, GroupStores.STORE, Membership.FILE, RESTORED));
     Stream.of(GroupStores.GROUPS, NEEDS_CERTIFICATES)

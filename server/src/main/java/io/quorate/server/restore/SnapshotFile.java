@@ -61,7 +61,7 @@ public final class SnapshotFile {
       requireRoom(summary.head(), bump);
     }
 
-    /// The same with the cluster and the revisions after a restore.
+    /// A copy of this status with the cluster id and the revisions after a restore.
     Status restoredIn(long cluster, Meta.Revisions revisions) {
       var head = new SnapshotFormat.Head(cluster, revisions.newest(), revisions.compacted());
       var restored =

@@ -47,8 +47,9 @@ public final class SnapshotUsers implements StoreImport.Sink {
     return !hasReachedKeys;
   }
 
-  /// The users for an etcd that takes the place of a group, from a snapshot of `default`. The file
-  /// of a home may go to its tenant, so it has no passwords of the cluster's administrators.
+  /// The users for an etcd that takes the place of a group, from a snapshot of `default`. If the
+  /// group is a tenant's home, the cluster's administrators are left out, because the tenant may
+  /// get the file and must not see their passwords.
   public StoreImport.Users ofGroup(String name) throws MalformedException {
     int group = export.numberOf(name);
     var all = export.users();
@@ -84,9 +85,9 @@ public final class SnapshotUsers implements StoreImport.Sink {
     return withTenant(new StoreImport.Users(true, 1, List.of(), List.of()), tenant);
   }
 
-  /// The tenant's users and roles get their short names, unless those are taken. The owner becomes
-  /// an administrator. Authentication needs an administrator `root`, which is added without a
-  /// password if the tenant has none.
+  /// Adds a tenant's users and roles to the others. They get their short names, unless those are
+  /// taken. The owner becomes an administrator. Authentication needs an administrator `root`, which
+  /// is added without a password if the tenant has none.
   private static StoreImport.Users withTenant(StoreImport.Users others, TenantUsers tenant) {
     var roles = new TreeMap<String, Role>();
     others.roles().forEach(role -> roles.put(role.name(), role));

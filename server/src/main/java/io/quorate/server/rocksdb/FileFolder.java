@@ -30,10 +30,12 @@ import java.util.concurrent.ConcurrentHashMap;
 /// They are read by `pread`, not through a mapping. So a read error is an exception instead of a
 /// signal, and the cached pages do not count as memory of the process.
 final class FileFolder implements Folder, AutoCloseable {
-  /// The JDK copies through a direct buffer, and keeps the largest one of each thread.
+  /// The most bytes per read or write, because the JDK copies through a direct buffer, and keeps
+  /// the largest one of each thread.
   private static final int STEP = 256 << 10;
 
-  /// Takes an extent in one read, in place of the JDK's buffer. A larger extent takes two reads.
+  /// A direct buffer that replaces the JDK's own, so that an extent takes one read. An extent that
+  /// is larger than the buffer takes two reads.
   private static final ThreadLocal<ByteBuffer> BUFFER =
       ThreadLocal.withInitial(() -> ByteBuffer.allocateDirect(32 << 10));
 

@@ -15,7 +15,8 @@ import org.rocksdb.LiveFileMetaData;
 /// RocksDB keeps the first and the last key of each file outside its cache, in several copies. No
 /// option changes that. So keys of 1 MB would take as much memory as disk space.
 final class LongKeys {
-  /// Shorter keys take about 1 % of their files' size in this way.
+  /// The length above which a key counts as long. For shorter keys, RocksDB's copies take about 1 %
+  /// of the size of their files.
   static final int MIN_BYTES = 32 << 10;
 
   /// A flush writes at least about this much for each first or last key.
@@ -36,7 +37,8 @@ final class LongKeys {
         .sum();
   }
 
-  /// Adds what a batch will probably contribute, because a measurement is up to a second away.
+  /// Adds an estimate for the long keys of a batch, because the next measurement is up to a second
+  /// away.
   void onWrite(Batch batch) {
     for (var change : batch.changes()) {
       long length = change.key().length();

@@ -18,15 +18,17 @@ import java.util.function.LongSupplier;
 /// reads wait for the disk, other threads join in, because a disk serves several requests in about
 /// the time of one.
 final class ParallelReads {
-  /// For all stores of the process. Its threads end when they are idle.
+  /// The instance for all stores of the process. Its threads end when they are idle.
   static final ParallelReads SHARED = new ParallelReads(System::nanoTime);
 
   private static final int THREADS = 7;
 
-  /// A read from the cache takes a few microseconds, and less than a nanosecond for each byte.
+  /// A read counts as slow if it takes this long, plus a nanosecond for each byte. A read from the
+  /// page cache takes a few microseconds, and less than a nanosecond for each byte.
   private static final long SLOW_NANOS = 40_000;
 
-  /// One slow read may also mean that the thread has lost its core.
+  /// The number of slow reads after which other threads join in. A single one may only mean that
+  /// the thread was descheduled.
   private static final int SLOW_READS = 2;
 
   private final LongSupplier clock;

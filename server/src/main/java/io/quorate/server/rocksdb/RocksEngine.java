@@ -64,20 +64,21 @@ final class RocksEngine implements Engine {
   /// A block has at most about this many entries.
   private static final int BLOCK_ENTRIES = 256;
 
-  /// The end of the names of sorted files that are being written.
+  /// The suffix of sorted files that are being written.
   private static final String LOADING = ".loading";
 
-  /// The end of the names of the directories of a [RocksExport].
+  /// The suffix of the directories of a [RocksExport].
   private static final String EXPORT = ".export";
 
   private final Path path;
   private final RocksSettings settings;
   private final Set<RocksLoader> loaders = ConcurrentHashMap.newKeySet();
 
-  /// The number in the name of the last file or directory with one of these ends.
+  /// The number in the name of the last temporary file or directory with one of these suffixes.
   private long lastTemporary;
 
-  /// The entries may still be intact after that, as with a damaged manifest.
+  /// Whether an export of the files has failed. The entries may still be intact, for example if
+  /// only the manifest is damaged.
   private volatile boolean hasExportFailed;
 
   private final RocksDB database;
@@ -113,8 +114,9 @@ final class RocksEngine implements Engine {
   /// Bytes of batches since the last flush.
   private volatile long unflushed;
 
-  /// Held by the checks of other threads. As users, they would close the database themselves, while
-  /// the owner already deletes its files.
+  /// The lock that other threads hold while they check the database. They do not count as users,
+  /// because the last user closes the database, and a check could then do so while the owner
+  /// already deletes its files.
   private final Object checks = new Object();
 
   private volatile boolean isClosed;
@@ -256,7 +258,7 @@ final class RocksEngine implements Engine {
     }
   }
 
-  /// Does not wait for the flush. The next write or sync reports its failure.
+  /// Starts a flush without waiting for it. If it fails, the next write or sync reports that.
   void beginFlush() {
     synchronized (checks) {
       try (var options = new FlushOptions().setWaitForFlush(false).setAllowWriteStall(true)) {
@@ -320,10 +322,10 @@ final class RocksEngine implements Engine {
     }
   }
 
-  /// RocksDB's flush can return too early while an earlier flush is under way, because it compares
-  /// the memtables of one family with the memtable id of another (`AtomicFlushMemTables`). Each
-  /// call waits for at least one family, and no write comes between the calls, so the loop soon
-  /// ends.
+  /// Flushes until no memtable waits. RocksDB's flush can return too early while an earlier flush
+  /// is under way, because it compares the memtables of one family with the memtable id of another
+  /// (`AtomicFlushMemTables`). Each call waits for at least one family, and no write comes between
+  /// the calls, so the loop soon ends.
   private void flushAll() throws RocksDBException {
     do {
       // All families are named, because RocksDB would flush only one, whatever the option.
@@ -350,7 +352,7 @@ final class RocksEngine implements Engine {
     rewriteSoon(new Span(null, null), done);
   }
 
-  /// RocksDB first flushes the removal, in all families at once.
+  /// Needs no sync, because RocksDB first flushes the removal itself, in all families at once.
   @Override
   public void defragment(Bytes from, Bytes to, Consumer<Optional<String>> done) {
     rewriteSoon(new Span(from, to), done);
@@ -365,8 +367,9 @@ final class RocksEngine implements Engine {
     onSnapshotClosed();
   }
 
-  /// The manifest keeps the first and the last key of deleted files. RocksDB replaces it only when
-  /// it adds a change to a manifest that is too large, so this removes the empty range once more.
+  /// Makes RocksDB replace its manifest, which keeps the first and the last key of deleted files.
+  /// RocksDB replaces it only when it adds a change to a manifest that is too large, so this
+  /// removes the empty range once more.
   ///
   /// @return the error message, if there was a failure
   private Optional<String> renewManifest(Bytes from, Bytes to) {
@@ -398,8 +401,8 @@ final class RocksEngine implements Engine {
     }
   }
 
-  /// Repeats the work for requests that arrived meanwhile, because files that were already
-  /// rewritten may contain data removed since.
+  /// Rewrites the waiting spans. It repeats the work for requests that arrived meanwhile, because
+  /// files that were already rewritten may contain data removed since.
   private void rewrite() {
     long start = System.nanoTime();
     for (var round = nextRound(); round != null; round = nextRound()) {
@@ -427,7 +430,8 @@ final class RocksEngine implements Engine {
     }
   }
 
-  /// Rewrites the spans again that no snapshot holds any longer. RocksDB would wait a day for that.
+  /// Rewrites the spans whose dead data no snapshot holds any longer. RocksDB alone would wait a
+  /// day for that.
   void onSnapshotClosed() {
     if ((!held.isEmpty() || !heldErasures.isEmpty()) && !isClosed()) {
       heldErasures.forEach((span, request) -> {
@@ -512,7 +516,8 @@ final class RocksEngine implements Engine {
     return OWN_FILES + property(SIZE_OF_FILES) + bytesUnflushed();
   }
 
-  /// Memtables are allocated in large blocks. A nearly empty one would make a node seem 400 times
+  /// The size of the memtables, but at most the bytes written since the last flush. Memtables are
+  /// allocated in large blocks. A nearly empty one would otherwise make a node seem 400 times
   /// larger than another one with the same data that has flushed them.
   @Override
   public long bytesUnflushed() {
@@ -545,7 +550,8 @@ final class RocksEngine implements Engine {
         .sum();
   }
 
-  /// RocksDB estimates in whole blocks, so a range within one block seems to be empty.
+  /// Adds up the first entries of a range. RocksDB estimates sizes in whole blocks, so a range
+  /// within one block would seem to be empty.
   private long firstEntryBytes(Bytes from, Bytes to) {
     long bytes = 0;
     for (var family : Family.values()) {
@@ -582,8 +588,8 @@ final class RocksEngine implements Engine {
     leave();
   }
 
-  /// After a failed flush, RocksDB may let writes block indefinitely instead of failing them.
-  /// Called once a second, by one thread.
+  /// Detects flushes that are stuck. After a failed flush, RocksDB may let writes block
+  /// indefinitely instead of failing them. Called once a second, by one thread.
   ///
   /// @throws EngineException if memtables have waited for a flush since such a failure
   void checkFlushes() {

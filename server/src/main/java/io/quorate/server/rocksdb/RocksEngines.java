@@ -131,8 +131,8 @@ public final class RocksEngines implements Engines, AutoCloseable {
     }
   }
 
-  /// Without the file `CURRENT`, RocksDB creates an empty database. Its store would then delete the
-  /// data that are left.
+  /// Fails if a database has data files, but no file `CURRENT`. RocksDB would create an empty
+  /// database there, and its store would then delete the data that are left.
   private static void requireWholeOrNew(Path database) throws IOException {
     var current = database.resolve("CURRENT");
     if (Files.notExists(current)) {
@@ -194,7 +194,8 @@ public final class RocksEngines implements Engines, AutoCloseable {
     return opened.stream().flatMap(engine -> engine.findLostFile().stream()).findFirst();
   }
 
-  /// A group may hold as much as is still free, so it cannot take all from the others.
+  /// Admits a long key while its group holds less memory for such keys than is still free. So one
+  /// group cannot take all of that memory from the others.
   @Override
   public boolean admitsKey(int length, BiPredicate<String, Bytes> isOwn) {
     if (length <= LongKeys.MIN_BYTES) {

@@ -82,7 +82,8 @@ final class RocksExport implements Engine.Export {
         unread.put(name, isManifest ? live.manifestFileSize : Files.size(link));
       }
       if (isManifest) {
-        // The database's own file may name a newer manifest by now.
+        // The export gets a new CURRENT file, because the database's own may name a newer manifest
+        // by now.
         var current = Files.write(directory.resolve(CURRENT), (name + "\n").getBytes(UTF_8));
         unread.put(CURRENT, Files.size(current));
       }

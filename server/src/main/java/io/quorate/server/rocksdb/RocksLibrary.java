@@ -59,7 +59,8 @@ final class RocksLibrary {
     loaded = true;
   }
 
-  /// RocksDB's own classes load it again, which has no effect.
+  /// Tries to load the library from the JVM's library path. RocksDB's own classes later load it
+  /// again, which has no effect.
   @SuppressWarnings("restricted")
   private static boolean isOnLibraryPath() {
     try {

@@ -20,7 +20,8 @@ import org.rocksdb.SstFileWriter;
 /// Writes sorted files, which RocksDB ingests. They pass neither its memtables nor, if no other
 /// file overlaps them, its compactions.
 final class RocksLoader implements Engine.Loader {
-  /// A file ends when its entries have this size. Its fsync delays the node's other writes.
+  /// The size of the entries after which a file ends. Files are kept this small, because the fsync
+  /// of a file delays the node's other writes.
   private static final long FILE_BYTES = 32L << 20;
 
   private final RocksDB database;
@@ -83,7 +84,8 @@ final class RocksLoader implements Engine.Loader {
     } catch (RocksDBException e) {
       throw RocksErrors.of("the store cannot be written", e);
     }
-    // RocksDB may have copied the file. A link must go as well: the next file would overwrite it.
+    // The file still exists if RocksDB has copied it. If RocksDB has linked it, this name must be
+    // deleted too, or the next file would overwrite the ingested one.
     deleteFile();
   }
 

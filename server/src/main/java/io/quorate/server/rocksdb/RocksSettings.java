@@ -61,12 +61,13 @@ final class RocksSettings implements AutoCloseable {
   /// The size of the index's first level in memtables. Each such compaction rewrites that level.
   private static final int INDEX_LEVEL = 2;
 
-  /// When a snapshot is released, RocksDB rewrites each file that was moved to the last level, in
-  /// case it has entries that only snapshots needed. Reads release snapshots all the time, and the
-  /// files of a load have no such entries.
+  /// Delays a needless rewrite. When a snapshot is released, RocksDB rewrites each file that was
+  /// moved to the last level, in case it has entries that only snapshots needed. Reads release
+  /// snapshots all the time, and the files of a load have no such entries.
   private static final Duration LAST_LEVEL_DELAY = Duration.ofDays(1);
 
-  /// An almost empty memtable takes its filter and one block, and ten databases have thirty.
+  /// A memtable's filter and blocks are small, because even an almost empty memtable takes its
+  /// filter and one block, and ten databases have thirty memtables.
   private static final double MEMTABLE_BLOOM = 0.02;
 
   private static final long MEMTABLE_BLOCK = 128 << 10;
@@ -79,11 +80,12 @@ final class RocksSettings implements AutoCloseable {
   /// RocksDB raises a lower limit to this one.
   private static final int MIN_OPEN_TABLES = 20;
 
-  /// [LongKeys] may have this fraction of the cache's size. Their copies then take about half as
-  /// much as the cache, and their delete stores them again.
+  /// [LongKeys] may take this fraction of the cache's size. RocksDB's copies of them then take
+  /// about half as much memory as the cache, and deleting such keys stores them once more.
   private static final int LONG_KEYS_PART = 16;
 
-  /// The manifest gets the first and the last key of each new file. By default, it grows to 1 GiB.
+  /// The size at which RocksDB replaces its manifest, which gets the first and the last key of each
+  /// new file. By default, the manifest grows to 1 GiB.
   private static final long MAX_MANIFEST = 4L << 20;
 
   /// RocksDB's default for the percentage by which a larger manifest may grow.
@@ -144,7 +146,7 @@ final class RocksSettings implements AutoCloseable {
             .setKeepLogFileNum(2)
             .setMaxLogFileSize(SYNC_STEP);
     records = family(table()).setMaxBytesForLevelBase(RECORDS_LEVEL * memtableBytes);
-    // Read by point lookups that mostly miss memtable and cache.
+    // The index is read by point lookups that mostly miss the memtable and the cache.
     index =
         family(
                 table()
@@ -190,7 +192,8 @@ final class RocksSettings implements AutoCloseable {
         .setCompressionType(CompressionType.LZ4_COMPRESSION);
   }
 
-  /// The Java API has no setters for changing these options of an open database.
+  /// The options that limit the size of the manifest. They are built by reflection, because the
+  /// Java API has no setters for changing them in an open database.
   ///
   /// @param isUsual if not, each change of files replaces the manifest
   static MutableDBOptions manifestLimit(boolean isUsual) {
@@ -210,8 +213,8 @@ final class RocksSettings implements AutoCloseable {
   }
 
   /// Whether engines open without automatic compactions. A node that has stopped on a full disk may
-  /// have one due that does not fit. It would take the last free space, which the small rewrites of
-  /// a delete need.
+  /// have a compaction due that does not fit. That compaction would take the last free space, which
+  /// the small rewrites of a delete need.
   boolean defersCompactions() {
     return defersCompactions;
   }
@@ -228,7 +231,8 @@ final class RocksSettings implements AutoCloseable {
     return openValueFiles;
   }
 
-  /// The limit for each of this many engines that share the descriptors of one.
+  /// The limit of open tables for each engine, if this many engines share the file descriptors of
+  /// one.
   int openTables(int engines) {
     return Math.max(MIN_OPEN_TABLES, openTables / engines);
   }

@@ -37,8 +37,8 @@ final class SpaceRecovery {
       repeat(
           e,
           () -> {
-            // A flush that fails would delay the recovery, so an empty write asks whether it has
-            // ended.
+            // An empty write tests whether RocksDB has recovered, because a flush that fails would
+            // delay the recovery.
             try (var unlogged = new WriteOptions().setDisableWAL(true);
                 var nothing = new WriteBatch()) {
               database.write(unlogged, nothing);

@@ -18,7 +18,8 @@ final class WriteBuffers {
     this.limitBytes = limitBytes;
   }
 
-  /// RocksDB begins its own flushes at seven eighths of the limit.
+  /// Flushes the database with the largest memtables if all together exceed five eighths of the
+  /// limit, unless it is the writer. RocksDB begins its own flushes at seven eighths.
   synchronized void afterWrite(RocksEngine writer, long activeBytes) {
     sizes.keySet().removeIf(RocksEngine::isClosed);
     sizes.put(writer, activeBytes);

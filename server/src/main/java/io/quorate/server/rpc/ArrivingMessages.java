@@ -18,10 +18,12 @@ final class ArrivingMessages extends Http2FrameListenerDecorator {
   /// A message begins with one byte for its compression, and four for its length.
   private static final int PREFIX_BYTES = 5;
 
-  /// A frame keeps the buffer into which it was read, and usually fills half of it.
+  /// The memory for each byte of input. A frame keeps the buffer into which it was read, and
+  /// usually fills half of it.
   private static final long BUFFER_FACTOR = 2;
 
-  /// The streams are looked at after this much input, and after 64 bytes for each of them.
+  /// The buffered input of all streams is surveyed after this much input, plus 64 bytes for each
+  /// stream.
   private static final int SURVEY_BYTES = 256 << 10;
 
   private static final Context.Key<Tracer> TRACER = Context.key("quorate-arriving");
@@ -63,7 +65,7 @@ final class ArrivingMessages extends Http2FrameListenerDecorator {
     return messages;
   }
 
-  /// Counts the messages of the call that is starting in a request.
+  /// Makes the call that is starting count the memory of its messages in the given request.
   static void countIn(ArrivingRequest request, @Nullable ArrivingMessages ofConnection) {
     var tracer = TRACER.get();
 
@@ -87,7 +89,8 @@ final class ArrivingMessages extends Http2FrameListenerDecorator {
     return processed;
   }
 
-  /// Flow control lets a client fill the window of each stream, even if its call takes no request.
+  /// Counts the input that is buffered in all streams. Flow control lets a client fill the window
+  /// of each stream, even if its call takes no request.
   private void survey(ChannelHandlerContext context) throws Http2Exception {
     sinceSurvey = 0;
     var windows = handler.connection().local().flowController();

@@ -28,7 +28,8 @@ public final class ArrivingRequest {
     this.refusal = refusal;
   }
 
-  /// Sets how the node loop finds the account. Otherwise it takes that of the last call.
+  /// Sets how the node loop finds the request's account. By default, it uses the account of the
+  /// connection's last call.
   void identifyBy(Consumer<Charge> how) {
     identify = how;
   }
@@ -76,7 +77,8 @@ public final class ArrivingRequest {
     }
   }
 
-  /// A request that has become complete meanwhile is checked like any other.
+  /// Refuses the request, unless it has arrived completely meanwhile. It is then checked like any
+  /// other.
   private void refuse() {
     if (held > 0 && !isRefused) {
       isRefused = true;

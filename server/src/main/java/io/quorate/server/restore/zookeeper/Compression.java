@@ -22,7 +22,8 @@ final class Compression {
 
   private Compression() {}
 
-  /// Damage gives a [ZipException], or an early end.
+  /// Returns the unpacked content. Damaged data cause a [ZipException] or an early end of the
+  /// stream.
   static InputStream unpack(InputStream file) throws IOException {
     var in = new BufferedInputStream(file, BUFFER_BYTES);
     in.mark(SNAPPY_HEADER_BYTES);
@@ -38,7 +39,7 @@ final class Compression {
 
   /// The stream format of snappy-java after its header: each block follows its length.
   private static final class SnappyBlocks extends InputStream {
-    /// ZooKeeper's blocks have 32 KiB.
+    /// The limit for an unpacked block. ZooKeeper's blocks have 32 KiB.
     private static final int MAX_BLOCK_BYTES = 1 << 20;
 
     private final DataInputStream in;

@@ -26,8 +26,8 @@ import org.jspecify.annotations.Nullable;
 final class MemoryTree {
   static final Identity NOBODY = new Identity(Bytes.EMPTY, Bytes.EMPTY);
 
-  /// A snapshot may lack the ACL of a znode that has changed while it was taken. A later
-  /// transaction then has it.
+  /// The placeholder for an ACL that a snapshot lacks. That can happen if the znode changed while
+  /// the snapshot was taken, and a later transaction then has the ACL.
   static final Acl UNKNOWN_ACL = new Acl(List.of(new Acl.Entry(0, NOBODY)));
 
   private static final Bytes QUOTAS = Bytes.utf8("/zookeeper/quota/");
@@ -38,11 +38,11 @@ final class MemoryTree {
   private long ephemerals;
   private long newestZxid;
 
-  /// Copies what is a part of a larger transaction.
+  /// Stores a znode. Its path and data are copied if they are slices of a larger transaction.
   void put(Bytes path, Znode znode, @Nullable Bytes data) {
     var kept = znode.acl().equals(Acl.OPEN) ? znode.with(Acl.OPEN, znode.aversion()) : znode;
     znodes.put(path.compact(), new Stored(kept, data == null ? Bytes.EMPTY : data.compact()));
-    // The configuration has a version of its own in place of a zxid.
+    // The configuration znode has a version of its own in place of a zxid.
     if (!path.equals(BuiltIn.CONFIG)) {
       reach(Math.max(znode.content().mzxid(), znode.children().pzxid()));
     }
@@ -80,7 +80,8 @@ final class MemoryTree {
   void finish() throws MalformedException {
     ephemerals = znodes.values().stream().filter(MemoryTree::isEphemeral).count();
     znodes.values().removeIf(MemoryTree::isEphemeral);
-    // It lists the old servers, to which some clients would return.
+    // The configuration znode is dropped, because it lists the old servers, to which some clients
+    // would return.
     znodes.remove(BuiltIn.CONFIG);
     addBuiltIn();
     for (var each : znodes.entrySet()) {
@@ -144,7 +145,7 @@ final class MemoryTree {
     return first != null && first.startsWith(QUOTAS);
   }
 
-  /// Writes the keys of the tree. The mark and each znode get a revision.
+  /// Writes the keys of the tree. The marker key of the tree and each znode get one revision each.
   ///
   /// @param after the revision before the first one
   void writeTo(StoreImport.Sink sink, long after, Progress progress) {

@@ -113,7 +113,8 @@ final class SnapshotLoader {
     return new Acl(entries);
   }
 
-  /// Memory grows with the bytes that exist, not with the stated length.
+  /// Reads the next bytes. It allocates memory only for bytes that exist, so a damaged length does
+  /// no harm.
   private Bytes next(int length) throws IOException {
     var bytes = in.readNBytes(Math.max(0, length));
     if (bytes.length != length) {

@@ -50,8 +50,9 @@ final class TransactionLog {
     return isIntact ? length : 0;
   }
 
-  /// Damage can span the end of one record and the start of the last one. No intact record follows
-  /// then, but the length of the first shows that it was not the last.
+  /// Fails if data follow the stated end of a damaged record. Damage can span the end of one record
+  /// and the start of the last one. No intact record follows then, but the length of the first
+  /// shows that it was not the last.
   private static void requireNoRemainsAfter(MappedFile file, long record)
       throws MalformedException {
     int length = record + HEAD_BYTES > file.size() ? 0 : file.intAt(record + Long.BYTES);
@@ -60,7 +61,8 @@ final class TransactionLog {
     }
   }
 
-  /// A damaged length says nothing about the next record. So this looks at each position.
+  /// Fails if an intact record begins at or after a position. It tries each position, because a
+  /// damaged length does not show where the next record begins.
   ///
   /// @return whether any byte is not zero
   private static boolean requireNoRecordFrom(MappedFile file, long start)

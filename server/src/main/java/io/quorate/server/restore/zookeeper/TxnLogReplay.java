@@ -45,12 +45,13 @@ final class TxnLogReplay {
     return lastLogged;
   }
 
-  /// Whether a transaction has needed a znode that was missing. Only a snapshot explains that.
+  /// Whether a transaction has needed a znode that was missing. That is legitimate only if the
+  /// replay began with a fuzzy snapshot.
   boolean hasMissedZnodes() {
     return hasMissedZnodes;
   }
 
-  /// Skips a transaction that is not after the last one.
+  /// Applies a transaction, unless its zxid is at or below the current one.
   void apply(Bytes transaction) throws MalformedException {
     var in = new WireReader(transaction);
     session = in.u64();
@@ -60,7 +61,7 @@ final class TxnLogReplay {
     if (next <= zxid) {
       return;
     }
-    // The upper half is the epoch, in which the lower half counts from 1.
+    // The upper half of a zxid is the epoch. The lower half counts from 1 in each epoch.
     boolean beginsEpoch =
         next >> Integer.SIZE > zxid >> Integer.SIZE && Integer.toUnsignedLong((int) next) <= 1;
     if (next != zxid + 1 && !beginsEpoch) {
@@ -91,7 +92,8 @@ final class TxnLogReplay {
         hasMissedZnodes |= !tree.change(path, znode -> znode.with(acl, version));
       }
       case OpCode.CLOSE_SESSION -> {
-        // If it names no ephemerals, they are dropped in the end.
+        // If the transaction does not list the session's ephemerals, they are dropped after the
+        // replay.
         var rest = in.raw(in.remaining());
         if (namesEphemerals(rest)) {
           Jute.list(new WireReader(rest), Jute::string).forEach(this::delete);
@@ -108,9 +110,10 @@ final class TxnLogReplay {
     }
   }
 
-  /// The end of a session has no list before version 3.6, and with `closeSessionTxn.enabled=false`.
-  /// The digest of the transaction may follow instead. A digest begins with its version, which is
-  /// at least 2, while a list of the same length could hold only one path.
+  /// Whether the transaction that closes a session lists its ephemerals. It has no list before
+  /// version 3.6, and with `closeSessionTxn.enabled=false`. The digest of the transaction may
+  /// follow instead. A digest begins with its version, which is at least 2, while a list of the
+  /// same length could hold only one path.
   private static boolean namesEphemerals(Bytes body) throws MalformedException {
     return !body.isEmpty() && (body.length() != DIGEST_BYTES || new WireReader(body).u32() == 1);
   }
@@ -131,7 +134,7 @@ final class TxnLogReplay {
     var acl = Acl.CODEC.read(in);
     boolean isEphemeral =
         (opCode == OpCode.CREATE || opCode == OpCode.CREATE_WITH_STAT) && Jute.flag(in);
-    // Version 3.4 also reads the logs of 3.3, which end here.
+    // ZooKeeper 3.4 also reads the logs of 3.3, whose transactions end before this field.
     int made = in.remaining() == 0 ? NOT_STATED : in.u32();
     var lifetime =
         switch (opCode) {
@@ -154,7 +157,8 @@ final class TxnLogReplay {
     }
   }
 
-  /// The snapshot may lack the znode, and still have its parent from before.
+  /// Deletes a znode. The parent is updated even if the znode is missing, because a fuzzy snapshot
+  /// may have the parent from before the delete.
   private void delete(Bytes path) {
     tree.remove(path);
     tree.change(

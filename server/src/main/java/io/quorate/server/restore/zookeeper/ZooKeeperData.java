@@ -98,7 +98,7 @@ public final class ZooKeeperData {
     if (intact == null && replay.hasMissedZnodes()) {
       throw noSnapshot(data);
     }
-    // The logs must have all that a skipped snapshot had.
+    // If a damaged snapshot was skipped, the logs must reach at least its zxid.
     if (!snapshots.isEmpty() && endsBefore(replay.zxid(), snapshots.lastKey())) {
       throw new MalformedException("the newest snapshot is damaged, and the logs end before it");
     }
@@ -121,7 +121,8 @@ public final class ZooKeeperData {
     return loaded;
   }
 
-  /// The first zxid of an epoch is no transaction, so no log has it.
+  /// Whether the logs end before a snapshot's zxid. The first zxid of an epoch is exempt, because
+  /// it belongs to no transaction, so no log has it.
   private static boolean endsBefore(long logged, long ofSnapshot) {
     return logged < ofSnapshot && (int) ofSnapshot != 0;
   }
@@ -134,7 +135,8 @@ public final class ZooKeeperData {
       for (var file : all) {
         var name = names.matcher(file.getFileName().toString());
         if (name.matches()) {
-          // An unpacked copy has the shorter name.
+          // If a file exists both compressed and unpacked, the unpacked one is used. It has the
+          // shorter name.
           files.merge(
               Long.parseLong(name.group(1), 16),
               file,

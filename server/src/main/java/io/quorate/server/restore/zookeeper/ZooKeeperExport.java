@@ -80,8 +80,9 @@ public final class ZooKeeperExport {
     return new Result(zxid, sha256, tree.size(), tree.ephemerals(), withTtl, warnings(tree));
   }
 
-  /// ZooKeeper refuses a client that has seen a higher zxid than its own, and the tree may go on
-  /// after the export. So this is the beginning of an epoch, with a whole epoch left out before it.
+  /// The zxid for the exported snapshot: the beginning of an epoch, with a whole epoch left out
+  /// before it. It is that high because ZooKeeper refuses a client that has seen a higher zxid than
+  /// its own, and the tree may take more writes after the export.
   private static long zxidAfter(long revision) {
     return ((revision >> Integer.SIZE) + 2) << Integer.SIZE;
   }
@@ -127,7 +128,8 @@ public final class ZooKeeperExport {
 
     @Override
     public void change(Version version, Bytes key, Bytes value) {
-      // The first revision of a tree has its mark. So another group fails before it fills the heap.
+      // The first revision of a tree has its marker key. So a group that is no tree fails early,
+      // before it fills the heap.
       if (keys.isEmpty()) {
         firstRevision = version.mod();
       } else if (version.mod() > firstRevision) {
