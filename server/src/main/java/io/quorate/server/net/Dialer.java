@@ -43,7 +43,8 @@ final class Dialer {
   private static final long FIRST_DELAY_MILLIS = 5;
 
   /// The longest delay between attempts; the actual wait takes up to twice as long. It is short,
-  /// because a founding member without data listens for hellos only for a limited time.
+  /// because a founding node without data must get a hello while it listens for signs of a running
+  /// cluster.
   private static final long LAST_DELAY_MILLIS = 500;
 
   /// A new link begins with a shorter interval between its pings, because the first answers of a

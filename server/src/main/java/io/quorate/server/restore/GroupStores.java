@@ -36,8 +36,8 @@ import java.util.TreeMap;
 /// @param members of the new cluster
 /// @param self the id of the node that gets the stores
 /// @param bump the value of `--bump-revision`; empty to continue at the floor
-/// @param zones the zones of the old cluster's nodes, by their names. The new nodes report theirs
-///   only when they run, so each is expected in the zone of its namesake
+/// @param zones the zones of the old cluster's nodes, by their names. The new nodes report their
+///     zones only when they run, so each is assumed to be in the zone of the old node with its name
 public record GroupStores(
     Members members, long self, OptionalLong bump, Map<String, String> zones) {
   /// The names of a new node's files.

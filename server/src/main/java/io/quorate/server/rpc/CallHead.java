@@ -42,7 +42,7 @@ record CallHead(
         caller, metadata, headers.get(CLIENT_VERSION), GrpcTimeout.nanosOf(headers));
   }
 
-  /// The head of a call within this stream. It has only its own metadata.
+  /// The head of a call within this multiplexed stream. It inherits none of the stream's metadata.
   CallHead ofInner(Map<String, String> headers) {
     return new CallHead(
         caller,
@@ -51,7 +51,8 @@ record CallHead(
         GrpcTimeout.nanosOf(headers.get(Headers.TIMEOUT)));
   }
 
-  /// Opens the charge of the call. Called on the node loop.
+  /// Opens the charge, which counts the call's memory in its client's account. Called on the node
+  /// loop.
   ///
   /// @param end ends a call without a connection if it is evicted
   Charge open(AccountTree accounts, long bytes, Runnable end) {
@@ -95,7 +96,8 @@ record CallHead(
     }
   }
 
-  /// A misspelled key would turn a guarantee off, or send a write to the wrong group.
+  /// Refuses an unknown key with Quorate's prefix, because a misspelled key would silently turn a
+  /// guarantee off, or send a write to the wrong group.
   private static void requireKnown(String key) {
     if (key.regionMatches(true, 0, Headers.OWN_PREFIX, 0, Headers.OWN_PREFIX.length())
         && !Headers.OWN_OF_REQUESTS.contains(key)) {
@@ -105,7 +107,8 @@ record CallHead(
     }
   }
 
-  /// Of several tokens the first counts, as in etcd. Of other repeated values, the last counts.
+  /// The value of a header. If a token is repeated, the first one counts, as in etcd. For other
+  /// repeated headers, the last one counts.
   private static @Nullable String valueOf(String name, Metadata headers) {
     var key = MetadataKeys.named(name);
     if (name.equals(Headers.TOKEN) || name.equals(Headers.AUTHORIZATION)) {

@@ -49,7 +49,7 @@ public final class ClientConnection {
     return own != null || channel.parent() == null ? own : channel.parent().attr(KEY).get();
   }
 
-  /// Called on the node loop.
+  /// The connection's account, which is created at the first use. Called on the node loop.
   Client client() {
     if (client == null) {
       client = accounts.connect(address, this::abort);
@@ -57,7 +57,8 @@ public final class ClientConnection {
     return client;
   }
 
-  /// Closes the socket at once. The handlers of TLS and HTTP/2 would wait for the client.
+  /// Closes the socket at once. It bypasses the handlers of TLS and HTTP/2, which would wait for
+  /// the client.
   private void abort() {
     if (channel.isOpen() && !channel.isRegistered()) {
       onNode(this::abort); // it was just accepted, and has no loop yet
@@ -71,7 +72,7 @@ public final class ClientConnection {
     });
   }
 
-  /// Lets the node stop reading the connection while its calls wait. The other protocols than gRPC
+  /// Lets the node stop reading the connection while its calls wait. The protocols other than gRPC
   /// have one call at a time, and control their reading themselves.
   void allowPauses() {
     onNode(() ->

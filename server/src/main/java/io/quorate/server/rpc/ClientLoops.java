@@ -28,7 +28,8 @@ public final class ClientLoops {
     this.group = clients;
     for (var each : clients) {
       if (each instanceof SingleThreadEventLoop loop && !loop.equals(this.node)) {
-        // The node loop never waits. The accounts limit what it sends.
+        // The mailbox to a client loop has no limit, because the node loop must never wait. The
+        // clients' accounts limit what it sends.
         links.add(
             new Link(
                 loop,

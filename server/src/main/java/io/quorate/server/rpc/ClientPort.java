@@ -33,8 +33,9 @@ import org.jspecify.annotations.Nullable;
 public final class ClientPort {
   private static final int METADATA_BYTES = 64 << 10;
 
-  /// A fixed window. gRPC's tuning made large uploads four times as fast at a round trip of 100 ms.
-  /// But it adds pings to the traffic, and lets each connection have more data under way.
+  /// The size of the fixed flow-control window. gRPC's automatic tuning would make large uploads
+  /// four times as fast at a round trip of 100 ms. But it adds pings to the traffic, and lets each
+  /// connection have more data under way.
   private static final int WINDOW_BYTES = 1 << 20;
 
   /// Maximum number of bytes read from a connection before the next turn. It bounds the delay of a
@@ -82,10 +83,11 @@ public final class ClientPort {
             .workerEventLoopGroup(parts.loop)
             .channelFactory(parts.listeners)
             .directExecutor()
-            // Netty logs a warning for each option that a Unix socket lacks. So the
-            // listeners set those of TCP.
+            // Netty logs a warning for each option that a Unix socket lacks. So the TCP options are
+            // cleared here, and set by the TCP listeners.
             .withChildOption(ChannelOption.SO_KEEPALIVE, null)
-            // The same pool as for other nodes, so that one metric shows all buffers.
+            // Clients use the same buffer pool as the links to other nodes, so that one metric
+            // shows all buffers.
             .withChildOption(ChannelOption.ALLOCATOR, KeptBuffers.ALLOCATOR)
             .withChildOption(ChannelOption.RECVBUF_ALLOCATOR, oneRead())
             .protocolNegotiator(firstBytes)

@@ -11,7 +11,7 @@ final class ClientSettings {
   private static final int SETTING_BYTES = 6;
   private static final int MAX_HEADER_LIST_SIZE = 6;
 
-  /// The rest of a longer frame is ignored.
+  /// The most bytes of settings that are examined. The rest of a longer frame is ignored.
   private static final int MOST_BYTES = 32 * SETTING_BYTES;
 
   private ClientSettings() {}
@@ -20,7 +20,7 @@ final class ClientSettings {
     return in.readableBytes() >= FIRST_SETTING && in.readableBytes() >= end(in);
   }
 
-  /// Whether they have the [ClientMark]. Requires [#haveArrived].
+  /// Whether the settings have the [ClientMark]. Requires [#haveArrived].
   static boolean areMarked(ByteBuf in) {
     for (int at = FIRST_SETTING; at + SETTING_BYTES <= end(in); at += SETTING_BYTES) {
       int index = in.readerIndex() + at;

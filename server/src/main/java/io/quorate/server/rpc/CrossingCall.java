@@ -18,7 +18,7 @@ final class CrossingCall {
   /// The window for requests. One request of any size may exceed it.
   private static final int READ_AHEAD_BYTES = 32 << 10;
 
-  /// What a request counts for the window, without its bytes.
+  /// The bytes that each request counts against the window, in addition to its own size.
   private static final int REQUEST_OVERHEAD = 100;
 
   private final ClientLoops.Link link;
@@ -48,7 +48,7 @@ final class CrossingCall {
     return client;
   }
 
-  /// Like gRPC, ends a call whose handler throws.
+  /// Posts an event to the node loop. If the handler throws, the call ends, as it does in gRPC.
   private void toNode(Runnable event, int bytes) {
     Runnable guarded =
         () -> {
@@ -62,12 +62,12 @@ final class CrossingCall {
     link.toNode().post(guarded, bytes);
   }
 
-  /// Listens to the connection.
+  /// The half on the client loop, which listens to the connection.
   private final class OnClientLoop extends ServerCall.Listener<InputStream> {
-    /// The requests for which the node has not returned credit.
+    /// The bytes of requests for which the node loop has not returned credit yet.
     private long requestBytes;
 
-    /// The responses for which the node has not got credit.
+    /// The bytes of responses for which no credit has been returned to the node loop yet.
     private long responseBytes;
 
     private long responseWindow = Long.MAX_VALUE;
@@ -127,7 +127,7 @@ final class CrossingCall {
     }
   }
 
-  /// Stands for the connection.
+  /// The half on the node loop, which the handler uses in place of the gRPC call.
   private final class OnNodeLoop extends ImitatedCall {
 
     /// Requests that the handler has not asked for yet.

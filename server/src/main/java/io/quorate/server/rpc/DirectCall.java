@@ -101,7 +101,7 @@ public final class DirectCall {
     });
   }
 
-  /// Like gRPC, ends a call whose handler throws.
+  /// Runs an event on the node loop. If the handler throws, the call ends, as it does in gRPC.
   private void toNode(Runnable event) {
     try {
       node.execute(() -> {

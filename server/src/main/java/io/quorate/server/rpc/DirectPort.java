@@ -20,7 +20,7 @@ public final class DirectPort {
   public interface Listener {
     void onResponse(byte[] response);
 
-    /// Comes once.
+    /// Called once, when the call ends.
     ///
     /// @param code gRPC's status code
     void onClose(int code, String text, Map<String, String> trailers);

@@ -42,7 +42,8 @@ final class FirstBytes implements InternalProtocolNegotiator.ProtocolNegotiator 
   private static final Attributes.Key<Runnable> ON_READY = Attributes.Key.create("on-ready");
   private static final Attributes.Key<Boolean> IS_MARKED = Attributes.Key.create("is-marked");
 
-  /// They are missing if no listener has counted the connection.
+  /// The keys of a connection's account and of its arriving messages. Both attributes are missing
+  /// if no listener has counted the connection.
   static final Attributes.Key<ClientConnection> CONNECTION = Attributes.Key.create("connection");
 
   static final Attributes.Key<ArrivingMessages> MESSAGES = Attributes.Key.create("messages");

@@ -69,7 +69,8 @@ public abstract class ImitatedCall extends ServerCall<InputStream, Response> {
     }
   }
 
-  /// All requests are passed. Only the first call after the start has an effect.
+  /// Tells the handler that all requests have been passed. Only the first call after the start has
+  /// an effect.
   public final void halfClose() {
     if (handler != null && !isClosed && !isHalfClosed) {
       isHalfClosed = true;

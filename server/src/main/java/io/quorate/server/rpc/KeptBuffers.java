@@ -42,7 +42,8 @@ final class KeptBuffers extends AbstractByteBufAllocator {
         : free.retainedSlice(0, capacity).clear();
   }
 
-  /// A buffer is free if only this list refers to it.
+  /// Finds a free buffer, or adds one if the list has room. A buffer is free if only this list
+  /// refers to it.
   private static @Nullable ByteBuf freeIn(List<ByteBuf> kept) {
     for (var buffer : kept) {
       if (buffer.refCnt() == 1) {

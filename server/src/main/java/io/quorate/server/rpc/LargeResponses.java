@@ -12,7 +12,8 @@ import org.jspecify.annotations.Nullable;
 /// Copies large responses of unary calls to the network buffers outside the loops, where other
 /// calls would wait for that. The thread and its buffers exist only while they are in use.
 final class LargeResponses {
-  /// Copying less takes about as long as waking the thread.
+  /// The size from which a response counts as large. Copying a smaller one takes about as long as
+  /// waking the thread.
   private static final int LARGE_BYTES = 512 << 10;
 
   private final OnDemandThread thread =

@@ -27,7 +27,7 @@ final class LibraryCalls implements ServerInterceptor {
     connection.count(Prices.STREAM_BYTES);
     call.setOnReadyThreshold(Prices.SMALL_RESPONSE_BYTES);
 
-    // The health service also sends from other threads.
+    // The counter is atomic, because the health service also sends from other threads.
     var unread = new AtomicLong();
     var counting =
         new SimpleForwardingServerCall<>(call) {

@@ -16,7 +16,7 @@ import org.slf4j.LoggerFactory;
 final class Mailbox {
   private static final Logger LOG = LoggerFactory.getLogger(Mailbox.class);
 
-  /// What a task counts for the capacity, without its message.
+  /// The bytes that each task counts against the capacity, in addition to its message.
   private static final int TASK_BYTES = 256;
 
   /// How often a waiting sender checks whether a loop has ended.

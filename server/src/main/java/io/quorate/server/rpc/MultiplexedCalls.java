@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
 final class MultiplexedCalls extends ServerCall.Listener<InputStream> {
   private static final int MAX_REQUEST_BYTES = 64 << 10;
 
-  /// No further request is read while the client has not read this much.
+  /// No further request is read while this many bytes of responses wait for the client.
   private static final int WINDOW_BYTES = 64 << 10;
 
   /// Starts the unary call of a request.
@@ -176,7 +176,7 @@ final class MultiplexedCalls extends ServerCall.Listener<InputStream> {
   private final class Answer extends ImitatedCall {
     private final long id;
 
-    /// A response has the number of its request's field.
+    /// The number of the request's field. The response uses the same field number.
     private final int field;
 
     private @Nullable Response response;

@@ -28,7 +28,8 @@ final class OutputTurns extends ChannelOutboundHandlerAdapter {
         && !isPaused
         && context.executor() instanceof SingleThreadEventLoop loop) {
       setPaused(context, true);
-      // A task that another task submits would run before the sockets are read again.
+      // The pause ends after this iteration of the loop, because a task that another task submits
+      // would run before the sockets are read again.
       loop.executeAfterEventLoopIteration(() -> loop.execute(() -> setPaused(context, false)));
     }
   }

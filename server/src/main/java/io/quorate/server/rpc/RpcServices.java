@@ -40,7 +40,8 @@ import org.jspecify.annotations.Nullable;
 ///
 /// gRPC answers UNIMPLEMENTED for methods that the node does not provide.
 public final class RpcServices {
-  /// Calls read their requests themselves, because gRPC turns a marshaller's error into UNKNOWN.
+  /// A marshaller that leaves requests unparsed. Calls parse them themselves, because gRPC turns a
+  /// marshaller's error into UNKNOWN.
   private static final MethodDescriptor.Marshaller<InputStream> UNREAD =
       new MethodDescriptor.Marshaller<>() {
         @Override
@@ -105,7 +106,8 @@ public final class RpcServices {
         : Optional.empty();
   }
 
-  /// Sets who finds the account of a request that is still arriving. Called before the first call.
+  /// Sets the function that finds the account of a request that is still arriving. Called before
+  /// the first call.
   public void identifyBy(BiConsumer<Charge, Rpc.Metadata> authorizer) {
     identify = authorizer;
   }

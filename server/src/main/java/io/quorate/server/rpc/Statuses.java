@@ -14,7 +14,8 @@ public final class Statuses {
   static final Status SECOND_REQUEST =
       Status.INTERNAL.withDescription("quorate: a unary call takes only one request message");
 
-  /// Clients accept 8 KiB of metadata, and percent-encoding can triple a text.
+  /// The limit for the text of a status. Clients accept 8 KiB of metadata, and percent-encoding can
+  /// triple a text.
   private static final int MAX_TEXT_BYTES = 2_000;
 
   /// The number of characters that remain at each end of a longer text.
@@ -34,8 +35,8 @@ public final class Statuses {
     return of(why);
   }
 
-  /// A text can repeat a client's input. A long one loses its middle, because the end says what to
-  /// do.
+  /// Creates a status. Its text can repeat a client's input, so a long one is shortened. The middle
+  /// is cut out, because the end says what to do.
   public static Status of(int code, String text) {
     boolean fits = text.length() <= 2 * KEPT || text.getBytes(UTF_8).length <= MAX_TEXT_BYTES;
     return Status.fromCodeValue(code)

@@ -39,7 +39,7 @@ final class StreamCall extends ServerCall.Listener<InputStream> implements Strea
   /// call.
   private static final int MAX_POSTPONED_AT_ONCE = 64;
 
-  /// A client keeps up while less than this waits for it.
+  /// A client counts as keeping up while fewer than this many bytes wait for it.
   private static final int WINDOW_BYTES = 256 << 10;
 
   private final ServerCall<InputStream, Response> call;
@@ -99,8 +99,9 @@ final class StreamCall extends ServerCall.Listener<InputStream> implements Strea
     return this;
   }
 
-  /// Some clients of a bidirectional stream wait for the headers before they send a message. A
-  /// refused call gets none, because gRPC's clients do not retry a call after its headers.
+  /// Sends the headers early, because some clients of a bidirectional stream wait for them before
+  /// they send a message. A refused call gets none, because gRPC's clients do not retry a call once
+  /// they have its headers.
   private void sendHeadersIfAccepted() {
     if (hasAskedForRequest && requests != null && !counter.takesOneRequest()) {
       sendHeaders();
@@ -129,7 +130,8 @@ final class StreamCall extends ServerCall.Listener<InputStream> implements Strea
     }
   }
 
-  /// An event stays in the queue while it is handled, so the events that it causes need no task.
+  /// Handles the postponed events. Each stays in the queue while it is handled, so the events that
+  /// it causes are queued without a new task.
   private void tellPostponed() {
     for (int i = 0; i < MAX_POSTPONED_AT_ONCE && !over && !postponed.isEmpty(); i++) {
       node.execute(postponed.getFirst());
@@ -142,7 +144,8 @@ final class StreamCall extends ServerCall.Listener<InputStream> implements Strea
     }
   }
 
-  /// The postponed events are dropped, because the call is over before their task runs.
+  /// Tells the handler that the call is cancelled. The postponed events are dropped, because the
+  /// call is over before their task runs.
   private void tellCancel() {
     var receiver = requests;
     if (over || receiver == null) {

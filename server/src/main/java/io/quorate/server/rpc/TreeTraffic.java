@@ -109,9 +109,10 @@ public final class TreeTraffic {
     }
   }
 
-  /// The first frame in each direction is the handshake, which has no header.
+  /// Counts the frames of one connection. The first frame in each direction is the handshake, which
+  /// has no header.
   private final class Connection implements StreamCall.Tap {
-    /// Replies have the order of their requests.
+    /// The unanswered requests, oldest first. Replies come in the order of their requests.
     private final ArrayDeque<Request> waiting = new ArrayDeque<>(2);
 
     private boolean hasAsked;

@@ -110,7 +110,7 @@ public final class CertificateDirectory {
       certificates.add(certificate);
     }
     var file = revocationList();
-    // A CA that this class has made always had a list.
+    // A CA that this class has made gets a list at its creation, so a missing list was lost.
     if (!names.isEmpty()
         && Files.notExists(file)
         && CA_NAME.equals(Certificates.commonName(issuer.ca().certificate()))) {
@@ -118,7 +118,8 @@ public final class CertificateDirectory {
           "%s is missing, and a new list would undo earlier revocations: copy it back from a node"
               .formatted(file));
     }
-    // Two commands at once would each omit the revocations of the other.
+    // The list is locked, because two concurrent commands would each omit the revocations of the
+    // other.
     try (var lock = ExclusiveFile.take(file.resolveSibling(file.getFileName() + ".lock"), file)) {
       try {
         PemFiles.replace(

@@ -16,7 +16,7 @@ import org.slf4j.LoggerFactory;
 final class CipherSuites {
   private static final Logger LOG = LoggerFactory.getLogger(CipherSuites.class);
 
-  /// As in etcd, these cannot be turned off.
+  /// The suites of TLS 1.3. As in etcd, they cannot be turned off.
   private static final List<String> OF_TLS_13 =
       List.of("TLS_AES_128_GCM_SHA256", "TLS_AES_256_GCM_SHA384", "TLS_CHACHA20_POLY1305_SHA256");
 

@@ -32,7 +32,8 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// What one version of the files of a side provides for new connections.
+/// The TLS contexts for new connections, built from one version of the files for clients or for
+/// peers.
 ///
 /// @param serving null if the side has no certificate
 /// @param dialing null for the side of clients
@@ -128,7 +129,8 @@ record Contexts(
     var own = Stream.concat(serving.stream(), separate.stream()).map(KeyAndChain::certificate);
     var provider = provider(config.engine(), side, own.toList(), trusted);
     var suites = CipherSuites.of(config.cipherSuites(), provider);
-    // Without a CA, a dialer relies on the CAs of the JDK, unless all nodes sign for themselves.
+    // Without a configured CA, a connecting node trusts the CAs of the JDK, unless the nodes use
+    // self-signed certificates.
     boolean verifies = !trusted.isEmpty() || (side.isForPeers() && !side.selfSigned());
     var check = verifies ? verifier(side, trusted, revoked) : null;
 
@@ -163,7 +165,8 @@ record Contexts(
   }
 
   private static SslContextBuilder dialer(Optional<KeyAndChain> own, @Nullable Verifier check) {
-    // The check compares the host itself, by the same rules as for incoming links.
+    // The engine's host check is off, because the verifier compares the host itself, by the same
+    // rules as for incoming links.
     var builder = SslContextBuilder.forClient().endpointIdentificationAlgorithm(null);
     own.ifPresent(pair -> builder.keyManager(pair.key(), pair.chain()));
     return check == null
@@ -171,9 +174,10 @@ record Contexts(
         : builder.trustManager(check);
   }
 
-  /// A CA with a key that BoringSSL lacks suggests that the certificates of others have such keys.
-  /// A peer certificate without `digitalSignature` suggests that the certificates of the other
-  /// nodes lack it too.
+  /// Chooses the TLS engine. The automatic choice is the JDK if BoringSSL would probably refuse the
+  /// certificates of others. A CA with a type of key that BoringSSL lacks suggests that the
+  /// certificates of others have such keys. A peer certificate without `digitalSignature` suggests
+  /// that the certificates of the other nodes lack it too.
   private static SslProvider provider(
       TlsConfig.Engine engine,
       TlsConfig.Side side,

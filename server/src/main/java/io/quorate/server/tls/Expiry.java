@@ -17,7 +17,8 @@ public record Expiry(TlsConfig.File file, X509Certificate certificate) {
     return new Expiry(file, chain.stream().min(Comparator.comparing(Expiry::endOf)).orElseThrow());
   }
 
-  /// Bundles often keep CAs that have expired. Those count only if all have.
+  /// The first expiry in a bundle of CAs. Bundles often keep CAs that have expired, so those count
+  /// only if all have expired.
   static Expiry ofBundle(TlsConfig.File file, List<X509Certificate> bundle) {
     var valid = bundle.stream().filter(each -> endOf(each).isAfter(Instant.now())).toList();
     return ofChain(file, valid.isEmpty() ? bundle : valid);

@@ -63,7 +63,8 @@ final class HandshakeFailure {
       return "it refused this node's certificate: " + suspicion(contexts);
     } else if ((isFromOtherEnd && has(words, "internal error"))
         || has(words, "bad packet length")) {
-      // BoringSSL has no better alert for most refusals, and OpenSSL sends its own unencrypted.
+      // BoringSSL sends "internal error" for most refusals. OpenSSL sends its alert unencrypted,
+      // which shows as a bad packet length.
       return "it probably refused this node's certificate: " + suspicion(contexts);
     }
     return isFromOtherEnd ? "it ended the handshake, and its log may say why: " + message : message;
@@ -75,7 +76,7 @@ final class HandshakeFailure {
         rootMessage(failure).toLowerCase(Locale.ROOT), "renegotiation", "no appropriate protocol");
   }
 
-  /// The other end does not report what is wrong with the certificate.
+  /// Guesses why this node's certificate was refused, because the other end does not report that.
   private static String suspicion(Contexts contexts) {
     return contexts
         .own()

@@ -58,7 +58,7 @@ public final class PeerGuard implements LinkGuard {
     }
     var certificate = Certificates.chainOf(handler.engine().getSession()).getFirst();
     var from = (InetSocketAddress) link.remoteAddress();
-    // The node refuses a hello that has no claim.
+    // A hello without a claim passes this guard, because the node itself refuses it.
     return PeerClaim.of(hello)
         .flatMap(claim ->
             objection(
@@ -91,7 +91,8 @@ public final class PeerGuard implements LinkGuard {
                     isLocal ? "" : "; loopback counts only on the same machine"));
   }
 
-  /// The certificates of all nodes have the loopback names, so those prove nothing from afar.
+  /// Whether a certificate is valid for the host of a URL. A loopback URL counts only on a local
+  /// connection, because the certificates of all nodes have the loopback names.
   private static boolean covers(X509Certificate certificate, String url, boolean isLocal) {
     try {
       var endpoint = Endpoint.parse("initial-advertise-peer-urls", url);

@@ -88,7 +88,8 @@ final class SchemeCheck extends ChannelInboundHandlerAdapter {
     }
   }
 
-  /// Leaves out the port of the other end, so that its attempts give the same line.
+  /// The start of a log line about a connection. It leaves out the remote port, so that repeated
+  /// attempts give the same line.
   private static String subject(ChannelHandlerContext context, Endpoint url) {
     var from =
         context.channel().remoteAddress() instanceof InetSocketAddress other

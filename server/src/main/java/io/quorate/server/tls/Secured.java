@@ -77,8 +77,8 @@ final class Secured extends ChannelInboundHandlerAdapter {
     verify();
   }
 
-  /// BoringSSL refuses a second handshake by itself. The JDK has a setting only for the whole
-  /// process, but it cannot begin a handshake without a protocol.
+  /// Prevents a second handshake. BoringSSL refuses one by itself. The JDK has a setting only for
+  /// the whole process, so this disables all protocols, without which it cannot begin one.
   private void forbidRenegotiation() {
     if (!(tls.engine() instanceof ReferenceCountedOpenSslEngine)) {
       tls.engine().setEnabledProtocols(new String[0]);
@@ -101,7 +101,8 @@ final class Secured extends ChannelInboundHandlerAdapter {
 
   /// Closes the connection if its certificate is revoked now. May be called on any thread.
   void closeIfRevoked(Verifier check) {
-    // On the loop, so that a verification with the earlier files has ended.
+    // The check runs on the connection's loop, so that any verification with the earlier files has
+    // ended before it.
     whileOpen(() -> {
       var accepted = acceptance;
       if (accepted != null) {
@@ -110,8 +111,8 @@ final class Secured extends ChannelInboundHandlerAdapter {
     });
   }
 
-  /// Closes the connection if its path has expired, unless a renewed CA gives it another. May be
-  /// called on any thread.
+  /// Closes the connection if its certification path has expired, unless a renewed CA provides
+  /// another path. May be called on any thread.
   void closeIfExpired(Instant now) {
     var accepted = acceptance;
     if (accepted != null && now.isAfter(accepted.end())) {
@@ -152,7 +153,8 @@ final class Secured extends ChannelInboundHandlerAdapter {
     }
   }
 
-  /// Probes connect and leave, so a listener does not report a connection that just ends.
+  /// Closes the connection after a failure, and logs the cause. An accepted connection that simply
+  /// ends is not logged, because probes connect and leave.
   private void onFailure(Throwable cause) {
     var root = HandshakeFailure.root(cause);
     boolean hasLeft =
@@ -178,8 +180,8 @@ final class Secured extends ChannelInboundHandlerAdapter {
     close();
   }
 
-  /// Closes in a later task, so that the TLS handler can send its alert. Skips the handlers behind,
-  /// because gRPC's would wait for the running calls.
+  /// Closes in a later task, so that the TLS handler can send its alert. Skips the later handlers
+  /// of the pipeline, because gRPC's would wait for the running calls.
   private void close() {
     state = State.CLOSED;
     var context = channel.pipeline().context(this);

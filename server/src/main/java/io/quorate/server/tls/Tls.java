@@ -50,7 +50,7 @@ public final class Tls {
                 tls.peer(), config, List.of(ownPeerUrls, config.urls().listenPeer())));
   }
 
-  /// Begins to follow the files.
+  /// Starts to watch the files for changes.
   public void start() {
     if (clients.hasFiles() || peers.hasFiles()) {
       logExpiries();
@@ -65,7 +65,8 @@ public final class Tls {
         for (var side : List.of(clients, peers)) {
           reload(side);
         }
-        // A client's certificate is a login. Links between nodes stay, to keep the quorum.
+        // A client with an expired certificate is disconnected, because the certificate is its
+        // login. Links between nodes stay open, to keep the quorum.
         clients.closeExpired();
         logExpiries();
       }
@@ -74,7 +75,8 @@ public final class Tls {
     }
   }
 
-  /// No failure may end the thread, because later revocations would go unnoticed.
+  /// Reloads the files of a side. No failure may end the thread, because later revocations would
+  /// then go unnoticed.
   private static void reload(TlsSide side) throws InterruptedException {
     try {
       if (side.hasFiles()) {

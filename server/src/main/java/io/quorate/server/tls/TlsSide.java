@@ -48,7 +48,7 @@ public final class TlsSide {
   /// Null until it is needed.
   private volatile @Nullable Contexts current;
 
-  /// Why the files are not in use as they are now; null if they are.
+  /// Why the present content of the files is not in use; null if it is.
   private volatile @Nullable String ignored;
 
   /// The content at the last reading; null if that failed.
@@ -107,7 +107,8 @@ public final class TlsSide {
     return side.trusted().isPresent();
   }
 
-  /// A node without files gets here only if another node has an https URL.
+  /// The contexts in use. A node without TLS files creates them only here, when another node has an
+  /// https URL.
   Contexts current() {
     var contexts = current;
     if (contexts == null) {
@@ -208,7 +209,8 @@ public final class TlsSide {
     }
   }
 
-  /// The revocation list beside a CA is optional, but its loss must not undo revocations.
+  /// Fails if a file in use has disappeared. The revocation list beside a CA is optional, but its
+  /// loss must not undo revocations.
   private void requireAllInUse(Contexts.Contents contents) {
     for (var file : inUse.files().keySet()) {
       if (!contents.files().containsKey(file)) {
@@ -217,7 +219,8 @@ public final class TlsSide {
     }
   }
 
-  /// A revocation must not wait until the other files are repaired.
+  /// Reloads only the revocation list, because a revocation must not wait until the other files are
+  /// repaired.
   private void reloadRevocations() {
     try {
       var mixed = inUse.withRevocationsOf(side);

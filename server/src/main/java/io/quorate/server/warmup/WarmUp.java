@@ -49,8 +49,9 @@ public final class WarmUp {
     this.time = time;
   }
 
-  /// The time is that of the load. It does not include the start of the nodes, which could use it
-  /// up on a busy host. No one else may use the data directory meanwhile.
+  /// Runs a warm-up. The given time is the duration of the load. It does not include the start of
+  /// the temporary nodes, which could use all of it on a busy host. No one else may use the data
+  /// directory meanwhile.
   ///
   /// @param config of the node that will start afterwards
   /// @throws IOException if the warm-up failed; the node can start without it
@@ -66,7 +67,7 @@ public final class WarmUp {
     } finally {
       warmUp.stop();
     }
-    // Its garbage would enlarge the node's heap permanently.
+    // Without a collection, the garbage of the warm-up would enlarge the node's heap permanently.
     System.gc();
     return new Result(calls, Duration.ofNanos(System.nanoTime() - start));
   }

@@ -20,7 +20,8 @@ import java.util.concurrent.TimeUnit;
 public final class WarmUpTime {
   private static final Duration AUTOMATIC = Duration.ofMillis(1_500);
 
-  /// With fewer, the others are no majority.
+  /// The least number of other nodes for an automatic warm-up. Fewer are no majority without this
+  /// node.
   private static final int MIN_OTHERS = 2;
 
   /// How long the node waits for the others to accept a connection, including their DNS lookups.

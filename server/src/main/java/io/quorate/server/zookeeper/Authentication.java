@@ -19,8 +19,8 @@ import org.jspecify.annotations.Nullable;
 /// its certificate, and replaces each step of SASL by a [LoginResult]. Used on the connection's
 /// loop.
 final class Authentication {
-  /// The time that a client has for its next token. Where SASL is required, that also holds for the
-  /// first one. A client may have to ask its KDC in that time.
+  /// The time that a client has for its next token. If SASL is required, the limit also applies to
+  /// the first token. A client may have to ask its KDC in that time.
   private static final int SECONDS = 30;
 
   /// The client's connection.
@@ -76,7 +76,7 @@ final class Authentication {
     this.sasl = sasl;
   }
 
-  /// Whether it has passed on all frames, and takes further ones.
+  /// Whether all frames have been passed on, so that further ones may be added.
   boolean isIdle() {
     return frames.isEmpty() && loginResult == null && busyBytes == 0 && !isRefused;
   }
@@ -85,7 +85,7 @@ final class Authentication {
     return busyBytes + (frames.isEmpty() ? 0 : frames.array().length);
   }
 
-  /// Must be called only while it is idle.
+  /// Takes further frames. Must be called only while this object is idle.
   void add(Bytes wholeFrames) {
     frames = wholeFrames;
   }
@@ -145,7 +145,8 @@ final class Authentication {
     return request;
   }
 
-  /// The time in which a token waits for its turn does not count.
+  /// Aborts the connection unless the next token arrives in time. The time in which a token waits
+  /// to be processed does not count.
   private void awaitToken() {
     long before = tokens;
     client.after(
@@ -158,7 +159,7 @@ final class Authentication {
         });
   }
 
-  /// The connection has ended.
+  /// Drops the waiting step, because the connection has ended.
   void end() {
     if (sasl != null && step != null) {
       sasl.remove(address, step);

@@ -93,7 +93,7 @@ final class ClientChannel extends ChannelInboundHandlerAdapter implements Authen
 
   private void closeIn(int seconds) {
     cancelTimer();
-    // The first handler's context skips TLS, which would wait for the client.
+    // Closing through the first handler's context bypasses TLS, which would wait for the client.
     timer =
         channel
             .eventLoop()
@@ -148,7 +148,8 @@ final class ClientChannel extends ChannelInboundHandlerAdapter implements Authen
     }
   }
 
-  /// The handler may ask for the next message while it takes one.
+  /// Passes messages while the handler wants them. It may ask for the next one while it handles
+  /// one.
   private void passMessages() throws MalformedException {
     while (!isOver && call != null && call.wantsRequest()) {
       if (authentication.isIdle() && input.hasFrames()) {
@@ -212,7 +213,7 @@ final class ClientChannel extends ChannelInboundHandlerAdapter implements Authen
     call.start(started -> method.getServerCallHandler().startCall(started, headers));
   }
 
-  /// The protocol has no field for the reason, so the node logs it.
+  /// Closes the connection. The node logs the reason, because the protocol has no field for it.
   @Override
   public void abort(String why) {
     if (!isOver) {
@@ -222,7 +223,8 @@ final class ClientChannel extends ChannelInboundHandlerAdapter implements Authen
     }
   }
 
-  /// Leaves out the port of the client, so that its attempts give the same line.
+  /// Logs a warning about this connection. It leaves out the client's port, so that repeated
+  /// attempts give the same line.
   @Override
   public void warn(String what, String why) {
     log.warn(
@@ -261,7 +263,8 @@ final class ClientChannel extends ChannelInboundHandlerAdapter implements Authen
   @Override
   public void channelWritabilityChanged(ChannelHandlerContext context) {
     if (channel.isWritable() && call != null) {
-      // The change may happen within a call of the handler.
+      // The handler is told in a later task, because the change may happen within one of its own
+      // calls.
       channel.eventLoop().execute(call::onResponsesRead);
     }
   }

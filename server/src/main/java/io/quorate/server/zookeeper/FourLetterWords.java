@@ -15,14 +15,14 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 
-/// Answers ZooKeeper's commands of four letters, which probes and monitors use. They need no
-/// session, so they name no path and no client. Used on the node loop.
+/// Answers ZooKeeper's four-letter commands, which probes and monitors use. They need no session,
+/// so the answers reveal no path and no client. Used on the node loop.
 public final class FourLetterWords {
-  /// Clients choose their features by the first numbers.
+  /// The version that the node reports. Clients choose their features by its first numbers.
   private static final String VERSION = "3.9.6-quorate-" + Version.QUORATE;
 
-  /// Monitors require a date behind the version. Builds are reproducible, so all their jars have
-  /// this one.
+  /// The build date, which monitors require after the version. Builds are reproducible, so all
+  /// their jars have this date.
   private static final String BUILT = "01/01/2026 00:00 UTC";
 
   private static final String NOT_SERVING =
@@ -77,8 +77,8 @@ public final class FourLetterWords {
     };
   }
 
-  /// A line for each port that refuses all clients. Every user may read them, so they name no
-  /// group.
+  /// A line for each port that refuses all clients. The lines name no group, because every user may
+  /// read them.
   public List<String> warnings() {
     var lines = new ArrayList<String>();
     for (var url : config.listen()) {
@@ -132,7 +132,8 @@ public final class FourLetterWords {
     return Optional.ofNullable(registry.named(url.group()))
         .filter(here -> here.group().leadership().leader() != null)
         .filter(here -> here.group().fitness().refusal() == null)
-        // A command has no user, so a shared port shows only the node, with its role in `default`.
+        // A four-letter command has no user, and so no home. A shared port therefore shows only the
+        // node, with its role in `default`.
         .map(here -> url.isShared() ? new Tree(Optional.of(here), 0, 0, 0, 0) : treeOf(here));
   }
 
@@ -166,7 +167,7 @@ public final class FourLetterWords {
     return group.isLeader() ? "leader" : "follower";
   }
 
-  /// Monitors read these lines by their position.
+  /// The answer to `srvr` and `stat`. Monitors read its lines by their position.
   private static String summary(Tree tree, TreeTraffic traffic, String clients) {
     var latency = traffic.latency();
     return "Zookeeper version: %s, built on %s\n".formatted(VERSION, BUILT)

@@ -13,7 +13,8 @@ import java.util.Optional;
 
 /// The bytes that a client has sent, until they are taken as whole frames.
 final class FrameBuffer {
-  /// A request to connect has 45 bytes. So a stranger can make the node hold little.
+  /// The limit for the first frame, so that a stranger cannot make the node hold much memory. A
+  /// connect request has only 45 bytes.
   static final int MAX_FIRST_FRAME_BYTES = 1 << 10;
 
   private static final byte[] NONE = new byte[0];
@@ -35,7 +36,8 @@ final class FrameBuffer {
     this.maxFrameBytes = maxFrameBytes;
   }
 
-  /// Memory grows with the bytes that have arrived, not with the length that a frame states.
+  /// Adds received bytes. The buffer grows with the bytes that have arrived, not with the length
+  /// that a frame states.
   void add(ByteBuf data) {
     int added = data.readableBytes();
     if (length + added > array.length) {
@@ -49,7 +51,7 @@ final class FrameBuffer {
     return array.length;
   }
 
-  /// The command of four letters with which the connection begins, if it does.
+  /// The four-letter command with which the connection begins, if there is one.
   Optional<String> word() {
     return hasHadFrame || length < Integer.BYTES
         ? Optional.empty()

@@ -15,12 +15,14 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 
-/// Follows the groups that this node has a port for, but no fit replica of. It asks their voters at
-/// intervals, so a probe neither waits for another node nor causes a call. Used on the node loop.
+/// Tracks the state of the groups for which this node has a port, but no available replica. It asks
+/// their voters at intervals, so a probe neither waits for another node nor causes a call. Used on
+/// the node loop.
 final class RemoteTrees {
   private static final long INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(1);
 
-  /// A voter that is silent for this time does not count, although it may still be connected.
+  /// How long a voter's report is valid. A voter that is silent for longer does not count, although
+  /// it may still be connected.
   private static final long VALID_NANOS = TimeUnit.SECONDS.toNanos(5);
 
   private record Voter(int group, long node) {}

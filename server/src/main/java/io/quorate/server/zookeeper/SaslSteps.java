@@ -21,7 +21,7 @@ final class SaslSteps {
   private final SaslAcceptor acceptor;
   private final Executor worker;
 
-  /// By address, in the order of their turns. No set is empty.
+  /// The waiting steps by client address, in the order of the addresses' turns. No set is empty.
   private final SequencedMap<String, SequencedSet<Runnable>> waiting = new LinkedHashMap<>();
 
   SaslSteps(SaslAcceptor acceptor) {

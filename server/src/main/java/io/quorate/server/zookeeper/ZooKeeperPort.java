@@ -47,7 +47,7 @@ public final class ZooKeeperPort {
   private final QuietLog log = new QuietLog(LoggerFactory.getLogger(ZooKeeperPort.class));
   private final List<Channel> listening = new CopyOnWriteArrayList<>();
 
-  /// Once closed, it also closes new connections.
+  /// The open connections. Once this group is closed, it also closes each connection that is added.
   private final ChannelGroup connections;
 
   /// @param loops own the connections

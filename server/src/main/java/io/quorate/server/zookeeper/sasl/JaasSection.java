@@ -54,7 +54,7 @@ final class JaasSection {
     return Optional.ofNullable(passwords.get(user));
   }
 
-  /// What works, but perhaps not as the operator expects.
+  /// Warnings about settings that work, but perhaps not as the operator expects.
   List<String> warnings() {
     var lines = new ArrayList<String>();
     if (!ignoredUsers.isEmpty()) {
@@ -71,7 +71,7 @@ final class JaasSection {
     return lines;
   }
 
-  /// The bytes of the file, by which a change shows.
+  /// Reads the bytes of the file. Callers compare them to detect a change.
   static byte[] bytesOf(Path file) throws IOException {
     requireFile("the file", file);
     if (Files.size(file) > MAX_FILE_BYTES) {
@@ -131,7 +131,8 @@ final class JaasSection {
           Configuration.getInstance("JavaLoginConfig", new URIParameter(config.jaasFile().toUri()))
               .getAppConfigurationEntry(config.section());
     } catch (NoSuchAlgorithmException | SecurityException | IllegalArgumentException e) {
-      // The parser quotes the text at which it has stopped, which may be a password.
+      // Only the line number is reported, because the parser quotes the text at which it has
+      // stopped, which may be a password.
       var why = String.valueOf((e.getCause() == null ? e : e.getCause()).getMessage());
       var line = Pattern.compile("Line ([0-9]+)").matcher(why);
       throw new IOException(

@@ -62,7 +62,7 @@ public final class SaslAcceptor {
     return new SaslExchange(this);
   }
 
-  /// Reads the file again. A wrong change has no effect, so that clients can still log in.
+  /// Reads the file again. An invalid change is ignored, so that clients can still log in.
   synchronized JaasSection currentSection() {
     try {
       var now = JaasSection.bytesOf(config.jaasFile());

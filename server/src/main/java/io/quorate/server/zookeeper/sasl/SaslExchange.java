@@ -16,7 +16,8 @@ import org.jspecify.annotations.Nullable;
 
 /// One client's exchange of tokens. Its steps may block, and never overlap.
 ///
-/// The protocol does not negotiate a mechanism. The first token tells: it is empty for DIGEST-MD5.
+/// The protocol does not negotiate a mechanism. The first token reveals it: that token is empty for
+/// DIGEST-MD5.
 public final class SaslExchange {
   static final String SERVICE = "zookeeper";
   private static final String DIGEST_REALM = "zk-sasl-md5";
@@ -24,10 +25,11 @@ public final class SaslExchange {
   /// Tickets of Active Directory have up to 64 KiB.
   private static final int MAX_TOKEN_BYTES = 128 << 10;
 
-  /// Both mechanisms take two or three.
+  /// The limit for the steps of an exchange. Both mechanisms take two or three.
   private static final int MAX_STEPS = 4;
 
-  /// What to do about the errors of Kerberos, by a part of the JDK's text, which is all it offers.
+  /// Advice for the errors of Kerberos. The key is a part of the JDK's message, because the JDK
+  /// offers nothing else to tell them apart.
   private static final Map<String, String> ADVICE =
       Map.of(
           "Clock skew",
