@@ -50,7 +50,7 @@ public final class GrpcTimeout extends ServerStreamTracer.Factory {
     return nanosOf(headers.get(TIMEOUT));
   }
 
-  /// The same for the text of the header.
+  /// The timeout for the text of the header. A missing or malformed text means no timeout.
   static long nanosOf(@Nullable String text) {
     long nanos = text == null ? -1 : parse(text);
     return nanos < 0 ? Charge.NEVER : nanos;
