@@ -15,13 +15,14 @@ final class Failures {
   private static final Pattern OF_NETTY =
       Pattern.compile("^\\w+\\(\\.\\.\\) failed(?: with error\\(-?\\d+\\))?: ");
 
-  /// gRPC's words for a call above the last stream id of a GOAWAY. It has no other sign for that.
+  /// Matches gRPC's message for a call above the last stream id of a GOAWAY. gRPC reports that case
+  /// in no other way.
   private static final Pattern AFTER_GOAWAY =
       Pattern.compile(
           "(Abrupt GOAWAY closed (sent|unsent)|GOAWAY closed buffered) stream\\."
               + " HTTP/2 error code: NO_ERROR");
 
-  /// Netty's words for a request that has not left completely. A call gets them instead of gRPC's
+  /// Netty's message for a request that was not sent completely. A call gets it instead of gRPC's
   /// if a GOAWAY arrives before its headers are flushed.
   private static final String UNWRITTEN = "Stream closed before write could take place";
 

@@ -36,7 +36,7 @@ public final class GrpcTransport implements Transport {
   /// The interval of keep-alive pings while a call is waiting, and the time to answer one.
   private static final int PING_SECONDS = 10;
 
-  /// Explains a failure whose description has to be etcd's.
+  /// The trailer that explains a failure whose description has to be etcd's.
   private static final Metadata.Key<String> REASON =
       Metadata.Key.of(Headers.REASON, Metadata.ASCII_STRING_MARSHALLER);
 
@@ -51,7 +51,8 @@ public final class GrpcTransport implements Transport {
 
   private final TlsFailures tlsFailures = new TlsFailures();
 
-  /// The connections so far to each name that gRPC has not resolved. Its addresses take turns.
+  /// Counts the connections to each name that this class resolves instead of gRPC, so that the
+  /// name's addresses take turns.
   private final Map<String, Integer> turns = new HashMap<>();
 
   /// The connections that are neither ready nor closed. Only the loop uses them.
@@ -102,7 +103,7 @@ public final class GrpcTransport implements Transport {
     return connection;
   }
 
-  /// Closes all connections, and waits briefly for that. Not for the loop.
+  /// Closes all connections, and waits briefly for that. Must not be called on the loop.
   public void close() {
     channels.forEach(ManagedChannel::shutdownNow);
     boolean isInterrupted = Thread.interrupted();
@@ -146,8 +147,9 @@ public final class GrpcTransport implements Transport {
       });
     }
 
-    /// gRPC tries the addresses of a name in order, and waits half a minute for a silent one. So an
-    /// attempt beside one that is still open takes the next address.
+    /// Starts to connect. gRPC tries the addresses of a name in order, and waits half a minute for
+    /// a silent one. So if another attempt to this endpoint is still open, this one resolves the
+    /// name itself, and takes the next address.
     void begin() {
       boolean isAnother = dialling.stream().anyMatch(each -> each.address.equals(address));
       if (!isClosed) {
@@ -197,7 +199,8 @@ public final class GrpcTransport implements Transport {
               .getHostAddress();
       var literal = (ip.contains(":") ? "[" + ip + "]" : ip) + name.substring(colon);
       addressesLeft--;
-      // TLS verifies the authority. It has no port, which gRPC would take as part of some names.
+      // TLS verifies the authority, so that is set to the host name. The port is left out, because
+      // gRPC would take it as a part of some names.
       dial(context == null ? channel(literal) : channel(literal).overrideAuthority(host));
     }
 
@@ -223,7 +226,8 @@ public final class GrpcTransport implements Transport {
         case CONNECTING -> awaitChange(dialled, state);
         case READY -> {
           dialling.remove(this);
-          // A node that shuts down waits for all streams.
+          // The shared stream is closed when the channel stops being ready, because a node that
+          // shuts down waits for all streams.
           dialled.notifyWhenStateChanged(state, () -> loop.execute(multiplexer::close));
           onReady.run();
         }
@@ -233,7 +237,8 @@ public final class GrpcTransport implements Transport {
       }
     }
 
-    /// A channel tells why it has failed only to a call. This one has no request.
+    /// Starts a call without a request to learn why the channel has failed, because a channel tells
+    /// that only to a call.
     private void reportFailure() {
       openStream(
               KVGrpc.getRangeMethod(),

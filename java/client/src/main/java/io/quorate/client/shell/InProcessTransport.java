@@ -70,7 +70,7 @@ public final class InProcessTransport implements Transport {
       return call;
     }
 
-    /// It holds nothing but its calls.
+    /// Does nothing, because this connection has no resources but its calls.
     @Override
     public void close() {}
   }

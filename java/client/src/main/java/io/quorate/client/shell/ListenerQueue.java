@@ -47,7 +47,7 @@ public final class ListenerQueue {
     return waiting.pollFirst();
   }
 
-  /// Whether the listener itself asks.
+  /// Whether the calling thread is the one that runs the listener.
   public boolean isCurrent() {
     return Thread.currentThread().equals(thread);
   }

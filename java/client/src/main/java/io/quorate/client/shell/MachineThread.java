@@ -39,7 +39,8 @@ public final class MachineThread implements CopyThread {
     }
   }
 
-  /// Only the user's code interrupts this thread. That must not close a file of the next work.
+  /// Takes the next work, and discards interrupts. Only the user's code interrupts this thread, and
+  /// a leftover interrupt would close a file that the next work uses.
   private Runnable next() {
     while (true) {
       try {
@@ -64,7 +65,8 @@ public final class MachineThread implements CopyThread {
     }
   }
 
-  /// The thread starts with its first work, so a copy that never begins leaves none behind.
+  /// Queues work. The thread starts with the first work, so a copy that never begins leaves no
+  /// thread behind.
   @Override
   public void execute(Runnable work) {
     if (!isEnding) {

@@ -33,7 +33,7 @@ final class Multiplexer {
   /// The stream opens after this many small calls within a [#PERIOD].
   private static final int FREQUENT = 8;
 
-  /// The stream ends after such a time without a call.
+  /// The period in which calls are counted. The stream ends after a period without a call.
   private static final long PERIOD = Loop.SECOND;
 
   /// A larger message gets a stream of its own, so that the others do not wait for it.
@@ -63,7 +63,8 @@ final class Multiplexer {
   /// The plain writes that wait for the multiplexed puts before them.
   private final ArrayDeque<Runnable> held = new ArrayDeque<>();
 
-  /// Until this time, puts are plain too. So a mixture of writes seldom has to wait.
+  /// Until this time, puts use plain calls too. So a mixture of puts and other writes seldom has to
+  /// wait.
   private long mixedUntil = Long.MIN_VALUE;
 
   Multiplexer(Streams streams, Loop loop) {
@@ -187,7 +188,7 @@ final class Multiplexer {
       plain.halfClose();
     }
 
-    /// The call is answered, lost or cancelled.
+    /// Updates the counts of open writes when the call is answered, lost or cancelled.
     void onEnd() {
       if (isWrite && isPlain) {
         plainWrites--;
@@ -198,11 +199,11 @@ final class Multiplexer {
       }
     }
 
-    /// The only request has ended the call's requests.
+    /// Does nothing, because sending the only request has already half-closed the call.
     @Override
     public void halfClose() {}
 
-    /// The only response is always allowed.
+    /// Does nothing, because the only response is always delivered.
     @Override
     public void requestNext() {}
 
@@ -278,7 +279,7 @@ final class Multiplexer {
       };
     }
 
-    /// The stream gets no further call.
+    /// Stops using the stream for new calls.
     void retire() {
       if (!isRetired) {
         isRetired = true;
@@ -288,7 +289,8 @@ final class Multiplexer {
       }
     }
 
-    /// A cancellation also ends the stream of a node that is silent.
+    /// Ends a retired stream once it has no calls. It cancels the stream, because that also works
+    /// if the node is silent.
     private void endIfDone() {
       if (isRetired && calls.isEmpty() && !hasEnded) {
         hasEnded = true;
@@ -315,8 +317,8 @@ final class Multiplexer {
       }
     }
 
-    /// What the status says about the stream does not hold for its calls. They may have taken
-    /// effect.
+    /// Fails the open calls when the stream ends. The stream's status does not apply to them,
+    /// because they may have taken effect.
     @Override
     public void onClose(Status status, Function<String, @Nullable String> trailers) {
       if (hasEnded) {

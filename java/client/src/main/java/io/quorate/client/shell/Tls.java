@@ -52,7 +52,7 @@ public final class Tls {
         Optional.ofNullable(settings.key()).map(TlsFile::read).orElse(null));
   }
 
-  /// The context for a new connection. Not for the loop.
+  /// The context for a new connection. Must not be called on the loop.
   synchronized Context current() {
     try {
       var now = read(settings);
@@ -74,8 +74,9 @@ public final class Tls {
     return current().ssl();
   }
 
-  /// BoringSSL refuses some certificates, such as those with Ed25519 or without `digitalSignature`.
-  /// A node shows its certificate only in a handshake.
+  /// Uses the JDK's engine for further connections. BoringSSL refuses some certificates, such as
+  /// those with Ed25519 or without `digitalSignature`. The client cannot know that in advance,
+  /// because a node shows its certificate only in a handshake.
   synchronized void switchToJdk() {
     needsJdk = true;
   }

@@ -31,7 +31,7 @@ final class TlsFailures {
         || text.contains("key_usage");
   }
 
-  /// Not for the loop.
+  /// Explains why an attempt to connect has failed. Must not be called on the loop.
   ///
   /// @param context null for a connection in plaintext
   CallError explain(Status failure, String address, Tls.@Nullable Context context) {
@@ -113,7 +113,7 @@ final class TlsFailures {
         .formatted(own.getSubjectX500Principal(), why);
   }
 
-  /// The engine's own words; empty if it has not failed.
+  /// The TLS engine's own error message, in lower case; empty if the engine has not failed.
   private static String alertOf(Status failure) {
     return find(failure, SSLException.class)
         .map(each -> String.valueOf(each.getMessage()).toLowerCase(Locale.ROOT))

@@ -17,14 +17,15 @@ final class TlsProbe {
   enum Result {
     TLS,
     NO_TLS,
-    /// A plaintext server does that, but so does a proxy whose node is down.
+    /// The server has closed the connection. A plaintext server does that, but so does a proxy
+    /// whose node is down.
     CLOSED,
     UNKNOWN
   }
 
   private static final int TIMEOUT_MILLIS = 1_000;
 
-  /// A client that retries does not probe each time.
+  /// How long a result is cached, so that a client that retries does not probe each time.
   private static final long MEMORY = TimeUnit.SECONDS.toNanos(10);
 
   /// The first bytes of TLS records.
@@ -36,7 +37,7 @@ final class TlsProbe {
 
   private final Map<String, Finding> findings = new ConcurrentHashMap<>();
 
-  /// Not for the loop.
+  /// Probes an address, or returns a recent result. Must not be called on the loop.
   Result of(String address) {
     var known = findings.get(address);
     if (known == null || System.nanoTime() - known.time > MEMORY) {

@@ -4,7 +4,7 @@ import java.nio.file.Path;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// What a program has said about TLS.
+/// The TLS settings that a program has given.
 ///
 /// @param authorities the CAs that sign the nodes' certificates; null for the CAs of the JDK
 /// @param certificate the certificate of the client; null if it has none

@@ -23,11 +23,11 @@ import org.jspecify.annotations.Nullable;
 /// | `changes/KEY/`, `clears/` | a key on a lease for each open change of the source |
 /// | `stamp` | names the data in which the entries were stored: see [DataStamp] |
 ///
-/// Markers never expire. A client can pause for any time between its last look at a clock and the
-/// arrival of its request, so no life of a marker would be long enough. Keys share a fixed number
-/// of markers instead. A marker that was written for another key only costs a further load.
+/// Markers never expire. A client can pause for any time between reading its clock and the arrival
+/// of its request, so no time to live would be long enough. Keys share a fixed number of markers
+/// instead. A marker that was written for another key only costs a further load.
 final class CacheKeys {
-  /// All clients of a cache must agree on this number and on the hash function.
+  /// The number of markers. All clients of a cache must agree on it, and on the hash function.
   private static final int SLOTS = 16_384;
 
   private final String directory;
@@ -40,7 +40,7 @@ final class CacheKeys {
     cleared = single("cleared");
   }
 
-  /// A slash would put keys into the directory of another cache or queue.
+  /// Escapes slashes, which would put keys into the directory of another cache or queue.
   private static String escaped(String name) {
     return name.replace("%", "%25").replace("/", "%2F");
   }
@@ -85,14 +85,14 @@ final class CacheKeys {
     return key == null ? "clears" : "changes/" + escaped(key);
   }
 
-  /// Succeeds if no change of the key's source is open.
+  /// A transaction that succeeds if no client has an open change of the key's source data.
   TxnRequest.Builder unlessChanging(String key) {
     return TxnRequest.newBuilder()
         .addCompare(isEmpty(below(changeFolder(key))))
         .addCompare(isEmpty(below(changeFolder(null))));
   }
 
-  /// Succeeds if the change with a token is the only open one of its keys.
+  /// A transaction that succeeds if the change with this token is the only open change of its keys.
   ///
   /// @param key null for all keys
   TxnRequest ifOnlyChange(@Nullable String key, long token) {
@@ -133,8 +133,8 @@ final class CacheKeys {
         .build();
   }
 
-  /// Like [#store], but always writes the marker. If the key has changed, only an entry with the
-  /// same value stays.
+  /// Like [#store], but always writes the marker. If the key has changed since the revision, its
+  /// entry is evicted, unless it already has this value.
   TxnRequest storeOrEvict(String key, ByteString value, long lease, long revision) {
     var hasValue =
         Compare.newBuilder()
@@ -149,8 +149,9 @@ final class CacheKeys {
         .build();
   }
 
-  /// Writes the marker too, because the entry may expire before a slow load ends. During a change
-  /// it evicts, because the commit of that change would outdate the value.
+  /// Replaces an entry. It writes the marker too, because the entry may expire before another
+  /// client's slow load ends. While a change of the source is open, it evicts the entry instead,
+  /// because the commit of that change would outdate the value.
   TxnRequest replace(String key, ByteString value, long lease) {
     return unlessChanging(key)
         .addAllFailure(evict(key).getSuccessList())

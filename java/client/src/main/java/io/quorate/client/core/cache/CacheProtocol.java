@@ -31,7 +31,8 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param <V> the type of decoded values
 public final class CacheProtocol<V> {
-  /// The others wait this long for a client that dies while it loads, or changes a source.
+  /// The claim for loads and for changes of a source. Its lease is the time for which the others
+  /// wait if a client dies during one.
   private static final Acquirable.Claim CLAIM = new Acquirable.Claim(ByteString.EMPTY, 10);
 
   private final CacheKeys keys;
@@ -58,7 +59,7 @@ public final class CacheProtocol<V> {
   /// Until the task is cancelled, repeats failed evictions, and keeps local copies if the level
   /// allows them.
   ///
-  /// @param onFailure receives the failure that has ended a watch. Another one follows
+  /// @param onFailure receives the failure that has ended a watch. A new watch follows
   public void begin(Task life, Consumer<CallError> onFailure) {
     owed.begin(life.with(life.view().inBackground()));
     if (keepsCopies) {
@@ -71,12 +72,13 @@ public final class CacheProtocol<V> {
     return invalidator.copy(key);
   }
 
-  /// Reads a key from a node. It is a miss while this client owes an eviction of the key.
+  /// Reads a key from a node. The result is a miss while this client has an unconfirmed eviction of
+  /// the key.
   public Promise<Reading<V>> read(Task task, String key) {
     return read(task, key, levelOfReads);
   }
 
-  /// The same, but linearizable at each level.
+  /// Reads a key linearizably, whatever the cache's level is.
   public Promise<Reading<V>> readLatest(Task task, String key) {
     return read(task, key, ReadLevel.LINEARIZABLE);
   }
@@ -98,8 +100,10 @@ public final class CacheProtocol<V> {
                         : readStamped(task, key, isOutdated)));
   }
 
-  /// A miss asks for open changes. One that begins later writes a marker, which stops the store.
-  /// Asking at the store would be too late, because a change that expires writes no marker.
+  /// Turns a response into a reading. After a miss, it checks whether a change of the source is
+  /// open. A change that begins later writes a marker, which prevents storing the loaded value.
+  /// Checking only when the value is stored would be too late, because a change that expires writes
+  /// no marker.
   private Promise<Reading<V>> reading(
       Task task, String key, RangeResponse found, boolean isOutdated) {
     var history = task.group().history();
@@ -118,7 +122,8 @@ public final class CacheProtocol<V> {
     return store(task, miss, value, request -> repeatable(task, request));
   }
 
-  /// The same, but false means that it has had no effect.
+  /// Stores a loaded value with a write that takes effect at most once. So false means that it has
+  /// had no effect.
   public Promise<Boolean> storeOnce(Task task, Reading<V> miss, ByteString value) {
     return store(task, miss, value, request -> once(task, request));
   }
@@ -140,7 +145,8 @@ public final class CacheProtocol<V> {
           return send.apply(keys.store(miss.key, value, lease, miss.revision))
               .then(response -> {
                 invalidator.invalidate(miss.key, response.getHeader().getRevision());
-                // Restored data may have lower revisions, with which every store succeeds.
+                // If the data were restored meanwhile, the entry is evicted again. Restored data
+                // may have lower revisions, which pass all comparisons.
                 return miss.history.equals(task.group().history())
                     ? Promise.of(response.getSucceeded())
                     : evict(task, miss.key).map(done -> false);
@@ -155,7 +161,8 @@ public final class CacheProtocol<V> {
   }
 
   /// Writes a value that is either the result of a load after a miss, or a replacement. If the key
-  /// has changed since the miss, only an eviction is right for both.
+  /// has changed since the miss, it evicts the entry, which is the only correct outcome in both
+  /// cases.
   public Promise<Done> storeOrEvict(Task task, Reading<V> miss, ByteString value) {
     if (miss.isChanging() || !miss.history.equals(task.group().history())) {
       return evict(task, miss.key);
@@ -182,14 +189,14 @@ public final class CacheProtocol<V> {
     return NumberedWrite.once(task, KVGrpc.getTxnMethod(), request, NumberedWrite.Needs.SUMMARY);
   }
 
-  /// If it fails, it is repeated in the background.
+  /// Evicts a key. If that fails, it is repeated in the background.
   public Promise<Done> evict(Task task, String key) {
     var result = evictOnce(task, key);
     result.handle(done -> {}, why -> owed.add(key));
     return result;
   }
 
-  /// If it fails, it is repeated in the background.
+  /// Clears the cache. If that fails, it is repeated in the background.
   public Promise<Done> clear(Task task) {
     var result = clearOnce(task);
     result.handle(done -> {}, why -> owed.addClear());
@@ -197,7 +204,8 @@ public final class CacheProtocol<V> {
   }
 
   /// Evicts a key, and keeps all clients from storing it until [#endChange], or until the lease of
-  /// this client ends. The eviction is also made or owed after a failure.
+  /// this client ends. Even if the change cannot begin, the key is evicted, if necessary in the
+  /// background.
   ///
   /// @param key null for all keys
   public Promise<Optional<Hold>> beginChange(Task task, @Nullable String key) {
@@ -207,8 +215,9 @@ public final class CacheProtocol<V> {
     return result;
   }
 
-  /// Returns the miss of a client that has begun a change, and wants to store its result. Another
-  /// change that overlaps it is open now, or writes a marker later. Either prevents the store.
+  /// Returns a miss with which a client that has begun a change can later store its result. An
+  /// overlapping change of another client is either open at this read, or writes a marker later. In
+  /// both cases, the result is not stored.
   ///
   /// @param key null for all keys
   public Promise<Reading<V>> readInChange(Task task, @Nullable String key, Hold hold) {
@@ -226,13 +235,14 @@ public final class CacheProtocol<V> {
                         !alone.getSucceeded())));
   }
 
-  /// Ends a change without a marker, which would prevent its own store, unless the hold was lost.
+  /// Ends a change without writing a marker, which would keep the client from storing its own
+  /// result. If the hold was lost, it evicts the key after all.
   public Promise<Done> endChangeQuietly(Task task, @Nullable String key, Hold hold) {
     return hold.releaseChecking()
         .then(wasHeld -> wasHeld ? Promise.done() : evictOrClear(task, key));
   }
 
-  /// Evicts the key again, because the hold may have been lost.
+  /// Ends a change. It evicts the key again, because the hold may have been lost.
   public Promise<Done> endChange(Task task, @Nullable String key, Optional<Hold> hold) {
     var eviction = evictOrClear(task, key);
     return hold.map(Hold::release).orElseGet(Promise::done).then(done -> eviction);
@@ -253,13 +263,15 @@ public final class CacheProtocol<V> {
     return result;
   }
 
-  /// The copy is gone before the caller continues, so a client sees its own writes.
+  /// Discards the local copy when a write ends, before the caller continues. So a client sees its
+  /// own writes.
   private Promise<Done> discarding(String key, Promise<Done> write) {
     write.whenEnded(() -> invalidator.invalidate(key, Long.MAX_VALUE));
     return write;
   }
 
-  /// A full store refuses the marker, but still accepts the deletion alone.
+  /// Removes entries and writes their marker. A store that is full refuses the marker, so the
+  /// deletion is then sent alone.
   private static Promise<Done> remove(Task task, TxnRequest request, Keys entries) {
     return ifRefused(
         repeatable(task.persistent(), request),
@@ -270,7 +282,7 @@ public final class CacheProtocol<V> {
     return task.call(Call.Kind.IDEMPOTENT_WRITE, KVGrpc.getTxnMethod(), request).start();
   }
 
-  /// Takes a further step after a final refusal. The result is still that refusal.
+  /// Runs a further step if a write is refused for good. The result is still that refusal.
   private static Promise<Done> ifRefused(Promise<?> write, Supplier<Promise<?>> step) {
     return write.then(
         response -> Promise.done(),

@@ -22,7 +22,8 @@ final class DataStamp {
     this.keys = keys;
   }
 
-  /// Returns a history in which the entries are valid. Only the first call in each asks a node.
+  /// Returns a history in which the entries are valid, after clearing the cache if its stamp does
+  /// not match. Only the first call in each history asks a node.
   Promise<History> check(Task task) {
     var history = task.group().history();
     if (history.equals(checked)) {

@@ -31,10 +31,10 @@ final class Invalidator<V> {
   /// A node that lags is asked for its progress again after this time.
   private static final long PROGRESS_PAUSE = 10 * Loop.MILLISECOND;
 
-  /// The copies reflect all writes that were completed before this time.
+  /// Confirms that the copies reflect all writes that were completed before this time.
   private record Confirmation(Loop loop, Instants time) {}
 
-  /// A read whose answer may be overtaken by a change of its key.
+  /// A read in flight. A change of its key may be reported before its answer arrives.
   private static final class OpenRead {
     /// An answer from before this revision must not become a copy.
     long oldestUsable;
@@ -68,7 +68,8 @@ final class Invalidator<V> {
 
   /// Returns the copy of a key, if it is young enough. Any thread may ask.
   @Nullable Reading<V> copy(String key) {
-    // The age comes first: a confirmation says nothing about a copy that was taken before it.
+    // The age is checked before the copy is taken, because a confirmation does not cover a copy
+    // that was taken before it.
     return isCurrent() ? copies.use(key) : null;
   }
 
@@ -185,7 +186,8 @@ final class Invalidator<V> {
       }
     }
 
-    /// Writes to other keys raise the store's revision without an event.
+    /// Asks the watch for its progress, because writes to other keys raise the store's revision
+    /// without an event.
     private void requestProgress() {
       if (watch != null && !caughtUp.hasEnded()) {
         watch.requestProgress();

@@ -12,7 +12,7 @@ public final class LocalCopies<V> {
   private final Map<String, Reading<V>> index;
   private final long maxBytes;
 
-  /// The same copies. The first is the next to be displaced.
+  /// The same copies as in the index, in the order in which they are displaced.
   private final Map<String, Reading<V>> queue = new LinkedHashMap<>();
 
   private volatile long bytes;

@@ -23,7 +23,8 @@ final class OwedEvictions {
   private final Set<String> keys = new LinkedHashSet<>();
   private boolean owesClear;
 
-  // An attempt settles only what was owed at its start, so it is kept apart from later debts.
+  // The attempt in flight is tracked separately, because it does not cover the evictions that are
+  // added after its start.
   private @Nullable String evicting;
   private boolean isClearing;
 

@@ -19,7 +19,8 @@ public final class Reading<V> {
   private final boolean isChanging;
   private volatile @Nullable V value;
 
-  /// Whether it was a hit since [LocalCopies] last looked. A lost update only costs a read.
+  /// Whether this copy has had a hit since [LocalCopies] last checked. The field is not
+  /// synchronized, because a lost update only costs a read.
   boolean isUsed;
 
   /// @param bytes null for a miss

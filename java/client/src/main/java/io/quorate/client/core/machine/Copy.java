@@ -16,8 +16,8 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/// A machine in one program. It runs until it is closed, or until it cannot be sure to be right.
-/// Only the loop calls it, unless a method says otherwise.
+/// One program's copy of a replicated state machine. It runs until it is closed, or until it cannot
+/// be sure that its state is correct. Only the loop calls it, unless a method says otherwise.
 public final class Copy<M extends Machine<C, A>, C, A extends @Nullable Object> {
   /// The largest encoded command, and the size of a full bundle or chunk.
   public static final int MAX_BYTES = 512 << 10;
@@ -62,7 +62,7 @@ public final class Copy<M extends Machine<C, A>, C, A extends @Nullable Object> 
   private final Promise<Done> ended = new Promise<>();
   private final Promise<Done> caughtUp = new Promise<>();
 
-  /// The length of the log when the copy began.
+  /// The number of bundles in the log when the copy began.
   private long firstLength = Long.MAX_VALUE;
 
   private @Nullable RegisteredKey registration;
@@ -148,7 +148,8 @@ public final class Copy<M extends Machine<C, A>, C, A extends @Nullable Object> 
         });
   }
 
-  /// A large state may take any time to load. The start fails only if the cluster stops answering.
+  /// Checks regularly that the cluster answers while the copy starts. The start has no timeout,
+  /// because a large state may take any time to load. It fails only if the cluster stops answering.
   private void checkWhileStarting() {
     if (!ready.hasEnded()) {
       reads
@@ -199,7 +200,7 @@ public final class Copy<M extends Machine<C, A>, C, A extends @Nullable Object> 
     return admit(reply, call -> outbox.add(command, reply, call));
   }
 
-  /// @param level its least revision is the position of a command
+  /// @param level the read level. Its minimum revision stands for the position of a command
   public <R extends @Nullable Object> Pending read(
       ReadLevel level, Function<? super M, R> query, Reply<R> reply) {
     return admit(

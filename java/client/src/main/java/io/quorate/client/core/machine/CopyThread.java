@@ -22,7 +22,7 @@ public interface CopyThread {
   interface TemporaryFile {
     OutputStream output();
 
-    /// Reads from the start. The writing is over.
+    /// Reads the file from the start. Called after all writing has ended.
     InputStream input() throws IOException;
 
     void delete();

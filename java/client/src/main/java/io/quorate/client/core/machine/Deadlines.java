@@ -12,13 +12,14 @@ import org.jspecify.annotations.Nullable;
 
 /// Fails the calls of a copy that take too long. All have the same timeout, so one timer is enough.
 final class Deadlines {
-  /// A call of the store ends this much earlier, because its failure says more than a timeout.
+  /// A call to the store times out up to this much before its caller, because its failure is more
+  /// informative than the caller's timeout.
   private static final long MAX_MARGIN = 100 * Loop.MILLISECOND;
 
   private final Task life;
   private final long timeout;
 
-  /// Oldest first. Those that are done leave when they reach the front.
+  /// The calls, oldest first. Finished ones are removed when they reach the front.
   private final Deque<Pending> calls = new ArrayDeque<>();
 
   private boolean isTimerSet;

@@ -34,7 +34,7 @@ final class Fields {
     return Long.parseLong(text(name));
   }
 
-  /// The same for a small number.
+  /// Parses the value of a line as an `int`.
   int count(String name) {
     return Integer.parseInt(text(name));
   }

@@ -30,7 +30,7 @@ final class Follower<A extends @Nullable Object> implements ResumingWatch.Listen
   /// The latest head that the copy knows.
   private Head.@Nullable Stored head;
 
-  /// The runner has got the log up to here.
+  /// The place up to which the log has been passed to the runner.
   private Place place = new Place(0, 0, 0, 0, 0, 0);
 
   private Promise<Done> upload = Promise.done();
@@ -99,7 +99,8 @@ final class Follower<A extends @Nullable Object> implements ResumingWatch.Listen
     return loaded;
   }
 
-  /// The store compacts only what a snapshot includes. So there must be a later one.
+  /// Loads a later snapshot, because the log after this place is compacted. There must be one,
+  /// because the store compacts only what a snapshot includes.
   private Promise<Done> beginAfter(Place compacted) {
     return Head.read(life, requireNonNull(head).created())
         .then(latest ->
@@ -120,7 +121,8 @@ final class Follower<A extends @Nullable Object> implements ResumingWatch.Listen
     }
   }
 
-  /// The watch waits for the machine, which bounds the memory of a slow copy.
+  /// Handles events of the log. The watch pauses until the machine has applied them, which bounds
+  /// the memory of a slow copy.
   @Override
   public Promise<Done> onEvents(List<Event> events) {
     var applied = Promise.done();
@@ -176,9 +178,10 @@ final class Follower<A extends @Nullable Object> implements ResumingWatch.Listen
     return Promise.failed(why);
   }
 
-  /// How often the log since the latest snapshot has outgrown that snapshot, and the least size.
-  /// The writer of a bundle that raises this number saves one. So snapshots take no more writes
-  /// than the log, and another copy repeats an abandoned attempt.
+  /// The size of the log since the latest snapshot, in steps. A step is the size of that snapshot,
+  /// but at least the configured minimum. The copy that writes a bundle which raises this number
+  /// saves a snapshot. So snapshots write no more than the log does, and another copy repeats an
+  /// abandoned attempt.
   private long snapshotsDue(Place at) {
     var latest = requireNonNull(head).head();
     long step = Math.max(settings.logBytes(), latest.content().bytes());

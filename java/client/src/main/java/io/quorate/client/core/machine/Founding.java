@@ -69,7 +69,8 @@ final class Founding {
     return why.is(Status.Code.ALREADY_EXISTS) ? Head.find(task) : Promise.failed(why);
   }
 
-  /// The group compacts its whole history for the machine, so it must have no other keys.
+  /// Creates the head. The group must have no other keys, because it compacts its whole history for
+  /// the machine.
   private Promise<Head.Stored> createHead() {
     var head = Head.ofNew(type.name(), type.version());
     var request =
@@ -91,9 +92,9 @@ final class Founding {
         .then(found -> found.map(Promise::of).orElseGet(() -> Promise.failed(hasKeys)));
   }
 
-  /// A node of 0.8.0 accepts writes before its group has a level that protects the log. A new group
-  /// has that level within moments, but a new cluster only when all its nodes have started. The
-  /// call also detects an etcd.
+  /// Waits until the group has the feature level that protects the log, because a node of 0.8.0
+  /// accepts writes before that. A new group has that level within moments, but a new cluster only
+  /// when all its nodes have started. The call also detects an etcd.
   private static Promise<Done> awaitLevel(Task task) {
     var reached = new Promise<Done>();
     askLevel(task, false, reached);

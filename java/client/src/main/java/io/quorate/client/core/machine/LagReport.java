@@ -20,12 +20,13 @@ final class LagReport {
   private final Supplier<Place> followed;
   private final LongSupplier applied;
 
-  /// The last one that was sent, and whether the key is known to have it.
+  /// The last entry that was sent, and whether the key is known to hold it.
   private CopyEntry entry;
 
   private boolean isStored = true;
 
-  /// How far the copy had got the log at the last check, and the bundles that the log had then.
+  /// The place up to which the copy had received the log at the last check, and the number of
+  /// bundles that the log had then.
   private Place got;
 
   private long length;
@@ -48,7 +49,7 @@ final class LagReport {
     this.got = followed.get();
   }
 
-  /// The copy has caught up with the log.
+  /// Starts the checks. Called when the copy has caught up with the log.
   void begin() {
     report(false).whenEnded(this::checkLater);
   }

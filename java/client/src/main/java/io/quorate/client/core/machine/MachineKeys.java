@@ -10,14 +10,15 @@ import java.util.Locale;
 final class MachineKeys {
   private static final String PREFIX = "quorate/machine/";
 
-  /// The store knows this key too, and protects the log while it exists.
+  /// The key of the head. The store knows this key too, and protects the log while it exists.
   static final ByteString HEAD = key("head");
 
   static final ByteString LOG = key("log");
 
   static final ByteString POSITION = key("position");
 
-  /// Has no key but [#HEAD] and [#LOG], so that a watch gets no chunks.
+  /// The range that a copy watches. It has no key but [#HEAD] and [#LOG], so that the watch gets no
+  /// chunks.
   static final Keys FOLLOWED = new Keys(HEAD, key("log\0"));
 
   static final ByteString COPY_PREFIX = key("copies/");
@@ -34,7 +35,8 @@ final class MachineKeys {
     return key("copies/" + Long.toHexString(id));
   }
 
-  /// Snapshots are ordered by the number of bundles that they include.
+  /// The start of the keys of a snapshot's chunks. Snapshots sort by the number of bundles that
+  /// they include.
   private static String snapshot(long bundles) {
     return String.format(Locale.ROOT, "snapshot/%019d-", bundles);
   }

@@ -68,7 +68,7 @@ final class Outbox<A extends @Nullable Object> {
     /// 0 until the store has answered.
     long revision;
 
-    /// Whether the copy has got it from the log.
+    /// Whether the copy has received this bundle from the log.
     boolean isSeen;
 
     void setEffect(Effect effect) {
@@ -162,7 +162,7 @@ final class Outbox<A extends @Nullable Object> {
     }
   }
 
-  /// The copy continues from a snapshot.
+  /// Called when the copy continues from a snapshot, which may include the bundle under way.
   void onLoaded(long revision) {
     loaded = revision;
     if (flight != null && flight.revision > 0) {
@@ -170,7 +170,7 @@ final class Outbox<A extends @Nullable Object> {
     }
   }
 
-  /// The copy has got a bundle from the log.
+  /// Called when the copy has received a bundle from the log.
   ///
   /// @return the callers of its commands, if it is the one under way. [#onLanded] must follow then
   Optional<List<Reply<A>>> claim(Bundle bundle) {
@@ -182,7 +182,7 @@ final class Outbox<A extends @Nullable Object> {
     return Optional.of(flight.commands.stream().map(each -> each.reply).toList());
   }
 
-  /// The bundle under way is applied, or has failed.
+  /// Called when the bundle under way is applied or has failed, so that the next one can be sent.
   void onLanded() {
     flight = null;
     planNext();

@@ -7,7 +7,7 @@ public final class Pending {
   private final Reply<?> reply;
   private final long deadline;
 
-  /// What a failure at this moment means.
+  /// The effect that the caller is told if the call fails at this moment.
   private CallError.Effect effect = CallError.Effect.NONE;
 
   Pending(Reply<?> reply, long deadline) {

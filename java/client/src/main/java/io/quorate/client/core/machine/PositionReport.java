@@ -45,7 +45,8 @@ final class PositionReport {
     return send().hasEnded();
   }
 
-  /// A failed report is not repeated. Its readers see that the log has more bundles.
+  /// Sends the pending report. A failed report is not repeated, because its readers can see that
+  /// the log has more bundles than the stored report.
   private Promise<Done> send() {
     var place = unreported;
     if (place != null && sending.hasEnded()) {
@@ -59,7 +60,8 @@ final class PositionReport {
     return sending;
   }
 
-  /// The value begins with the padded number of bundles, so a later report is a greater text.
+  /// A transaction that stores a report, unless a later one is stored. The value begins with the
+  /// padded number of bundles, so a later report compares as greater.
   private static TxnRequest unlessOutdated(Place place) {
     var value =
         new Fields()
@@ -73,7 +75,8 @@ final class PositionReport {
             .setTarget(Compare.CompareTarget.VALUE)
             .setResult(Compare.CompareResult.GREATER)
             .setValue(value);
-    // A new group of the same name must stay empty, or it could not get a machine.
+    // The report is stored only if the log exists, because a new group of the same name must stay
+    // empty, or no machine could be created in it.
     var hasThisLog =
         Compare.newBuilder()
             .setKey(MachineKeys.LOG)

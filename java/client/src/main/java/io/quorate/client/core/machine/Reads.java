@@ -13,15 +13,15 @@ import java.util.List;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// Holds each read back until the copy is recent enough for its level. Linearizable reads share a
-/// question to the store: how many bundles does the log have?
+/// Holds each read back until the copy is recent enough for its level. Linearizable reads share one
+/// request that asks the store for the number of bundles in the log.
 final class Reads {
   /// @param run passes the read to the machine, behind all bundles that the copy has got
   record Read(ReadLevel level, Pending call, Runnable run) {}
 
   private record Behind(Read read, long bundles) {}
 
-  /// The log had no more than these bundles at that time.
+  /// Says that the log had at most this many bundles at this time.
   private record Confirmed(long bundles, Instants time) {}
 
   private static final RangeRequest LENGTH =
@@ -31,7 +31,7 @@ final class Reads {
   private final Deadlines deadlines;
   private final Supplier<Place> followed;
 
-  /// They need the answer to a question that is not sent yet.
+  /// The reads that wait for the next request for the log's length, which is not sent yet.
   private List<Read> unasked = new ArrayList<>();
 
   private List<Behind> behind = new ArrayList<>();
@@ -80,7 +80,8 @@ final class Reads {
     });
   }
 
-  /// Asks the store for the number of bundles. Stops the copy if it has more than the log.
+  /// Asks the store for the number of bundles. Stops the copy if it has received more bundles than
+  /// the log has.
   Promise<Long> logLength(Task task) {
     var sent = Instants.now(life.core().loop());
     long known = followed.get().bundles();
@@ -113,7 +114,7 @@ final class Reads {
     }
   }
 
-  /// The copy has got more of the log.
+  /// Called when the copy has received more of the log.
   void onProgress() {
     if (!behind.isEmpty()) {
       var waiting = behind;

@@ -10,7 +10,7 @@ public interface Reply<T extends @Nullable Object> {
 
   void fail(CallError why);
 
-  /// The function of a read has thrown.
+  /// Reports that the function of a read has thrown an exception.
   void onThrown(Throwable thrown);
 
   boolean isDone();

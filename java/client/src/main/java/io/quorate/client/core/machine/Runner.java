@@ -37,7 +37,8 @@ final class Runner<M extends Machine<C, A>, C, A extends @Nullable Object> {
   private final MachineType<M, C, A> type;
   private final CopyThread thread;
 
-  /// Once it is set, the machine is not used again: it may be half changed.
+  /// Once this is set, the machine is not used again, because a failure may have left it half
+  /// changed.
   private volatile boolean isStopped;
 
   /// The last command that was applied, and the version then. Any thread may read them.
@@ -155,7 +156,8 @@ final class Runner<M extends Machine<C, A>, C, A extends @Nullable Object> {
         true);
   }
 
-  /// Unread bytes are a part of the state that this copy would lack.
+  /// Loads a snapshot, and fails if the machine leaves bytes unread. They are a part of the state
+  /// that this copy would lack.
   private void loadWhole(M into, CopyThread.TemporaryFile snapshot) throws IOException {
     var in =
         new BufferedInputStream(snapshot.input(), BUFFER_BYTES) {

@@ -76,7 +76,8 @@ final class Upload {
     return task.call(Call.Kind.IDEMPOTENT_WRITE, KVGrpc.getPutMethod(), put).start();
   }
 
-  /// The head only moves forward, because a later snapshot may have deleted these chunks.
+  /// Moves the head to this snapshot, unless it already names one that is at least as recent. A
+  /// later snapshot may have deleted these chunks.
   private Promise<Done> publish() {
     return Head.read(task, base.created())
         .then(current -> {

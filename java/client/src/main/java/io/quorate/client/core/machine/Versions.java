@@ -12,11 +12,12 @@ import java.util.function.IntConsumer;
 import java.util.function.IntSupplier;
 
 /// Registers the highest version that a copy supports. While that is above the machine's version,
-/// the copy checks regularly whether all others have caught up, and then raises the version.
+/// the copy checks regularly whether all other copies support a higher one too, and then raises the
+/// version.
 ///
 /// A copy that registers too late finds the raise in the log, and stops there.
 final class Versions {
-  /// A crashed copy holds a version back for this time.
+  /// The lease of a copy's key. A crashed copy keeps the version from rising for this time.
   private static final long LEASE_SECONDS = 10;
 
   private static final long CHECK_INTERVAL = Loop.SECOND;
@@ -57,7 +58,8 @@ final class Versions {
     }
   }
 
-  /// An unreadable key holds the version back.
+  /// The highest version that a copy supports. It is 0 for an unreadable key, which keeps the
+  /// version from rising.
   private static int of(KeyValue copy) {
     return CopyEntry.decode(copy.getValue()).version();
   }

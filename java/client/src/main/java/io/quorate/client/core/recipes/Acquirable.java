@@ -14,8 +14,8 @@ public interface Acquirable {
   /// @param leaseSeconds time after which the key of a lost program is deleted
   record Claim(ByteString value, long leaseSeconds) {}
 
-  /// Waits until the client holds it. After a failure, the attempt's keys are deleted in the
-  /// background.
+  /// Waits until the client holds the lock, leadership or permit. After a failure, the attempt's
+  /// keys are deleted in the background.
   ///
   /// @param limit nanoseconds to wait for other holders
   /// @return empty if others hold it for longer

@@ -40,8 +40,8 @@ public final class Acquisition {
     this.waitsLonger = waitsLonger;
   }
 
-  /// Sets the deadline of a wait. An attempt that does not wait has the usual timeout. So has the
-  /// first call of a client, which still has to connect.
+  /// Sets the deadline of a wait. An attempt that does not wait has the usual timeout. The first
+  /// call of a client gets at least that timeout too, because the client still has to connect.
   static Task limited(Task task, long limit) {
     if (limit == 0) {
       return task;
@@ -85,7 +85,8 @@ public final class Acquisition {
               this::onFailure);
     }
 
-    /// Takes a step by the service for queues, or without it if the node that answers has none.
+    /// Runs a step through the nodes' queue service, or with a watch if the node that answers lacks
+    /// that service.
     private Promise<Place> take(Function<QueueSteps, Promise<Place>> step) {
       var core = task.core();
       if (!core.mayHave(ClientCore.Service.QUEUES)) {

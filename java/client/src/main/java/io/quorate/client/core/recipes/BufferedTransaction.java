@@ -51,7 +51,7 @@ public final class BufferedTransaction {
     /// The number of the group from which the reads came; 0 for the group `default`.
     int number;
 
-    /// The revision of the first read.
+    /// The group's history at the first read.
     @Nullable History history;
 
     GroupPart encode(String group) {
@@ -81,7 +81,7 @@ public final class BufferedTransaction {
   /// @param number the number of the commit
   private record Reservation(NumberedWrite number, List<String> groups) {}
 
-  /// By the name of the group. The first one decides the transaction.
+  /// The parts by the name of their group. The first group decides the transaction.
   private final NavigableMap<String, Part> parts = new TreeMap<>();
 
   private @Nullable Reservation reservation;
@@ -166,7 +166,7 @@ public final class BufferedTransaction {
     return released;
   }
 
-  /// Drops the writes, and returns whether the reads fit together.
+  /// Drops the writes, and returns whether the reads are consistent with each other.
   public Promise<Boolean> confirmReads(Task task) {
     parts.values().forEach(each -> each.writes.clear());
     parts.values().removeIf(each -> each.reads.isEmpty());
@@ -191,8 +191,8 @@ public final class BufferedTransaction {
         : commitWithin(task.inGroup(parts.firstKey()), parts.firstEntry().getValue());
   }
 
-  /// A transaction in the group `default` is an ordinary transaction of etcd's API, unless it has
-  /// read ranges or many keys.
+  /// Commits a transaction within one group. In the group `default`, that is an ordinary
+  /// transaction of etcd's API, unless it has read ranges or many keys.
   private Promise<Boolean> commitWithin(Task task, Part only) {
     var core = task.core();
     if (only.writes.isEmpty()) {
@@ -225,7 +225,8 @@ public final class BufferedTransaction {
         .then(response -> Promise.of(response.getSucceeded()), BufferedTransaction::unconfirmed);
   }
 
-  /// The commit also releases what is reserved, so it needs a part for each of these groups.
+  /// Commits a transaction that has reserved keys. The commit also releases them, so it needs a
+  /// part for each group with a reservation.
   private Promise<Boolean> commitReserved(Task task, Reservation held) {
     var all = new TreeMap<>(parts);
     held.groups.forEach(group -> all.putIfAbsent(group, new Part()));
@@ -243,7 +244,8 @@ public final class BufferedTransaction {
         .then(isCommitted -> {
           reservation = null;
           held.number.end();
-          // A slow function outlasts the reservation. Its reads may still be up to date.
+          // The commit is tried again without the reservation, because a slow function may have
+          // outlasted it while its reads are still up to date.
           return isCommitted || parts.isEmpty() ? Promise.of(isCommitted) : commitAcross(task);
         });
   }
@@ -282,7 +284,8 @@ public final class BufferedTransaction {
         BufferedTransaction::unconfirmed);
   }
 
-  /// A commit that was applied may still have met a conflict.
+  /// Reports the effect of a failed commit as unknown even if its request was applied, because it
+  /// may still have met a conflict.
   private static Promise<Boolean> unconfirmed(CallError why) {
     return Promise.failed(
         why.effect() == CallError.Effect.APPLIED ? why.with(CallError.Effect.UNKNOWN) : why);

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 
 /// A lock, permit or leadership that the client holds.
 public final class Hold {
-  /// Most locks are released sooner, and need no watch.
+  /// The key of a hold is watched only after this time, because most locks are released sooner.
   private static final long WATCH_AFTER = 100 * Loop.MILLISECOND;
 
   private final OwnedKey own;
@@ -77,7 +77,7 @@ public final class Hold {
     return own.lease();
   }
 
-  /// Any thread may ask.
+  /// Whether it is still held, on a lease that is trusted. Any thread may ask.
   public boolean isHeld() {
     return !isOver && own.lease().isTrusted();
   }
@@ -122,14 +122,14 @@ public final class Hold {
         });
   }
 
-  /// Releases it, and returns whether it was held until then. The watch may not have reported a
-  /// deletion yet, but the answer to the release does.
+  /// Releases the hold, and returns whether it was held until then. The answer to the release
+  /// reveals a deletion of the key that the watch may not have reported yet.
   public Promise<Boolean> releaseChecking() {
     boolean wasHeld = isHeld();
     return release().map(done -> wasHeld && !own.wasMissing());
   }
 
-  /// Releases it. The result never fails.
+  /// Releases the hold. The result never fails.
   public Promise<Done> release() {
     if (release == null) {
       end();

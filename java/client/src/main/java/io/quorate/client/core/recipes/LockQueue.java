@@ -31,7 +31,8 @@ public record LockQueue(String directory, boolean isShared) implements Acquirabl
     return directory.startsWith(ELECTIONS);
   }
 
-  /// A slash in the name would put the keys into the directory of another queue.
+  /// The directory for a name. Slashes are escaped, because they would put the keys into the
+  /// directory of another queue.
   static String directory(String parent, String name) {
     return parent + name.replace("%", "%25").replace("/", "%2F") + "/";
   }

@@ -13,7 +13,8 @@ import io.quorate.client.core.Task;
 
 /// A queue in which the client waits for an answer of a node. Only Quorate has this service.
 ///
-/// A waiting node looks like a silent one, so each request waits for a short time only.
+/// The client cannot tell a node that waits from one that has failed, so each request waits for a
+/// short time only.
 record NodeQueue(Task task, OwnedKey own, Keys blockers) implements QueueSteps {
   private static final long FIRST_WAIT = Loop.SECOND;
   private static final long LATER_WAIT = 5 * Loop.SECOND;
@@ -41,7 +42,8 @@ record NodeQueue(Task task, OwnedKey own, Keys blockers) implements QueueSteps {
     long end = Math.min(until, task.now() + Math.min(LATER_WAIT, own.lease().ttl() / 3));
     var request =
         AwaitRequest.newBuilder().setKey(own.key()).setCreated(last.token()).setRange(range());
-    // A node that has waited asks the leader, so one that is cut off cannot keep the client.
+    // A node asks the leader after it has waited, so a node that is cut off cannot keep the client
+    // waiting.
     var call =
         new Call<>(
             task,

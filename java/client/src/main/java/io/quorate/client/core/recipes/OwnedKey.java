@@ -157,7 +157,7 @@ final class OwnedKey implements TrustedLease.User {
         .build();
   }
 
-  /// The lease or its whole group does not exist.
+  /// Marks the lease as lost if the error says that the lease or its whole group does not exist.
   private void loseIfGone(CallError why) {
     if (why.is(Status.Code.NOT_FOUND)) {
       lease.lose();
@@ -182,8 +182,8 @@ final class OwnedKey implements TrustedLease.User {
 
   /// Deletes the key. If no node answers in time, the deletion continues in the background.
   ///
-  /// A stray request could create the key again. Then the lease takes no new keys, so that it ends
-  /// soon, and the key is watched until then.
+  /// If a delayed request could still create the key again, the lease takes no new keys, so that it
+  /// ends soon, and the key is watched until then.
   Promise<Done> release() {
     owner = () -> {};
     if (mayReappear) {
@@ -210,7 +210,8 @@ final class OwnedKey implements TrustedLease.User {
     lease.leave(this);
   }
 
-  /// A deletion that arrives late must not delete a later key of the same name.
+  /// Deletes the key on a condition, because a deletion that arrives late must not delete a later
+  /// key of the same name.
   private Promise<Done> delete(Task task) {
     var isOurs = created > 0 && !mayReappear ? Keys.isCreatedAt(key, created) : isOnLease();
     var deletion = DeleteRangeRequest.newBuilder().setKey(key);

@@ -54,8 +54,9 @@ public final class Permits implements Acquirable {
               result::fail);
     }
 
-    /// While a permit is free, the clients ahead need the turn only for a moment. One of them may
-    /// have crashed, so the wait ends before the deadline.
+    /// Whether to wait for the turn beyond the limit. That is worthwhile while a permit is free,
+    /// because the clients ahead then need the turn only for a moment. One of them may have
+    /// crashed, so this wait ends before the deadline.
     private Promise<Boolean> isTurnNear(Task round) {
       boolean hasTime = task.now() < task.deadline() - (task.deadline() - until) / 4;
       return hasTime ? count(round).map(found -> found.getCount() < permits) : Promise.of(false);

@@ -20,7 +20,7 @@ public final class RegisteredKey implements TrustedLease.User {
   private final long leaseSeconds;
   private final AtExit atExit;
 
-  /// Is cancelled when the registration ends.
+  /// The task of the registration. It is cancelled when the registration ends.
   private final Task life;
 
   private ByteString value;
@@ -32,7 +32,7 @@ public final class RegisteredKey implements TrustedLease.User {
 
   /// What happens to the key when the JVM begins to shut down.
   public enum AtExit {
-    /// A service that shuts down should get no new requests.
+    /// The key is deleted, because a service that shuts down should get no new requests.
     DELETE,
     /// The key stays until it is closed, or the process has ended.
     KEEP

@@ -24,7 +24,7 @@ public final class TransactionRetries {
   /// Returns the next attempt. Its caller must [release][BufferedTransaction#release] it.
   public Promise<BufferedTransaction> afterConflict(Task task, BufferedTransaction failed) {
     long timeout = task.view().timeout();
-    // Random and growing, so that clients with the same keys stop disturbing each other.
+    // The pause is random and grows, so that clients with the same keys stop disturbing each other.
     long pause =
         task.core().loop().random(Math.min(Loop.MILLISECOND << Math.min(conflicts, 10), MAX_PAUSE));
     conflicts++;

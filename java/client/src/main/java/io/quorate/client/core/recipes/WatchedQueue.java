@@ -15,8 +15,8 @@ import java.util.List;
 /// A queue whose keys the client watches itself, as etcd requires it.
 record WatchedQueue(Task task, OwnedKey own, Keys blockers) implements QueueSteps {
 
-  /// The queue is read separately, because every replica runs a transaction with a write, but only
-  /// one node runs a read.
+  /// Creates the key, and then reads the queue. That is a separate call, because every replica runs
+  /// a transaction with a write, but only one node runs a read.
   @Override
   public Promise<Place> enter(ByteString value, long until) {
     return own.create(task, own.putIfAbsent(value))
