@@ -85,7 +85,8 @@ public final class AlarmCommand extends CommandGroup {
       }
     }
 
-    /// For an owner, `default` means its home. That is the only group in its list.
+    /// The group that the command applies to. For an owner, `default` means its home, which is the
+    /// only group that it can list.
     private String meantGroup(QuorateClient client, List<GroupAlarm> raised) {
       var named = cluster.groupName();
       if (!named.equals(GroupEntry.DEFAULT)

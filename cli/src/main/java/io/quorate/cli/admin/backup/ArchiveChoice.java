@@ -33,7 +33,8 @@ final class ArchiveChoice {
     return matching;
   }
 
-  /// It does not take the archive with the latest time, because a clock may have been wrong.
+  /// The only archive that matches. If several do, it fails instead of taking the one with the
+  /// latest time, because a clock may have been wrong.
   Archive one(List<Archive> all) throws IOException {
     var matching = matching(all);
     if (matching.size() > 1) {
@@ -42,7 +43,8 @@ final class ArchiveChoice {
     return matching.getFirst();
   }
 
-  /// Without the option, the archive that `quorate backup run` has written last.
+  /// The chosen archive. Without the option, that is the one that `quorate backup run` has written
+  /// last.
   Archive current(List<Archive> all) throws IOException {
     var current = id.isBlank() ? Archives.current(all).orElse(null) : null;
     return current == null ? one(all) : current;

@@ -29,7 +29,8 @@ record ArchiveDirectory(Path root) implements ArchiveFiles {
   private static final long FULL_BYTES = 32 << 20;
   private static final int BUFFER_BYTES = 1 << 16;
 
-  /// A channel copies each write into a direct buffer of the same size, which its thread keeps.
+  /// The most bytes per write, because a channel copies each write into a direct buffer of the same
+  /// size, which its thread keeps.
   private static final int WRITE_BYTES = 1 << 20;
 
   private interface Operation<T> {

@@ -66,7 +66,7 @@ final class ArchiveLoop implements Loop {
     end(new IOException(why)); // exit code 1, after which a supervisor starts the command again
   }
 
-  /// No further action runs.
+  /// Ends the loop, so that no further action runs.
   void end(Exception why) {
     end.complete(why);
   }

@@ -30,7 +30,7 @@ import picocli.CommandLine.Parameters;
       "2:wrong usage"
     })
 final class BackupBaseCommand extends BaseCommand {
-  /// A running command looks for a request each second.
+  /// How long to wait until `quorate backup run` takes the request. It looks for one each second.
   private static final Duration ACCEPTANCE = Duration.ofSeconds(10);
 
   private static final Duration POLL = Duration.ofMillis(500);
@@ -64,7 +64,8 @@ final class BackupBaseCommand extends BaseCommand {
 
   private void request(Archive archive, Duration limit) throws IOException, InterruptedException {
     var files = new ArchiveDirectory(directory);
-    // A base that has already begun lacks the latest writes.
+    // Only a base with a higher number counts, because one that has already begun lacks the latest
+    // writes.
     long before = Catalog.read(archive).lastNumber();
     var request = archive.name(FileKind.WANTED, 0);
     files.touch(request);

@@ -39,7 +39,8 @@ import picocli.CommandLine.Parameters;
       "2:wrong usage, or there are several archives"
     })
 final class BackupChangesCommand extends ReplayCommand {
-  /// The table counts further changes of one revision. JSON has all of them.
+  /// The most rows that the table shows for one revision. It only counts further changes, while
+  /// JSON has all of them.
   private static final int ROWS_OF_A_REVISION = 10;
 
   /// The rows are printed while the replay runs, so the columns have fixed widths.

@@ -135,7 +135,8 @@ final class BackupExtractCommand extends ReplayCommand {
     return 0;
   }
 
-  /// An id that was copied from a sentence may have its punctuation.
+  /// Parses the id of a moment. A final period or comma is ignored, because the id may have been
+  /// copied from a sentence.
   private static MomentId parse(String typed) {
     return MomentId.parse(typed.strip().toLowerCase(Locale.ROOT).replaceFirst("[.,]$", ""))
         .orElseThrow(() ->
@@ -146,7 +147,8 @@ final class BackupExtractCommand extends ReplayCommand {
                 typed));
   }
 
-  /// An archive of 0.7.0 has the suffix 0 until a later version continues it.
+  /// Finds the archive of a moment. An archive of version 0.7.0 has the suffix 0 in its id until a
+  /// later version continues it.
   private Archive archiveOf(MomentId id, List<Archive> archives) throws IOException {
     return choice.matching(archives).stream()
         .filter(each ->
@@ -187,8 +189,9 @@ final class BackupExtractCommand extends ReplayCommand {
     return new Written(chosen.name(), chosen.store().revision(), newRevision, out, sink.bytes);
   }
 
-  /// The restore will not know the revisions after the moment. So if these are above the floor, the
-  /// snapshot itself has to pass them.
+  /// The bump to write into a snapshot; empty if the restore can choose the revision. The restore
+  /// does not know the revisions after the extracted moment. So if these are above the floor that
+  /// it takes from the clock, the snapshot itself must be bumped beyond them.
   private OptionalLong bumpOf(ReplayedGroup group, Extraction extraction) {
     if (bump != null) {
       return OptionalLong.of(bump);

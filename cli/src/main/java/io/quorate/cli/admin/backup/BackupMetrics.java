@@ -51,14 +51,15 @@ final class BackupMetrics {
       throw new UsageException(
           "cannot listen at %s: %s. See --%s".formatted(url, e.getMessage(), flag));
     }
-    // A client that is slow must not keep Prometheus waiting.
+    // Each request gets its own thread, so that a slow client does not keep Prometheus waiting.
     server.setExecutor(Executors.newVirtualThreadPerTaskExecutor());
     server.createContext("/metrics", this::answer);
     server.createContext("/readyz", this::answerReady);
     server.start();
   }
 
-  /// It does not depend on the wall clock. The marks of an earlier run do not count.
+  /// The age of a restore point, independent of the wall clock. The restore points of an earlier
+  /// run do not count.
   private double ageSeconds(Status.@Nullable End end) {
     return end == null ? Double.POSITIVE_INFINITY : (loop.elapsed() - end.elapsed()) / MILLIS;
   }

@@ -96,7 +96,8 @@ final class BackupRunCommand extends BaseCommand {
   @Mixin PassphraseOption passphrase = new PassphraseOption();
   @Mixin AcceptOption accepted = new AcceptOption();
 
-  /// A lock ends when its file is collected, so they stay here until the process ends.
+  /// The locks that the command holds. They stay referenced until the process ends, because a lock
+  /// is released when its file is garbage-collected.
   private final Map<String, ExclusiveFile> locks = new TreeMap<>();
 
   @Override
@@ -182,7 +183,8 @@ final class BackupRunCommand extends BaseCommand {
     }
   }
 
-  /// A directory with other files is probably the wrong one.
+  /// Creates the directory if necessary. One that has other files but no archive is refused,
+  /// because it is probably the wrong one.
   private void prepareDirectory() throws IOException {
     createDirectory();
     var names = new TreeSet<>(new ArchiveDirectory(directory).list().keySet());

@@ -72,8 +72,9 @@ final class ClientSource implements Source {
         });
   }
 
-  /// A login that has never worked is a wrong setting. One that fails later may be mended in the
-  /// cluster.
+  /// Ends the command or reports the failure for a retry. A login that has never worked is a wrong
+  /// setting, which ends the command. One that fails later is retried, because it may be repaired
+  /// in the cluster.
   private void onFailure(Exception e, Consumer<String> failed) {
     switch (e) {
       case QuorateException refused when !wasAnswered && WRONG_LOGIN.contains(refused.code()) ->
@@ -89,8 +90,8 @@ final class ClientSource implements Source {
     }
   }
 
-  /// The code alone does not identify an etcd, because gRPC also reports the 404 of a proxy with
-  /// it.
+  /// Whether an etcd has answered. The status code alone does not show that, because gRPC reports
+  /// the 404 of a proxy with the same code.
   private static boolean isEtcd(QuorateException failure) {
     return failure.code().equals("UNIMPLEMENTED")
         && String.valueOf(failure.getMessage()).contains("unknown service");

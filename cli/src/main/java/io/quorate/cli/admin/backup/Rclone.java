@@ -26,7 +26,8 @@ final class Rclone implements ReadableFiles {
   private static final String ROOT = "quoratecrypt:";
   private static final String CONFIG = "RCLONE_CONFIG_QUORATECRYPT_";
 
-  /// The callers repeat a failed call. The environment may override these settings.
+  /// Settings for rclone, with few retries, because the callers repeat a failed call. The
+  /// environment may override them.
   private static final Map<String, String> DEFAULTS =
       Map.of(
           "RCLONE_RETRIES", "1",

@@ -39,7 +39,7 @@ abstract class ReplayCommand extends ArchiveCommand {
     return hasSkippedDamage;
   }
 
-  /// The catalog and a replay may find the same damage.
+  /// Prints each warning once, because the catalog and a replay may find the same damage.
   @Override
   final void warn(String line) {
     if (warnings.add(line)) {

@@ -63,7 +63,7 @@ final class TypedTime {
     var amount = AMOUNT.matcher(text.toLowerCase(Locale.ROOT));
     double millis = 0;
     int at = 0;
-    // 1M might be meant as a month.
+    // An upper-case M is refused, because 1M might be meant as a month.
     while (!text.matches(".*\\dM(?![a-zA-Z]).*")
         && at < text.length()
         && amount.region(at, text.length()).lookingAt()) {
@@ -116,7 +116,7 @@ final class TypedTime {
     throw UsageException.mustBe(flag, "a time, " + FORMS, typed);
   }
 
-  /// A time without a date is the last one that has passed.
+  /// Resolves a time in its zone. A time without a date means its latest occurrence in the past.
   private static ZonedDateTime inZone(Matcher parts, Clock clock) {
     var zoneName = parts.group("zone");
     var zone =

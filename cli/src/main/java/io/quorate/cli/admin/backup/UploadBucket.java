@@ -63,7 +63,8 @@ final class UploadBucket implements Bucket {
     upload(directory.resolve(local), name);
   }
 
-  /// The remote is not checked at the start, because the archive must begin while it is down.
+  /// Uploads a file, if the remote replaces files atomically. That is checked here and not at the
+  /// start, because the archive must begin even while the remote is down.
   private void upload(Path file, String name) throws IOException {
     if (!isSuitable && !remote.replacesAtomically()) {
       throw new IOException(

@@ -82,7 +82,7 @@ final class Uploader {
     }
   }
 
-  /// Uploads the last marks of a command that stops, if that takes little time.
+  /// Uploads the last restore points of a command that stops, if that takes little time.
   void finish() throws InterruptedException {
     var last = new FutureTask<>(this::sendLog);
     Thread.ofPlatform().daemon().start(last);
@@ -92,7 +92,8 @@ final class Uploader {
       loop.warn(
           "the newest restore points are not uploaded. The next start of the command uploads them");
     }
-    // An upload that outlived this command could replace a newer one of the next command.
+    // The child processes are ended, because an upload that outlived this command could replace a
+    // newer one of the next command.
     ProcessHandle.current().children().forEach(ProcessHandle::destroy);
   }
 

@@ -90,7 +90,8 @@ final class GroupMeasureCommand extends ClusterCommand {
     print(noun + "s", sizes.byKeys(), sizes);
   }
 
-  /// The prefix comes last, so that a long one does not push the numbers aside.
+  /// Prints one table. The prefix is the last column, so that a long one does not push the numbers
+  /// aside.
   private void print(String order, List<PrefixSizes.Size> largest, PrefixSizes sizes) {
     if (largest.isEmpty()) {
       return;
@@ -142,7 +143,8 @@ final class GroupMeasureCommand extends ClusterCommand {
     return rest;
   }
 
-  /// A row without the separator at its end is a whole key, and contains no other row.
+  /// Whether one row includes another. A row that does not end with the separator is a whole key,
+  /// and includes no other row.
   private boolean contains(PrefixSizes.Size outer, PrefixSizes.Size inner, PrefixSizes sizes) {
     var start = outer.prefix().toByteArray();
     byte end = sizes.isTree() ? (byte) '/' : TypedText.bytes(separator).toByteArray()[0];

@@ -177,7 +177,8 @@ final class GroupRestoreCommand extends ClusterCommand {
     }
   }
 
-  /// Runs before the upload, so that a failure leaves nothing behind.
+  /// Checks that the users can be imported. This runs before the upload, so that a failure leaves
+  /// nothing behind.
   private void checkUsers(TenantImport users, QuorateClient client, boolean replacesGroup) {
     var tenant = replacesGroup ? new TenantCalls(cluster, name).read() : null;
     if (tenant == null) {
@@ -265,7 +266,8 @@ final class GroupRestoreCommand extends ClusterCommand {
         null);
   }
 
-  /// A node does not tell its limit, so this tries a read of the same size.
+  /// Whether the znode fits into a request. A node does not report its limit, so this tries a read
+  /// of the same size.
   private static boolean fits(LargestZnode znode, QuorateClient client) {
     try {
       if (znode.requestBytes() > PartWriter.Size.DEFAULT.bytes()) {
@@ -302,7 +304,8 @@ final class GroupRestoreCommand extends ClusterCommand {
     }
   }
 
-  /// Runs after the upload, because the old group may have taken writes meanwhile.
+  /// Chooses the revisions of the restored group. This runs after the upload, because the old group
+  /// may have taken writes meanwhile.
   private LoadPart.End endOf(Content content, QuorateClient client) {
     var found = content.summary.revisions();
     var old = revisionOfOldGroup(client);

@@ -149,7 +149,7 @@ public final class GroupSettingOptions {
     localReads.delay().map(LocalReadsOption::describe).ifPresent(output::note);
   }
 
-  /// A new owner must learn who else can use the group.
+  /// Lists the tenant's existing users, because a new owner must learn who else can use the group.
   void listInherited(ClusterOptions cluster, String name, Output output) {
     try {
       var tenant = owner == null ? null : new TenantCalls(cluster, name).read();
@@ -163,7 +163,8 @@ public final class GroupSettingOptions {
     }
   }
 
-  /// A zone may get its nodes later, so a lack of nodes is only a warning.
+  /// Warnings about the group's zones. A lack of nodes is no error, because a zone may get its
+  /// nodes later.
   private List<String> zoneWarnings(QuorateClient client, String name) {
     if (Stream.of(replicas, zones, learnerZones, leaderZone).allMatch(Objects::isNull)) {
       return List.of();

@@ -24,7 +24,8 @@ final class RolePermissions {
     }
   }
 
-  /// The roles that have lost theirs. A tenant's own roles have moved to the new group.
+  /// The roles that have lost their permissions. A tenant's own roles are not among them, because
+  /// they have moved to the new group.
   Set<String> lost() {
     byRole.keySet().removeIf(role -> !auth.permissionsOf(role).isEmpty());
     return roles();
@@ -34,7 +35,7 @@ final class RolePermissions {
     return byRole.keySet();
   }
 
-  /// Grants them in the group that has the name now.
+  /// Grants the saved permissions in the group that has the name at this time.
   void grantAgain() {
     byRole.forEach((role, permissions) ->
         permissions.forEach(each -> auth.grantPermission(role, each.access(), each.range())));

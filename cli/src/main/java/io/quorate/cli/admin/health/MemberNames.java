@@ -44,7 +44,7 @@ public final class MemberNames {
     return found.getFirst();
   }
 
-  /// The ID for a member that has never started.
+  /// The member's name, or its ID if it has never started.
   public static String nameOrId(Member member) {
     return member.name().isEmpty() ? Text.id(member.nodeId()) : member.name();
   }

@@ -43,7 +43,7 @@ public final class MissingReplicas {
     }
   }
 
-  /// Has a message if the command has reached only nodes without a replica.
+  /// Returns a message if the command has reached only nodes without a replica.
   ///
   /// @param hasReachedReplica whether a node with a replica has answered
   public List<String> problems(QuorateClient all, boolean hasReachedReplica) {

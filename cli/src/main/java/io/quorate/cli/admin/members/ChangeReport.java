@@ -58,7 +58,8 @@ public final class ChangeReport {
     int groups = all.changes().groupCount();
     int planned =
         all.node(node.member().nodeId()).map(Placement.Node::plannedGroups).orElse(groups);
-    // Only a node that gets all groups will have as much as the largest one.
+    // The total is estimated from the largest node, which is valid only for a node that gets all
+    // groups.
     long total =
         planned < groups
             ? 0

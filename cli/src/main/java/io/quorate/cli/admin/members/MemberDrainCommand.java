@@ -32,8 +32,8 @@ final class MemberDrainCommand extends ClusterCommand {
   /// The shortest time between two entries of a log.
   private static final Duration LOG_INTERVAL = Duration.ofSeconds(2);
 
-  /// A node that lags has not seen the drain. So only this many answers in a row without the mark
-  /// mean that it is gone.
+  /// After this many answers in a row that do not show the node as drained, the drain counts as
+  /// undone. One is not enough, because a node that lags has not seen the drain yet.
   private static final int MAX_UNMARKED = 40;
 
   @Parameters(index = "0", paramLabel = "MEMBER", description = MemberCommand.NAME_OR_ID)

@@ -116,7 +116,8 @@ final class MemberReplaceCommand extends ClusterCommand {
     }
   }
 
-  /// A node that lags does not know the new member either, so a linearizable list decides.
+  /// Whether the new member was removed. A linearizable list decides that, because a node that lags
+  /// does not know the new member either.
   private static boolean isRemoved(Membership membership, Replacement replacement) {
     try {
       return membership.list().stream().noneMatch(each -> each.nodeId() == replacement.newNodeId());

@@ -48,7 +48,8 @@ final class MemberRetireCommand extends ClusterCommand {
     }
   }
 
-  /// The error of a node that is not the forced one says least.
+  /// Tries each endpoint until the forced node answers. If all fail, it prefers any other error to
+  /// "not the forced node", which is the least informative.
   private List<FormerMember> retireAtForcedNode(QuorateClient client) {
     QuorateException failure = null;
     for (int i = 0; i < client.addresses().size(); i++) {

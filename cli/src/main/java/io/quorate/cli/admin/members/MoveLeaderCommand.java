@@ -45,7 +45,8 @@ public final class MoveLeaderCommand extends ClusterCommand {
     }
   }
 
-  /// With placement, a member may vote in some groups only.
+  /// Names the group's voters if the target is not one of them. With placement, a member may vote
+  /// in some groups only.
   private void explainIfNoVoter(QuorateClient client, Member target) {
     Placement placement;
     try {

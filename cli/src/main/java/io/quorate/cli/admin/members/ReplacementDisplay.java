@@ -11,7 +11,8 @@ final class ReplacementDisplay {
   /// The shortest time between two entries of a log about the same step.
   private static final Duration LOG_INTERVAL = Duration.ofSeconds(5);
 
-  /// An empty node that runs needs a moment to join, and then restarts within its process.
+  /// The time before advice is shown. An empty node that is already running needs a moment to join,
+  /// and then restarts within its process.
   private static final Duration ADVICE_DELAY = Duration.ofSeconds(5);
 
   private final Output output;

@@ -59,7 +59,8 @@ abstract class MoveStep extends ClusterCommand {
       throw new UsageException(Failures.withoutProgram(Failure.INVALID_GROUP_NAME.text()));
     }
     var given = cluster.access();
-    // The group default gets the users of etcd, and their new passwords.
+    // The logins for etcd are also tried at Quorate, because the group default gets the users of
+    // etcd, and their new passwords.
     var logins =
         group.equals(GroupEntry.DEFAULT)
             ? Stream.concat(given.logins().stream(), source.logins().stream()).toList()
@@ -102,7 +103,7 @@ abstract class MoveStep extends ClusterCommand {
         : "";
   }
 
-  /// The state of the target must be loaded.
+  /// Connects to the etcd that the group follows. The state of the target must be loaded before.
   Etcd connectToEtcd(Target target) {
     var followed = target.state().source();
     var access = source.access(cluster.access(), followed.endpoints());

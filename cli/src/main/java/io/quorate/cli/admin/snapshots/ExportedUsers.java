@@ -26,7 +26,7 @@ final class ExportedUsers {
 
   private ExportedUsers() {}
 
-  /// Whether authentication is on. A node that does not tell may have it on.
+  /// Whether authentication is on. If the node refuses to tell, it is assumed to be on.
   static boolean areRequired(QuorateClient client) {
     try {
       return client.auth().status().enabled();
@@ -52,8 +52,8 @@ final class ExportedUsers {
     }
   }
 
-  /// A node of 0.8.0 does not tell the hash of the owner's password, but the owner has given the
-  /// password itself.
+  /// The users of a tenant at a node of 0.8.0: only the owner. Such a node does not reveal the hash
+  /// of the owner's password, so the password of the command's login is hashed instead.
   private static TenantUsers ownerAlone(QuorateClient client, ClusterOptions cluster) {
     var home = client.groups().listUsage().getFirst();
     var logins = cluster.access().logins();
@@ -65,7 +65,8 @@ final class ExportedUsers {
         home.status().name(), new User(home.owner(), 0, hash, 0, List.of()), List.of(), List.of());
   }
 
-  /// A tenant sees only its home.
+  /// Whether the caller is a tenant. A tenant sees only its home, so its list of groups lacks
+  /// `default`.
   private static boolean hasHome(QuorateClient client) {
     try {
       return client.groups().listSerializable().stream()

@@ -12,7 +12,8 @@ import java.nio.channels.FileChannel;
 import java.nio.file.Path;
 import java.util.concurrent.TimeUnit;
 
-/// The file `FILE.part`, which becomes `FILE` when it is complete. One command at a time has it.
+/// The file `FILE.part`, which becomes `FILE` when it is complete. Only one command at a time can
+/// use it.
 final class PartFile implements Closeable {
   private static final long REFRESH_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
 
@@ -21,7 +22,7 @@ final class PartFile implements Closeable {
   private final Output output;
   private final ExclusiveFile taken;
 
-  /// For Ctrl-C.
+  /// Deletes the incomplete file at Ctrl-C.
   private final Thread atExit = new Thread(this::deleteAtExit);
 
   private long shown = System.nanoTime();
@@ -85,7 +86,7 @@ final class PartFile implements Closeable {
     return completeAs(file);
   }
 
-  /// The same for a file whose name depends on its content.
+  /// Completes the file under another name, for a file whose name depends on its content.
   Path completeAs(Path target) throws IOException {
     return taken.moveTo(target);
   }

@@ -41,7 +41,7 @@ public final class SnapshotOptions {
     return new ClusterSnapshot(file, skipHashCheck, progressOn(output));
   }
 
-  /// The same for a command that takes only a single file.
+  /// The snapshot for a command that takes only a single file.
   public SnapshotFile singleFile(Output output) {
     if (Files.isDirectory(file)) {
       throw new UsageException(
@@ -51,8 +51,9 @@ public final class SnapshotOptions {
     return new SnapshotFile(file, skipHashCheck, progressOn(output));
   }
 
-  /// Checks what it means that a restored group gets neither the users in the file nor the TLS
-  /// settings of its old nodes. The users in a file of Quorate usually are the cluster's own.
+  /// Requires the operator to accept the risk if the restore loses protection. A restored group
+  /// gets neither the users in the file nor the TLS settings of its old nodes. The users in a file
+  /// of Quorate usually are the cluster's own.
   ///
   /// @param importsUsers whether the group gets the users of etcd after all
   public void checkProtection(

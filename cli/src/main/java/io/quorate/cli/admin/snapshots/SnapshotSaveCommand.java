@@ -105,7 +105,7 @@ final class SnapshotSaveCommand extends ClusterCommand {
   }
 
   private void checkName(boolean isDirectory) {
-    // A path has lost the slash at its end.
+    // The typed text is needed, because parsing it as a path removes a trailing slash.
     var typed = spec.positionalParameters().getFirst().originalStringValues().getFirst();
     if (typed.equals("-")) {
       throw new UsageException(

@@ -19,7 +19,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.function.Consumer;
 
-/// Writes a snapshot as a data directory of ZooKeeper. Its only file gets its place when it is
+/// Writes a snapshot as a data directory of ZooKeeper. Its only file is moved into place when it is
 /// complete.
 final class ZooKeeperDownload implements SnapshotSink, Closeable {
   private static final String UNFINISHED = "export";
@@ -46,7 +46,8 @@ final class ZooKeeperDownload implements SnapshotSink, Closeable {
     this.part = new PartFile(directory.resolve(UNFINISHED), output);
   }
 
-  /// ZooKeeper would mix older files with the new one. What a killed export leaves does not count.
+  /// Fails unless the directory is empty, because ZooKeeper would mix older files with the new one.
+  /// The remains of a killed export are allowed.
   private void requireEmpty() throws IOException {
     var inner = directory.resolve(ZooKeeperData.SUBDIRECTORY);
     var unfinished = PartFile.pathFor(directory.resolve(UNFINISHED));

@@ -12,7 +12,8 @@ import java.util.Locale;
 
 /// Shows the round trips between the zones, and what a write to a group takes from each.
 record DistanceTable(String group, List<ZoneDistance> zones) {
-  /// The pauses of a busy host can make nodes in one room seem a few milliseconds apart.
+  /// The round trip from which zones count as far apart. The pauses of a busy host can make nodes
+  /// in one room seem a few milliseconds apart.
   private static final Duration NOTABLE = Duration.ofMillis(10);
 
   boolean isNotable() {

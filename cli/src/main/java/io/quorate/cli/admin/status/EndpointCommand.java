@@ -29,7 +29,8 @@ public final class EndpointCommand extends CommandGroup {
       return EachNode.run(cluster, output, "healthy", Health::read);
     }
 
-    /// A denial counts as healthy, as in etcdctl. A node asks the leader before it denies.
+    /// Reads a key. A denied permission counts as healthy, as in etcdctl, because a node asks the
+    /// leader before it denies one.
     private static void read(QuorateClient node) {
       try {
         node.get(ANY);

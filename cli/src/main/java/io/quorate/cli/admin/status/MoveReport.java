@@ -12,7 +12,8 @@ import java.util.List;
 
 /// Shows the groups that follow an etcd.
 record MoveReport(List<MoveStatus> moves) {
-  /// `quorate move follow` reports every few seconds.
+  /// After this time without a report, the group counts as receiving no updates. `quorate move
+  /// follow` reports every few seconds.
   private static final Duration SILENCE = Duration.ofSeconds(30);
 
   List<String> lines() {

@@ -72,7 +72,7 @@ final class PlacementMap {
         && placement.changes().nodes().stream().allMatch(node -> state(node).isEmpty());
   }
 
-  /// If not all groups fit, those that move come first.
+  /// The groups that get a row. If not all fit, those whose replicas are moving come first.
   private List<Placement.Group> shown() {
     return groups.size() <= MAX_ROWS
         ? groups
@@ -130,7 +130,8 @@ final class PlacementMap {
     lines.addAll(doubtfulZones());
     var lost = groups.stream().filter(this::lacksMajority).map(Placement.Group::name).toList();
     if (placement.groups().stream().anyMatch(group -> isDefault(group) && lacksMajority(group))) {
-      // No single group can be recovered then, and this map may be outdated.
+      // Without a quorum of default, no single group can be recovered, and this map may be
+      // outdated.
       lines.add(
           "too many voters of default are down: start them, or see \"A lost quorum\" in"
               + " docs/operations/recovery.md if their data are lost");

@@ -11,7 +11,7 @@ import java.util.List;
 ///
 /// @param endpoint the node that has the problem; empty if the text stands alone
 record Problem(String endpoint, String text) {
-  /// The message of a failure may name the endpoint itself.
+  /// The problem for a failure. Its message may already name the endpoint.
   static Problem of(String endpoint, QuorateException failure) {
     var line = ClusterOptions.problem(endpoint, failure);
     var prefix = endpoint + ": ";

@@ -40,10 +40,10 @@ import org.jspecify.annotations.Nullable;
 
 /// The connections to one server, for gRPC and for HTTP.
 final class GrpcLink implements Link {
-  /// A larger page of keys is requested again in smaller pages.
+  /// The limit for a response. A page of keys that exceeds it is requested again in smaller pages.
   private static final int MAX_RESPONSE_BYTES = 64 << 20;
 
-  /// The metrics of etcd need a small part of it.
+  /// The limit for an HTTP page. The metrics of etcd are far smaller.
   private static final int MAX_PAGE_BYTES = 8 << 20;
 
   /// etcd closes a connection that pings more often than every five seconds.
@@ -183,8 +183,8 @@ final class GrpcLink implements Link {
     return http;
   }
 
-  /// If the server may be gone, the next call gets a new channel, because gRPC's pauses between
-  /// attempts grow to two minutes.
+  /// Converts the status of a failed call. If the server may be gone, the next call gets a new
+  /// channel, because gRPC's pauses between attempts grow to two minutes.
   private MoveException failure(Status status, @Nullable Metadata trailers) {
     var cause = status.getCause();
     while (cause != null && cause.getCause() != null) {
@@ -210,7 +210,7 @@ final class GrpcLink implements Link {
     return cause == null ? failure : MoveException.passing(url + ": " + cause.getMessage());
   }
 
-  /// The gRPC calls that are under way continue.
+  /// Makes further calls use new connections. The gRPC calls that are under way continue.
   private synchronized void reconnect() {
     former.removeIf(ManagedChannel::isTerminated);
     if (channel != null) {
