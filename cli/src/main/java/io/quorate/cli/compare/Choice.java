@@ -34,7 +34,7 @@ public record Choice(
     return times.stream().mapToDouble(each -> each.share * time.applyAsDouble(each)).sum();
   }
 
-  /// The regions without which the other voters are no majority.
+  /// The regions whose loss would leave the remaining voters without a majority.
   static <T> List<T> vital(List<T> voters) {
     return voters.stream()
         .distinct()

@@ -31,7 +31,8 @@ public final class CodePart {
     }
   }
 
-  /// A record counts as one kind. A wrapper of a sealed type counts as many as that type has.
+  /// Counts the kinds of messages or records in a type. A record counts as one kind. A wrapper of a
+  /// sealed type counts as many kinds as that type has.
   private static long kinds(Class<?> type) {
     if (type.isSealed()) {
       return Stream.of(type.getPermittedSubclasses()).mapToLong(CodePart::kinds).sum();

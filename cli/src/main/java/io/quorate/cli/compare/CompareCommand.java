@@ -43,8 +43,8 @@ public final class CompareCommand extends BaseCommand {
   private static final List<Integer> QUICK_NODES = List.of(3, 5);
   private static final int WIDTH = 100;
 
-  /// From this time on, a quick run simulates only what it needs. So it takes about a minute on a
-  /// busy machine, too.
+  /// After this time, a quick run starts only the simulations that a recommendation needs. So it
+  /// takes about a minute on a busy machine, too.
   private static final Duration QUICK_LIMIT = Duration.ofSeconds(45);
 
   @Option(

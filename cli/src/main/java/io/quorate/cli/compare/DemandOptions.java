@@ -13,12 +13,13 @@ import picocli.CommandLine.Option;
 
 /// The options that describe a [Demand].
 final class DemandOptions {
-  /// Half of the simulated election timeout.
+  /// The limit for a round trip: half of the simulated election timeout.
   private static final int MAX_ROUND_TRIP_MILLIS = 500;
 
   private static final int MAX_WRITES_PER_SECOND = 1_000;
 
-  /// A name becomes a zone in the printed command, where it must need no quotes.
+  /// Matches `A:B=MS`. The names are restricted, because each becomes a zone in the printed
+  /// command, where it must need no quotes.
   private static final Pattern NAMED_PAIR =
       Pattern.compile("(\\w[\\w.-]{0,62}):(\\w[\\w.-]{0,62})=(.*)");
 

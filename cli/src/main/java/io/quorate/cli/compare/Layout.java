@@ -42,7 +42,8 @@ record Layout(Demand demand, List<Integer> voters) {
         .flatMap(more -> spreads(more, size, regions, most));
   }
 
-  /// A cluster spreads the voters evenly over the zones of a group.
+  /// Whether the voters are spread evenly over their regions, as a real cluster spreads them over
+  /// the zones of a group.
   private static boolean isEven(List<Integer> voters) {
     var counts =
         voters.stream().mapToInt(each -> Collections.frequency(voters, each)).summaryStatistics();
@@ -55,7 +56,7 @@ record Layout(Demand demand, List<Integer> voters) {
     return new Layout(demand, ordered);
   }
 
-  /// One region for each voter.
+  /// The round trips between the voters, with each voter as a region of its own.
   Regions distances() {
     return demand.regions().select(voters);
   }

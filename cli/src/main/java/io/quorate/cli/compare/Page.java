@@ -122,7 +122,7 @@ public final class Page {
     bullets(recommendation.alternatives());
     line("<p class=\"soft\">%s</p>", Recommendation.RULE);
     line("</section>");
-    // A browser would break a line within an option's name.
+    // The names of options are marked, because a browser would otherwise break lines within them.
     var section =
         html.substring(start).replaceAll(" (--[a-z-]+)", " <span class=\"flag\">$1</span>");
     html.replace(start, html.length(), section);

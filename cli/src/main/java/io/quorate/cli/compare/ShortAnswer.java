@@ -15,7 +15,7 @@ import java.util.stream.Stream;
 /// @param hasFewSamples whether some comparisons could not show a difference
 public record ShortAnswer(
     String protocol, List<Reason> strengths, List<Reason> weaknesses, boolean hasFewSamples) {
-  /// More of them would not be a short answer.
+  /// The most reasons that are given, to keep the answer short.
   private static final int MAX_REASONS = 5;
 
   /// A pause must be shorter by this much to be a reason.
@@ -88,8 +88,9 @@ public record ShortAnswer(
         .toList();
   }
 
-  /// Only differences that every cluster size shows. The size of the code is no reason to choose a
-  /// protocol. With the user's own round trips, times at other distances are none either.
+  /// The strengths or weaknesses of a protocol. A difference counts only if every cluster size
+  /// shows it. The size of the code does not count. If the user has given round trips, neither do
+  /// times that were measured at other distances.
   private static List<Reason> reasons(Figures figures, String protocol, boolean isStrength) {
     var reasons = new ArrayList<Reason>();
     boolean hasRegions =
@@ -114,8 +115,8 @@ public record ShortAnswer(
     return List.copyOf(reasons.subList(0, Math.min(reasons.size(), MAX_REASONS)));
   }
 
-  /// Compares in how many partitions writes always resumed. One run is enough, because a run in
-  /// which they did not resume is no noise.
+  /// Compares in how many partitions writes always resumed. One run is enough, because a failure to
+  /// resume is not measurement noise.
   private static Optional<Reason> partitions(Figures figures, String protocol, boolean isStrength) {
     var possible =
         figures.partitions().stream()
@@ -190,7 +191,8 @@ public record ShortAnswer(
         .count();
   }
 
-  /// The sentence has the figure of the first cluster size, and those of the others behind it.
+  /// Words one reason. Its sentence has the figure for the first cluster size, followed by the
+  /// figures for the others.
   private static Reason reason(List<Metric> metrics, boolean isStrength) {
     var metric = metrics.getFirst();
     var sizes = new StringBuilder(metric.nodes() + " nodes");

@@ -313,8 +313,8 @@ public final class SimulatedPart {
     return (seed, one) -> ReadCost.measure(seed, one.nodes, one.agreeing(), level, atLeader);
   }
 
-  /// Requires that all clusters found a new leader. Otherwise there is a bug, and nothing to
-  /// compare.
+  /// The loss of the leader. The experiment fails if a cluster finds no new leader. That would be a
+  /// bug, and would leave nothing to compare.
   private static Experiment<Long> takeover(Takeover.Cause cause) {
     return (seed, one) ->
         found(Takeover.measure(seed, one.nodes, one.agreeing(), cause), seed, one);

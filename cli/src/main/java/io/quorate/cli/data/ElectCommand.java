@@ -82,7 +82,8 @@ public final class ElectCommand extends ClusterCommand {
     }
   }
 
-  /// Without VALUE, the first word of the command would be taken for it, and the second one run.
+  /// Checks that VALUE and `--` precede the command. Without VALUE, the command's first word would
+  /// be taken as the value, and its second word would be run.
   private void checkCommand() {
     var typed = spec.commandLine().getParseResult().originalArgs();
     int afterDashes = typed.size() - typed.indexOf("--") - 1;

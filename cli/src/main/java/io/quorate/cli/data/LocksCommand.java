@@ -62,7 +62,7 @@ public final class LocksCommand extends ClusterCommand {
     }
   }
 
-  /// A read lock is taken away from all its holders.
+  /// Takes the named lock away. A read lock is taken from all its holders.
   private int breakLock(QuorateClient client, List<LockStatus> locks) {
     boolean isBroken = false;
     for (var lock : locks) {

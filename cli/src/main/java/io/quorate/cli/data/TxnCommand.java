@@ -89,7 +89,8 @@ public final class TxnCommand extends ClusterCommand {
         otherwise.stream().map(TxnScript::operation).toList());
   }
 
-  /// Refuses what an empty file or an extra empty line leads to.
+  /// Refuses a transaction with neither comparisons nor success operations, which results from an
+  /// empty file or an extra empty line.
   private static void requireEffect(Transaction transaction) {
     if (!transaction.when().isEmpty() || !transaction.then().isEmpty()) {
       return;

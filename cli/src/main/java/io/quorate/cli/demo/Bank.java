@@ -94,8 +94,8 @@ public final class Bank implements AutoCloseable {
     }
   }
 
-  /// The accounts are chosen before the transaction, which has to use the same ones when it is
-  /// tried again.
+  /// One transfer. Its accounts are chosen before the transaction begins, because a retry has to
+  /// use the same ones.
   private record Transfer(Account from, Account to, int amount) {
     static Transfer random() {
       var random = ThreadLocalRandom.current();

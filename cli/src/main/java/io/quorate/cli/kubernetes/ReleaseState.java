@@ -12,7 +12,7 @@ import java.util.List;
 import java.util.Map;
 
 /// Writes what a release must keep outside its volumes. The templates cannot do that, because a
-/// tool such as Argo CD renders them anew for each sync, without a look at the installed release.
+/// tool such as Argo CD renders them anew for each sync, without reading the installed release.
 final class ReleaseState {
   /// The calls of the Kubernetes API. A path is like `secrets/quorate`.
   interface Api {
@@ -22,7 +22,8 @@ final class ReleaseState {
     void patch(String path, String changes) throws IOException, InterruptedException;
   }
 
-  /// No job renews this certificate, and its expiry would split the cluster at the next restart.
+  /// The validity of the peers' certificate. It is this long because no job renews the certificate,
+  /// and its expiry would split the cluster at the next restart.
   private static final Duration LIFE = Duration.ofDays(36_500);
 
   private final Api api;

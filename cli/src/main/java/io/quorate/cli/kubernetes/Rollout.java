@@ -38,7 +38,8 @@ final class Rollout {
     }
   }
 
-  /// With fewer restarts, the cause may pass by itself, as when Kubernetes updates a secret late.
+  /// A pod counts as crashing for good after this many restarts. With fewer, the cause may pass by
+  /// itself, as when Kubernetes updates a secret late.
   private static final int MAX_RESTARTS = 3;
 
   private static final Set<String> BACKOFFS = Set.of("CrashLoopBackOff", "ImagePullBackOff");
@@ -49,7 +50,8 @@ final class Rollout {
   private final String path;
   private final Consumer<String> log;
 
-  /// The restarts of each pod that existed at the first step, by its uid. Their cause may be gone.
+  /// The restart count of each pod that existed at the first step, by its uid. These restarts do
+  /// not count, because their cause may be gone.
   private final Map<String, Long> earlierPods = new HashMap<>();
 
   /// The names of the pods that were replaced once, so that the scheduler looks at them again.

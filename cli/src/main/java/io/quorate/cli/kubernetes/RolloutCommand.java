@@ -23,7 +23,7 @@ import picocli.CommandLine.Parameters;
     },
     exitCodeList = {"0:all pods are ready", "1:a new pod keeps crashing", "2:wrong usage"})
 public final class RolloutCommand extends BaseCommand {
-  /// Keeps the load on the Kubernetes API low.
+  /// The pause between two steps, which keeps the load on the Kubernetes API low.
   private static final Duration PAUSE = Duration.ofSeconds(2);
 
   private static final String FAILED_CALL = "a call of the Kubernetes API has failed: ";
@@ -70,7 +70,8 @@ public final class RolloutCommand extends BaseCommand {
     }
   }
 
-  /// A failed call is repeated in the next step. The job's deadline ends the attempts.
+  /// Runs one step. A failed call of the API is repeated in the next step, until the job's
+  /// deadline.
   private static Optional<String> step(Rollout rollout) throws IOException, InterruptedException {
     try {
       return rollout.step();

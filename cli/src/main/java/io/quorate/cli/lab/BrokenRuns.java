@@ -4,8 +4,9 @@ import com.google.gson.Gson;
 import io.quorate.simulation.lab.Recording;
 import io.quorate.simulation.lab.Scene;
 
-/// The runs of mutants that scenes show beside the real ones. They ship as data, because the
-/// product contains no broken code. `BrokenRunsTest` records them, and fails if they are outdated.
+/// The runs of deliberately broken protocols (mutants), which scenes show beside the real ones.
+/// They ship as data, because the product contains no broken code. `BrokenRunsTest` records them,
+/// and fails if they are outdated.
 final class BrokenRuns {
   private BrokenRuns() {}
 

@@ -27,7 +27,7 @@ public final class LabServer implements AutoCloseable {
   private static final String ADDRESS = "127.0.0.1";
   private static final int MAX_BODY_BYTES = 1 << 20;
 
-  /// With any port, so that a tunnel works.
+  /// The allowed values of the header `Host`. Any port is allowed, so that a tunnel works.
   private static final Pattern LOCAL_HOST =
       Pattern.compile("(127\\.0\\.0\\.1|localhost|\\[::1])(:[0-9]+)?");
 
@@ -127,8 +127,8 @@ public final class LabServer implements AutoCloseable {
     return Answer.error(405, "This path takes only %s.".formatted(allowed));
   }
 
-  /// The check of `Host` stops DNS rebinding. `Sec-Fetch-Site` covers the requests for which
-  /// browsers send no `Origin`.
+  /// Whether a request comes from another site. The check of `Host` stops DNS rebinding.
+  /// `Sec-Fetch-Site` covers the requests for which browsers send no `Origin`.
   private static boolean isForeign(Headers headers) {
     var host = headers.getFirst("Host");
     var origin = headers.getFirst("Origin");
@@ -154,7 +154,7 @@ public final class LabServer implements AutoCloseable {
     }
   }
 
-  /// One run at a time, which bounds the memory.
+  /// Executes one run at a time, which bounds the memory.
   private synchronized Answer execute(JsonObject request, boolean asFile) {
     var show = programme.show(request.isEmpty() ? programme.opening() : request);
     return asFile

@@ -40,7 +40,7 @@ final class DevCluster implements NodeControl {
   private final FirstFailure failure;
   private final Map<String, Slot> slots = new LinkedHashMap<>();
 
-  /// Stops and starts wait for a node's loop, so they need another thread.
+  /// The thread for stops and starts. They wait for a node's loop, so they cannot run on one.
   private final ExecutorService changes =
       Executors.newSingleThreadExecutor(Thread.ofPlatform().name("quorate-dev").daemon().factory());
 

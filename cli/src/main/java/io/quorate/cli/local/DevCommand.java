@@ -286,12 +286,13 @@ public final class DevCommand extends BaseCommand {
     }
   }
 
-  /// The group exists already at a later start.
+  /// Creates the group for ZooKeeper's clients, unless an earlier start has done so.
   private void createTree() {
     try (var client = QuorateClient.connect(endpoints())) {
       if (client.groups().list().stream().noneMatch(group -> group.name().equals(TREE))) {
         client.groups().create(TREE);
-        // A node refuses a session until it knows the leader of the group.
+        // This read waits until the node knows the group's leader, because it refuses a session
+        // before that.
         client.only(0).inGroup(TREE).get(TREE);
         openFirstSession();
       }
@@ -304,7 +305,8 @@ public final class DevCommand extends BaseCommand {
     }
   }
 
-  /// Makes the group a tree, before a put can make that impossible.
+  /// Opens and closes a session, which makes the group a tree before a put can make that
+  /// impossible.
   private void openFirstSession() throws IOException {
     var frames = new WireWriter();
     new ConnectRequest(0, 0, 0, Bytes.EMPTY, false).write(frames);

@@ -121,7 +121,7 @@ public final class ClusterOptions {
     return givenEndpoints().isEmpty() ? connect(memberAddresses(), groupName()) : connect();
   }
 
-  /// Empty until a new cluster has a quorum.
+  /// The client addresses of the members. The list is empty until a new cluster has a quorum.
   private List<String> memberAddresses() {
     try (var one = connect(List.of(), GroupEntry.DEFAULT)) {
       boolean isSecure = one.addresses().getFirst().startsWith(HTTPS);
@@ -154,7 +154,8 @@ public final class ClusterOptions {
             "ETCDCTL_KEY",
             "ETCDCTL_USER",
             "ETCDCTL_PASSWORD"),
-        // A profile may also set the variable of etcdctl's API v2.
+        // ETCDCTL_ENDPOINT is no misspelling then: a shell profile may also set it, for etcdctl's
+        // API v2.
         environment.containsKey("ETCDCTL_ENDPOINTS") ? List.of("ETCDCTL_ENDPOINT") : List.of());
   }
 

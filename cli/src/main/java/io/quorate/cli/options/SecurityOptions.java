@@ -48,7 +48,8 @@ public final class SecurityOptions {
       description = "The user's password (default: ETCDCTL_PASSWORD, else a prompt).")
   @Nullable String password;
 
-  /// A command may connect twice, but asks only once.
+  /// The password from the prompt. It is kept, because a command may connect twice but should ask
+  /// only once.
   private @Nullable String typedPassword;
 
   record User(String name, String password) {}

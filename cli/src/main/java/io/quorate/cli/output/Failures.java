@@ -9,7 +9,8 @@ public final class Failures {
 
   private Failures() {}
 
-  /// Where to look further. `quorate status` covers all groups.
+  /// Advice to append to an error message. It need not name a group, because `quorate status`
+  /// covers all of them.
   private static String remedy(QuorateException failure) {
     return switch (Failure.of(failure.reason(), "")) {
       case UNREACHABLE -> ". Is a node running there? See --endpoints.";
@@ -58,8 +59,8 @@ public final class Failures {
     return "quorate: " + withoutProgram(String.valueOf(failure.getMessage())) + remedy(failure);
   }
 
-  /// Errors that etcd does not have begin with the name of the program, which a line should have
-  /// only once.
+  /// Removes the prefix `quorate: `, with which the errors that etcd does not have begin. A line
+  /// should name the program only once.
   public static String withoutProgram(String message) {
     return message.replaceFirst("^quorate: ", "");
   }

@@ -8,7 +8,8 @@ public final class Screen {
   private static final String CLEAR_LINE = "\u001b[2K";
   private static final String CLEAR_BELOW = "\u001b[J";
 
-  /// A line that wraps would move the following ones. A narrow terminal shows its beginning.
+  /// Turns line wrapping off, because a wrapped line would move the following ones. A narrow
+  /// terminal then shows only the beginning of a line.
   private static final String WRAP_OFF = "\u001b[?7l";
 
   private static final String WRAP_ON = "\u001b[?7h";

@@ -23,8 +23,9 @@ public final class Terminal {
     return console() != null;
   }
 
-  /// The standard input as text. A file or pipe may begin with a byte order mark. Typed input has
-  /// none, and waiting for its four bytes would hold up a short first line.
+  /// The standard input as text. A file or pipe may begin with a byte order mark. Typed input is
+  /// not checked for one, because that check waits for four bytes, which would hold up a short
+  /// first line.
   public static BufferedReader textOf(InputStream in) {
     return new BufferedReader(
         isInteractive()

@@ -7,7 +7,8 @@ package io.quorate.cli.process;
 /// might then kill the node or the backup that shares the memory. Unlike a node, which has the
 /// [HeapTrimmer], a command can afford frequent pauses.
 public final class HeapLimiter {
-  /// More than the young generation that the launcher gives such commands.
+  /// The least garbage that causes a collection. It is more than the young generation that the
+  /// launcher gives such commands.
   private static final long MIN_GARBAGE_BYTES = 48 << 20;
 
   private static final long INTERVAL_MILLIS = 50;

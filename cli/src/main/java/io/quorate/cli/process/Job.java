@@ -12,7 +12,8 @@ abstract class Job {
   /// The time after which a process counts as having survived SIGKILL.
   private static final Duration KILL_LIMIT = Duration.ofSeconds(5);
 
-  /// Parents come first, so that a script gets a signal before it can begin its next step.
+  /// The processes that still run. Parents come first, so that a script gets a signal before it can
+  /// begin its next step.
   abstract List<ProcessHandle> running();
 
   static Stream<ProcessHandle> withDescendants(ProcessHandle process) {

@@ -28,9 +28,9 @@ public final class Logging {
   /// The time limit for writing queued lines when the process ends.
   private static final int FLUSH_MILLIS = 1_000;
 
-  // Off, because callers receive the errors of gRPC and Netty anyway, and their log entries have
-  // many lines. The static fields keep the loggers, and so their levels, from being
-  // garbage-collected.
+  // The logs of gRPC and Netty are turned off, because callers receive their errors anyway, and
+  // their entries have many lines. The static fields keep the loggers, and so their levels, from
+  // being garbage-collected.
   private static final java.util.logging.Logger GRPC =
       java.util.logging.Logger.getLogger("io.grpc");
 

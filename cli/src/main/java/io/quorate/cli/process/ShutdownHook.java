@@ -65,7 +65,8 @@ public final class ShutdownHook {
     remove(hook);
   }
 
-  /// The same for a hook that leaves the exit code to the signal.
+  /// Removes a plain JVM hook, which leaves the exit code to the signal. If a signal has already
+  /// arrived, the hook still runs.
   public static void remove(Thread hook) {
     try {
       Runtime.getRuntime().removeShutdownHook(hook);

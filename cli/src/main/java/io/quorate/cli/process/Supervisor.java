@@ -50,7 +50,8 @@ public final class Supervisor implements LockListener {
     this.messages = messages;
     var share = lease.dividedBy(GRACES_PER_LEASE);
     graceAfterLoss = share.compareTo(MAX_GRACE) < 0 ? share : MAX_GRACE;
-    // A renewal is due after a third of the lease, and must have time to arrive.
+    // The head start is at most a quarter of the lease, because a renewal is due after a third of
+    // it, and must have time to arrive.
     long missing = KILL_MARGIN.minus(share.dividedBy(2)).toNanos();
     headStart = Duration.ofNanos(Math.clamp(missing, 0, lease.toNanos() / 4));
   }

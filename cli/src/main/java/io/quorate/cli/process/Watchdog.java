@@ -37,7 +37,8 @@ final class Watchdog {
     watchdog.watch(new WatchedJob(numbers.get(2), others, arguments[0]), numbers.get(0));
   }
 
-  /// A shell sends SIGKILL and SIGSTOP to a whole process group, and no process can ignore them.
+  /// Moves this process out of the supervisor's process group. A shell sends SIGKILL and SIGSTOP to
+  /// a whole group, and no process can ignore them.
   private static void leaveProcessGroup() {
     try {
       CLibrary.function("setsid", FunctionDescriptor.ofVoid()).invokeExact();

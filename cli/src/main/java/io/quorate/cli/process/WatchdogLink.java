@@ -17,8 +17,8 @@ import java.util.function.Supplier;
 final class WatchdogLink {
   private static final String MARK = "QUORATE_LOCK_RUN";
 
-  /// Signals for the whole process group, such as Ctrl-C and Ctrl-Z, must not stop the watchdog
-  /// before it has left that group.
+  /// A shell script that starts the watchdog with signals ignored. Signals for the whole process
+  /// group, such as Ctrl-C and Ctrl-Z, must not stop the watchdog before it has left that group.
   private static final String SHIELD = "trap '' HUP INT QUIT TERM TSTP; exec \"$0\" \"$@\"";
 
   private static final List<String> SMALL_JVM =
@@ -30,7 +30,8 @@ final class WatchdogLink {
           "-XX:-UsePerfData",
           "--enable-native-access=ALL-UNNAMED");
 
-  /// They are meant for the job, and could open an agent's port a second time.
+  /// Variables that the watchdog does not inherit. They are meant for the job, and could open an
+  /// agent's port a second time.
   private static final List<String> JVM_VARIABLES =
       List.of("JAVA_TOOL_OPTIONS", "JDK_JAVA_OPTIONS", "_JAVA_OPTIONS");
 

@@ -33,7 +33,7 @@ final class WatchedJob extends Job {
             .flatMap(ProcessHandle::children)
             .filter(child -> !child.equals(self) && !others.contains(child.pid()));
     var alive = Stream.concat(children, known.stream().filter(ProcessHandle::isAlive)).toList();
-    // Each search for descendants reads all processes, so only the roots get one.
+    // Descendants are searched only from the roots, because each search reads all processes.
     var all = Set.copyOf(alive);
     known =
         alive.stream()

@@ -69,7 +69,8 @@ public final class StatusCommand extends ClusterCommand {
     }
   }
 
-  /// Without a quorum, a login with a password fails, so the command cannot list the members.
+  /// Connects to each member. Without a quorum, a login with a password fails, so the members
+  /// cannot be listed. The command then uses only the given or default endpoints.
   private QuorateClient connect() {
     try {
       return cluster.connectToEachNode();

@@ -19,7 +19,7 @@ record StatusText(View view, ClusterOptions cluster, boolean showsMap) {
   private static final String RED = "\u001b[31m";
   private static final String PLAIN = "\u001b[0m";
 
-  /// What belongs on stdout.
+  /// The lines for stdout.
   List<String> lines() {
     return Stream.concat(tableLines().stream(), planLines().stream()).toList();
   }
@@ -29,12 +29,12 @@ record StatusText(View view, ClusterOptions cluster, boolean showsMap) {
     return Stream.concat(warningLines().stream(), Problem.lines(view.problems()).stream()).toList();
   }
 
-  /// Without any row, the table has no heading either.
+  /// The lines of the table. Without any row, the heading is left out too.
   private List<String> tableLines() {
     return view.rows().isEmpty() ? List.of() : table().lines();
   }
 
-  /// Leaders are green, and problems are red.
+  /// All lines for a terminal, with leaders in green and problems in red.
   List<String> colored() {
     boolean hasColor = System.getenv("NO_COLOR") == null;
     var lines = new ArrayList<String>();
@@ -131,7 +131,8 @@ record StatusText(View view, ClusterOptions cluster, boolean showsMap) {
     return table;
   }
 
-  /// The phase of Multi-Paxos ends with a ballot. It is left out if the column TERM has the same.
+  /// The text of the column ROLE. The phase of Multi-Paxos ends with a ballot, which is left out if
+  /// the column TERM shows the same.
   static String role(String role, String phase, String term) {
     var text = phase.isEmpty() ? role : role + ", " + phase;
     var ballot = ", ballot " + term;

@@ -16,7 +16,8 @@ import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
-/// Answers an operator's first questions, in the words of the console.
+/// The summary of `quorate status`: nodes that are down, groups at risk, load and recent moves. It
+/// uses the same wording as the console.
 final class SummaryReport {
   private static final int BUSIEST = 3;
   private static final int LATEST_MOVES = 5;
@@ -50,7 +51,7 @@ final class SummaryReport {
         .map(node -> Table.bytes(node.storedBytes()));
   }
 
-  /// One line if all is well and idle.
+  /// The lines of the summary. There is only one if the cluster is healthy and idle.
   List<String> lines() {
     var lines = new ArrayList<String>();
     var down =

@@ -89,7 +89,7 @@ final class Survey {
           new ArrayList<>());
     }
 
-    /// Empty if the node did not say it.
+    /// The node's name; empty if the node did not report it.
     String name() {
       return rows.isEmpty() ? "" : rows.getFirst().node().name();
     }
@@ -160,7 +160,8 @@ final class Survey {
     return view;
   }
 
-  /// A group with an alarm is among the problems instead.
+  /// Warnings about groups that are near their quota. A group with an alarm is left out, because it
+  /// is listed among the problems.
   private List<String> nearlyFullGroups(
       QuorateClient client, List<Row> rows, List<Answer> answers) {
     var alarmed =
@@ -193,7 +194,8 @@ final class Survey {
     }
   }
 
-  /// Each node is asked, because one that has restarted knows no earlier check.
+  /// The time since the last corruption check. Each node is asked, because one that has restarted
+  /// knows no earlier check.
   private Optional<Duration> sinceCheck(QuorateClient client, List<Row> rows) {
     Function<QuorateClient, Optional<Duration>> question =
         node -> Optional.ofNullable(node.groups().timesSinceCheck().get(cluster.groupName()));
@@ -315,8 +317,8 @@ final class Survey {
     return answer;
   }
 
-  /// What a node knows about the groups that this command covers. One request, however many they
-  /// are.
+  /// What a node knows about the groups that this command covers. It takes one request for any
+  /// number of groups.
   private List<GroupStatus> groups(QuorateClient client, NodeStatus node) {
     try {
       return client.groups().listSerializable().stream()

@@ -28,7 +28,8 @@ abstract class AuthCall extends ClusterCommand {
         + " disable first";
   }
 
-  /// Users and roles belong to all groups. The commands for permissions override this.
+  /// Connects to all groups, because users and roles are not tied to one. The commands for
+  /// permissions override this.
   QuorateClient connect() throws IOException {
     return cluster.connectToAllGroups();
   }

@@ -35,7 +35,7 @@ import picocli.CommandLine.Option;
     footer = {"", "Example: quorate certs --node n1=10.0.0.1 --node n2=10.0.0.2 --client root"},
     exitCodeList = {"0:done", "1:a file cannot be written", "2:wrong usage, or a file exists"})
 public final class CertsCommand extends BaseCommand {
-  /// A common name has at most 64 characters (RFC 5280).
+  /// A valid name. A certificate's common name has at most 64 characters (RFC 5280).
   private static final Pattern NAME = Pattern.compile("[\\p{L}\\p{N}_][\\p{L}\\p{N}_.:@-]{0,63}");
 
   private static final Pattern HOST_NAME =

@@ -111,7 +111,7 @@ public final class UserCommand extends CommandGroup {
       return list;
     }
 
-    /// An owner has no roles.
+    /// The group that the user owns, if any. Only a user without roles can be an owner.
     private Optional<String> home() {
       try (var client = cluster.connectToDefaultGroup()) {
         return client.groups().listUsage().stream()
