@@ -52,7 +52,7 @@ public final class MoveLeaderCommand extends ClusterCommand {
     try {
       placement = client.inGroup(GroupEntry.DEFAULT).membership().placement();
     } catch (QuorateException e) {
-      return; // the refusal has to do
+      return; // the caller still reports the refusal
     }
     var group = placement.group(cluster.groupName()).orElse(null);
     if (group != null && !group.voters().contains(target.nodeId())) {
@@ -81,6 +81,6 @@ public final class MoveLeaderCommand extends ClusterCommand {
         // Another endpoint may lead.
       }
     }
-    return client; // it says why that is impossible
+    return client; // its refusal will say why no leader was found
   }
 }
