@@ -70,7 +70,7 @@ final class JsonRequests {
 
   void onIncompleteFrame(int bytes) {
     if (isClosed && bytes > READ_AHEAD) {
-      exchange.abort(); // nothing counts its memory any more
+      exchange.abort(); // a closed call does not account for this memory
     }
     frameBytes = bytes;
     account();

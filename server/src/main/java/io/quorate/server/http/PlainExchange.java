@@ -118,7 +118,7 @@ final class PlainExchange implements Exchange {
   public void begin(HttpResponseStatus status) {
     var response = new DefaultHttpResponse(HttpVersion.HTTP_1_1, status, headers);
     if (request.protocolVersion().equals(HttpVersion.HTTP_1_0)) {
-      closeAfterResponse(); // it has no chunks
+      closeAfterResponse(); // HTTP/1.0 has no chunks
     } else {
       HttpUtil.setTransferEncodingChunked(response, true);
     }

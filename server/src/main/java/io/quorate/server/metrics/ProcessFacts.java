@@ -120,7 +120,7 @@ public final class ProcessFacts {
     return column < 0 ? 0 : Double.parseDouble(rows.get(1).split(" ", -1)[column]);
   }
 
-  /// Empty if the file does not exist. Then the metric is missing.
+  /// The lines of a file; empty if it cannot be read. Its metrics are then 0.
   private static Stream<String> lines(Path file) {
     try {
       return Files.readAllLines(file).stream();

@@ -119,7 +119,7 @@ public record Restore(ServerConfig config, OptionalLong bump, boolean needsCerti
       var building = place.resolve(BUILDING);
       boolean whole = false;
       try {
-        Directories.delete(config.warmUpDir()); // of a warm-up that was killed
+        Directories.delete(config.warmUpDir()); // left by a killed warm-up
         // This process has the lock, so an existing subdirectory is left from a restore that was
         // killed.
         Directories.delete(building);

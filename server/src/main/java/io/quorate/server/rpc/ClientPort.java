@@ -91,7 +91,7 @@ public final class ClientPort {
             .withChildOption(ChannelOption.ALLOCATOR, KeptBuffers.ALLOCATOR)
             .withChildOption(ChannelOption.RECVBUF_ALLOCATOR, oneRead())
             .protocolNegotiator(firstBytes)
-            .handshakeTimeout(Long.MAX_VALUE, TimeUnit.MILLISECONDS) // FirstBytes has one
+            .handshakeTimeout(Long.MAX_VALUE, TimeUnit.MILLISECONDS) // FirstBytes has its own
             .maxRstFramesPerWindow(MOST_RESETS, RESET_SECONDS)
             .maxInboundMessageSize(maxMessageBytes)
             .maxInboundMetadataSize(METADATA_BYTES)

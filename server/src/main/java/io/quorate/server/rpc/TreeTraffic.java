@@ -121,7 +121,7 @@ public final class TreeTraffic {
     @Override
     public void onRequest(Bytes message) {
       if (LoginResult.isOne(message)) {
-        return; // it comes from the listener, and has no frames
+        return; // a login result comes from the listener, and has no frames
       }
       long now = clock.getAsLong();
       forEachFrame(

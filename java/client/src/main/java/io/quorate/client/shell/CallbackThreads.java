@@ -56,7 +56,7 @@ public final class CallbackThreads implements Executor {
   private void work() {
     for (var callback = take(true); callback != null; callback = take(false)) {
       runGuarded(callback);
-      Thread.interrupted(); // it was for this callback
+      Thread.interrupted(); // clears an interrupt that was meant for this callback
     }
   }
 
