@@ -127,7 +127,8 @@ public final class WarmUp {
                 config.urls().takeOver(),
                 config.urls().listenPeer(),
                 config.urls().listenHttp(),
-                config.urls().listenMetrics())
+                config.urls().listenMetrics(),
+                config.zooKeeper().endpoints())
             .flatMap(List::stream);
     var cluster =
         config.cluster().nodes().values().stream()

@@ -66,9 +66,10 @@ class WarmUpTest {
             "--initial-advertise-peer-urls=http://127.0.0.1:1004",
             "--initial-cluster=default=http://127.0.0.1:1004,n2=http://127.0.0.1:1005",
             "--listen-client-http-urls=http://127.0.0.1:1006",
-            "--listen-metrics-urls=http://127.0.0.1:1007");
+            "--listen-metrics-urls=http://127.0.0.1:1007",
+            "--listen-zookeeper-urls=tcp://127.0.0.1:1008/tree");
     assertThat(WarmUp.portsOf(config))
-        .containsExactlyInAnyOrder(1001, 1002, 1003, 1004, 1005, 1006, 1007);
+        .containsExactlyInAnyOrder(1001, 1002, 1003, 1004, 1005, 1006, 1007, 1008);
   }
 
   @Test
