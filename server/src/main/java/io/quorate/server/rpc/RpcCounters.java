@@ -106,9 +106,9 @@ public final class RpcCounters {
 
     /// Durations of calls.
     ///
-    /// @param ended whether to return the figures of successful or of failed calls
-    public DurationHistogram times(boolean ended) {
-      return ended ? good : bad;
+    /// @param succeeded whether to return the figures of successful or of failed calls
+    public DurationHistogram times(boolean succeeded) {
+      return succeeded ? good : bad;
     }
 
     /// Reports the number of calls for each gRPC status code.

@@ -26,9 +26,9 @@ public final class Roles {
     complete.addAll(Placement.of(plan.of(ClusterPlan.DEFAULT_GROUP).confirmed()).members());
     var placements = plan.placements();
     plan.groups()
-        .forEach((group, groupRanges) -> {
-          if (group == ClusterPlan.DEFAULT_GROUP || counts.test(groupRanges.confirmed())) {
-            add(placements.apply(group), Placement.of(groupRanges.confirmed()));
+        .forEach((group, groupPlan) -> {
+          if (group == ClusterPlan.DEFAULT_GROUP || counts.test(groupPlan.confirmed())) {
+            add(placements.apply(group), Placement.of(groupPlan.confirmed()));
           }
         });
     if (!plan.topology().isInUse()) {
