@@ -37,7 +37,7 @@ import java.util.TreeMap;
 /// @param self the id of the node that gets the stores
 /// @param bump the value of `--bump-revision`; empty to continue at the floor
 /// @param zones the zones of the old cluster's nodes, by their names. The new nodes report their
-///     zones only when they run, so each is assumed to be in the zone of the old node with its name
+///   zones only when they run, so each is assumed to be in the zone of the old node with its name
 public record GroupStores(
     Members members, long self, OptionalLong bump, Map<String, String> zones) {
   /// The names of a new node's files.

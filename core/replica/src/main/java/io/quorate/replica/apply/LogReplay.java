@@ -27,7 +27,7 @@ public final class LogReplay {
   /// What the replays of a node share.
   ///
   /// @param keptBy gives, for a journal record, the last index of the earlier log that the record
-  ///     does not truncate
+  ///   does not truncate
   /// @param work the worker of the state machines
   public record Ports(
       Journal journal,

@@ -45,7 +45,7 @@ final class AnswerSize {
   ///
   /// @param most the limit of the source
   /// @param imageBytes the size of the image, as offered. An image that fits into the window is
-  ///     split only if the source is distant
+  ///   split only if the source is distant
   int pieces(int most, long imageBytes) {
     int overlapping = imageBytes > window ? window / NEAR_PIECE_BYTES : 1;
     return Math.clamp(overlapping, piecesForDistance(most), most);

@@ -123,7 +123,7 @@ public final class CatchUpSource implements ImageLimits.Sender {
   private boolean isStopped;
 
   /// @param incarnation the incarnation of the node, so that image numbers from before a restart
-  ///     are not used again
+  ///   are not used again
   public CatchUpSource(
       EntryIndex index,
       EntryReader entries,

@@ -83,7 +83,7 @@ public final class DurabilityGate {
   /// More frames are durable.
   ///
   /// @param isWithheld whether messages stay held, because the replica does not take part in its
-  ///     group at present
+  ///   group at present
   public void onDurable(boolean isWithheld) {
     long durable = journal.durable();
     if (!isWithheld) {

@@ -69,7 +69,7 @@ final class SnapshotReads {
   private record Answer(long bytes, Runnable handOver) {}
 
   /// @param price the cost of the read, for fair queueing. A read that takes the work of a whole
-  ///     batch of short reads costs [#MAX_BATCH]
+  ///   batch of short reads costs [#MAX_BATCH]
   private record Attempt(Answer answer, long price) {}
 
   private final Layers layers;

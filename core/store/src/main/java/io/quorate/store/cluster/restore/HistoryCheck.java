@@ -30,7 +30,7 @@ public record HistoryCheck(LoadPart part) implements Query<Boolean> {
   }
 
   /// @param before the previous change of the key; null if there is none, or a compaction has
-  ///     discarded it
+  ///   discarded it
   private static boolean follows(Version next, @Nullable Version before) {
     if (before == null) {
       return next.version() <= LoadPart.MAX_REVISION;

@@ -106,7 +106,7 @@ final class KeyLocks {
   }
 
   /// @param reader the reading transaction; null if the read is not part of a transaction across
-  ///     groups
+  ///   groups
   @Nullable TransactionId againstRead(KeyRange keys, @Nullable TransactionId reader) {
     for (var each : keys.select(written).entrySet()) {
       if (!each.getValue().equals(reader)) {

@@ -116,7 +116,7 @@ public final class TransactionCommands {
   /// Ends a transaction in a participant.
   ///
   /// @param position identifies the prepare to commit. Any other prepare of the transaction is
-  ///     dropped, so 0 drops all
+  ///   dropped, so 0 drops all
   public record Finish(TransactionId id, long position) {
     public static final Codec<Finish> CODEC =
         Codec.of(

@@ -11,7 +11,7 @@ import io.quorate.base.Codec;
 /// @param number 0 if there was no lessor yet
 /// @param node the lessor's id
 /// @param incarnation identifies the start of that node, because a restarted node has lost its
-///     measurements
+///   measurements
 public record Lessorship(long number, long node, long incarnation) {
   public static final Lessorship NONE = new Lessorship(0, 0, 0);
 

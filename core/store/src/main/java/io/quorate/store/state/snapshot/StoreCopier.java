@@ -22,7 +22,7 @@ public final class StoreCopier {
   }
 
   /// @param then runs when the copy is complete. If the copy is abandoned, it is deleted and this
-  ///     does not run
+  ///   does not run
   public void run(BooleanSupplier isAbandoned, Runnable then) {
     if (isAbandoned.getAsBoolean()) {
       image.close();

@@ -47,7 +47,7 @@ final class GroupEngine implements Engine {
   private long unmeasuredBytes;
 
   /// @param inUse the locations of the open engines. This engine's location is in it until it is
-  ///     closed
+  ///   closed
   GroupEngine(
       Location location,
       Part part,

@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param before the previous change of the key in the same memtable; null if this is the first
 /// @param superseded only in the key's first change in the memtable: the live version before that
-///     change; null if there was none
+///   change; null if there was none
 public record Change(
     Bytes key,
     Version version,

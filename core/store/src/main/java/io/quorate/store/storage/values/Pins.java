@@ -55,7 +55,7 @@ final class Pins {
   }
 
   /// @param files the lengths of the retired files, by number. A read that begins after this call
-  ///     finds no pointer to them
+  ///   finds no pointer to them
   synchronized void retire(Map<Long, Long> files) {
     files.forEach((file, bytes) -> retired.add(new Retired(file, bytes, retirements)));
     retirements++;

@@ -66,7 +66,7 @@ record Pointer(long file, long position, int length) {
   }
 
   /// @param place the buffer for the value. Unless it has the right length, the value gets a new
-  ///     array
+  ///   array
   Folder.Extent extent(Bytes place) {
     var body =
         place.length() == valueLength() ? place : Bytes.of(new byte[Math.max(0, valueLength())]);

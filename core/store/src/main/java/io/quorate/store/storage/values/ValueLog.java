@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 public final class ValueLog extends ValueView implements Engine {
   /// @param valueBytes smaller values stay in the inner engine
   /// @param appendBytes the least size of large values for which an append to a file is worth its
-  ///     fsync
+  ///   fsync
   /// @param fileBytes a file ends after this length
   /// @param disk limits the copies that evacuations make
   public record Sizes(int valueBytes, int appendBytes, long fileBytes, DiskRoom disk) {
