@@ -86,6 +86,12 @@ public final class Bytes implements Comparable<Bytes> {
     return length == array.length ? this : of(toArray());
   }
 
+  /// Like [#compact], but does not copy a slice that fills at least half of its array. So the
+  /// result takes at most twice its length in memory.
+  public Bytes detach() {
+    return length >= array.length - length ? this : compact();
+  }
+
   public ByteBuffer asByteBuffer() {
     return ByteBuffer.wrap(array, offset, length).asReadOnlyBuffer();
   }

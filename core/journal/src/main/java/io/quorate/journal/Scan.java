@@ -273,7 +273,8 @@ final class Scan {
       while (in.remaining() > 0) {
         int group = (int) in.count();
         int type = in.u8();
-        replay.item(frame.number(), group, type, in.raw(in.u32()));
+        // Memory limits count an entry by its own size, so it must not keep the whole frame.
+        replay.item(frame.number(), group, type, in.raw(in.u32()).detach());
       }
     }
   }

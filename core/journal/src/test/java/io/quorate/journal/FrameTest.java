@@ -3,7 +3,9 @@ package io.quorate.journal;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.base.Bytes;
+import io.quorate.base.MalformedException;
 import io.quorate.base.WireWriter;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.Random;
@@ -46,6 +48,25 @@ class FrameTest {
     int checksum = Frame.seal(buffer, DISK, NUMBER, SEGMENT, OFFSET, PREVIOUS);
     assertThat(Frame.read(fileWith(buffer, OFFSET), DISK, SEGMENT, OFFSET))
         .isEqualTo(new Frame(NUMBER, OFFSET, PREVIOUS, NUMBER, checksum, BODY));
+  }
+
+  /// A lagging replica reads its small entries back from hundreds of frames, which the entries of
+  /// other groups may fill.
+  @Test
+  void smallItemDoesNotKeepItsFrameInMemory() throws MalformedException {
+    var body = new WireWriter();
+    for (int length : new int[] {100, 1 << 20}) {
+      body.varint(1);
+      body.u8(1);
+      body.u32(length);
+      body.zeros(length);
+    }
+    var frame = Frame.read(fileWith(sealed(body.toBytes()), OFFSET), DISK, SEGMENT, OFFSET);
+    var items = new ArrayList<Bytes>();
+    Scan.Items.forEach(frame, (_, _, _, content) -> items.add(content));
+
+    assertThat(items.get(0).array().length).isEqualTo(100);
+    assertThat(items.get(1).array() == frame.body().array()).as("large one is not copied").isTrue();
   }
 
   @Test

@@ -183,7 +183,8 @@ public final class PeerTransport implements Network.Listener {
         throw new MalformedException("wrong checksum");
       }
       while (in.remaining() > 0) {
-        message(from, new WireReader(in.raw(in.u32())));
+        // Memory limits count a message by its own size, so it must not keep the whole frame.
+        message(from, new WireReader(in.raw(in.u32()).detach()));
       }
     } catch (MalformedException e) {
       damagedFrames++;

@@ -133,8 +133,6 @@ class PeerTransportTest {
     peers.end();
   }
 
-  /// Half of the frames get a matching checksum, so that their content is read. `-Dfuzz.seconds=60`
-  /// continues with further seeds for that time.
   private static Disk unusedDisk() {
     InvocationHandler fail =
         (_, method, _) -> {
@@ -144,6 +142,25 @@ class PeerTransportTest {
         Proxy.newProxyInstance(Disk.class.getClassLoader(), new Class<?>[] {Disk.class}, fail);
   }
 
+  /// A follower keeps thousands of small entries, which may each arrive beside a large entry of
+  /// another group.
+  @Test
+  void smallEntryDoesNotKeepItsFrameInMemory() {
+    append(entry(1, 100));
+    append(entry(2, 1 << 20));
+    peers.onFrame(THERE.node(), Bytes.of(last));
+
+    assertThat(commandsOf(received.get(0)).array().length).isLessThan(200);
+    assertThat(commandsOf(received.get(1)).array() == last).as("large one is not copied").isTrue();
+  }
+
+  private static Bytes commandsOf(Object append) {
+    var entry = ((RaftMessage.Append) append).entries().getFirst();
+    return ((Payload.Batch) entry.payload()).commands();
+  }
+
+  /// Half of the frames get a matching checksum, so that their content is read. `-Dfuzz.seconds=60`
+  /// continues with further seeds for that time.
   @Test
   void damagedFrameIsReadOrDropsTheLink() {
     append(entry(1, 5), entry(2, 0));
