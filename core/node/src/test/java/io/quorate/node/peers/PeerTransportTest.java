@@ -147,7 +147,7 @@ class PeerTransportTest {
   @Test
   void smallEntryDoesNotKeepItsFrameInMemory() {
     append(entry(1, 100));
-    append(entry(2, 1 << 20));
+    append(entry(1, 1 << 20));
     peers.onFrame(THERE.node(), Bytes.of(last));
 
     assertThat(commandsOf(received.get(0)).array().length).isLessThan(200);
