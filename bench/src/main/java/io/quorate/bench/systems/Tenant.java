@@ -4,14 +4,18 @@ import com.google.protobuf.ByteString;
 import io.grpc.CallOptions;
 import io.grpc.Channel;
 import io.grpc.ClientInterceptors;
-import io.grpc.Grpc;
-import io.grpc.InsecureChannelCredentials;
 import io.grpc.ManagedChannel;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
+import io.grpc.netty.NettyChannelBuilder;
 import io.grpc.stub.ClientCalls;
 import io.grpc.stub.MetadataUtils;
 import io.grpc.stub.StreamObserver;
+import io.netty.channel.EventLoopGroup;
+import io.netty.channel.MultiThreadIoEventLoopGroup;
+import io.netty.channel.nio.NioIoHandler;
+import io.netty.channel.socket.nio.NioSocketChannel;
+import io.netty.util.concurrent.DefaultThreadFactory;
 import io.quorate.api.AuthEnableRequest;
 import io.quorate.api.AuthGrpc;
 import io.quorate.api.AuthRoleAddRequest;
@@ -60,6 +64,11 @@ public final class Tenant implements AutoCloseable {
   private static final String PASSWORD = "secret";
   private static final Duration PATIENCE = Duration.ofSeconds(30);
 
+  /// Each tenant has its own thread, so that a quiet one does not wait for the responses to a flood.
+  private final EventLoopGroup loop =
+      new MultiThreadIoEventLoopGroup(
+          1, new DefaultThreadFactory("tenant", /* daemon= */ true), NioIoHandler.newFactory());
+
   private final String name;
   private final ManagedChannel connection;
   private Channel channel;
@@ -68,7 +77,10 @@ public final class Tenant implements AutoCloseable {
   public Tenant(String name, String address) {
     this.name = name;
     connection =
-        Grpc.newChannelBuilder(address, InsecureChannelCredentials.create())
+        NettyChannelBuilder.forTarget(address)
+            .usePlaintext()
+            .eventLoopGroup(loop)
+            .channelType(NioSocketChannel.class)
             .maxInboundMessageSize(Integer.MAX_VALUE)
             .directExecutor()
             .build();
@@ -297,5 +309,6 @@ public final class Tenant implements AutoCloseable {
   @Override
   public void close() {
     connection.shutdownNow();
+    var _ = loop.shutdownGracefully();
   }
 }
