@@ -120,6 +120,10 @@ final class KvWatchers {
     return shown;
   }
 
+  private static boolean isRefusedForMemory(WatchResponse response) {
+    return response.getCancelReason().contains("code = ResourceExhausted");
+  }
+
   /// Observes everything that one run of a node applies.
   private final class Observer extends WatchCall {
     private WatchHistory.@Nullable Watcher seen;
@@ -134,7 +138,10 @@ final class KvWatchers {
 
     @Override
     protected void take(WatchResponse response) {
-      if (response.getCreated()) {
+      if (isRefusedForMemory(response)) {
+        tell(StreamRpc.Requests::onCancel);
+        observed.remove(host.id());
+      } else if (response.getCreated()) {
         seen = history.watch(Filter.EVERYTHING, response.getHeader().getRevision() + 1);
       } else if (seen != null && response.getCanceled()) {
         over = true; // it missed events that a snapshot skipped; the next run gets a new observer
@@ -268,6 +275,9 @@ final class KvWatchers {
       if (response.getCompactRevision() > 0) {
         world.coverage().record("watch of a compacted revision");
         seen.onCompacted(response.getCompactRevision());
+        leave();
+      } else if (isRefusedForMemory(response)) {
+        world.coverage().record("watch refused for lack of memory");
         leave();
       } else if (response.getEventsCount() > 0) {
         seen.onEvents(shown(response.getEventsList()), revision);
