@@ -368,6 +368,10 @@ public enum Failure {
       Code.RESOURCE_EXHAUSTED,
       "quorate: the group has too many leases for the memory of this node: revoke some, let keys"
           + " share a lease, or give the nodes a larger heap"),
+  TOO_MANY_WATCHES(
+      Code.RESOURCE_EXHAUSTED,
+      REFUSED_FOR_NOW,
+      "quorate: watches take up too much memory on this node: cancel some, or use another node"),
   TOO_MANY_BACKUPS(Code.RESOURCE_EXHAUSTED, "quorate: this node is sending too many backups"),
   /// The code is `UNAVAILABLE`, because etcd's Go client gives up a watch after
   /// `RESOURCE_EXHAUSTED`.

@@ -64,7 +64,8 @@ public final class Tenant implements AutoCloseable {
   private static final String PASSWORD = "secret";
   private static final Duration PATIENCE = Duration.ofSeconds(30);
 
-  /// Each tenant has its own thread, so that a quiet one does not wait for the responses to a flood.
+  /// Each tenant has its own thread, so that a quiet one does not wait for the responses to a
+  /// flood.
   private final EventLoopGroup loop =
       new MultiThreadIoEventLoopGroup(
           1, new DefaultThreadFactory("tenant", /* daemon= */ true), NioIoHandler.newFactory());

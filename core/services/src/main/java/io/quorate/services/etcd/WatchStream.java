@@ -201,9 +201,7 @@ final class WatchStream implements StreamRpc.Watchers, EventSink {
     } else if (watchers.containsKey(asked) && asked != 0) {
       refuse("mvcc: duplicate watch ID provided on the WatchStream");
     } else if (!caller.charge().isAdmitted(HEADROOM_BYTES)) {
-      refuse(
-          "quorate: watches take up too much memory on this node: cancel some, or"
-              + " use another node");
+      refuse(statusOf(Failure.TOO_MANY_WATCHES));
     } else {
       accept(request, keys, asked == 0 ? freeId() : asked);
     }

@@ -72,7 +72,12 @@ public record CallError(
 
   /// A node has cancelled a watch. In etcd's API, that response has only a text, and no name.
   static CallError ofCancelledWatch(Status code, String text) {
-    return of(code.withDescription(text), Failure.of(null, text), Consequence.REFUSED);
+    var reason = Failure.of(null, text);
+    boolean isBusy = reason == Failure.TOO_MANY_WATCHES || reason == Failure.TOO_MANY_REQUESTS;
+    return of(
+        code.withDescription(text),
+        reason,
+        isBusy ? Consequence.REFUSED_FOR_NOW : Consequence.REFUSED);
   }
 
   /// A transient failure without effect.

@@ -49,7 +49,8 @@ public final class ResumingWatch {
 
   private static final Pattern DENIAL =
       Pattern.compile(
-          "rpc error: code = (PermissionDenied|Unauthenticated|InvalidArgument) desc = (.*)");
+          "rpc error: code = (PermissionDenied|Unauthenticated|InvalidArgument|ResourceExhausted)"
+              + " desc = (.*)");
 
   private final Task task;
   private final WatchCreateRequest create;
@@ -134,7 +135,7 @@ public final class ResumingWatch {
             != Endpoints.NONE;
   }
 
-  /// The failure in a response that ends the watch for lack of a right (etcd-A14).
+  /// The failure in a response that ends the watch for lack of a right (etcd-A14), or of memory.
   private static Optional<CallError> denialIn(WatchResponse response) {
     var reason = DENIAL.matcher(response.getCancelReason());
     if (!response.getCanceled() || !reason.matches()) {
@@ -144,6 +145,7 @@ public final class ResumingWatch {
         switch (reason.group(1)) {
           case "PermissionDenied" -> Status.PERMISSION_DENIED;
           case "Unauthenticated" -> Status.UNAUTHENTICATED;
+          case "ResourceExhausted" -> Status.RESOURCE_EXHAUSTED;
           default -> Status.INVALID_ARGUMENT;
         };
     return Optional.of(CallError.ofCancelledWatch(code, reason.group(2)));

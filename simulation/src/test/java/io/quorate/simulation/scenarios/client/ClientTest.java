@@ -46,7 +46,10 @@ class ClientTest extends ClientScenario {
   private final List<String> heard = new ArrayList<>();
 
   private void watch(View view) {
-    var create = WatchCreateRequest.newBuilder().setKey(bytes("watched")).build();
+    watch(view, WatchCreateRequest.newBuilder().setKey(bytes("watched")).build());
+  }
+
+  private void watch(View view, WatchCreateRequest create) {
     result(
         ResumingWatch.begin(
                 client.core().begin(view),
@@ -267,6 +270,21 @@ class ClientTest extends ClientScenario {
     result(put(other, View.DEFAULT, "watched", "green"));
     run(10 * SECOND);
     assertThat(heard).containsExactly("green");
+  }
+
+  /// The keys of these watches do not fit into the memory of one node.
+  @Test
+  void watchLeavesANodeThatHasNoMemoryForIt() {
+    var create =
+        WatchCreateRequest.newBuilder()
+            .setKey(bytes("watched"))
+            .setRangeEnd(bytes("x".repeat(200_000)));
+    for (int i = 0; i < 50; i++) {
+      watch(View.DEFAULT, create.build());
+    }
+    result(put(other, View.DEFAULT, "watched", "green"));
+    run(SECOND);
+    assertThat(heard).hasSize(50).containsOnly("green");
   }
 
   @Test
