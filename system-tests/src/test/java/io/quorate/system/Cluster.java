@@ -22,6 +22,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.awaitility.Awaitility;
 import org.awaitility.core.ConditionTimeoutException;
 import org.jspecify.annotations.Nullable;
@@ -254,9 +255,18 @@ public final class Cluster implements AutoCloseable {
 
   /// The files with large values, of all groups.
   public List<Path> valueFiles(int node) throws IOException {
-    try (var files = Files.walk(data(node))) {
-      return files.filter(file -> file.toString().endsWith(".values")).sorted().toList();
-    }
+    return filesBelow(data(node)).stream()
+        .filter(file -> file.toString().endsWith(".values"))
+        .sorted()
+        .toList();
+  }
+
+  /// Unlike [Files#walk], this tolerates files that a running node deletes meanwhile.
+  private static List<Path> filesBelow(Path path) {
+    var children = path.toFile().listFiles();
+    return children == null
+        ? List.of(path)
+        : Stream.of(children).flatMap(child -> filesBelow(child.toPath()).stream()).toList();
   }
 
   /// Changes the data directory of a node before its first start.
