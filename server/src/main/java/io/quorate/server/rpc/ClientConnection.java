@@ -86,6 +86,11 @@ public final class ClientConnection {
     }
   }
 
+  /// See [Client#onSent]. Any thread may call it.
+  void onSent(long bytes) {
+    onNode(() -> client().onSent(bytes));
+  }
+
   /// Reports a request to the node loop when all input of this turn is read. Most requests are
   /// complete by then, and need no report.
   void reportLater(ArrivingRequest request) {

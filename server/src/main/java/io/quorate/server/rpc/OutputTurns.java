@@ -27,6 +27,10 @@ final class OutputTurns extends ChannelOutboundHandlerAdapter {
     if (bytes >= TURN_BYTES
         && !isPaused
         && context.executor() instanceof SingleThreadEventLoop loop) {
+      var connection = ClientConnection.of(context.channel());
+      if (connection != null) {
+        connection.onSent(bytes);
+      }
       setPaused(context, true);
       // The pause ends after this iteration of the loop, because a task that another task submits
       // would run before the sockets are read again.

@@ -14,6 +14,7 @@ import io.quorate.api.WatchRequest;
 import io.quorate.bench.scenes.Bystander;
 import io.quorate.bench.scenes.Flood;
 import io.quorate.bench.systems.Tenant;
+import io.quorate.server.net.FreePorts;
 import io.quorate.system.Cluster;
 import io.quorate.system.Homes;
 import io.quorate.system.Suite;
@@ -49,6 +50,10 @@ class FloodSoakIT {
 
   private final List<AutoCloseable> opened = new ArrayList<>();
   private final List<MemoryCgroup> limits = new ArrayList<>();
+
+  /// The URLs that the chart's probe asks.
+  private final List<String> livenessProbes = new ArrayList<>();
+
   private final Map<String, Flood.Running> floods = new LinkedHashMap<>();
   private final List<AutoCloseable> flooding = new ArrayList<>();
   private final List<RawCalls> rude = new ArrayList<>();
@@ -129,6 +134,9 @@ class FloodSoakIT {
   private void start() throws Exception {
     for (int node = 1; node <= NODES; node++) {
       limits.add(new MemoryCgroup("quorate-floods-n" + node, 2_048 * MIB));
+      var metrics = "http://127.0.0.1:" + FreePorts.next();
+      cluster.addFlag(node, "--listen-metrics-urls=" + metrics);
+      livenessProbes.add(metrics + "/livez?exclude=serializable_read");
       cluster.useProgram(node, limits.getLast().around(Cluster.quorate("server")));
     }
     cluster.startAll();
@@ -219,7 +227,7 @@ class FloodSoakIT {
     var memory = new ArrayList<Long>();
     for (int node = 1; node <= NODES; node++) {
       assertThat(cluster.isUp(node)).as("n%s lives", node).isTrue();
-      Cluster.run(List.of("curl", "-sSf", "-m", "5", cluster.endpoint(node) + "/livez")).success();
+      Cluster.run(List.of("curl", "-sSf", "-m", "5", livenessProbes.get(node - 1))).success();
       memory.add(limits.get(node - 1).anonymousBytes() / MIB);
     }
     return memory + " MiB";

@@ -39,6 +39,14 @@ public final class Client {
 
   private boolean isPaused;
 
+  /// When the present pause began.
+  private long pausedAt;
+
+  /// The length of all earlier pauses.
+  private long pausedNanos;
+
+  private long sentBytes;
+
   Client(AccountTree tree, String address, Runnable close, boolean isConnection) {
     this.tree = tree;
     this.address = address;
@@ -88,15 +96,27 @@ public final class Client {
     waitingCalls += calls;
 
     if (isPaused ? waitingCalls == 0 : waitingCalls >= MOST_WAITING) {
+      long now = tree.ports().now();
+      pausedNanos += isPaused ? now - pausedAt : 0;
+      pausedAt = now;
       isPaused = !isPaused;
       reading.setPaused(isPaused);
     }
   }
 
-  /// Whether the node has stopped reading the connection. It then cannot learn whether the client
-  /// reads its responses.
-  boolean isPaused() {
-    return isPaused;
+  /// A clock that stands still while the node does not read the connection. The node then misses
+  /// the client's window updates, so it cannot send, and cannot learn whether the client reads.
+  long listeningNanos() {
+    return (isPaused ? pausedAt : tree.ports().now()) - pausedNanos;
+  }
+
+  /// Counts bytes that the transport has sent, which shows that the client reads.
+  public void onSent(long bytes) {
+    sentBytes += bytes;
+  }
+
+  long sentBytes() {
+    return sentBytes;
   }
 
   Account accountOf(String itsGroup, String itsUser) {

@@ -18,6 +18,10 @@ final class Evictions {
   /// While memory is short, a large account may leave a response unread for this time.
   private static final long UNREAD_NANOS = 5 * SECOND;
 
+  /// A connection that reads this much meanwhile is not closed. HTTP/2 interleaves its responses,
+  /// so on a busy node, hundreds of them may make progress while none completes.
+  private static final long READING_BYTES = 1 << 20;
+
   /// The time in which the calls of a closed connection usually end.
   private static final long RELEASE_NANOS = 2_000_000;
 
@@ -26,10 +30,13 @@ final class Evictions {
 
   private static final int MAX_LINES = 20;
 
+  /// A moment, with the client's [Client#listeningNanos] and [Client#sentBytes] at that moment.
+  private record Since(long nanos, long listeningNanos, long sentBytes) {}
+
   private final AccountTree tree;
 
   /// For each call with unread responses, when its client has last read some. The oldest is first.
-  private final Map<Charge, Long> unreadSince = new LinkedHashMap<>();
+  private final Map<Charge, Since> unreadSince = new LinkedHashMap<>();
 
   private final Set<String> logged = new TreeSet<>();
   private long nextRefusalLineAt = Long.MIN_VALUE;
@@ -50,8 +57,14 @@ final class Evictions {
       unreadSince.remove(charge);
     }
     if (left > 0 && (more < 0 || left == more)) {
-      unreadSince.put(charge, tree.ports().now());
+      beginWait(charge);
     }
+  }
+
+  private void beginWait(Charge charge) {
+    var client = charge.client();
+    unreadSince.put(
+        charge, new Since(tree.ports().now(), client.listeningNanos(), client.sentBytes()));
   }
 
   /// A call has lacked memory. Plans a search for clients that do not read their responses.
@@ -77,12 +90,14 @@ final class Evictions {
     long now = tree.ports().now();
 
     for (var charge : List.copyOf(unreadSince.keySet())) {
-      if (now - requireNonNull(unreadSince.get(charge)) < UNREAD_NANOS) {
+      var since = requireNonNull(unreadSince.get(charge));
+      if (now - since.nanos() < UNREAD_NANOS) {
         break;
-      } else if (charge.client().isPaused()) {
+      } else if (charge.client().sentBytes() - since.sentBytes() >= READING_BYTES) {
         unreadSince.remove(charge);
-        unreadSince.put(charge, now);
-      } else if (tree.highestSmallLevel(charge, 0) == 0) {
+        beginWait(charge);
+      } else if (charge.client().listeningNanos() - since.listeningNanos() >= UNREAD_NANOS
+          && tree.highestSmallLevel(charge, 0) == 0) {
         evict(charge.account(), "it has not read its responses for 5 s, and memory is short");
       }
     }

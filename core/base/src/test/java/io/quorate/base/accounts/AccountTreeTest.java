@@ -114,6 +114,40 @@ class AccountTreeTest {
   }
 
   @Test
+  void connectionThatReadsIsNotEvictedAlthoughNoResponseCompletes() {
+    var reader = call("a", "ann", "reader");
+
+    for (int i = 0; i < 10; i++) {
+      fill(reader, true);
+      reader.client().onSent(MIB);
+      ports.run(3 * SECOND);
+    }
+    assertThat(closed).isEmpty();
+
+    ports.run(5 * SECOND);
+    fill(reader, true);
+    ports.run(SECOND);
+    assertThat(closed).containsExactly("reader");
+  }
+
+  @Test
+  void timeInWhichTheNodeDoesNotReadAConnectionIsNotHeldAgainstIt() {
+    var reader = call("a", "ann", "reader");
+    fill(reader, true);
+    reader.client().addWaiting(100);
+    ports.run(10 * SECOND);
+    reader.client().addWaiting(-100);
+
+    fill(reader, true);
+    ports.run(4 * SECOND);
+    assertThat(closed).isEmpty();
+
+    fill(reader, true);
+    ports.run(2 * SECOND);
+    assertThat(closed).containsExactly("reader");
+  }
+
+  @Test
   void largestConnectionMakesWayForASmallAccountButNotForItself() {
     var leaking = call("a", "ann", "1");
     fill(leaking, false);
