@@ -107,7 +107,7 @@ class FloodSoakIT {
         errors.addAll(seen.errors());
         System.out.printf(
             "lap %s: p50 %.0f ms, p99 %.0f ms, %s errors, %s%n",
-            lap + 1, seen.p50Millis(), seen.p99Millis(), seen.errors().size(), checkNodes());
+            lap + 1, seen.p50Millis(), seen.p99Millis(), seen.errors().size(), checkNodes(errors));
         misbehaving.get();
       }
     }
@@ -115,7 +115,6 @@ class FloodSoakIT {
       System.out.printf("%s: %s calls served%n", name, flood.served());
       assertThat(flood.served()).as("served calls of the flood of " + name).isPositive();
     });
-    assertThat(errors.stream().distinct()).as("%s errors", errors.size()).isEmpty();
 
     endFloods();
     for (int node = 1; node <= NODES; node++) {
@@ -129,6 +128,8 @@ class FloodSoakIT {
                   .isLessThan(16 * MIB));
     }
     assertThat(Bystander.observe(quiet, Duration.ofSeconds(5)).errors()).isEmpty();
+    System.out.println("all nodes live, and have recovered from the floods");
+    assertThat(errors.stream().distinct()).as("%s errors", errors.size()).isEmpty();
   }
 
   private void start() throws Exception {
@@ -222,12 +223,18 @@ class FloodSoakIT {
     }
   }
 
+  /// @param errors gets the probes that failed at a client port
   /// @return the memory of the nodes, as text
-  private String checkNodes() throws Exception {
+  private String checkNodes(List<String> errors) throws Exception {
     var memory = new ArrayList<Long>();
     for (int node = 1; node <= NODES; node++) {
       assertThat(cluster.isUp(node)).as("n%s lives", node).isTrue();
       Cluster.run(List.of("curl", "-sSf", "-m", "5", livenessProbes.get(node - 1))).success();
+      var probe =
+          Cluster.run(List.of("curl", "-sSf", "-m", "5", cluster.endpoint(node) + "/livez"));
+      if (probe.exit() != 0) {
+        errors.add("/livez at the client port of n%s: %s".formatted(node, probe.err()));
+      }
       memory.add(limits.get(node - 1).anonymousBytes() / MIB);
     }
     return memory + " MiB";

@@ -124,9 +124,10 @@ class AccountTreeTest {
     }
     assertThat(closed).isEmpty();
 
-    ports.run(5 * SECOND);
-    fill(reader, true);
-    ports.run(SECOND);
+    for (int i = 0; i < 3; i++) {
+      fill(reader, true);
+      ports.run(3 * SECOND);
+    }
     assertThat(closed).containsExactly("reader");
   }
 
