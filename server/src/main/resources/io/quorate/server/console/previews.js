@@ -1,10 +1,10 @@
 // The beginnings of the values in a list. The store sends only whole values, so each is read once.
 
 import { range } from './api.js';
-import { byteBoundary, bytesOf, escaped, toText } from './bytes.js';
+import { byteBoundary, bytesOf, escaped, invisibleIn, toText } from './bytes.js';
 import { size } from './format.js';
 
-/** @typedef {{ version: string, text: string, size: string }} Preview */
+/** @typedef {{ version: string, text: string, isEscaped: boolean, size: string }} Preview */
 
 const SHOWN_BYTES = 120;
 const AT_ONCE = 3;
@@ -15,7 +15,10 @@ const BUDGET = 2_000_000;
 /** One line, in which a sign stands for each line break with its indentation. @param {string} bytes */
 function beginningOf(bytes) {
   const start = bytes.slice(0, byteBoundary(bytes, SHOWN_BYTES));
-  return (toText(start)?.replace(/\r?\n[\t ]*/g, '↵') ?? escaped(start)) + (start.length < bytes.length ? '…' : '');
+  const text = toText(start);
+  const isEscaped = text === undefined || invisibleIn(text.replace(/\p{Zs}/gu, '')).length > 0;
+  const line = isEscaped ? escaped(start) : text.replace(/\r?\n[\t ]*/g, '↵');
+  return { text: line + (start.length < bytes.length ? '…' : ''), isEscaped };
 }
 
 /** @param {import('./api.js').KeyValue} kv @param {number | undefined} group its number */
@@ -44,7 +47,7 @@ export async function previewsOf({ entries, groupNumber }, known, options) {
     for (const { header, kvs } of await Promise.all(missing.splice(0, AT_ONCE).map(({ key }) => range({ key }, options)))) {
       for (const kv of kvs ?? []) {
         const bytes = bytesOf(kv.value);
-        previews.set(kv.key, { version: versionOf(kv, header.group), text: beginningOf(bytes), size: size(bytes.length) });
+        previews.set(kv.key, { version: versionOf(kv, header.group), ...beginningOf(bytes), size: size(bytes.length) });
         spent += bytes.length;
       }
     }

@@ -41,7 +41,7 @@ function ofDisks({ nodes }) {
 function ofCalls({ groups }) {
   const busy = groups.filter((group) => group.calls > 0).sort((a, b) => b.calls - a.calls);
   return tile('Calls per second', number(busy.reduce((sum, group) => sum + group.calls, 0)),
-    some(busy.map(({ name, calls }) => `${name} ${number(calls)}`)));
+    some(busy.map(({ name, calls }) => `${number(calls)} in ${name}`)));
 }
 
 /** @param {import('./overview.js').Overview} overview @param {Changes} changes */

@@ -57,6 +57,28 @@ class ConsoleTextIT {
   }
 
   @Test
+  void listTellsEscapesFromTextThatLooksTheSame() {
+    client.put("same/1", "\0");
+    client.put("same/2", "\\x00");
+    client.put("same/3", "ad" + ZERO_WIDTH_SPACE + "min");
+    client.put("same/4", "ad" + NO_BREAK_SPACE + "min");
+    page.open("keys?prefix=same/");
+    browser.awaitTrue("document.querySelectorAll('#listing .preview').length === 4");
+    assertThat(browser.text("#listing .preview.escaped").lines())
+        .containsExactly("\\x00", "ad\\xe2\\x80\\x8bmin");
+  }
+
+  /// The list cuts a value at its left edge then, so that its beginning stays visible.
+  @Test
+  void listShowsRightToLeftTextFromTheRight() throws Exception {
+    client.put("direction/1", "البداية " + PERSIAN.repeat(20));
+    client.put("direction/2", "\0\1");
+    page.open("keys?prefix=direction/&key=direction/1");
+    browser.awaitTrue("document.querySelector('#listing .preview')?.matches(':dir(rtl)') === true");
+    page.looksRight("direction");
+  }
+
+  @Test
   void textInAnyScriptIsText() throws Exception {
     var texts = List.of(JAPANESE, "Prix" + NO_BREAK_SPACE + ": 5 €", PERSIAN, FAMILY);
     for (int i = 0; i < texts.size(); i++) {

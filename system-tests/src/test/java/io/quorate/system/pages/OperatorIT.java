@@ -108,7 +108,7 @@ class OperatorIT {
         .atMost(PATIENCE)
         .until(() -> {
           IntStream.range(0, 20).forEach(i -> orders.put("order/" + i, "paid"));
-          return browser.text("#summary li:last-child .hint").startsWith("orders ");
+          return browser.text("#summary li:last-child .hint").matches("[^ ]+ in orders.*");
         });
     assertThat(browser.text("#nodes")).contains("%").doesNotContain("Replace");
     assertThat(browser.text("#rates .legend")).contains("all ");
