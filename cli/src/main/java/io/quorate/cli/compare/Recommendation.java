@@ -82,8 +82,19 @@ public record Recommendation(Demand demand, List<Choice> choices) {
     var best = best();
     var notes = new ArrayList<String>();
     notes.add(
-        "In this group, the mean call takes %s. Reads are linearizable. Disks and processing add a few milliseconds."
-            .formatted(millis(call(demand, best))));
+        "In this group, the mean call takes %s: a read %s, and a write %s. Disks and processing add a few milliseconds."
+            .formatted(
+                millis(call(demand, best)),
+                millis(Choice.mean(best.times(), Times::read)),
+                millis(Choice.mean(best.times(), Times::write))));
+    notes.add(
+        switch (best.reads()) {
+          case LOCAL -> "Reads are linearizable if all clocks run within 1 % of true time.";
+          case LEASE ->
+              "Reads are linearizable, unless a host is suspended or a clock drifts by more than"
+                  + " --clock-drift. The leader lease can make them stale then.";
+          case NONE, LEADERLESS -> "Reads are linearizable.";
+        });
     notes.add(
         "A fail-over stops this group's writes for %s if the leader's process ends, and for %s if its host is cut off%s."
             .formatted(
@@ -96,14 +107,6 @@ public record Recommendation(Demand demand, List<Choice> choices) {
             ? "The group survives the loss of any one region."
             : "The group stops if it loses %s.".formatted(String.join(" or ", vital)));
     notes.add("Start the nodes with --zone REGION: %s.".formatted(best.places()));
-    switch (best.reads()) {
-      case LOCAL -> notes.add("Local reads need clocks that run within 1 % of true time.");
-      case LEASE ->
-          notes.add(
-              "With a leader lease, reads can be stale if a host is suspended, or if a clock drifts"
-                  + " by more than --clock-drift.");
-      case NONE, LEADERLESS -> {}
-    }
     long timeout = 5 * Collections.max(demand.regions().roundTrips()) / 1_000_000;
     if (timeout > 1_000) {
       notes.add(

@@ -76,6 +76,10 @@ public record ShortAnswer(
       remarks.add("If none of this matters to you, take raft, the default.");
       remarks.add(
           "For the voters, the leader and the read option in your regions, add --round-trips.");
+    } else {
+      remarks.add(
+          "These points compare the protocols without a read option. For your reads and writes,"
+              + " take the recommended configuration.");
     }
     return remarks;
   }
@@ -231,9 +235,11 @@ public record ShortAnswer(
           case TAKEOVER_FAR -> "It replaces a leader %s if round trips take 500 ms";
           case ELECTION_DELAYS -> "It ends an election %s";
           case REGION_TAKEOVER_PROCESS ->
-              "In your regions, it resumes writes %s after the leader's process ends";
+              "In your regions and without a read option, it resumes writes %s after the leader's"
+                  + " process ends";
           case REGION_TAKEOVER_HOST ->
-              "In your regions, it resumes writes %s after the leader's host is cut off";
+              "In your regions and without a read option, it resumes writes %s after the leader's"
+                  + " host is cut off";
           case PUTS_ALONE -> "It serves %s to one client";
           case PUT_P50_ALONE -> "It answers the typical put of one client %s";
           case PUT_P99_ALONE -> "It answers the slowest puts of one client %s";
