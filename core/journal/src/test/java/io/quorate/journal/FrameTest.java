@@ -66,7 +66,9 @@ class FrameTest {
     Scan.Items.forEach(frame, (_, _, _, content) -> items.add(content));
 
     assertThat(items.get(0).array().length).isEqualTo(100);
-    assertThat(items.get(1).array() == frame.body().array()).as("large one is not copied").isTrue();
+    assertThat(items.get(1).array())
+        .as("the large one is not copied")
+        .isSameAs(frame.body().array());
   }
 
   @Test

@@ -151,7 +151,9 @@ class PeerTransportTest {
     peers.onFrame(THERE.node(), Bytes.of(last));
 
     assertThat(commandsOf(received.get(0)).array().length).isLessThan(200);
-    assertThat(commandsOf(received.get(1)).array() == last).as("large one is not copied").isTrue();
+    assertThat(commandsOf(received.get(1)).array())
+        .as("the large one is not copied")
+        .isSameAs(last);
   }
 
   private static Bytes commandsOf(Object append) {
