@@ -188,7 +188,7 @@ class MainTest {
       textBlock =
           """
           protocol switch rafft | there is no protocol "rafft"
-          protocol switch raft --leader-lease=-1 | the leader lease must be from 0 to
+          protocol switch raft --leader-lease=-1 | a time in whole milliseconds from 1ms to
           protocol switch --leaderless-reads paxos --clock-drift=-1 | the clock drift must be
           member add n4 | --peer-urls
           member add a=b --peer-urls=http://127.0.0.1:2 | "a=b" is not a valid name

@@ -60,7 +60,7 @@ public record Era(
     /// three times, and must commit before it counts as abandoned.
     public static final int MAX_LOCAL_READS_MILLIS = 500;
 
-    private static final int MAX_LEASE_MILLIS = 3_600_000;
+    public static final int MAX_LEASE_MILLIS = 3_600_000;
 
     /// A larger drift leaves no usable lease.
     private static final int MAX_DRIFT_PPM = 499_999;

@@ -66,7 +66,7 @@ class ChangeCommandsIT {
   void optionsChangeAndQuorumsAreProtected() throws Exception {
     try (var cluster = Cluster.of(3, "protocol-commands").startAll()) {
       cluster.command("group", "create", "orders").success();
-      assertThat(cluster.command("protocol", "switch", "raft", "--leader-lease=500").success())
+      assertThat(cluster.command("protocol", "switch", "raft", "--leader-lease=500ms").success())
           .startsWith("group default now uses raft (leases of 500 ms");
       fails(cluster.command("protocol", "switch", "zab"), 1, "lease");
       assertThat(cluster.command("protocol", "switch", "raft").success()).contains("already uses");

@@ -1,10 +1,8 @@
 package io.quorate.cli.admin.groups;
 
 import io.quorate.consensus.Era;
-import io.quorate.server.config.GoDuration;
 import io.quorate.server.config.UsageException;
 import java.time.Duration;
-import java.util.Locale;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
@@ -30,31 +28,9 @@ final class LocalReadsOption {
         : "Local reads are on. Each write takes %s ms longer.".formatted(delay.toMillis());
   }
 
-  /// A number without a unit counts milliseconds, as for `--leader-lease`.
-  ///
   /// @throws UsageException if the value is not valid
   Optional<Duration> delay() {
-    if (text == null) {
-      return Optional.empty();
-    }
-    var typed = text.strip().toLowerCase(Locale.ROOT).replaceFirst("\\s+(?=m?s$)", "");
-    try {
-      var delay =
-          typed.equals("off")
-              ? Duration.ZERO
-              : GoDuration.parse(typed.matches("[0-9]+") ? typed + "ms" : typed);
-      if (!delay.isNegative()
-          && delay.compareTo(MAX_DELAY) <= 0
-          && delay.toNanos() % 1_000_000 == 0) {
-        return Optional.of(delay);
-      }
-    } catch (IllegalArgumentException e) {
-      // Reported below.
-    }
-    throw UsageException.mustBe(
-        "local-reads",
-        "a delay in whole milliseconds from 1ms to %sms, or 0 for off"
-            .formatted(MAX_DELAY.toMillis()),
-        text);
+    return Optional.ofNullable(text)
+        .map(typed -> MillisOption.parse("local-reads", typed, "a delay", MAX_DELAY));
   }
 }

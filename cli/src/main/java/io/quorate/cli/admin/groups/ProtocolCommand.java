@@ -8,6 +8,7 @@ import io.quorate.cli.output.Failures;
 import io.quorate.client.ProtocolSwitch;
 import io.quorate.client.QuorateException;
 import io.quorate.client.SwitchResult;
+import io.quorate.consensus.Era;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -29,6 +30,7 @@ public final class ProtocolCommand extends CommandGroup {
       },
       exitCodeList = {"0:the group uses the protocol and the options", "1:failed", "2:wrong usage"})
   static final class Switch extends ClusterCommand {
+    private static final Duration MAX_LEASE = Duration.ofMillis(Era.Options.MAX_LEASE_MILLIS);
 
     @Parameters(
         index = "0",
@@ -41,7 +43,7 @@ public final class ProtocolCommand extends CommandGroup {
         names = "--leader-lease",
         paramLabel = "MS",
         description = "Time in which the leader reads without asking others; 0: none (raft only).")
-    @Nullable Integer leaderLease;
+    @Nullable String leaderLease;
 
     @Option(
         names = "--clock-drift",
@@ -87,7 +89,9 @@ public final class ProtocolCommand extends CommandGroup {
     private ProtocolSwitch target() {
       var target = ProtocolSwitch.to(ProtocolNames.parse(protocol));
       if (leaderLease != null) {
-        target = target.leaderLease(Duration.ofMillis(leaderLease));
+        target =
+            target.leaderLease(
+                MillisOption.parse("leader-lease", leaderLease, "a time", MAX_LEASE));
       }
       if (clockDrift != null) {
         target = target.clockDrift(clockDrift);
