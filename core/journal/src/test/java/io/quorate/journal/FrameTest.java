@@ -61,7 +61,7 @@ class FrameTest {
       body.u32(length);
       body.zeros(length);
     }
-    var frame = Frame.read(fileWith(sealed(body.toBytes()), OFFSET), DISK, SEGMENT, OFFSET);
+    var frame = new Frame(NUMBER, OFFSET, PREVIOUS, NUMBER, 0, body.toBytes());
     var items = new ArrayList<Bytes>();
     Scan.Items.forEach(frame, (_, _, _, content) -> items.add(content));
 
