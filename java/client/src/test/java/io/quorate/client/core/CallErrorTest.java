@@ -47,6 +47,7 @@ class CallErrorTest {
             case TOO_MANY_REQUESTS,
                 TOO_MANY_ANSWERS,
                 TOO_MANY_TRANSACTIONS,
+                TOO_MANY_WATCHES,
                 NO_LEADER_IN_TIME,
                 TRANSFER_TIMED_OUT,
                 SNAPSHOT_STALLED,
