@@ -28,6 +28,8 @@ import io.quorate.api.KVGrpc;
 import io.quorate.api.LeaseGrantRequest;
 import io.quorate.api.LeaseGrantResponse;
 import io.quorate.api.LeaseGrpc;
+import io.quorate.api.LeaseLeasesRequest;
+import io.quorate.api.LeaseRevokeRequest;
 import io.quorate.api.LeaseKeepAliveRequest;
 import io.quorate.api.PutRequest;
 import io.quorate.api.PutResponse;
@@ -215,6 +217,14 @@ public final class Tenant implements AutoCloseable {
                 channel,
                 SessionsGrpc.getOpenMethod(),
                 OpenSessionRequest.newBuilder().setLeaseId(lease.getID()).build()));
+  }
+
+  /// Revokes all leases of the tenant's group, which ends their sessions.
+  public void revokeLeases() {
+    var leases = LeaseGrpc.newBlockingStub(channel);
+    for (var lease : leases.leaseLeases(LeaseLeasesRequest.getDefaultInstance()).getLeasesList()) {
+      leases.leaseRevoke(LeaseRevokeRequest.newBuilder().setID(lease.getID()).build());
+    }
   }
 
   public static ByteString random(int length) {

@@ -117,6 +117,8 @@ class FloodSoakIT {
     });
 
     endFloods();
+    // Stored answers outlast their client, until the leases of their sessions end.
+    connect(ownerOf(Flood.STORED_ANSWERS), 1, opened).revokeLeases();
     for (int node = 1; node <= NODES; node++) {
       var metrics = List.of("curl", "-s", cluster.endpoint(node) + "/metrics");
       await()
