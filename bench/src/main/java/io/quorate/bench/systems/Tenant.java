@@ -7,6 +7,8 @@ import io.grpc.ClientInterceptors;
 import io.grpc.ManagedChannel;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
+import io.grpc.Status;
+import io.grpc.StatusRuntimeException;
 import io.grpc.netty.NettyChannelBuilder;
 import io.grpc.stub.ClientCalls;
 import io.grpc.stub.MetadataUtils;
@@ -28,9 +30,9 @@ import io.quorate.api.KVGrpc;
 import io.quorate.api.LeaseGrantRequest;
 import io.quorate.api.LeaseGrantResponse;
 import io.quorate.api.LeaseGrpc;
+import io.quorate.api.LeaseKeepAliveRequest;
 import io.quorate.api.LeaseLeasesRequest;
 import io.quorate.api.LeaseRevokeRequest;
-import io.quorate.api.LeaseKeepAliveRequest;
 import io.quorate.api.PutRequest;
 import io.quorate.api.PutResponse;
 import io.quorate.api.RangeRequest;
@@ -223,7 +225,13 @@ public final class Tenant implements AutoCloseable {
   public void revokeLeases() {
     var leases = LeaseGrpc.newBlockingStub(channel);
     for (var lease : leases.leaseLeases(LeaseLeasesRequest.getDefaultInstance()).getLeasesList()) {
-      leases.leaseRevoke(LeaseRevokeRequest.newBuilder().setID(lease.getID()).build());
+      try {
+        leases.leaseRevoke(LeaseRevokeRequest.newBuilder().setID(lease.getID()).build());
+      } catch (StatusRuntimeException e) {
+        if (e.getStatus().getCode() != Status.Code.NOT_FOUND) { // it may have expired meanwhile
+          throw e;
+        }
+      }
     }
   }
 
