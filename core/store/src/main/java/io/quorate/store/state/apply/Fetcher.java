@@ -49,7 +49,7 @@ public final class Fetcher {
   /// Called when the current read is done; null if there is none.
   private @Nullable List<Runnable> callbacks;
 
-  /// @param readAheadKeys how many keys of a range or lease are read ahead, counted as in
+  /// @param readAheadKeys how many keys of a command or lease are read ahead, counted as in
   ///   [ScanBudget]. The cache does not hold ranges; this only warms the engine's own cache
   public Fetcher(Layers layers, Worker reader, int readAheadKeys) {
     this.engine = layers.engine();
@@ -102,7 +102,7 @@ public final class Fetcher {
       var fetch = waiting.removeFirst();
       onFetched.add(fetch.then);
       fetch.readSet.leases().forEach(lease -> read.scans.add(from -> readAhead(from, lease)));
-      fetch.readSet.ranges().forEach(range -> read.scans.add(from -> readAhead(from, range)));
+      addRanges(fetch.readSet, read);
       fetch
           .readSet
           .keys()
@@ -114,6 +114,19 @@ public final class Fetcher {
       read.keys.add(new KeyToFetch(key, withValue, cache.version(key)));
     });
     proceed(read, onFetched);
+  }
+
+  /// The ranges of a command share one budget. A command that exceeds it is prepared on a worker,
+  /// so reading its other ranges here would only keep the short reads of all groups waiting.
+  private void addRanges(ReadSet readSet, Read read) {
+    var used = new long[readSet.ranges().isEmpty() ? 0 : readSet.commands()];
+    for (var range : readSet.ranges()) {
+      read.scans.add(from -> {
+        long work = used[range.command()] > readAheadKeys ? 0 : readAhead(from, range);
+        used[range.command()] += work;
+        return work;
+      });
+    }
   }
 
   private void proceed(Read read, List<Runnable> onFetched) {

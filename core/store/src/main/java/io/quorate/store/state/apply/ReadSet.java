@@ -22,7 +22,8 @@ import org.jspecify.annotations.Nullable;
 /// of leases.
 public final class ReadSet implements Action.Reads {
   /// @param withValues whether the values are needed as well
-  record Range(KeyRange keys, boolean withValues) {}
+  /// @param command the number of the command that reads it, counted from 0
+  record Range(KeyRange keys, boolean withValues, int command) {}
 
   /// If a transaction has read more single keys, they count as scans: the cache may not hold them
   /// all.
@@ -37,6 +38,9 @@ public final class ReadSet implements Action.Reads {
   private final List<Range> ranges = new ArrayList<>();
   private final List<Long> leases = new ArrayList<>();
   private final List<SeenRange> seen = new ArrayList<>();
+
+  /// The number of commands whose reads have been added.
+  private int commands;
 
   private ReadSet(LayeredKeys inMemory, @Nullable WriteObserver observer) {
     this.inMemory = inMemory;
@@ -65,6 +69,7 @@ public final class ReadSet implements Action.Reads {
       } catch (MalformedException e) {
         // The command will fail without reading anything.
       }
+      readSet.commands++;
     }
     return readSet;
   }
@@ -84,6 +89,10 @@ public final class ReadSet implements Action.Reads {
 
   List<Range> ranges() {
     return ranges;
+  }
+
+  int commands() {
+    return commands;
   }
 
   List<Long> leases() {
@@ -118,7 +127,7 @@ public final class ReadSet implements Action.Reads {
     seen.addAll(part.reads());
     for (var range : ReadCheck.scannedBy(part.reads())) {
       if (part.reads().size() > MAX_FETCHED_READS) {
-        ranges.add(new Range(range, false));
+        ranges.add(new Range(range, false, commands));
       } else {
         keys(range, false);
       }
@@ -181,7 +190,7 @@ public final class ReadSet implements Action.Reads {
     if (range.isSingle()) {
       key(range.from(), withValues);
     } else if (!range.isEmpty()) {
-      ranges.add(new Range(range, withValues));
+      ranges.add(new Range(range, withValues, commands));
     }
   }
 

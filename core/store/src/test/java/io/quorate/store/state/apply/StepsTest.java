@@ -18,6 +18,7 @@ import io.quorate.store.storage.StorePorts;
 import io.quorate.store.storage.engine.Readers;
 import io.quorate.store.storage.values.PointerCache;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -100,7 +101,16 @@ class StepsTest {
     store.fill("small", 3);
     reopen();
     assertThat(stepsToFetch(writeWith(20, rangeOf("small", "t").setKeysOnly(true)))).isEqualTo(1);
-    assertThat(stepsToFetch(writeWith(20, rangeOf("k", "l").setKeysOnly(true)))).isEqualTo(20);
+    var command =
+        StoreHarness.command(KeyCommands.TXN, writeWith(1, rangeOf("k", "l").setKeysOnly(true)));
+    assertThat(stepsToFetch(Collections.nCopies(20, command))).isEqualTo(20);
+  }
+
+  @Test
+  void commandThatWillBePreparedIsNotReadAheadInFull() {
+    store.fill("k", 600);
+    reopen();
+    assertThat(stepsToFetch(writeWith(127, rangeOf("k", "l")))).isLessThanOrEqualTo(2);
   }
 
   @Test
