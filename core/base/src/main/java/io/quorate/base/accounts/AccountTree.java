@@ -33,7 +33,7 @@ public final class AccountTree {
     void log(String line);
   }
 
-  private record Waiter(long bytes, Runnable then) {}
+  private record Waiter(long bytes, boolean isResponse, Runnable then) {}
 
   private final long limit;
   private final long maxConnections;
@@ -133,7 +133,7 @@ public final class AccountTree {
   // Room
 
   boolean hasRoom(Charge charge, long more) {
-    boolean fits = fits(charge, more, bytes());
+    boolean fits = fits(charge, more, 0, bytes());
 
     if (!fits) {
       evictions.onShortage();
@@ -141,13 +141,23 @@ public final class AccountTree {
     return fits;
   }
 
+  boolean mustResponseWait(Charge charge, long more) {
+    return mustResponseWait(charge, more, bytes());
+  }
+
+  private boolean mustResponseWait(Charge charge, long more, long held) {
+    long earlier = charge.client().responseBytes();
+    return earlier > 0 && !fits(charge, more, earlier, held);
+  }
+
+  /// @param margin the bytes that must remain of the account's share
   /// @param held the bytes of all accounts
-  private boolean fits(Charge charge, long more, long held) {
+  private boolean fits(Charge charge, long more, long margin, long held) {
     // A node that holds little memory admits any amount, so that even the largest response fits.
     if (held + more <= limit / 4 * 3 || held <= limit / 16) {
       return true;
     }
-    int level = highestSmallLevel(charge, more);
+    int level = highestSmallLevel(charge, more + margin);
     return level > 0 && held + more <= limit - (level - 1) * (limit / 16);
   }
 
@@ -194,10 +204,10 @@ public final class AccountTree {
     evictions.onUnread(charge, more, left);
   }
 
-  // Streams that wait
+  // Streams and responses that wait
 
-  void await(Charge charge, long more, Runnable then) {
-    waiters.put(charge, new Waiter(more, then));
+  void await(Charge charge, long more, boolean isResponse, Runnable then) {
+    waiters.put(charge, new Waiter(more, isResponse, then));
     evictions.onShortage();
   }
 
@@ -225,11 +235,17 @@ public final class AccountTree {
     for (var charge : new ArrayList<>(waiters.keySet())) {
       var waiter = waiters.get(charge);
 
-      if (waiter != null && fits(charge, waiter.bytes, bytes() + promised)) {
-        promised += waiter.bytes;
+      if (waiter != null && mayContinue(charge, waiter, bytes() + promised)) {
+        promised += waiter.isResponse ? 0 : waiter.bytes; // a response reserves its own memory
         waiters.remove(charge);
         waiter.then.run();
       }
     }
+  }
+
+  private boolean mayContinue(Charge charge, Waiter waiter, long held) {
+    return waiter.isResponse
+        ? !mustResponseWait(charge, waiter.bytes, held)
+        : fits(charge, waiter.bytes, 0, held);
   }
 }

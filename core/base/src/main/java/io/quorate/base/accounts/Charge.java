@@ -23,6 +23,9 @@ public final class Charge {
   /// The part of the bytes that waits for the client to read it.
   private long unreadBytes;
 
+  /// The part of the bytes that is reserved for a response.
+  private long reservedBytes;
+
   private long deadline = NEVER;
 
   Charge(AccountTree tree, Client client, Account account) {
@@ -49,6 +52,7 @@ public final class Charge {
   public void release() {
     if (holders == 1) {
       dropUnread();
+      reserveResponse(0);
       add(-bytes);
       tree.forget(this);
       account.onChargeClosed();
@@ -95,7 +99,7 @@ public final class Charge {
   /// that still waits.
   public void awaitRoom(long more, Runnable then) {
     if (isOpen()) {
-      tree.await(this, more, then);
+      tree.await(this, more, false, then);
     }
   }
 
@@ -106,6 +110,30 @@ public final class Charge {
       awaitRoom(more, then);
     }
     return hasRoom;
+  }
+
+  /// Whether a response should wait until the client has read its earlier ones. While memory is
+  /// short, a connection's responses may take only half of what its account has left, so that its
+  /// further calls are still admitted.
+  public boolean mustResponseWait(long more) {
+    return isOpen() && more > Prices.SMALL_RESPONSE_BYTES && tree.mustResponseWait(this, more);
+  }
+
+  /// Runs an action in a later task, when [#mustResponseWait] no longer holds.
+  public void awaitResponse(long more, Runnable then) {
+    if (isOpen()) {
+      tree.await(this, more, true, then);
+    }
+  }
+
+  /// Sets the memory that is reserved for a response which is not complete yet.
+  public void reserveResponse(long size) {
+    if (isOpen()) {
+      long more = size - reservedBytes;
+      reservedBytes = size;
+      client.addResponses(more);
+      add(more);
+    }
   }
 
   /// Counts memory whether there is room or not, or releases it if the number is negative.
@@ -125,6 +153,7 @@ public final class Charge {
     if (isOpen() && more != 0) {
       unreadBytes += more;
       require(unreadBytes >= 0, "a call holds %s unread bytes", unreadBytes);
+      client.addResponses(more);
       tree.onUnread(this, more, unreadBytes);
       add(more);
     }
@@ -140,6 +169,11 @@ public final class Charge {
     if (isOpen()) {
       client.addWaiting(isWaiting ? 1 : -1);
     }
+  }
+
+  /// The charge of the call's connection. It is [#NONE] if there is none, or if it has closed.
+  public Charge ofConnection() {
+    return client.own();
   }
 
   /// @param nanos the time after which the client gives the call up

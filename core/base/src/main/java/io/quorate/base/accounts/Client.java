@@ -47,6 +47,9 @@ public final class Client {
 
   private long sentBytes;
 
+  /// The memory of the responses that the client has not read, and of those that are reserved.
+  private long responseBytes;
+
   Client(AccountTree tree, String address, Runnable close, boolean isConnection) {
     this.tree = tree;
     this.address = address;
@@ -117,6 +120,19 @@ public final class Client {
 
   long sentBytes() {
     return sentBytes;
+  }
+
+  void addResponses(long bytes) {
+    responseBytes += bytes;
+  }
+
+  long responseBytes() {
+    return responseBytes;
+  }
+
+  /// The charge of the connection itself; [Charge#NONE] for a single call, and after the close.
+  Charge own() {
+    return own == null ? Charge.NONE : own;
   }
 
   Account accountOf(String itsGroup, String itsUser) {

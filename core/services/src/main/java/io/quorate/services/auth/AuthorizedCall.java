@@ -41,6 +41,8 @@ final class AuthorizedCall implements Rpc.Reply, Authorizer.Lasting {
   private int retries;
   private boolean isAllowed;
   private boolean isAnswered;
+  private boolean hasReachedGate;
+  private boolean hasWaitedForMemory;
 
   /// Whether an operator asks for the status or the load, which must work under any load.
   private boolean isPrivileged;
@@ -101,6 +103,7 @@ final class AuthorizedCall implements Rpc.Reply, Authorizer.Lasting {
       authorizer.identify(caller, metadata); // the newest policy may know its user
     }
     caller.onRouted();
+    hasReachedGate = true;
     long price = Prices.of(request.length());
 
     if (isPrivileged || authorizer.gate().passes(price)) {
@@ -187,14 +190,37 @@ final class AuthorizedCall implements Rpc.Reply, Authorizer.Lasting {
   @Override
   public void complete(Bytes head, Bytes body) {
     cancel = null;
+    int bytes = head.length() + body.length();
+
     if (isAnswered) {
       return;
+    } else if (!hasWaitedForMemory
+        && caller.charge().mustResponseWait(bytes)
+        && method.onlyReads(request)) {
+      readAgainLater(bytes);
     } else if (caller.isCurrent() || demand().answer() == Demand.Answer.UNCHECKED) {
-      end(head.length() + body.length(), null);
+      end(bytes, null);
       reply.complete(head, body);
     } else {
       retry(demand().answer() == Demand.Answer.REPEATED ? this::run : () -> complete(head, body));
     }
+  }
+
+  /// Drops the response of a read, and repeats the read when there is memory for it.
+  private void readAgainLater(int bytes) {
+    hasWaitedForMemory = true;
+    caller.timer().enter(Phase.QUEUE);
+    authorizer.awaitResponse(
+        caller.charge(),
+        bytes,
+        hasRoom -> {
+          if (hasRoom && !isAnswered && !isCancelled()) {
+            caller.charge().reserveResponse(bytes);
+            run();
+          } else {
+            refuse(RpcError.of(Failure.TOO_MUCH_UNREAD));
+          }
+        });
   }
 
   @Override
@@ -244,6 +270,10 @@ final class AuthorizedCall implements Rpc.Reply, Authorizer.Lasting {
     isAnswered = true;
     authorizer.remove(this);
     intake.release();
+    if (!hasReachedGate) {
+      authorizer.gate().bill(caller.charge());
+    }
+    caller.charge().reserveResponse(0);
     caller.charge().release();
     var outcome = error != null && isCancelled() ? RpcError.CANCELLED : error;
     var parsed = intake.mayParse() ? request : Bytes.EMPTY;

@@ -82,6 +82,7 @@ final class AuthorizedStream implements StreamRpc.Requests, Authorizer.Lasting {
 
   StreamRpc.Requests begin() {
     authorizer.identify(caller, metadata);
+    authorizer.gate().bill(caller.charge());
 
     if (caller.charge().isAdmitted(0)) {
       check(this::standing, this::openAtHome, this::deny);

@@ -26,6 +26,7 @@ import io.quorate.store.etcd.request.Outcome;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -127,6 +128,11 @@ public final class Authorizer {
   /// Runs an action in the next turn.
   void later(Runnable action) {
     node.after(0, action);
+  }
+
+  /// See [ResponseWait#begin].
+  void awaitResponse(Charge charge, long bytes, Consumer<Boolean> then) {
+    ResponseWait.begin(node, charge, bytes, then);
   }
 
   /// Creates the caller object for one call. Whoever uses this method must release that object's

@@ -33,10 +33,12 @@ final class KeyValueService {
       MethodTable.of(
           ApiMethod.of(KVGrpc.getRangeMethod(), Request.Range::read, Scope.GROUP, Right.KEYS)
               .at("kv/range")
+              .onlyReadsIf(_ -> true)
               .unary(KeyValueService::range),
           ApiMethod.of(
                   EtcdMoveGrpc.getRangeMethod(), Request.Range::read, Scope.GROUP, Right.ROOT_READS)
               .whileFollowing()
+              .onlyReadsIf(_ -> true)
               .unary(KeyValueService::range),
           ApiMethod.of(KVGrpc.getPutMethod(), Request.Put::read, Scope.GROUP, Right.KEYS)
               .at("kv/put")
@@ -47,6 +49,7 @@ final class KeyValueService {
               .unaryWithBytes(KeyValueService::deleteRange),
           ApiMethod.of(KVGrpc.getTxnMethod(), Request.Txn::read, Scope.GROUP, Right.KEYS)
               .at("kv/txn")
+              .onlyReadsIf(Request.Txn::isReadOnly)
               .unaryWithBytes(KeyValueService::txn),
           ApiMethod.of(KVGrpc.getCompactMethod(), Request.Compact::read, Scope.GROUP, Right.OWNER)
               .at("kv/compaction")

@@ -65,6 +65,7 @@ public final class ApiMethod<Q> {
   private boolean isRenewal;
   private boolean limitsItself;
   private @Nullable Predicate<Q> waits;
+  private @Nullable Predicate<Q> onlyReads;
   private @Nullable Needs<Q> needs;
   private @Nullable BiFunction<Q, Policy, String> target;
   private @Nullable BiFunction<Q, GroupDirectory, List<String>> groups;
@@ -146,6 +147,13 @@ public final class ApiMethod<Q> {
   /// whose responses are small, or whose service asks for memory itself.
   public ApiMethod<Q> limitingItself() {
     limitsItself = true;
+    return this;
+  }
+
+  /// Declares the requests that change nothing. If such a request finds no memory for its response,
+  /// it waits and runs again, instead of failing.
+  public ApiMethod<Q> onlyReadsIf(Predicate<Q> changesNothing) {
+    onlyReads = changesNothing;
     return this;
   }
 
@@ -289,11 +297,20 @@ public final class ApiMethod<Q> {
 
   /// See [#untimedIf].
   public boolean waitsByDesign(Bytes bytes) {
-    if (waits == null) {
+    return matches(waits, bytes);
+  }
+
+  /// See [#onlyReadsIf].
+  public boolean onlyReads(Bytes bytes) {
+    return matches(onlyReads, bytes);
+  }
+
+  private boolean matches(@Nullable Predicate<Q> condition, Bytes bytes) {
+    if (condition == null) {
       return false;
     }
     var request = decoded(bytes);
-    return request != null && waits.test(request);
+    return request != null && condition.test(request);
   }
 
   /// Whether all requests need a user.

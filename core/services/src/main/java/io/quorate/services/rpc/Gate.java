@@ -2,13 +2,16 @@ package io.quorate.services.rpc;
 
 import io.quorate.base.accounts.Charge;
 import io.quorate.base.accounts.FairQueue;
+import io.quorate.base.accounts.Prices;
 import io.quorate.node.Node;
+import java.util.LinkedHashMap;
+import java.util.Map;
 
 /// Lets callers take turns on the node's loop. Each turn of the loop does only a limited *slice* of
 /// their work, so consensus and timers never wait long. Work runs at once if no other work waits
 /// and the slice is not used up.
 public final class Gate {
-  /// The size of a slice, in the units of work of [io.quorate.base.accounts.Prices].
+  /// The size of a slice, in the units of work of [Prices].
   private static final long SHARED_SLICE = 1_000;
 
   /// The larger slice that applies while all calls come from one user in one group, because no
@@ -31,6 +34,9 @@ public final class Gate {
   /// The waiting renewals of leases. They go first, for up to half of each slice, because a late
   /// renewal may let a lease expire.
   private final FairQueue<Waiting> renewals = new FairQueue<>();
+
+  /// For each connection, the number of [billed][#bill] calls that have not had their turn.
+  private final Map<Charge, Integer> debts = new LinkedHashMap<>();
 
   private String lastGroup = "";
   private String lastUser = "";
@@ -68,6 +74,33 @@ public final class Gate {
   public void await(Charge charge, long price, boolean isRenewal, Work work) {
     charge.retain().setWaiting(true);
     (isRenewal ? renewals : queue).add(charge, price, new Waiting(charge, work));
+    plan();
+  }
+
+  /// Counts a call that has not waited for a turn, because it was refused or has only opened a
+  /// stream. Decoding it has cost the loop nearly as much as serving it. If the slice is used up,
+  /// the call takes its turn afterwards, so a connection that floods the node is paused.
+  public void bill(Charge call) {
+    var connection = call.ofConnection();
+
+    if (connection.isOpen() && !passes(Prices.of(0))) {
+      connection.setWaiting(true);
+      if (debts.merge(connection, 1, Integer::sum) == 1) {
+        awaitDebt(connection);
+      }
+    }
+  }
+
+  /// All debts of a connection share one place in the queue, so that they take no memory.
+  private void awaitDebt(Charge connection) {
+    Work pay =
+        _ -> {
+          boolean isOpen = connection.ofConnection().isOpen();
+          if (debts.compute(connection, (_, n) -> isOpen && n > 1 ? n - 1 : null) != null) {
+            awaitDebt(connection);
+          }
+        };
+    queue.add(connection, Prices.of(0), new Waiting(connection.retain(), pay));
     plan();
   }
 
