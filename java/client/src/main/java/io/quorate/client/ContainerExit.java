@@ -1,6 +1,7 @@
 package io.quorate.client;
 
 import java.util.Arrays;
+import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
@@ -60,10 +61,19 @@ final class ContainerExit {
         || thread.getClass().getSimpleName().equals("CarrierThread");
   }
 
+  /// Whether a frame shows an idle thread of a pool. Such a thread is no shutdown hook, even if it
+  /// is not a daemon.
+  private static boolean awaitsTask(StackTraceElement frame) {
+    return frame.getClassName().equals(ThreadPoolExecutor.class.getName())
+        && frame.getMethodName().equals("getTask");
+  }
+
   private static boolean mayWork(Thread thread, StackTraceElement[] stack) {
     var classes = Arrays.stream(stack).map(StackTraceElement::getClassName).toList();
     if (classes.contains("java.lang.Shutdown")) {
       return thread.getState() == Thread.State.RUNNABLE; // it is still starting the hooks
+    } else if (Arrays.stream(stack).anyMatch(ContainerExit::awaitsTask)) {
+      return false;
     } else if (!thread.isDaemon()) {
       return !thread.getName().equals(HOOK);
     }

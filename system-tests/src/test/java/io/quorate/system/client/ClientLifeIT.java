@@ -24,6 +24,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.Executors;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
@@ -143,6 +144,8 @@ class ClientLifeIT {
     "closes, true",
     "unlocks, true",
     "hook, true",
+    "idle pool, true",
+    "busy pool, false",
     "daemon, false",
     "virtual, false",
     "interrupted, false"
@@ -187,6 +190,17 @@ class ClientLifeIT {
         case "closes" -> client.close();
         case "unlocks" -> held.close();
         case "hook" -> Runtime.getRuntime().addShutdownHook(new Thread(lastStep));
+        case "idle pool", "busy pool" -> {
+          var isRunning = new CountDownLatch(1);
+          Runnable job = arguments[1].equals("busy pool") ? endless : () -> {};
+          Executors.newSingleThreadExecutor()
+              .execute(() -> {
+                isRunning.countDown();
+                job.run();
+              });
+          isRunning.await();
+          System.exit(0);
+        }
         case "daemon" -> Thread.ofPlatform().daemon().start(endless);
         case "virtual" -> Thread.ofVirtual().start(endless);
         case "interrupted" -> {
