@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -37,6 +38,7 @@ public final class Supervisor implements LockListener {
   private final Subreaper subreaper = new Subreaper();
   private final CountDownLatch stopping = new CountDownLatch(1);
   private final CountDownLatch stopped = new CountDownLatch(1);
+  private final AtomicBoolean isKillReported = new AtomicBoolean();
 
   /// Null before the command starts, and after it has ended by itself.
   private @Nullable ProcessTree tree;
@@ -156,12 +158,14 @@ public final class Supervisor implements LockListener {
     var terminated = terminateOnce();
     if (terminated != null && !terminated.awaitEnd(deadline)) {
       var survivors = terminated.kill();
-      messages.accept(
-          survivors.isEmpty()
-              ? "quorate: killed the command, because it still ran %s ms after SIGTERM"
-                  .formatted(grace.toMillis())
-              : "quorate: cannot kill the processes %s of the command: stop them yourself"
-                  .formatted(survivors));
+      if (!isKillReported.getAndSet(true)) {
+        messages.accept(
+            survivors.isEmpty()
+                ? "quorate: killed the command, because it still ran %s ms after SIGTERM"
+                    .formatted(grace.toMillis())
+                : "quorate: cannot kill the processes %s of the command: stop them yourself"
+                    .formatted(survivors));
+      }
     }
     stopped.countDown();
   }
