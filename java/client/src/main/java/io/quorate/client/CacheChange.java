@@ -14,7 +14,8 @@ import org.jspecify.annotations.Nullable;
 
 /// Keeps keys out of a [SharedCache] while their source changes. Evict them before the commit, and
 /// close this object after it. No program then gets an old value after the commit, even if this one
-/// dies. The keys of a dead program are cached again after ten seconds.
+/// dies. The keys are cached again a minute after this program has died or was cut off from the
+/// cluster, so call [#confirm] right before the commit.
 ///
 /// It is not thread-safe.
 public final class CacheChange implements AutoCloseable {
@@ -63,9 +64,27 @@ public final class CacheChange implements AutoCloseable {
 
   private void begin(@Nullable String key) {
     var known = holds.computeIfAbsent(key, each -> Optional.empty());
-    if (known.filter(Hold::isHeld).isEmpty()) {
-      known.ifPresent(lost -> cache.start(task -> lost.release()));
+    if (known.filter(CacheChange::outlastsACommit).isEmpty()) {
       holds.put(key, cache.evict(key, task -> protocol.beginChange(task, key)));
+      known.ifPresent(old -> cache.start(task -> old.release()));
+    }
+  }
+
+  private static boolean outlastsACommit(Hold hold) {
+    return hold.isHeld() && hold.lease().trustedNanos() > hold.lease().ttl() / 4;
+  }
+
+  /// Makes sure that the evicted keys stay out of the cache for a commit that follows at once. It
+  /// calls no node, unless this program has been cut off for about 40 seconds. It then evicts the
+  /// keys again.
+  ///
+  /// @throws QuorateException if other programs may get the old values, so the caller should roll
+  ///   its change back
+  public void confirm() {
+    for (var key : new ArrayList<>(holds.keySet())) {
+      if (Objects.requireNonNull(holds.get(key)).isPresent()) {
+        begin(key);
+      }
     }
   }
 

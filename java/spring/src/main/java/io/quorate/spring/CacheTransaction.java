@@ -112,6 +112,11 @@ final class CacheTransaction {
     return earlier == null ? null : earlier.value;
   }
 
+  /// Throws if the evicted keys may be cached during the commit. Spring then rolls back.
+  void beforeCommit() {
+    runLocked(() -> changes.values().forEach(CacheChange::confirm));
+  }
+
   void onPartialRollback() {
     runLocked(additions::clear);
   }
@@ -126,7 +131,7 @@ final class CacheTransaction {
     });
   }
 
-  static void logFailure(Runnable write) {
+  private static void logFailure(Runnable write) {
     try {
       write.run();
     } catch (RuntimeException e) {

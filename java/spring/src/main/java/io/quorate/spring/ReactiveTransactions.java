@@ -36,6 +36,11 @@ final class ReactiveTransactions {
   private record Synchronization(CacheTransaction transaction)
       implements TransactionSynchronization {
     @Override
+    public Mono<Void> beforeCommit(boolean isReadOnly) {
+      return Publishers.WithReactor.blocking(transaction::beforeCommit);
+    }
+
+    @Override
     public Mono<Void> afterCompletion(int status) {
       return Publishers.WithReactor.blocking(() -> transaction.end(status == STATUS_COMMITTED));
     }

@@ -44,6 +44,11 @@ final class ThreadTransactions {
     }
 
     @Override
+    public void beforeCommit(boolean isReadOnly) {
+      transaction.beforeCommit();
+    }
+
+    @Override
     public void afterCompletion(int status) {
       transaction.end(status == STATUS_COMMITTED);
     }
@@ -51,7 +56,7 @@ final class ThreadTransactions {
 
   /// Invokes a method, and tells its call of the transactions that end within it.
   ///
-  /// @param evict runs before each commit
+  /// @param evict runs before each commit. If it throws, Spring rolls back
   static @Nullable Object invoke(CacheOperationInvoker method, AnnotatedCall call, Runnable evict) {
     return BindingInterceptor.with(
         INNERMOST, new Invocation(call, evict, INNERMOST.get()), method::invoke);
@@ -74,7 +79,7 @@ final class ThreadTransactions {
           transaction,
           each -> {
             each.call.onCommit();
-            CacheTransaction.logFailure(each.evict);
+            each.evict.run();
           });
     }
 

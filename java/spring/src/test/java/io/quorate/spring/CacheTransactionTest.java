@@ -4,6 +4,8 @@ import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.quorate.client.QuorateClient;
+import io.quorate.client.QuorateException;
 import io.r2dbc.h2.H2ConnectionConfiguration;
 import io.r2dbc.h2.H2ConnectionFactory;
 import io.r2dbc.spi.ConnectionFactory;
@@ -73,6 +75,7 @@ class CacheTransactionTest extends Applications {
   private record Instance(
       Prices prices,
       Cache cache,
+      QuorateClient client,
       PlatformTransactionManager manager,
       TransactionalOperator reactive) {}
 
@@ -251,6 +254,7 @@ class CacheTransactionTest extends Applications {
     return new Instance(
         context.getBean(Prices.class),
         requireNonNull(context.getBean(CacheManager.class).getCache("prices")),
+        context.getBean(QuorateClient.class),
         context.getBean(PlatformTransactionManager.class),
         TransactionalOperator.create(context.getBean(ReactiveTransactionManager.class)));
   }
@@ -337,6 +341,42 @@ class CacheTransactionTest extends Applications {
     all.putAll(puts());
     all.put("flux", each -> north.prices.clearFlux(Mono.fromSupplier(each)).blockLast());
     return all;
+  }
+
+  /// Closing the client ends its lease, as a long loss of the connection does.
+  @ParameterizedTest
+  @ValueSource(strings = {"around the method", "within the method", "reactive"})
+  void transactionIsRolledBackIfItsKeysAreCachedAgain(String place) {
+    Runnable loseLease =
+        () -> {
+          north.client.close();
+          readElsewhere();
+        };
+    Runnable change =
+        switch (place) {
+          case "around the method" ->
+              () ->
+                  inTransaction(status -> {
+                    north.prices.evict(CacheTransactionTest::raise);
+                    loseLease.run();
+                  });
+          case "within the method" ->
+              () ->
+                  north.prices.evict(() -> {
+                    loseLease.run();
+                    return raiseInTransaction(true).get();
+                  });
+          default ->
+              () ->
+                  Mono.defer(north.prices::evictLater)
+                      .then(Mono.fromRunnable(loseLease))
+                      .as(north.reactive::transactional)
+                      .block();
+        };
+
+    assertThatThrownBy(change::run).isInstanceOf(QuorateException.class);
+    assertThat(stored()).isEqualTo(100);
+    assertRight(place);
   }
 
   private int raiseBetweenReads() {

@@ -133,6 +133,8 @@ class ClientCacheTest extends ClientScenario {
     result(north.beginChange("tea"));
     var miss = result(south.lookup("tea"));
     client.pause(600 * SECOND);
+    run(50 * SECOND);
+    assertThat(loads(south, "tea")).isFalse();
     run(15 * SECOND);
     assertThat(result(south.store(miss, 3))).isFalse();
     assertThat(loads(south, "tea")).isTrue();
@@ -141,8 +143,8 @@ class ClientCacheTest extends ClientScenario {
   @Test
   void changeThatHasLostItsLeaseEvictsAtItsEnd() {
     var hold = result(north.beginChange("tea"));
-    client.pause(15 * SECOND);
-    run(14 * SECOND);
+    client.pause(65 * SECOND);
+    run(64 * SECOND);
     assertThat(loads(south, "tea")).isTrue();
     run(2 * SECOND);
     result(north.endChange("tea", hold));

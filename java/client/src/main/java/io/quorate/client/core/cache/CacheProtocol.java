@@ -31,9 +31,12 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param <V> the type of decoded values
 public final class CacheProtocol<V> {
-  /// The claim for loads and for changes of a source. Its lease is the time for which the others
-  /// wait if a client dies during one.
-  private static final Acquirable.Claim CLAIM = new Acquirable.Claim(ByteString.EMPTY, 10);
+  /// The claim for a load. Its lease is the time for which the others wait if the client dies.
+  private static final Acquirable.Claim LOAD = new Acquirable.Claim(ByteString.EMPTY, 10);
+
+  /// The claim for a change of the source. Its lease must outlast a client that is cut off and
+  /// still changes the source. It is also the time for which a dead client's keys are misses.
+  private static final Acquirable.Claim CHANGE = new Acquirable.Claim(ByteString.EMPTY, 60);
 
   private final CacheKeys keys;
   private final DataStamp stamp;
@@ -209,7 +212,7 @@ public final class CacheProtocol<V> {
   ///
   /// @param key null for all keys
   public Promise<Optional<Hold>> beginChange(Task task, @Nullable String key) {
-    var hold = keys.changes(key).acquire(task, CLAIM, 0);
+    var hold = keys.changes(key).acquire(task, CHANGE, 0);
     var result = hold.ended().then(done -> evictOrClear(task, key)).then(done -> hold);
     result.handle(begun -> {}, why -> hold.map(held -> held.map(Hold::release)));
     return result;
@@ -298,6 +301,6 @@ public final class CacheProtocol<V> {
   /// @param limit nanoseconds to wait for the others
   /// @return empty if they take longer
   public Promise<Optional<Hold>> awaitTurn(Task task, String key, long limit) {
-    return keys.loads(key).acquire(task, CLAIM, limit);
+    return keys.loads(key).acquire(task, LOAD, limit);
   }
 }
