@@ -20,6 +20,10 @@ public final class Prices {
   /// The memory of a lease or a session, on each replica.
   public static final long LEASE_BYTES = 400;
 
+  /// The work of decoding a call that is then refused, or that opens a stream. It is more than the
+  /// price of a served call, which leaves the transport's work out.
+  public static final long DECODING = 50;
+
   private static final long CALL = 10;
   private static final long BYTES_PER_UNIT = 512;
 

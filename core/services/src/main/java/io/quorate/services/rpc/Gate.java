@@ -83,7 +83,7 @@ public final class Gate {
   public void bill(Charge call) {
     var connection = call.ofConnection();
 
-    if (connection.isOpen() && !passes(Prices.of(0))) {
+    if (connection.isOpen() && !passes(Prices.DECODING)) {
       connection.setWaiting(true);
       if (debts.merge(connection, 1, Integer::sum) == 1) {
         awaitDebt(connection);
@@ -100,7 +100,7 @@ public final class Gate {
             awaitDebt(connection);
           }
         };
-    queue.add(connection, Prices.of(0), new Waiting(connection.retain(), pay));
+    queue.add(connection, Prices.DECODING, new Waiting(connection.retain(), pay));
     plan();
   }
 
