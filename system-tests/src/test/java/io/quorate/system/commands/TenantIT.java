@@ -133,6 +133,10 @@ class TenantIT {
       assertThat(at(cluster, "app@shop").lines("get app/old")).contains("1");
       at(cluster, "root@shop").runAll(List.of("user add later:secret", "role delete writer"));
 
+      at(cluster, "ann").run("put kept 1").success();
+      assertThat(quorate(cluster, "ann", restore + " --replace").err()).contains("role root");
+      assertThat(at(cluster, "ann").lines("get kept")).contains("1");
+
       quorate(cluster, "root", restore + " --replace").success();
 
       at(cluster, "app@shop").assertHasRightsOfApp();

@@ -14,6 +14,7 @@ import io.quorate.server.net.FreePorts;
 import io.quorate.system.Cluster;
 import io.quorate.system.Suite;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -26,6 +27,9 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// A certificate leads ZooKeeper's clients and programs that use JSON to their tenant. All tenants
 /// are created while the nodes run. Their replicas are on n1, so n2 forwards their calls.
@@ -125,6 +129,39 @@ class TenantCertificatesIT {
 
   private String ask(int node, String word) throws IOException {
     return Pki.exchange(pki.client(pki.pair("root")), treePorts.get(node - 1), word);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"root", "shop"})
+  void exportHasTheUsersOfTheLoginWhateverTheCertificate(String certified, @TempDir Path folder)
+      throws Exception {
+    var tenant = "beside-" + certified;
+    try (var root = connect("root")) {
+      root.auth().addUser(tenant, "secret");
+      root.groups().create(tenant, "", GroupOptions.NONE.owner(tenant));
+      root.auth().addUserWithoutPassword("cashier@" + tenant);
+    }
+    try (var shop = connect("shop")) {
+      shop.auth().addUserWithoutPassword("stranger-" + certified);
+    }
+    var export = folder.resolve("export.db");
+
+    Cluster.run(
+            Cluster.quorate(
+                "snapshot",
+                "save",
+                "--format=etcd",
+                export.toString(),
+                "--endpoints=" + cluster.endpoint(1),
+                "--cacert=" + pki.ca(),
+                "--cert=" + pki.files().certificate(certified),
+                "--key=" + pki.files().key(certified),
+                "--user=" + tenant + ":secret"))
+        .success();
+
+    assertThat(Files.readString(export, StandardCharsets.ISO_8859_1))
+        .contains("cashier")
+        .doesNotContain("stranger-");
   }
 
   @Test

@@ -88,7 +88,7 @@ final class GroupRestoreCommand extends ClusterCommand {
       names = "--with-users",
       description =
           "Add the users, passwords and roles of a snapshot of etcd to the tenant, as NAME@GROUP."
-              + " The group needs an owner.")
+              + " The group needs an owner, and you need the cluster's role root.")
   boolean importsUsers;
 
   @Option(
@@ -136,6 +136,10 @@ final class GroupRestoreCommand extends ClusterCommand {
           "--with-users needs a snapshot of etcd, because the snapshot of a group has no users");
     }
     SnapshotFile.requireRoom(content.summary.head(), revisions.bump(false).orElse(0));
+    if (importsUsers && !TenantCalls.mayAdd(cluster)) {
+      throw new UsageException(
+          "--with-users needs the cluster's role root: log in as such a user, or leave it out");
+    }
     try (var client = cluster.connectToAllGroups()) {
       if (!isOfZooKeeper) {
         source.checkProtection(

@@ -145,6 +145,14 @@ public final class MemberClient implements AutoCloseable {
     }
   }
 
+  /// Logs in now if the command has a user, instead of after the first denial.
+  MemberClient loggedIn() {
+    if (!side.settings.logins().isEmpty()) {
+      side.token = logIn();
+    }
+    return this;
+  }
+
   /// Whether a login may cure a failure. A call without a token can fail with an unknown user,
   /// because the name in the client certificate then counts as the user.
   private static boolean needsLogin(MoveException e, String token) {

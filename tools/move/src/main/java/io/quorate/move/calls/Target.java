@@ -61,6 +61,12 @@ public final class Target implements AutoCloseable {
     return group.equals(GroupEntry.DEFAULT);
   }
 
+  /// Logs in before the first call. Otherwise a call that the user of the client certificate may
+  /// make would run as that user, and `default` would mean that user's group.
+  public void logIn() {
+    var _ = members.atOne(MemberClient::loggedIn);
+  }
+
   /// Whether the group gets the users of etcd, as `default` and a tenant do.
   public boolean getsUsers() {
     if (isTenant == null && !isDefault()) {

@@ -1,11 +1,15 @@
 package io.quorate.cli.admin.move.adapters;
 
+import io.quorate.api.errors.Failure;
 import io.quorate.cli.options.ClusterOptions;
 import io.quorate.move.calls.QuorateUsers;
 import io.quorate.move.calls.Target;
 import io.quorate.move.calls.TenantImport;
+import io.quorate.move.ports.MoveException;
+import io.quorate.store.cluster.directory.GroupEntry;
 import io.quorate.store.cluster.users.TenantUsers;
 import java.util.List;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /// Reads and imports the users of a tenant with the calls of a migration, which carry the hashes of
@@ -13,8 +17,19 @@ import org.jspecify.annotations.Nullable;
 public record TenantCalls(ClusterOptions cluster, String group) {
   /// @return null while some node is too old for the users of tenants
   public @Nullable TenantUsers read() {
-    try (var target = connect()) {
-      return target.readTenant();
+    return call(Target::readTenant);
+  }
+
+  /// Whether the command's user has the role `root`, which [#add] needs.
+  public static boolean mayAdd(ClusterOptions cluster) {
+    try {
+      var _ = new TenantCalls(cluster, GroupEntry.DEFAULT).call(Target::load);
+      return true;
+    } catch (MoveException e) {
+      if (e.is(Failure.PERMISSION_DENIED)) {
+        return false;
+      }
+      throw e;
     }
   }
 
@@ -22,13 +37,16 @@ public record TenantCalls(ClusterOptions cluster, String group) {
   ///
   /// @return the users whose password hashes are too costly
   public List<String> add(TenantImport imported) {
-    try (var target = connect()) {
-      return new QuorateUsers(target.members(), new SystemClock())
-          .set(imported, target.requireTenant(), true);
-    }
+    return call(target ->
+        new QuorateUsers(target.members(), new SystemClock())
+            .set(imported, target.requireTenant(), true));
   }
 
-  private Target connect() {
-    return new Target(group, GrpcNetwork.settingsOf(cluster.access()), new SystemClock());
+  private <T extends @Nullable Object> T call(Function<Target, T> work) {
+    var settings = GrpcNetwork.settingsOf(cluster.access());
+    try (var target = new Target(group, settings, new SystemClock())) {
+      target.logIn();
+      return work.apply(target);
+    }
   }
 }
