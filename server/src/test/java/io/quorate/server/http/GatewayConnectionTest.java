@@ -56,6 +56,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedClass;
+import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// Tests the gateway's use of a connection. The tests play the node.
@@ -246,14 +247,15 @@ class GatewayConnectionTest {
     assertThat(response.get().body()).contains("unknown metadata", "quorate-group-bin");
   }
 
-  @Test
-  void headersBecomeMetadataAndBack() throws Exception {
+  @ParameterizedTest
+  @ValueSource(strings = {"Bearer", "bearer"})
+  void headersBecomeMetadataAndBack(String scheme) throws Exception {
     var response =
         call(
             "/v3/kv/range",
             "",
             "Authorization",
-            "Bearer secret",
+            scheme + " secret",
             "Cookie",
             "token=cookie",
             "Grpc-Metadata-Quorate-Group",

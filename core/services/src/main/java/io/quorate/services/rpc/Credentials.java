@@ -64,8 +64,8 @@ public record Credentials(
     if (token == null) {
       return NONE;
     }
-    return new Credentials(
-        token.startsWith(BEARER) ? token.substring(BEARER.length()) : token, null, "");
+    boolean hasScheme = token.regionMatches(/* ignoreCase= */ true, 0, BEARER, 0, BEARER.length());
+    return new Credentials(hasScheme ? token.substring(BEARER.length()) : token, null, "");
   }
 
   /// Leaves out the token, which is a secret.
