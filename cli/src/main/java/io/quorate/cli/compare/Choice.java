@@ -56,7 +56,7 @@ public record Choice(
     return switch (reads) {
       case NONE -> "no read option";
       case LEADERLESS -> "--leaderless-reads";
-      case LEASE -> "--leader-lease " + ReadOption.LEASE_MILLIS;
+      case LEASE -> "--leader-lease " + ReadOption.LEASE_MILLIS + "ms";
       case LOCAL -> "--local-reads " + delayMillis + "ms";
     };
   }

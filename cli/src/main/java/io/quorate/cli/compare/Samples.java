@@ -15,7 +15,7 @@ public record Samples(List<Double> sorted, boolean exact) {
 
   /// The minimum number of samples for a comparison. If two sets of four come from the same
   /// distribution, they are completely separated by chance in 3 % of cases; sets of three in 10 %.
-  private static final int ENOUGH = 4;
+  static final int ENOUGH = 4;
 
   public Samples {
     if (sorted.isEmpty()) {

@@ -4,6 +4,7 @@ import io.quorate.cli.compare.Measure.Part;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 
@@ -119,8 +120,9 @@ public record ShortAnswer(
     return List.copyOf(reasons.subList(0, Math.min(reasons.size(), MAX_REASONS)));
   }
 
-  /// Compares in how many partitions writes always resumed. One run is enough, because a failure to
-  /// resume is not measurement noise.
+  /// Compares in how many partitions writes always resumed. One run gives a reason, because a
+  /// failure to resume is not measurement noise. It does not show how often that happens, so it is
+  /// marked.
   private static Optional<Reason> partitions(Figures figures, String protocol, boolean isStrength) {
     var possible =
         figures.partitions().stream()
@@ -147,9 +149,11 @@ public record ShortAnswer(
           "It kept writing in the most partial partitions, %s of %s".formatted(tried - own, tried);
     }
     var sizes = possible.stream().map(PartitionFigure::nodes).distinct().toList();
+    int runs = possible.stream().mapToInt(PartitionFigure::runs).min().orElse(0);
+    var few = runs < Samples.ENOUGH ? "; too few samples: %s of each".formatted(runs) : "";
     return Optional.of(
         new Reason(
-            "%s (%s).".formatted(sentence, ResultFormatter.nodes(sizes)),
+            "%s (%s%s).".formatted(sentence, ResultFormatter.nodes(sizes), few),
             Double.POSITIVE_INFINITY));
   }
 
@@ -199,12 +203,18 @@ public record ShortAnswer(
   /// figures for the others.
   private static Reason reason(List<Metric> metrics, boolean isStrength) {
     var metric = metrics.getFirst();
-    var sizes = new StringBuilder(metric.nodes() + " nodes");
+    var ranking = ranking(metric, isStrength);
+    var sizes =
+        new StringBuilder(
+            "compared with %s, at %s nodes".formatted(ranking.get(1).getKey(), metric.nodes()));
     for (var other : metrics.subList(1, metrics.size())) {
       sizes.append(
-          "; with %s nodes, %s".formatted(other.nodes(), isStrength ? other.lead() : other.lag()));
+          "; with %s nodes, %s than %s"
+              .formatted(
+                  other.nodes(),
+                  isStrength ? other.lead() : other.lag(),
+                  ranking(other, isStrength).get(1).getKey()));
     }
-    var ranking = isStrength ? metric.ranking() : metric.ranking().reversed();
     double one = ranking.get(0).getValue().median();
     double next = ranking.get(1).getValue().median();
     return new Reason(
@@ -212,6 +222,11 @@ public record ShortAnswer(
             .formatted(
                 sentence(metric.measure(), isStrength ? metric.lead() : metric.lag()), sizes),
         Math.max(one, next) / Math.min(one, next));
+  }
+
+  /// The protocols from the best to the worst for a strength, and the other way round otherwise.
+  private static List<Map.Entry<String, Samples>> ranking(Metric metric, boolean isStrength) {
+    return isStrength ? metric.ranking() : metric.ranking().reversed();
   }
 
   /// @param difference such as `23 ms sooner`

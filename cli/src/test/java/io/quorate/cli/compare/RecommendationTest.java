@@ -99,6 +99,6 @@ class RecommendationTest {
         .satisfiesExactly(
             next -> assertThat(next).startsWith("Next best is raft with 3 voters"),
             more -> assertThat(more).contains("5 voters (2 in a,", "57 ms instead of 200 ms"),
-            other -> assertThat(other).contains("--leader-lease 500"));
+            other -> assertThat(other).contains("--leader-lease 500ms"));
   }
 }

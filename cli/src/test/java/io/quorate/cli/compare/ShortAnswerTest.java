@@ -22,11 +22,19 @@ class ShortAnswerTest {
             new ShortAnswer(
                 MadeUp.ONE,
                 List.of(),
-                List.of(new Reason("It serves 10 puts/s fewer under load (3 nodes).", 21.5 / 11.5)),
+                List.of(
+                    new Reason(
+                        "It serves 10 puts/s fewer under load (compared with %s, at 3 nodes)."
+                            .formatted(MadeUp.OTHER),
+                        21.5 / 11.5)),
                 false),
             new ShortAnswer(
                 MadeUp.OTHER,
-                List.of(new Reason("It serves 10 puts/s more under load (3 nodes).", 21.5 / 11.5)),
+                List.of(
+                    new Reason(
+                        "It serves 10 puts/s more under load (compared with %s, at 3 nodes)."
+                            .formatted(MadeUp.ONE),
+                        21.5 / 11.5)),
                 List.of(),
                 false));
   }
@@ -84,7 +92,9 @@ class ShortAnswerTest {
         .containsExactly(
             new ShortAnswer.Paragraph(
                 "Avoid %s if this matters to you:".formatted(MadeUp.OTHER),
-                List.of("It stopped writing in 1 of 1 partial partitions (5 nodes).")));
+                List.of(
+                    "It stopped writing in 1 of 1 partial partitions (5 nodes; too few samples: 1"
+                        + " of each).")));
   }
 
   @Test
@@ -96,7 +106,7 @@ class ShortAnswerTest {
             .figures();
     assertThat(ShortAnswer.of(figures).getFirst().strengths().getFirst().sentence())
         .contains("30 ms sooner")
-        .endsWith("(3 nodes; with 5 nodes, 10 ms sooner).");
+        .endsWith("at 3 nodes; with 5 nodes, 10 ms sooner than %s).".formatted(MadeUp.OTHER));
   }
 
   @Test
