@@ -14,7 +14,7 @@ import { LoadView } from './load.js';
 import { LOGIN_NEEDS_QUORUM, Login } from './login.js';
 import { MapView } from './map.js';
 import { confirmQuorum, consoleOf, homeOf, loadOverview, nameOf } from './overview.js';
-import { REGAIN_QUORUM } from './problems.js';
+import { REGAIN_QUORUM, quorumOf } from './problems.js';
 import { claimPlace, currentRoute, forgetPlace, go, href } from './route.js';
 import { TreeView } from './tree.js';
 import { UsersView } from './users.js';
@@ -84,6 +84,12 @@ class App extends Live {
   /** Whether the node works, but refuses this user. A certificate may name a user who does not exist. */
   get isRefused() {
     return isRefusal(this.overview.error) || hasCode(this.overview.error, Code.FAILED_PRECONDITION);
+  }
+
+  /** The overview shows a lost majority seconds before the read that confirms the quorum times out. */
+  get reachesMajority() {
+    const quorum = this.overview.data && quorumOf(this.overview.data);
+    return !quorum || quorum.up >= quorum.majority;
   }
 
   /** @returns {{ state: string, text: string } | undefined} undefined unless the page may be out of date */
@@ -194,7 +200,7 @@ class App extends Live {
     const isConfirmed = !trouble && this.overview.isCurrent && this.quorum.isCurrent && !session.needsLogin;
     document.title = `${trouble ? `${trouble.state} · ` : ''}${VIEWS[route.view]} · Quorate`;
     return [
-      this.header(route, trouble ? badge('bad', trouble.state) : isConfirmed && badge('good', 'Live')),
+      this.header(route, trouble ? badge('bad', trouble.state) : isConfirmed && this.reachesMajority && badge('good', 'Live')),
       h('div', { role: 'alert', class: 'alerts' }, trouble && this.banner(trouble)),
       h('main', { class: trouble && 'unconfirmed' },
         h('h1', { class: 'unseen' }, VIEWS[route.view]),

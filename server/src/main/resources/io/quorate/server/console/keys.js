@@ -157,7 +157,7 @@ class Folder extends Browsing {
     if (!kv) return { key: path, cells: [link, h('span', { class: 'hint' }, counted(count, 'key')), null, null] };
     const preview = this.previews.get(kv.key);
     const value = preview?.text
-      ? h('code', { class: preview.isEscaped ? 'preview escaped' : 'preview', dir: 'auto', title: preview.text }, preview.text)
+      ? h('code', { class: preview.isEscaped ? 'preview escaped' : 'preview', dir: preview.isEscaped ? 'ltr' : 'auto', title: preview.text }, preview.text)
       : h('span', { class: 'hint' }, preview ? 'empty' : '…');
     const lease = kv.lease && h('div', { class: 'hint' }, 'lease ', code(hex(kv.lease)));
     return { key: path, cells: [link, [value, lease], preview?.size, kv.mod_revision] };

@@ -176,16 +176,22 @@ function ofSpace(overview, reports) {
   ];
 }
 
+/** The silent voters of `default`, the number of the others, and their majority. @param {Overview} overview */
+export function quorumOf({ nodes, groups }) {
+  const ofDefault = groups.find((group) => group.name === 'default');
+  const voters = nodes.filter((node) => ofDefault?.voters.includes(node.id) ?? !node.isLearner);
+  const silent = voters.filter((node) => !node.is_connected).map((node) => node.name);
+  return { silent, up: voters.length - silent.length, majority: Math.floor(voters.length / 2) + 1 };
+}
+
 /**
  * Without a majority, this node cannot tell which others are down, and no member can be replaced.
  *
  * @param {Overview} overview @param {Changes | undefined} changes @param {boolean} isInDev @returns {Problem[]}
  */
-function ofNodes({ nodes, groups }, changes, isInDev) {
-  const ofDefault = groups.find((group) => group.name === 'default');
-  const voters = nodes.filter((node) => ofDefault?.voters.includes(node.id) ?? !node.isLearner);
-  const silent = voters.filter((node) => !node.is_connected).map((node) => node.name);
-  const [up, majority] = [voters.length - silent.length, Math.floor(voters.length / 2) + 1];
+function ofNodes(overview, changes, isInDev) {
+  const { nodes, groups } = overview;
+  const { silent, up, majority } = quorumOf(overview);
   if (up < majority) {
     return [{
       level: 'bad',
@@ -198,7 +204,7 @@ function ofNodes({ nodes, groups }, changes, isInDev) {
   const margin = silent.length === 0 || up > majority ? [] : [{
     level: 'warn',
     what: 'One more failure stops the cluster.',
-    remedy: `${up} of ${voters.length} voters answer, and a majority is ${majority}. Do not restart or upgrade another node now.`
+    remedy: `${up} of ${up + silent.length} voters answer, and a majority is ${majority}. Do not restart or upgrade another node now.`
       + (hasCustomQuorums ? ' Groups with custom quorums may need more or fewer.' : ''),
   }];
   return [...nodes.flatMap((node) => ofNode(node, changes, isInDev)), ...margin];

@@ -298,6 +298,7 @@ class ConsoleIT {
     browser.awaitText("#trouble", "No quorum");
     assertThat(browser.text("#connection")).doesNotContain("Live");
     browser.awaitText("#problems", "This node reaches no majority");
+    assertThat(browser.text("#connection")).doesNotContain("Live");
     assertThat(browser.text("#problems")).doesNotContain("member replace");
     page.looksRight("no-quorum");
 

@@ -73,8 +73,10 @@ class ConsoleTextIT {
   void listShowsRightToLeftTextFromTheRight() throws Exception {
     client.put("direction/1", "البداية " + PERSIAN.repeat(20));
     client.put("direction/2", "\0\1");
+    client.put("direction/3", PERSIAN + ZERO_WIDTH_SPACE + "!");
     page.open("keys?prefix=direction/&key=direction/1");
     browser.awaitTrue("document.querySelector('#listing .preview')?.matches(':dir(rtl)') === true");
+    browser.awaitTrue("document.querySelectorAll('#listing .escaped:dir(ltr)').length === 2");
     page.looksRight("direction");
   }
 
