@@ -165,7 +165,7 @@ export class Panel {
     );
     const calls = this.listedCalls(moment.calls);
     const version = calls.map((call) => [call.at, outcomeOf(call, time).kind]);
-    this.refill(this.calls, version, () => (calls.length ? [this.callTable(calls)] : []));
+    this.refill(this.calls, version, () => (calls.length ? [this.callTable(calls, moment.calls.length - calls.length)] : []));
   }
 
   followFocus() {
@@ -208,8 +208,11 @@ export class Panel {
     );
   }
 
-  /** @param {Call[]} calls */
-  callTable(calls) {
+  /**
+   * @param {Call[]} calls
+   * @param {number} omitted the number of earlier requests
+   */
+  callTable(calls, omitted) {
     const rows = calls.map((call) => {
       const { kind, text } = outcomeOf(call, this.time);
       return html(
@@ -221,7 +224,8 @@ export class Panel {
         html('td', {}, kind === 'ok' ? ((call.ends - call.at) / this.delay).toFixed(0) : ''),
       );
     });
-    const head = ['Client', 'Request', 'Answer', 'Delays'].map((name) => html('th', { scope: 'col' }, name));
+    const requests = omitted > 0 ? `Request (+${omitted} earlier)` : 'Request';
+    const head = ['Client', requests, 'Answer', 'Delays'].map((name) => html('th', { scope: 'col' }, name));
     return html('table', { title: `One delay is ${this.delay / 1000} ms.` }, html('tr', {}, ...head), ...rows);
   }
 }

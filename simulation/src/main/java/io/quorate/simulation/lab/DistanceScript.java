@@ -58,7 +58,7 @@ final class DistanceScript {
         .until(() -> clients.isServed("A"))
         .after(11)
         .note(() ->
-            "The leader and n3 have the entry on disk, and they are a quorum. n3 has counted that itself, before the leader knew it. So A waited only %s delays."
+            "The leader’s news of the decision is still on its way to n3, but A has its answer already. n3 has counted the quorum itself: the leader’s copy and its own. So A waited only %s delays."
                 .formatted(clients.delaysOf("A")))
         .at(950)
         .then(() -> stage.get("B", N2, "x", Consistency.LINEARIZABLE))

@@ -109,7 +109,7 @@ public enum Scene {
               + " their answer. A log has millions of values. Does each of them need both"
               + " phases?";
       case ELECTION ->
-          "Nodes reach consensus by a protocol, such as Raft. Only the leader may add entries to"
+          "Nodes reach consensus by a protocol. Only the leader may add entries to"
               + " the log, and the leader can fail without a word. How do the others notice that,"
               + " and who leads next?";
       case SPLIT_VOTE ->
@@ -149,7 +149,7 @@ public enum Scene {
           "The three protocols give the same guarantees at the same price. Is there a fault that"
               + " only one of them survives, and which should you take?";
       case DISTANCE ->
-          "Each node is in another region, so each message is slow. Must a client far from the"
+          "Each node is in another region, so each round trip counts. Must a client far from the"
               + " leader wait for two round trips? Must a read wait at all?";
       case SLOW_LEADER ->
           "The leader gets only a tenth of its CPU time, but it still sends heartbeats. Does the"

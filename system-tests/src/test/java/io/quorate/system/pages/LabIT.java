@@ -473,6 +473,7 @@ class LabIT {
             .toList();
     open(urlOf(lab) + "#free?at=500000&actions=" + URLEncoder.encode(puts.toString(), UTF_8));
     assertThat(browser.text(".logs [data-node='0'] .data")).contains("k3=v", "k10=v", "+2 older");
+    assertThat(browser.text(".calls th")).contains("+4 earlier");
   }
 
   @Test
