@@ -254,6 +254,7 @@ class ContinuousBackupIT {
       backup.awaitMark();
       Directories.delete(Files.move(archive, home.resolve("removed")));
       backup.process.await("so a new one begins");
+      backup.awaitMark(); // an earlier put would be part of the new base, and not a change
       cluster.command("put", "later", "yes").success();
       backup.awaitMark();
       assertThat(command("changes", archive, "later").success()).contains("later");

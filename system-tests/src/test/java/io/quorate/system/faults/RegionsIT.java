@@ -128,7 +128,8 @@ class RegionsIT {
       larger.put("still", "lost");
 
       PrivateNetwork.isolate(3);
-      assertThat(atSurvivor(cluster, "member", "retire", "n1", "n2")).contains("but not told yet");
+      assertThat(atSurvivor(cluster, "member", "retire", "n1", "n2"))
+          .contains("but not notified yet");
       cluster.kill(3);
       cluster.start(3);
       cluster.awaitReady(3);

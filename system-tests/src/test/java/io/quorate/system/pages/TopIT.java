@@ -65,7 +65,9 @@ class TopIT {
       } finally {
         isOver.set(true);
       }
-      run(cluster, "root", "group set home-ann --max-calls none --max-write-bytes 0").success();
+      assertThat(run(cluster, "root", "group set home-ann --max-write-bytes 0").exit())
+          .isEqualTo(2);
+      run(cluster, "root", "group set home-ann --max-calls none --max-write-bytes none").success();
       assertThat(run(cluster, "root", "group list").success())
           .contains("10 calls/s")
           .doesNotContain("20 calls/s", "of writes");

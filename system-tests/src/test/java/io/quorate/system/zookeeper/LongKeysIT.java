@@ -23,11 +23,12 @@ class LongKeysIT {
         var tree = TreeCluster.connect(cluster.address(1))) {
       tree.create("/a" + LONG, null, Ids.OPEN_ACL_UNSAFE, CreateMode.PERSISTENT);
       tree.delete("/a" + LONG, -1);
-      for (int i = 0; i < 4; i++) {
-        var key = "long/" + i + LONG;
-        Awaitility.await().atMost(PATIENCE).ignoreExceptions().until(() -> node.put(key, "") > 0);
-      }
-      cluster.nodes.awaitSuccess("defrag"); // writes them to a file
+      // One key is enough. A second one would be refused for good if a flush came before it.
+      Awaitility.await()
+          .atMost(PATIENCE)
+          .ignoreExceptions()
+          .until(() -> node.put("long/0" + LONG, "") > 0);
+      cluster.nodes.awaitSuccess("defrag"); // writes it to a file
 
       Awaitility.await()
           .atMost(PATIENCE)
