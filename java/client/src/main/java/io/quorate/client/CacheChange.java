@@ -1,37 +1,42 @@
 package io.quorate.client;
 
 import io.quorate.client.core.Done;
+import io.quorate.client.core.Promise;
+import io.quorate.client.core.Task;
 import io.quorate.client.core.cache.CacheProtocol;
+import io.quorate.client.core.cache.ChangeHold;
 import io.quorate.client.core.cache.Reading;
-import io.quorate.client.core.recipes.Hold;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /// Keeps keys out of a [SharedCache] while their source changes. Evict them before the commit, and
 /// close this object after it. No program then gets an old value after the commit, even if this one
-/// dies. The keys are cached again a minute after this program has died or was cut off from the
-/// cluster, so call [#confirm] right before the commit.
+/// dies. [SharedCache#change] and [SharedCache#expiringChange] differ in when the keys of a dead
+/// program are cached again.
 ///
 /// It is not thread-safe.
 public final class CacheChange implements AutoCloseable {
   private final SharedCache<?> cache;
   private final CacheProtocol<?> protocol;
+  private final boolean expires;
 
   /// The hold on each evicted key. The key null stands for all keys. The hold is empty if the
   /// eviction has failed.
-  private final Map<@Nullable String, Optional<Hold>> holds = new LinkedHashMap<>();
+  private final Map<@Nullable String, Optional<ChangeHold>> holds = new LinkedHashMap<>();
 
   /// What [#expectPut] has read, by the same keys.
   private final Map<@Nullable String, Reading<?>> misses = new HashMap<>();
 
-  CacheChange(SharedCache<?> cache, CacheProtocol<?> protocol) {
+  CacheChange(SharedCache<?> cache, CacheProtocol<?> protocol, boolean expires) {
     this.cache = cache;
     this.protocol = protocol;
+    this.expires = expires;
   }
 
   /// Removes the value of a key. No program stores another one until [#close].
@@ -64,19 +69,23 @@ public final class CacheChange implements AutoCloseable {
 
   private void begin(@Nullable String key) {
     var known = holds.computeIfAbsent(key, each -> Optional.empty());
-    if (known.filter(CacheChange::outlastsACommit).isEmpty()) {
-      holds.put(key, cache.evict(key, task -> protocol.beginChange(task, key)));
-      known.ifPresent(old -> cache.start(task -> old.release()));
+    if (known.filter(ChangeHold::outlastsACommit).isEmpty()) {
+      Function<Task, Promise<ChangeHold>> begin;
+      if (expires) {
+        begin = task -> protocol.beginExpiringChange(task, key);
+      } else {
+        var owner =
+            ProcessName.THIS; // its first use can take seconds, which the loop must not wait
+        begin = task -> protocol.beginLastingChange(task, key, owner);
+      }
+      holds.put(key, Optional.of(cache.evict(key, begin)));
+      known.ifPresent(old -> cache.start(old::release));
     }
   }
 
-  private static boolean outlastsACommit(Hold hold) {
-    return hold.isHeld() && hold.lease().trustedNanos() > hold.lease().ttl() / 4;
-  }
-
   /// Makes sure that the evicted keys stay out of the cache for a commit that follows at once. It
-  /// calls no node, unless this program has been cut off for about 40 seconds. It then evicts the
-  /// keys again.
+  /// calls no node, unless the change expires and this program has been cut off for about 40
+  /// seconds. It then evicts the keys again.
   ///
   /// @throws QuorateException if other programs may get the old values, so the caller should roll
   ///   its change back

@@ -6,8 +6,10 @@ import io.quorate.client.core.Loop;
 import io.quorate.client.core.Promise;
 import io.quorate.client.core.Task;
 import io.quorate.client.core.cache.CacheProtocol;
+import io.quorate.client.core.cache.LastingChange;
 import io.quorate.client.core.cache.LocalCopies;
 import io.quorate.client.core.cache.Reading;
+import java.time.Instant;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
@@ -30,6 +32,9 @@ import org.jspecify.annotations.Nullable;
 /// @param <V> the type of the values
 public final class SharedCache<V> implements AutoCloseable {
   private static final long WARNING_PAUSE = 60 * Loop.SECOND;
+
+  /// A change that has been open for this long probably belongs to a program that has died.
+  private static final long ABANDONED_MILLIS = 60_000;
 
   private final String name;
   private final Codec<V> codec;
@@ -159,10 +164,30 @@ public final class SharedCache<V> implements AutoCloseable {
     try {
       var found =
           unlessUnavailable(() -> lookups.run(task -> protocol.read(task, key))).orElse(null);
+      if (found != null) {
+        found.oldestChange().ifPresent(this::warnIfAbandoned);
+      }
       return new CacheLookup<>(this, key, found, decode(found));
     } catch (QuorateException e) {
       counters.misses.increment();
       throw e;
+    }
+  }
+
+  private void warnIfAbandoned(LastingChange change) {
+    if (System.currentTimeMillis() - change.beganMillis() > ABANDONED_MILLIS) {
+      counters.failures.increment();
+      var namespace = writes.view().namespace();
+      warn(
+          "stores no values for the keys of an open change",
+          () ->
+              "the process \"%s\" began that change at %s. If that process has ended, run: quorate del --group %s -- '%s'"
+                  .formatted(
+                      change.owner(),
+                      Instant.ofEpochMilli(change.beganMillis()),
+                      writes.view().group(),
+                      ((namespace == null ? "" : namespace.prefix().toStringUtf8()) + change.key())
+                          .replace("'", "'\\''")));
     }
   }
 
@@ -301,9 +326,17 @@ public final class SharedCache<V> implements AutoCloseable {
     counters.evictions.increment();
   }
 
-  /// Returns a change that has no keys yet. It calls no node.
+  /// Returns a change that has no keys yet. It calls no node. Its keys stay out of the cache until
+  /// it is closed, however long this program is cut off. If this program dies before that, they
+  /// stay out until an operator deletes the key that the other programs name in their logs.
   public CacheChange change() {
-    return new CacheChange(this, protocol);
+    return new CacheChange(this, protocol, false);
+  }
+
+  /// Returns a change whose keys are cached again a minute after this program has died or was cut
+  /// off. It suits a transaction: call [CacheChange#confirm] right before the commit.
+  public CacheChange expiringChange() {
+    return new CacheChange(this, protocol, true);
   }
 
   /// Runs a write to the cache. An interrupt does not prevent it, because the source has already
@@ -349,13 +382,17 @@ public final class SharedCache<V> implements AutoCloseable {
   }
 
   private void warn(String what, RuntimeException cause) {
+    warn(what, cause::getMessage);
+  }
+
+  private void warn(String what, Supplier<@Nullable String> reason) {
     long now = writes.shell().now();
     long due = nextWarning.get();
     if (now >= due && nextWarning.compareAndSet(due, now + WARNING_PAUSE)) {
       System.getLogger("io.quorate.client")
           .log(
               System.Logger.Level.WARNING,
-              "cache \"%s\" %s: %s".formatted(name, what, cause.getMessage()));
+              "cache \"%s\" %s: %s".formatted(name, what, reason.get()));
     }
   }
 

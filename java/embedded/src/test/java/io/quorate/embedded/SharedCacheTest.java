@@ -5,10 +5,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.InstanceOfAssertFactories.STRING;
 
 import io.quorate.client.CacheBuilder;
 import io.quorate.client.Codec;
 import io.quorate.client.Consistency;
+import io.quorate.client.KeyRange;
+import io.quorate.client.Query;
 import io.quorate.client.QuorateClient;
 import io.quorate.client.QuorateException;
 import io.quorate.client.SharedCache;
@@ -18,6 +21,7 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.logging.Logger;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -53,6 +57,38 @@ class SharedCacheTest {
     for (long before = cache.statistics().localHits(); cache.statistics().localHits() == before; ) {
       assertThat(cache.get(key)).isPresent();
     }
+  }
+
+  @Test
+  void changeOfADeadProgramIsReportedWithTheKeyThatEndsIt() {
+    try (var dying = cluster.connect()) {
+      cache(dying).build().change().evict("tea");
+    }
+    var hold =
+        second
+            .get(Query.of(KeyRange.prefix("quorate/cache/" + name + "/changes/")))
+            .keyValues()
+            .getFirst();
+    var cache = cache(second).build();
+    assertThat(cache.lookup("tea").store("old")).isFalse();
+    assertThat(cache.statistics().failures()).isZero();
+
+    second.put(hold.key().toString(), "0 some-host 7"); // as if it had begun long ago
+    var warnings = new ArrayList<String>();
+    var log = Logger.getLogger("io.quorate.client");
+    log.setFilter(record -> !warnings.add(record.getMessage()));
+    try {
+      assertThat(cache.lookup("tea").store("old")).isFalse();
+    } finally {
+      log.setFilter(null);
+    }
+    assertThat(warnings)
+        .singleElement(STRING)
+        .contains("some-host 7", "quorate del --group default -- '%s'".formatted(hold.key()));
+    assertThat(cache.statistics().failures()).isOne();
+
+    second.delete(hold.key().toString());
+    assertThat(cache.lookup("tea").store("new")).isTrue();
   }
 
   @Test

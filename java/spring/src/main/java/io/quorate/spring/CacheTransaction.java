@@ -39,6 +39,27 @@ final class CacheTransaction {
   private final Map<Entry, Addition> additions = new HashMap<>();
   private boolean hasEnded;
 
+  /// Whether Spring asks [#beforeCommit] before the source changes. Only then may the keys of an
+  /// instance that is cut off return to the caches.
+  private volatile boolean guardsCommits;
+
+  /// For a transaction, whose commit [#beforeCommit] can refuse.
+  static CacheTransaction guardingCommits() {
+    var transaction = new CacheTransaction();
+    transaction.guardCommits();
+    return transaction;
+  }
+
+  /// Declares that each change of the source is a commit that this object can refuse.
+  void guardCommits() {
+    guardsCommits = true;
+  }
+
+  private CacheChange changeOf(SharedCache<?> cache) {
+    return changes.computeIfAbsent(
+        cache, guardsCommits ? SharedCache::expiringChange : SharedCache::change);
+  }
+
   /// The transaction of this thread; null if it has none.
   static @Nullable CacheTransaction current() {
     return IS_POSSIBLE ? ThreadTransactions.current() : null;
@@ -78,7 +99,7 @@ final class CacheTransaction {
     if (hasEnded) {
       return false;
     }
-    var change = changes.computeIfAbsent(cache, SharedCache::change);
+    var change = changeOf(cache);
     if (key == null) {
       additions.keySet().removeIf(each -> each.cache.equals(cache));
       change.clear();
@@ -93,11 +114,11 @@ final class CacheTransaction {
   ///
   /// @param key null for all keys
   void expectPut(SharedCache<?> cache, @Nullable String key) {
-    runLocked(() -> changes.computeIfAbsent(cache, SharedCache::change).expectPut(key));
+    runLocked(() -> changeOf(cache).expectPut(key));
   }
 
   void put(SharedCache<ValueWrapper> cache, String key, ValueWrapper value) {
-    runLocked(() -> cache.put(key, value, changes.computeIfAbsent(cache, SharedCache::change)));
+    runLocked(() -> cache.put(key, value, changeOf(cache)));
   }
 
   /// Whether the transaction has changed the source of a key, so that a hit could hide its write.

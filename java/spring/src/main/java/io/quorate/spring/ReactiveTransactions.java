@@ -1,17 +1,12 @@
 package io.quorate.spring;
 
-import java.lang.reflect.Method;
 import org.springframework.transaction.NoTransactionException;
-import org.springframework.transaction.annotation.AnnotationTransactionAttributeSource;
 import org.springframework.transaction.reactive.TransactionSynchronization;
 import org.springframework.transaction.reactive.TransactionSynchronizationManager;
 import reactor.core.publisher.Mono;
 
 /// Connects the caches to the transactions that Spring binds to a subscriber's context.
 final class ReactiveTransactions {
-  private static final AnnotationTransactionAttributeSource ANNOTATIONS =
-      new AnnotationTransactionAttributeSource(false);
-
   private ReactiveTransactions() {}
 
   /// Empty if the subscriber has no transaction.
@@ -28,7 +23,7 @@ final class ReactiveTransactions {
         return own.transaction;
       }
     }
-    var added = new CacheTransaction();
+    var added = CacheTransaction.guardingCommits();
     manager.registerSynchronization(new Synchronization(added));
     return added;
   }
@@ -44,10 +39,5 @@ final class ReactiveTransactions {
     public Mono<Void> afterCompletion(int status) {
       return Publishers.WithReactor.blocking(() -> transaction.end(status == STATUS_COMMITTED));
     }
-  }
-
-  static boolean isTransactional(Method method, Class<?> bean) {
-    var attribute = ANNOTATIONS.getTransactionAttribute(method, bean);
-    return attribute != null && !attribute.isReadOnly();
   }
 }

@@ -31,7 +31,7 @@ final class ThreadTransactions {
         return own.transaction;
       }
     }
-    var added = new CacheTransaction();
+    var added = CacheTransaction.guardingCommits();
     TransactionSynchronizationManager.registerSynchronization(new Synchronization(added));
     return added;
   }

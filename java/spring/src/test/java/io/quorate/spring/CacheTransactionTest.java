@@ -3,6 +3,7 @@ package io.quorate.spring;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.quorate.client.QuorateClient;
 import io.quorate.client.QuorateException;
@@ -43,6 +44,7 @@ import org.springframework.transaction.ReactiveTransactionManager;
 import org.springframework.transaction.TransactionDefinition;
 import org.springframework.transaction.TransactionStatus;
 import org.springframework.transaction.annotation.EnableTransactionManagement;
+import org.springframework.transaction.annotation.Propagation;
 import org.springframework.transaction.annotation.Transactional;
 import org.springframework.transaction.reactive.GenericReactiveTransaction;
 import org.springframework.transaction.reactive.TransactionSynchronizationManager;
@@ -169,6 +171,18 @@ class CacheTransactionTest extends Applications {
     @CacheEvict(cacheNames = "prices", key = "#p0")
     public void raiseInOwnTransaction(String product) {
       raise();
+    }
+
+    @Transactional("blocking")
+    @CacheEvict(cacheNames = "prices", key = "'tea'")
+    public Integer evictInOwnTransaction(Supplier<Integer> change) {
+      return change.get();
+    }
+
+    @Transactional(value = "blocking", propagation = Propagation.NOT_SUPPORTED)
+    @CacheEvict(cacheNames = "prices", key = "'tea'")
+    public Integer evictOutsideTransactions(Supplier<Integer> change) {
+      return change.get();
     }
 
     @Cacheable(cacheNames = "prices", key = "'tea'")
@@ -362,9 +376,9 @@ class CacheTransactionTest extends Applications {
                   });
           case "within the method" ->
               () ->
-                  north.prices.evict(() -> {
+                  north.prices.evictInOwnTransaction(() -> {
                     loseLease.run();
-                    return raiseInTransaction(true).get();
+                    return raise();
                   });
           default ->
               () ->
@@ -377,6 +391,36 @@ class CacheTransactionTest extends Applications {
     assertThatThrownBy(change::run).isInstanceOf(QuorateException.class);
     assertThat(stored()).isEqualTo(100);
     assertRight(place);
+  }
+
+  /// The cache cannot prevent these writes, so their keys must not return to the cache.
+  @Test
+  void keysOfAWriteInAutoCommitModeStayOutWhileItsInstanceIsCutOff() {
+    var names = new ArrayList<>(allMethods().keySet());
+    names.addAll(List.of("suspended transaction", "reactive operator"));
+    for (var name : names) {
+      begin();
+      Supplier<Integer> write =
+          () -> {
+            north.client.close();
+            return raiseBetweenReads();
+          };
+      Runnable change =
+          switch (name) {
+            case "suspended transaction" ->
+                () -> inTransaction(status -> north.prices.evictOutsideTransactions(write));
+            case "reactive operator" ->
+                () ->
+                    north
+                        .prices
+                        .putMono(north.reactive.transactional(Mono.fromSupplier(write)))
+                        .block();
+            default -> () -> allMethods().get(name).accept(write);
+          };
+      catchThrowable(change::run); // the eviction after the method may fail
+      assertThat(stored()).as(name).isEqualTo(101);
+      assertThat(wrongAnswers).as(name).isEmpty();
+    }
   }
 
   private int raiseBetweenReads() {

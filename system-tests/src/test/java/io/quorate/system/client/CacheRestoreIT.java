@@ -46,7 +46,10 @@ class CacheRestoreIT {
       var near = cache(running, "near", Consistency.eventual());
       var caches = List.of(strict, near, cache(running, "later", Consistency.linearizable()));
       caches.forEach(each -> each.put("tea", "old"));
-      cluster.command("snapshot", "save", backup(), "--group", group).success();
+      try (var open = strict.change()) {
+        open.evict("rum"); // nobody would end this change in the restored data
+        cluster.command("snapshot", "save", backup(), "--group", group).success();
+      }
       caches.forEach(each -> each.evict("tea"));
 
       restore.run();
@@ -59,6 +62,7 @@ class CacheRestoreIT {
           each.get("tea", key -> "new");
           assertThat(cache(started, each.name(), Consistency.linearizable()).get("tea"))
               .contains("new");
+          assertThat(each.lookup("rum").store("new")).as(each.name()).isTrue();
         }
       }
     }

@@ -89,7 +89,7 @@ public record CallError(
     return of(status, reason, Consequence.REFUSED_FOR_NOW);
   }
 
-  static CallError late(String who) {
+  public static CallError late(String who) {
     return unavailable(
         Status.DEADLINE_EXCEEDED.withDescription(who + " did not answer in time"),
         Failure.NO_ANSWER);

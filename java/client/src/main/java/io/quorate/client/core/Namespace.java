@@ -38,6 +38,10 @@ public final class Namespace {
     this.end = end;
   }
 
+  public ByteString prefix() {
+    return prefix;
+  }
+
   <Q> Q addTo(Q request) {
     return sameType(request, onRequest(request));
   }

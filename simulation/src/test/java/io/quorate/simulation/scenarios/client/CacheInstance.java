@@ -7,6 +7,7 @@ import io.quorate.client.core.Promise;
 import io.quorate.client.core.ReadLevel;
 import io.quorate.client.core.View;
 import io.quorate.client.core.cache.CacheProtocol;
+import io.quorate.client.core.cache.ChangeHold;
 import io.quorate.client.core.cache.LocalCopies;
 import io.quorate.client.core.cache.Reading;
 import io.quorate.client.core.recipes.Hold;
@@ -68,12 +69,16 @@ final class CacheInstance {
     return client.call(view, task -> protocol.evict(task, key));
   }
 
-  Promise<Optional<Hold>> beginChange(@Nullable String key) {
-    return client.call(view, task -> protocol.beginChange(task, key));
+  Promise<ChangeHold> beginChange(@Nullable String key) {
+    return client.call(view, task -> protocol.beginExpiringChange(task, key));
   }
 
-  Promise<Done> endChange(@Nullable String key, Optional<Hold> hold) {
-    return client.call(view, task -> protocol.endChange(task, key, hold));
+  Promise<ChangeHold> beginLastingChange(@Nullable String key) {
+    return client.call(view, task -> protocol.beginLastingChange(task, key, "a host"));
+  }
+
+  Promise<Done> endChange(@Nullable String key, ChangeHold hold) {
+    return client.call(view, task -> protocol.endChange(task, key, Optional.of(hold)));
   }
 
   Promise<Optional<Hold>> awaitTurn(String key, long limit) {

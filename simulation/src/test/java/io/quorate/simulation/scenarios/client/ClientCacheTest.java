@@ -113,7 +113,7 @@ class ClientCacheTest extends ClientScenario {
   void keyIsNotStoredUntilItsLastChangeHasEnded(@Nullable String key) {
     result(south.put("tea", 3));
     var early = result(south.lookup("tea"));
-    var own = result(north.beginChange(key));
+    var own = result(north.beginLastingChange(key));
     var foreign = result(south.beginChange(key));
     assertThat(result(south.store(early, 3))).isFalse();
     assertThat(loads(south, "tea/green")).isEqualTo(key != null);
@@ -149,6 +149,45 @@ class ClientCacheTest extends ClientScenario {
     run(2 * SECOND);
     result(north.endChange("tea", hold));
     assertThat(get(south, "tea")).isNull();
+  }
+
+  @ParameterizedTest
+  @NullSource
+  @ValueSource(strings = "tea")
+  void lastingChangeOutlastsAnyPauseAndLaterChanges(@Nullable String key) {
+    var early = result(south.lookup("tea"));
+    var hold = result(north.beginLastingChange(key));
+    assertThat(result(south.store(early, 3))).isFalse();
+    client.pause(200 * SECOND);
+    run(190 * SECOND);
+    result(south.endChange(key, result(south.beginLastingChange(key))));
+    result(south.clear());
+    assertThat(loads(south, "tea")).isFalse();
+    assertThat(result(south.lookup("tea")).oldestChange().orElseThrow().owner())
+        .isEqualTo("a host");
+
+    run(11 * SECOND);
+    result(north.endChange(key, hold));
+    assertThat(loads(south, "tea")).isTrue();
+  }
+
+  /// @param micros the time from the begin of a change until the outage
+  @ParameterizedTest
+  @ValueSource(ints = {0, 200, 400, 600, 800})
+  void lastingChangesThatEndOrFailInAnOutageAreReleasedAfterIt(int micros) {
+    var hold = result(north.beginLastingChange("tea"));
+    var interrupted = north.beginLastingChange("rum");
+    run(micros * MILLISECOND / 1_000);
+    scenario.world.hosts().forEach(SimulatedHost::switchOff);
+    var end = north.endChange("tea", hold);
+    interrupted.map(begun -> north.endChange("rum", begun));
+    run(40 * SECOND);
+    assertThat(failure(end).isTransient()).isTrue();
+
+    scenario.world.hosts().forEach(SimulatedHost::switchOn);
+    run(20 * SECOND);
+    assertThat(loads(south, "tea")).isTrue();
+    assertThat(loads(south, "rum")).isTrue();
   }
 
   @Test

@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 /// | `markers/SLOT` | is written whenever a key of this slot is evicted or replaced |
 /// | `cleared` | is written whenever the cache is cleared |
 /// | `loads/KEY/` | the queue of those who want to load the key |
-/// | `changes/KEY/`, `clears/` | a key on a lease for each open change of the source |
+/// | `changes/KEY/`, `clears/` | a [ChangeHold] for each open change of the source |
 /// | `stamp` | names the data in which the entries were stored: see [DataStamp] |
 ///
 /// Markers never expire. A client can pause for any time between reading its clock and the arrival
@@ -81,6 +81,23 @@ final class CacheKeys {
     return new LockQueue(directory + changeFolder(key) + "/", true);
   }
 
+  /// The key of a hold without a lease. It has the prefix of a shared attempt, so that the holds on
+  /// leases do not wait for it.
+  ///
+  /// @param key null for a change of all keys
+  /// @param id a random number
+  Keys lastingHold(@Nullable String key, long id) {
+    return Keys.single(
+        ByteString.copyFromUtf8(changes(key).keyPrefix() + "lasting-" + Long.toHexString(id)));
+  }
+
+  /// Creates a hold without a lease, and evicts its keys.
+  ///
+  /// @param key null for a change of all keys
+  TxnRequest beginLasting(@Nullable String key, Keys hold, ByteString value) {
+    return (key == null ? clear() : evict(key)).toBuilder().addSuccess(put(hold, value, 0)).build();
+  }
+
   private static String changeFolder(@Nullable String key) {
     return key == null ? "clears" : "changes/" + escaped(key);
   }
@@ -90,6 +107,15 @@ final class CacheKeys {
     return TxnRequest.newBuilder()
         .addCompare(isEmpty(below(changeFolder(key))))
         .addCompare(isEmpty(below(changeFolder(null))));
+  }
+
+  /// Like [#unlessChanging], but a failure returns the oldest hold on the key, and the oldest one
+  /// on all keys.
+  TxnRequest readChanges(String key) {
+    return unlessChanging(key)
+        .addFailure(RequestOp.newBuilder().setRequestRange(changes(key).head()))
+        .addFailure(RequestOp.newBuilder().setRequestRange(changes(null).head()))
+        .build();
   }
 
   /// A transaction that succeeds if the change with this token is the only open change of its keys.
@@ -115,10 +141,13 @@ final class CacheKeys {
     return single("stamp");
   }
 
-  /// Clears the cache and writes a stamp, unless another client has done so after a revision.
+  /// Clears the cache and writes a stamp, unless another client has done so after a revision. It
+  /// also deletes the holds that were restored with the data, because no client would release them.
   TxnRequest restamp(ByteString stamp, long revision) {
     return clear().toBuilder()
         .addCompare(isUnchangedSince(revision, stamp()))
+        .addSuccess(delete(below("changes")))
+        .addSuccess(delete(below(changeFolder(null))))
         .addSuccess(put(stamp(), stamp, 0))
         .build();
   }

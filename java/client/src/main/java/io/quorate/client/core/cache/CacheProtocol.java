@@ -17,6 +17,7 @@ import io.quorate.client.core.Task;
 import io.quorate.client.core.recipes.Acquirable;
 import io.quorate.client.core.recipes.Hold;
 import io.quorate.client.core.recipes.Keys;
+import java.util.Comparator;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -34,8 +35,8 @@ public final class CacheProtocol<V> {
   /// The claim for a load. Its lease is the time for which the others wait if the client dies.
   private static final Acquirable.Claim LOAD = new Acquirable.Claim(ByteString.EMPTY, 10);
 
-  /// The claim for a change of the source. Its lease must outlast a client that is cut off and
-  /// still changes the source. It is also the time for which a dead client's keys are misses.
+  /// The claim for a change that expires. Its client can still commit after it has been cut off for
+  /// most of this lease. The lease is also the time for which a dead client's keys are misses.
   private static final Acquirable.Claim CHANGE = new Acquirable.Claim(ByteString.EMPTY, 60);
 
   private final CacheKeys keys;
@@ -114,8 +115,17 @@ public final class CacheProtocol<V> {
     if (!isOutdated && found.getKvsCount() > 0) {
       return Promise.of(new Reading<>(key, history, revision, found.getKvs(0).getValue(), false));
     }
-    return KeyValueCalls.txn(task, keys.unlessChanging(key).build())
-        .map(settled -> new Reading<>(key, history, revision, null, !settled.getSucceeded()));
+    return KeyValueCalls.txn(task, keys.readChanges(key))
+        .map(holds -> {
+          var miss = new Reading<V>(key, history, revision, null, !holds.getSucceeded());
+          miss.oldestChange =
+              holds.getResponsesList().stream()
+                  .flatMap(each -> each.getResponseRange().getKvsList().stream())
+                  .flatMap(each -> LastingChange.of(each).stream())
+                  .min(Comparator.comparingLong(LastingChange::beganMillis))
+                  .orElse(null);
+          return miss;
+        });
   }
 
   /// Stores a value that was loaded after a miss.
@@ -211,11 +221,48 @@ public final class CacheProtocol<V> {
   /// background.
   ///
   /// @param key null for all keys
-  public Promise<Optional<Hold>> beginChange(Task task, @Nullable String key) {
-    var hold = keys.changes(key).acquire(task, CHANGE, 0);
+  public Promise<ChangeHold> beginExpiringChange(Task task, @Nullable String key) {
+    Promise<Hold> hold =
+        stamp
+            .check(task)
+            .then(history -> keys.changes(key).acquire(task, CHANGE, 0))
+            .then(held ->
+                held.map(Promise::of)
+                    .orElseGet(() -> Promise.failed(CallError.late("the cluster"))));
     var result = hold.ended().then(done -> evictOrClear(task, key)).then(done -> hold);
-    result.handle(begun -> {}, why -> hold.map(held -> held.map(Hold::release)));
-    return result;
+    result.handle(begun -> {}, why -> hold.map(Hold::release));
+    return result.map(ChangeHold.Expiring::new);
+  }
+
+  /// Evicts a key, and keeps all clients from storing it until [#endChange], however long that
+  /// takes. Even if the change cannot begin, the key is evicted, if necessary in the background.
+  ///
+  /// @param key null for all keys
+  /// @param owner the host and process of this client, which others report if it dies
+  public Promise<ChangeHold> beginLastingChange(Task task, @Nullable String key, String owner) {
+    var loop = task.core().loop();
+    var hold = keys.lastingHold(key, loop.random(Long.MAX_VALUE));
+    var request = keys.beginLasting(key, hold, LastingChange.encode(loop.wallMillis(), owner));
+    OwedEvictions.Release release =
+        attempt ->
+            attempt
+                .call(
+                    Call.Kind.IDEMPOTENT_WRITE,
+                    KVGrpc.getDeleteRangeMethod(),
+                    CacheKeys.deletion(hold))
+                .start()
+                .map(response -> response.getDeleted() > 0);
+    var begun =
+        discarding(key, stamp.check(task).then(history -> once(task.persistent(), request)));
+    return begun.then(
+        response ->
+            Promise.of(new ChangeHold.Lasting(response.getHeader().getRevision(), release, owed)),
+        why -> {
+          if (why.effect() != CallError.Effect.NONE) {
+            owed.addRelease(release);
+          }
+          return evictOrClear(task, key).ended().then(done -> Promise.failed(why));
+        });
   }
 
   /// Returns a miss with which a client that has begun a change can later store its result. An
@@ -223,7 +270,7 @@ public final class CacheProtocol<V> {
   /// both cases, the result is not stored.
   ///
   /// @param key null for all keys
-  public Promise<Reading<V>> readInChange(Task task, @Nullable String key, Hold hold) {
+  public Promise<Reading<V>> readInChange(Task task, @Nullable String key, ChangeHold hold) {
     var latest = task.with(task.view().reading(ReadLevel.LINEARIZABLE));
     return stamp
         .check(latest)
@@ -240,15 +287,14 @@ public final class CacheProtocol<V> {
 
   /// Ends a change without writing a marker, which would keep the client from storing its own
   /// result. If the hold was lost, it evicts the key after all.
-  public Promise<Done> endChangeQuietly(Task task, @Nullable String key, Hold hold) {
-    return hold.releaseChecking()
-        .then(wasHeld -> wasHeld ? Promise.done() : evictOrClear(task, key));
+  public Promise<Done> endChangeQuietly(Task task, @Nullable String key, ChangeHold hold) {
+    return hold.release(task).then(wasHeld -> wasHeld ? Promise.done() : evictOrClear(task, key));
   }
 
   /// Ends a change. It evicts the key again, because the hold may have been lost.
-  public Promise<Done> endChange(Task task, @Nullable String key, Optional<Hold> hold) {
+  public Promise<Done> endChange(Task task, @Nullable String key, Optional<ChangeHold> hold) {
     var eviction = evictOrClear(task, key);
-    return hold.map(Hold::release).orElseGet(Promise::done).then(done -> eviction);
+    return hold.map(held -> held.release(task).then(wasHeld -> eviction)).orElse(eviction);
   }
 
   /// @param key null for all keys
@@ -261,15 +307,18 @@ public final class CacheProtocol<V> {
   }
 
   private Promise<Done> clearOnce(Task task) {
-    var result = remove(task, keys.clear(), keys.entries());
-    result.whenEnded(invalidator::invalidateAll);
-    return result;
+    return discarding(null, remove(task, keys.clear(), keys.entries()));
   }
 
   /// Discards the local copy when a write ends, before the caller continues. So a client sees its
   /// own writes.
-  private Promise<Done> discarding(String key, Promise<Done> write) {
-    write.whenEnded(() -> invalidator.invalidate(key, Long.MAX_VALUE));
+  ///
+  /// @param key null for all keys
+  private <T> Promise<T> discarding(@Nullable String key, Promise<T> write) {
+    write.whenEnded(
+        key == null
+            ? invalidator::invalidateAll
+            : () -> invalidator.invalidate(key, Long.MAX_VALUE));
     return write;
   }
 

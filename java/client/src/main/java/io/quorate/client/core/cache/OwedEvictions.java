@@ -4,15 +4,24 @@ import io.quorate.client.core.Done;
 import io.quorate.client.core.Loop;
 import io.quorate.client.core.Promise;
 import io.quorate.client.core.Task;
+import java.util.ArrayDeque;
 import java.util.LinkedHashSet;
+import java.util.Queue;
 import java.util.Set;
 import java.util.function.BiFunction;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /// The evictions that the cluster has not confirmed. They are repeated, one at a time, until it
-/// does. Until then, this client must not trust the entries of their keys.
+/// does. Until then, this client must not trust the entries of their keys. The releases of lasting
+/// holds are repeated in the same way, after the evictions.
 final class OwedEvictions {
+  /// Deletes the key of a lasting hold.
+  interface Release {
+    /// @return whether the key existed
+    Promise<Boolean> attempt(Task task);
+  }
+
   /// Beyond this many keys, the whole cache is cleared instead.
   static final int MAX_KEYS = 1_000;
 
@@ -21,6 +30,7 @@ final class OwedEvictions {
   private final BiFunction<Task, String, Promise<Done>> evict;
   private final Function<Task, Promise<Done>> clear;
   private final Set<String> keys = new LinkedHashSet<>();
+  private final Queue<Release> releases = new ArrayDeque<>();
   private boolean owesClear;
 
   // The attempt in flight is tracked separately, because it does not cover the evictions that are
@@ -62,9 +72,14 @@ final class OwedEvictions {
     repeatSoon();
   }
 
+  void addRelease(Release release) {
+    releases.add(release);
+    repeatSoon();
+  }
+
   private void repeatSoon() {
     var task = life;
-    if (task != null && !isRepeating && (owesClear || !keys.isEmpty())) {
+    if (task != null && !isRepeating && (owesClear || !keys.isEmpty() || !releases.isEmpty())) {
       isRepeating = true;
       task.after(PAUSE, () -> repeat(task));
     }
@@ -80,12 +95,15 @@ final class OwedEvictions {
       keys.remove(key);
       evicting = key;
       follow(task, evict.apply(task.restarted(), key), () -> add(key));
+    } else if (!releases.isEmpty()) {
+      var release = releases.remove();
+      follow(task, release.attempt(task.restarted()), () -> addRelease(release));
     } else {
       isRepeating = false;
     }
   }
 
-  private void follow(Task task, Promise<Done> attempt, Runnable oweAgain) {
+  private void follow(Task task, Promise<?> attempt, Runnable oweAgain) {
     attempt.whenEnded(() -> {
       evicting = null;
       isClearing = false;

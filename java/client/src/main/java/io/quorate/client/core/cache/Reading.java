@@ -2,6 +2,7 @@ package io.quorate.client.core.cache;
 
 import com.google.protobuf.ByteString;
 import io.quorate.client.core.History;
+import java.util.Optional;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -18,6 +19,9 @@ public final class Reading<V> {
   private final @Nullable ByteString bytes;
   private final boolean isChanging;
   private volatile @Nullable V value;
+
+  /// The oldest open change of the key that never expires; null if there is none.
+  @Nullable LastingChange oldestChange;
 
   /// Whether this copy has had a hit since [LocalCopies] last checked. The field is not
   /// synchronized, because a lost update only costs a read.
@@ -36,6 +40,11 @@ public final class Reading<V> {
   /// Whether a change of the source was open, so that a loaded value must not be stored.
   public boolean isChanging() {
     return isChanging;
+  }
+
+  /// The oldest open change that keeps the key out of the cache, and that never expires.
+  public Optional<LastingChange> oldestChange() {
+    return Optional.ofNullable(oldestChange);
   }
 
   /// A miss of another key at the same moment.

@@ -48,7 +48,7 @@ public record LockQueue(String directory, boolean isShared) implements Acquirabl
     return key.startsWith(SHARED, key.lastIndexOf('/') + 1);
   }
 
-  String keyPrefix() {
+  public String keyPrefix() {
     return isShared ? directory + SHARED : directory;
   }
 
