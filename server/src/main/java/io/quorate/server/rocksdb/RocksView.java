@@ -60,6 +60,35 @@ class RocksView implements EngineView {
 
   @Override
   public List<@Nullable Bytes> getAll(Family family, List<Bytes> keys) {
+    if (family != Family.REV || !DenseLookups.suit(keys)) {
+      return lookUp(family, keys);
+    }
+    var values = new ArrayList<@Nullable Bytes>(denseValues(family, keys));
+    values.addAll(lookUp(family, keys.subList(values.size(), keys.size())));
+    return Collections.unmodifiableList(values);
+  }
+
+  /// See [DenseLookups#firstValues].
+  List<Bytes> denseValues(Family family, List<Bytes> keys) {
+    engine.enter();
+    try (var scanning = forScan(options(snapshot));
+        var iterator =
+            engine
+                .database()
+                .newIterator(
+                    engine.handle(family),
+                    scanning.setMaxSkippableInternalKeys(DenseLookups.MAX_DELETED))) {
+      return DenseLookups.firstValues(iterator, keys);
+    } finally {
+      engine.leave();
+    }
+  }
+
+  private static ReadOptions forScan(ReadOptions options) {
+    return options.setFillCache(false).setReadaheadSize(READAHEAD_BYTES);
+  }
+
+  private List<@Nullable Bytes> lookUp(Family family, List<Bytes> keys) {
     if (keys.isEmpty()) {
       return List.of();
     }
@@ -125,10 +154,7 @@ class RocksView implements EngineView {
 
     RocksCursor(Family family, @Nullable Bytes to, boolean isScan) {
       engine.enter();
-      bounded = options(snapshot);
-      if (isScan) {
-        bounded.setFillCache(false).setReadaheadSize(READAHEAD_BYTES);
-      }
+      bounded = isScan ? forScan(options(snapshot)) : options(snapshot);
       end = to == null ? null : new Slice(exact(to));
       if (end != null) {
         bounded.setIterateUpperBound(end);

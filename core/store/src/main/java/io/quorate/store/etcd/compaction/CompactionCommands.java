@@ -48,7 +48,7 @@ public final class CompactionCommands {
     this.hashJobs =
         new HashJobs(
             layers.engine(),
-            layers.readers().background(),
+            layers.readers(),
             layers.flusher(),
             storage.disk().held(),
             storage::revisions);

@@ -1,11 +1,10 @@
 package io.quorate.store.etcd.hash;
 
-import static java.util.Objects.requireNonNull;
-
 import io.quorate.api.errors.Failure;
 import io.quorate.replica.ports.Worker;
 import io.quorate.store.etcd.query.RangeQuery;
 import io.quorate.store.storage.engine.Engine;
+import io.quorate.store.storage.engine.Readers;
 import io.quorate.store.storage.engine.SharedEngine;
 import io.quorate.store.storage.memtable.MemtableFlusher;
 import io.quorate.store.storage.mvcc.Meta;
@@ -13,6 +12,7 @@ import io.quorate.store.storage.mvcc.Meta.Revisions;
 import io.quorate.store.storage.mvcc.StoreView;
 import io.quorate.store.storage.space.HeldStates;
 import java.util.ArrayDeque;
+import java.util.List;
 import java.util.NavigableMap;
 import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
@@ -20,8 +20,8 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// Computes hashes of the store on demand, on the background reader. It works in steps, so that
-/// other reads run in between.
+/// Computes hashes of the store on demand, on the background reader. A worker for scans helps with
+/// a hash of the whole store. Both work in steps, so that other reads run in between.
 ///
 /// A compaction changes the hash at its own revision, but a caller who has asked before must get
 /// the same answer afterwards (etcd-97). So when a compaction is applied, an earlier answer for its
@@ -32,18 +32,26 @@ public final class HashJobs {
   /// They are in memory only.
   private static final int MAX_KEPT = 10;
 
-  /// The computation of one hash, over the state at its creation. The reader thread uses the job
-  /// during a step, and the loop uses it between steps.
+  private record Step(HashWalk walk, boolean hasMore) {}
+
+  /// The computation of one hash, over the state at its creation. It is divided into walks over
+  /// ranges of revisions. A worker uses a walk during a step, and the loop uses it between steps.
   private final class Job {
     private final Engine.Snapshot state = engine.engine().snapshot();
     private final Piece piece;
     private final BooleanSupplier isAbandoned;
-    private final Consumer<@Nullable HashWalk> then;
-    private @Nullable HashWalk walk;
+    private final Consumer<List<HashWalk>> then;
+    private final ArrayDeque<Worker> idle = new ArrayDeque<>();
+    private int running;
+
+    /// The walks that have ended, by their first revision.
+    private final TreeMap<Long, HashWalk> finished = new TreeMap<>();
+
     private HeldStates.@Nullable Hold hold;
 
-    /// @param then takes the complete walk; null if the caller has gone, or the job was given up
-    Job(Piece piece, BooleanSupplier isAbandoned, Consumer<@Nullable HashWalk> then) {
+    /// @param then takes the complete walks in order; none if the caller has gone, or the job was
+    ///   given up
+    Job(Piece piece, BooleanSupplier isAbandoned, Consumer<List<HashWalk>> then) {
       this.piece = piece;
       this.isAbandoned = isAbandoned;
       this.then = then;
@@ -53,41 +61,58 @@ public final class HashJobs {
     /// Holds the job's snapshot while the job waits for earlier ones. If the store gives up that
     /// snapshot, the job fails.
     void await() {
-      hold = held.add(HeldStates.Use.READ, () -> end(null));
+      hold = held.add(HeldStates.Use.READ, () -> end(List.of()));
     }
 
-    void proceed() {
+    void begin() {
       if (hold != null) {
         hold.end();
       }
+      idle.add(readers.scans().getFirst());
+      beginWalk(piece, readers.background());
+    }
+
+    private void beginWalk(Piece part, Worker worker) {
+      running++;
+      step(part, null, worker);
+    }
+
+    /// @param begun null before the first step of the part
+    private void step(Piece part, @Nullable HashWalk begun, Worker worker) {
       engine.run(
-          reader,
-          _ -> !isAbandoned.getAsBoolean() && step(),
-          hasMore -> {
-            if (hasMore) {
-              proceed();
+          worker,
+          _ -> {
+            var walk = begun != null ? begun : new HashWalk(StoreView.of(state), part);
+            return new Step(walk, !isAbandoned.getAsBoolean() && walk.proceed());
+          },
+          done -> {
+            if (done.hasMore) {
+              var half = idle.isEmpty() ? null : done.walk.giveAwayHalf();
+              if (half != null) {
+                beginWalk(half, idle.remove());
+              }
+              step(part, done.walk, worker);
             } else {
-              end(isAbandoned.getAsBoolean() ? null : walk);
+              onWalkEnded(part, done.walk, worker);
             }
           });
     }
 
-    private boolean step() {
-      if (walk == null) {
-        walk = new HashWalk(StoreView.of(state), piece);
+    private void onWalkEnded(Piece part, HashWalk walk, Worker worker) {
+      walk.close();
+      finished.put(part.mod(), walk);
+      idle.add(worker);
+      if (--running == 0) {
+        end(isAbandoned.getAsBoolean() ? List.of() : List.copyOf(finished.values()));
       }
-      return walk.proceed();
     }
 
-    private void end(@Nullable HashWalk complete) {
-      if (walk != null) {
-        walk.close();
-      }
+    private void end(List<HashWalk> complete) {
       state.close();
       boolean wasFirst = equals(jobs.peekFirst());
       jobs.remove(this);
       if (wasFirst && !jobs.isEmpty()) {
-        jobs.getFirst().proceed();
+        jobs.getFirst().begin();
       }
       then.accept(complete);
       engine.release();
@@ -95,7 +120,7 @@ public final class HashJobs {
   }
 
   private final SharedEngine engine;
-  private final Worker reader;
+  private final Readers readers;
   private final MemtableFlusher flusher;
   private final HeldStates held;
   private final Supplier<Revisions> revisions;
@@ -111,12 +136,12 @@ public final class HashJobs {
 
   public HashJobs(
       SharedEngine engine,
-      Worker reader,
+      Readers readers,
       MemtableFlusher flusher,
       HeldStates held,
       Supplier<Revisions> revisions) {
     this.engine = engine;
-    this.reader = reader;
+    this.readers = readers;
     this.flusher = flusher;
     this.held = held;
     this.revisions = revisions;
@@ -142,16 +167,16 @@ public final class HashJobs {
       then.accept(new HashOutcome.Failed(failure));
       return;
     }
-    jobs.addLast(new Job(Piece.whole(last), isAbandoned, walk -> onComputed(walk, then)));
+    jobs.addLast(new Job(Piece.whole(last), isAbandoned, walks -> onComputed(walks, then)));
     if (jobs.size() == 1) {
-      jobs.getFirst().proceed();
+      jobs.getFirst().begin();
     } else {
       jobs.getLast().await();
     }
   }
 
-  private void onComputed(@Nullable HashWalk walk, Consumer<HashOutcome> then) {
-    var hash = walk == null ? null : walk.hash();
+  private void onComputed(List<HashWalk> walks, Consumer<HashOutcome> then) {
+    var hash = walks.isEmpty() ? null : walks.getFirst().hash(walks.subList(1, walks.size()));
     if (hash == null || hash.compacted() > hash.revision()) {
       then.accept(new HashOutcome.Failed(Failure.COMPACTED));
     } else {
@@ -164,8 +189,7 @@ public final class HashJobs {
   /// wait for hashes of the whole store.
   public void hash(Piece piece, Consumer<Piece.Hash> then) {
     flusher.whenFlushed(() ->
-        new Job(piece, () -> false, walk -> then.accept(requireNonNull(walk).hashOfPiece()))
-            .proceed());
+        new Job(piece, () -> false, walks -> then.accept(walks.getFirst().hashOfPiece())).begin());
   }
 
   /// Keeps the recent answer for a revision, if there is one, because that revision is being

@@ -7,45 +7,46 @@ import io.quorate.store.storage.mvcc.Meta.Revisions;
 import io.quorate.store.storage.mvcc.RetainedChanges;
 import io.quorate.store.storage.mvcc.StoreView;
 import io.quorate.store.storage.mvcc.Version;
+import java.util.List;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
-/// Computes the hash of a [Piece] over a fixed state, in steps.
+/// Computes the checksum of the changes of a [Piece] over a fixed state, in steps.
 final class HashWalk implements AutoCloseable {
   private static final Bytes NAME = Bytes.utf8("key");
 
   /// A step ends after this many changes or bytes, whether they are retained or not.
   private static final int STEP = 5_000;
 
-  private static final long STEP_BYTES = 1 << 20;
+  private static final long STEP_BYTES = 2 << 20;
 
   private final Revisions revisions;
   private final Piece piece;
   private final RetainedChanges content;
   private final CRC32C checksum = new CRC32C();
   private final WireWriter out = new WireWriter();
+
+  /// The last revision of this walk. Other walks cover the rest of the piece.
+  private long end;
+
+  /// The revision of the last change that was read.
+  private long reached;
+
+  private long hashedBytes;
   private long countedBytes;
   private @Nullable Piece next;
 
   HashWalk(StoreView state, Piece piece) {
     this.revisions = state.revisions();
     this.piece = piece;
+    this.end = piece.last();
     this.content =
         new RetainedChanges(
             state.keys(),
-            state.keys().changes(piece.mod(), piece.sub()),
+            state.keys().scanChanges(piece.mod(), piece.sub()),
             revisions,
             Meta.purgeProgress(state.engine()),
             piece.last());
-    out.raw(NAME);
-    out.u64(revisions.compacted());
-    out.u64(piece.last());
-    addWritten();
-  }
-
-  private void addWritten() {
-    checksum.update(out.array(), 0, out.length());
-    out.clear();
   }
 
   /// Takes the next step.
@@ -54,34 +55,70 @@ final class HashWalk implements AutoCloseable {
   boolean proceed() {
     long bytes = 0;
     for (int i = 0; i < STEP && bytes < STEP_BYTES; i++) {
-      if (!content.nextStored()) {
+      if (!content.nextStored() || content.mod() > end) {
         next = piece.afterLast();
         return false;
       }
+      reached = content.mod();
       int length = content.length();
       bytes += length;
-      if (!piece.beginsAfter(content.mod(), content.sub()) && content.isRetained()) {
+      if (!piece.beginsAfter(reached, content.sub()) && content.isRetained()) {
         content.write(out);
-        addWritten();
+        checksum.update(out.array(), 0, out.length());
+        hashedBytes += out.length();
+        out.clear();
         countedBytes += length + Version.OVERHEAD;
       }
       if (countedBytes >= piece.bytes()) {
-        next = piece.after(content.mod(), content.sub());
+        next = piece.after(reached, content.sub());
         return false;
       }
     }
     return true;
   }
 
+  /// Leaves the later half of the remaining revisions to another walk. Call it between two steps.
+  ///
+  /// @return that half; null if no later revision remains, or if the piece ends at a size
+  @Nullable Piece giveAwayHalf() {
+    if (piece.bytes() != Long.MAX_VALUE || reached >= end) {
+      return null;
+    }
+    long middle = reached + (end - reached) / 2;
+    var half = new Piece(middle + 1, 0, end, 0, Long.MAX_VALUE);
+    end = middle;
+    return half;
+  }
+
   /// The result after the last step, if the piece is the whole store.
-  StoreHash hash() {
-    return new StoreHash(
-        (int) checksum.getValue(), revisions.compacted(), piece.last(), revisions.newest());
+  ///
+  /// @param later the finished walks over the revisions that this one has given away, in order
+  StoreHash hash(List<HashWalk> later) {
+    return new StoreHash(joined(later), revisions.compacted(), piece.last(), revisions.newest());
   }
 
   /// The result after the last step.
   Piece.Hash hashOfPiece() {
-    return new Piece.Hash(revisions.compacted(), (int) checksum.getValue(), next);
+    return new Piece.Hash(revisions.compacted(), joined(List.of()), next);
+  }
+
+  private int joined(List<HashWalk> later) {
+    var head = new WireWriter();
+    head.raw(NAME);
+    head.u64(revisions.compacted());
+    head.u64(piece.last());
+    var ofHead = new CRC32C();
+    ofHead.update(head.array(), 0, head.length());
+
+    int hash = appendedTo((int) ofHead.getValue());
+    for (var walk : later) {
+      hash = walk.appendedTo(hash);
+    }
+    return hash;
+  }
+
+  private int appendedTo(int earlier) {
+    return JoinedChecksum.of(earlier, (int) checksum.getValue(), hashedBytes);
   }
 
   @Override

@@ -3,6 +3,7 @@ package io.quorate.store.etcd.hash;
 import io.quorate.base.Bytes;
 import io.quorate.store.etcd.query.Responses;
 import io.quorate.store.storage.mvcc.StoreView;
+import java.util.List;
 
 /// A hash over the store's content up to a revision. It is the same on all replicas and engines and
 /// after a restart, no matter how many compacted versions have been purged.
@@ -17,7 +18,7 @@ public record StoreHash(int hash, long compacted, long revision, long newest)
   public static StoreHash of(StoreView state) {
     try (var walk = new HashWalk(state, Piece.whole(state.revisions().newest()))) {
       while (walk.proceed()) {}
-      return walk.hash();
+      return walk.hash(List.of());
     }
   }
 

@@ -13,15 +13,18 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
 
-/// The `mvccpb.KeyValue` records of a response. They are read in batches. A batch of small records
-/// is encoded at once, and large records are read straight into the response.
+/// The `mvccpb.KeyValue` records of a response. They are collected in batches. Most values are read
+/// last, all together and straight into the response, because the engine is faster if it gets them
+/// in its own order. Until then only their keys are held.
 public final class ResponseRecords {
   private static final int PART = 256;
   private static final long PART_BYTES = 1 << 20;
 
-  /// A batch whose records have at least this average size is read last. Until then only its keys
-  /// are held, which take less memory.
-  private static final long LARGE = 512;
+  /// About the memory that a key takes while its value waits to be read.
+  private static final long DEFERRED_BYTES = 200;
+
+  /// Beyond this many waiting keys, a batch waits only if that takes less memory than its records.
+  private static final int MAX_DEFERRED_SMALL = 50_000;
 
   private final Keys keys;
   private final int field;
@@ -38,8 +41,9 @@ public final class ResponseRecords {
   private long size;
   private long partSize;
 
-  // The records of earlier batches that are not read yet.
-  private int deferredCount;
+  // The records of earlier batches that are not read yet, and their places in the response.
+  private final List<Found> deferred = new ArrayList<>();
+  private final List<Bytes> places = new ArrayList<>();
   private long deferredSize;
 
   private ResponseRecords(
@@ -100,27 +104,30 @@ public final class ResponseRecords {
   /// Returns a function that writes all records. Call this method before the response's buffer is
   /// allocated, because a short read may be aborted here.
   Consumer<ProtoWriter> readAll() {
-    if (deferredCount > 0 || (isLarge() && !part.isEmpty())) {
-      keys.expectValues((long) deferredCount + part.size(), deferredSize);
+    if (done.isEmpty() && !isLarge()) {
+      return readPart();
     }
-    var last = isLarge() ? deferPart() : readPart();
+    long bytesBeforeLastPart = deferredSize; // one batch of any size is allowed
+    endPart();
+    if (!deferred.isEmpty()) {
+      keys.expectValues(deferred.size(), bytesBeforeLastPart);
+    }
     return out -> {
       done.forEach(batch -> batch.accept(out));
-      last.accept(out);
+      var keyValues = keys.keyValues(deferred, places::get).iterator();
+      places.forEach(place -> complete(place, keyValues.next()));
     };
   }
 
   private boolean isLarge() {
-    return withValues && partSize >= LARGE * part.size();
+    return withValues && partSize >= DEFERRED_BYTES * part.size();
   }
 
   private void endPart() {
-    if (isLarge()) {
-      done.add(deferPart());
-      deferredCount += part.size();
-      deferredSize += partSize;
-    } else if (withValues && part.stream().allMatch(found -> found.keyValue() != null)) {
+    if (withValues && part.stream().allMatch(found -> found.keyValue() != null)) {
       done.add(readPart()); // a cache holds these bytes anyway
+    } else if (isLarge() || (withValues && deferred.size() < MAX_DEFERRED_SMALL)) {
+      done.add(deferPart());
     } else {
       var encoder = new ProtoWriter((int) partSize);
       readPart().accept(encoder);
@@ -132,17 +139,18 @@ public final class ResponseRecords {
   }
 
   private Consumer<ProtoWriter> deferPart() {
-    var batch = List.copyOf(part);
-    return out -> {
-      var places = new ArrayList<Bytes>(batch.size());
-      batch.forEach(found -> places.add(out.reserve(field, found.version().size())));
-      var keyValues = keys.keyValues(batch, places::get).iterator();
-      places.forEach(place -> complete(place, keyValues.next()));
-    };
+    int first = deferred.size();
+    deferred.addAll(part);
+    int end = deferred.size();
+    deferredSize += partSize;
+    return out ->
+        deferred
+            .subList(first, end)
+            .forEach(found -> places.add(out.reserve(field, found.version().size())));
   }
 
-  /// Copies a record to its place in the response. A record from a value file was read directly
-  /// into its place, and needs no copy.
+  /// Copies a record to its place in the response. A record from the engine is in its place
+  /// already.
   @SuppressWarnings("ReferenceEquality") // asks for the same memory, not for equal bytes
   private static void complete(Bytes place, Bytes keyValue) {
     if (keyValue.array() != place.array()) {

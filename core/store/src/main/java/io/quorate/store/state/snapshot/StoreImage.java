@@ -75,7 +75,11 @@ public final class StoreImage extends EngineImage {
 
   private RetainedChanges content(StoreView state) {
     return new RetainedChanges(
-        state.keys(), head.revisions(), Meta.purgeProgress(snapshot), 0, Keys.NEWEST);
+        state.keys(),
+        state.keys().scanChanges(0, 0),
+        head.revisions(),
+        Meta.purgeProgress(snapshot),
+        Keys.NEWEST);
   }
 
   public ImageFormat.Head head() {

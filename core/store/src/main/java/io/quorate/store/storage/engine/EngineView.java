@@ -25,7 +25,8 @@ public interface EngineView {
   /// @param to exclusive upper bound; null for none
   Cursor cursor(Engine.Family family, Bytes from, @Nullable Bytes to);
 
-  /// A [#cursor] for one pass over many entries. It may read ahead, and need not fill a cache.
+  /// A [#cursor] for one pass over many entries. It may read ahead, and need not fill a cache. The
+  /// caller should not keep its values, because they may be slices of large arrays.
   default Cursor scan(Engine.Family family, Bytes from, @Nullable Bytes to) {
     return cursor(family, from, to);
   }

@@ -13,6 +13,7 @@ import io.quorate.store.storage.spans.SpannedKeys;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
+import java.util.function.IntFunction;
 import org.jspecify.annotations.Nullable;
 
 /// The newest state of the store: reads the memtables first, then the cache, then the engine. The
@@ -124,7 +125,7 @@ public final class LayeredKeys implements Keys {
   }
 
   @Override
-  public List<Bytes> keyValues(List<Found> found) {
+  public List<Bytes> keyValues(List<Found> found, IntFunction<Bytes> places) {
     var completed = new ArrayList<Found>(found.size());
     for (var each : found) {
       completed.add(
@@ -132,7 +133,7 @@ public final class LayeredKeys implements Keys {
               ? each
               : new Found(each.key(), each.version(), inMemory(each.key(), each.version())));
     }
-    return engine.keyValues(completed);
+    return engine.keyValues(completed, places);
   }
 
   @Override

@@ -6,15 +6,18 @@ import io.quorate.store.storage.engine.EngineException;
 import io.quorate.store.storage.engine.EngineView;
 import io.quorate.store.storage.engine.LimitedView;
 import java.util.ArrayList;
-import java.util.Collections;
+import java.util.Arrays;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.IntFunction;
 import org.jspecify.annotations.Nullable;
 
 /// Reads keys from an engine: from its latest state or from a snapshot.
 public class EngineKeys implements Keys {
-  /// How many values are read together.
-  private static final int VALUE_BATCH = 256;
+  /// The most values, and about the most bytes, that are read together.
+  private static final int VALUE_BATCH = 2_048;
+
+  private static final int VALUE_BATCH_BYTES = 1 << 20;
 
   /// How many entries of a key a walk steps over before it seeks the next key. A seek costs about
   /// ten times as much as a step, but a key may have a million entries.
@@ -196,36 +199,44 @@ public class EngineKeys implements Keys {
     return keyValue;
   }
 
-  @Override
-  public List<Bytes> keyValues(List<Found> found) {
-    var keyValues = new ArrayList<Bytes>(found.size());
-    for (int from = 0; from < found.size(); from += VALUE_BATCH) {
-      var part = found.subList(from, Math.min(from + VALUE_BATCH, found.size()));
-      keyValues.addAll(keyValues(part, _ -> Bytes.EMPTY));
-    }
-    return keyValues;
-  }
-
+  /// Reads the values in the order in which they are stored, so that neighbours share their reads.
   @Override
   public List<Bytes> keyValues(List<Found> found, IntFunction<Bytes> places) {
-    var revisions = new ArrayList<Bytes>();
-    var indexes = new int[found.size()];
-    for (int i = 0; i < found.size(); i++) {
-      if (found.get(i).keyValue() == null) {
-        indexes[revisions.size()] = i;
-        revisions.add(revisionOf(found.get(i)));
+    var keyValues = new Bytes[found.size()];
+    for (int i = 0; i < keyValues.length; i++) {
+      keyValues[i] = Objects.requireNonNullElse(found.get(i).keyValue(), Bytes.EMPTY);
+    }
+    var order = StoredOrder.ofUnread(found);
+
+    for (int start = 0; start < order.length; ) {
+      var revisions = new ArrayList<Bytes>();
+      int first = start;
+      for (long bytes = 0;
+          start < order.length && start - first < VALUE_BATCH && bytes < VALUE_BATCH_BYTES;
+          start++) {
+        revisions.add(revisionOf(found.get(order[start])));
+        bytes += found.get(order[start]).version().size();
+      }
+      var stored = view.getAll(Family.REV, revisions, i -> places.apply(order[first + i]));
+      for (int i = first; i < start; i++) {
+        var each = found.get(order[i]);
+        var keyValue = required(stored.get(i - first), each.key(), each.version());
+        keyValues[order[i]] = movedTo(places.apply(order[i]), keyValue);
       }
     }
-    var stored =
-        revisions.isEmpty()
-            ? Collections.<@Nullable Bytes>emptyIterator()
-            : view.getAll(Family.REV, revisions, i -> places.apply(indexes[i])).iterator();
-    var keyValues = new ArrayList<Bytes>(found.size());
-    for (var each : found) {
-      var known = each.keyValue();
-      keyValues.add(known != null ? known : required(stored.next(), each.key(), each.version()));
+    return Arrays.asList(keyValues);
+  }
+
+  /// Copies a value to its place if it fits, so that a long read holds each value only once.
+  @SuppressWarnings("ReferenceEquality") // asks for the same memory, not for equal bytes
+  private static Bytes movedTo(Bytes place, Bytes value) {
+    if (place.length() != value.length()) {
+      return value;
+    } else if (place.array() != value.array()) {
+      System.arraycopy(
+          value.array(), value.offset(), place.array(), place.offset(), place.length());
     }
-    return keyValues;
+    return place;
   }
 
   @Override
@@ -246,16 +257,22 @@ public class EngineKeys implements Keys {
 
   @Override
   public Changes changes(long from) {
-    return changes(from, 0);
+    return changes(from, 0, false);
   }
 
-  /// Iterates over the changes from a position within a revision. If that revision has a pending
-  /// delete, the revision's earlier changes are included, because a position counts the keys of
-  /// that delete.
-  public Changes changes(long from, int sub) {
+  /// Iterates over many changes once, with a [scan][EngineView#scan] from a position within a
+  /// revision. If that revision has a pending delete, the revision's earlier changes are included,
+  /// because a position counts the keys of that delete.
+  public Changes scanChanges(long from, int sub) {
+    return changes(from, sub, true);
+  }
+
+  private Changes changes(long from, int sub, boolean isScan) {
     boolean isPending = pending.all().stream().anyMatch(delete -> delete.revision() == from);
     var first = Layout.revision(from, isPending ? 0 : sub);
-    var stored = new StoredChanges(view.cursor(Family.REV, first, null));
+    var stored =
+        new StoredChanges(
+            isScan ? view.scan(Family.REV, first, null) : view.cursor(Family.REV, first, null));
     var deletes = pending.all().stream().filter(delete -> delete.revision() >= from).toList();
     return deletes.isEmpty() ? stored : new CompletedChanges(stored, deletes, this);
   }

@@ -58,13 +58,13 @@ public interface Keys {
   Bytes keyValue(Bytes key, Version version);
 
   /// The same for many versions, in their order.
-  List<Bytes> keyValues(List<Found> found);
-
-  /// Reads the key-values of one batch. They may be read straight into buffers that the caller
-  /// provides: see [EngineView#getAll(Engine.Family, List, IntFunction)].
-  default List<Bytes> keyValues(List<Found> found, IntFunction<Bytes> places) {
-    return keyValues(found);
+  default List<Bytes> keyValues(List<Found> found) {
+    return keyValues(found, _ -> Bytes.EMPTY);
   }
+
+  /// Reads the key-values of many versions. They may be read straight into buffers that the caller
+  /// provides: see [EngineView#getAll(Engine.Family, List, IntFunction)].
+  List<Bytes> keyValues(List<Found> found, IntFunction<Bytes> places);
 
   /// Aborts a short read at once if reading these values would exceed its limit.
   default void expectValues(long count, long bytes) {}

@@ -75,7 +75,12 @@ record Pointer(long file, long position, int length) {
 
   /// @throws EngineException if the record is damaged, or belongs to another key
   Bytes read(Bytes key, Folder folder) {
-    var value = Records.intactValue(folder.read(ValueFiles.nameOf(file), position, length), key);
+    return valueIn(folder.read(ValueFiles.nameOf(file), position, length), key, folder);
+  }
+
+  /// Like [#read], for a record that the caller has read.
+  Bytes valueIn(Bytes record, Bytes key, Folder folder) {
+    var value = Records.intactValue(record, key);
     if (value == null) {
       throw damage(folder);
     }

@@ -117,7 +117,12 @@ class ValueView implements EngineView {
 
   @Override
   public Cursor cursor(Family family, Bytes from, @Nullable Bytes to) {
-    return family == Family.REV ? new ValueCursor(from, to) : view.cursor(family, from, to);
+    return family == Family.REV ? new ValueCursor(from, to, false) : view.cursor(family, from, to);
+  }
+
+  @Override
+  public Cursor scan(Family family, Bytes from, @Nullable Bytes to) {
+    return family == Family.REV ? new ValueCursor(from, to, true) : view.scan(family, from, to);
   }
 
   final Folder files() {
@@ -132,6 +137,7 @@ class ValueView implements EngineView {
   private final class ValueCursor implements Cursor {
     private final Pins.Pin pinned = sources.pins.pin();
     private final Cursor cursor;
+    private final @Nullable ReadAhead ahead;
     private boolean isClosed;
 
     /// The value at the position, once it was read.
@@ -140,8 +146,9 @@ class ValueView implements EngineView {
     /// The inner engine's entry at the position, once it was read.
     private @Nullable Bytes stored;
 
-    ValueCursor(Bytes from, @Nullable Bytes to) {
-      cursor = view.cursor(Family.REV, from, to);
+    ValueCursor(Bytes from, @Nullable Bytes to, boolean isScan) {
+      cursor = isScan ? view.scan(Family.REV, from, to) : view.cursor(Family.REV, from, to);
+      ahead = isScan ? new ReadAhead(sources.folder) : null;
       pinned.limitTo(lastFile());
     }
 
@@ -159,9 +166,15 @@ class ValueView implements EngineView {
     public Bytes value() {
       if (value == null) {
         var pointer = Pointer.in(stored());
-        value = pointer == null ? stored() : pointer.read(cursor.key(), sources.folder);
+        value = pointer == null ? stored() : read(pointer);
       }
       return value;
+    }
+
+    private Bytes read(Pointer pointer) {
+      return ahead == null
+          ? pointer.read(cursor.key(), sources.folder)
+          : pointer.valueIn(ahead.record(pointer), cursor.key(), sources.folder);
     }
 
     @Override

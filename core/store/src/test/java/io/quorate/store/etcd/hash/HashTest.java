@@ -5,13 +5,22 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.api.HashKVResponse;
 import io.quorate.api.errors.Failure;
+import io.quorate.base.Bytes;
 import io.quorate.base.FeatureLevel;
+import io.quorate.base.WireWriter;
 import io.quorate.store.StoreHarness;
 import io.quorate.store.etcd.request.Outcome;
+import io.quorate.store.storage.mvcc.Keys;
+import io.quorate.store.storage.mvcc.Meta;
+import io.quorate.store.storage.mvcc.RetainedChanges;
+import io.quorate.store.storage.mvcc.StoreView;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.zip.CRC32C;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class HashTest {
   private final StoreHarness store = new StoreHarness();
@@ -153,6 +162,38 @@ class HashTest {
       store.storage.handOver();
     }
     assertThat(hashes).hasSizeGreaterThan(2).containsOnly(hash(0));
+  }
+
+  /// Nodes of 0.8.0 compute this checksum in one pass.
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void hashInSeveralWalksIsTheChecksumOfAllChanges(boolean endsWithALargeDelete) {
+    for (int pass = 0; pass < 3; pass++) {
+      store.fill("key", 9_000);
+    }
+    store.compact(store.store.revision() / 2);
+    store.flush();
+    if (endsWithALargeDelete) {
+      store.delete("key", "kez");
+    }
+    var hash = hash(0);
+    store.flush();
+
+    var all = new WireWriter();
+    all.raw(Bytes.utf8("key"));
+    all.u64(hash.compacted());
+    all.u64(hash.revision());
+    var state = StoreView.of(store.engines.open("1"));
+    var purged = Meta.purgeProgress(state.engine());
+    try (var changes =
+        new RetainedChanges(state.keys(), state.revisions(), purged, 0, Keys.NEWEST)) {
+      while (changes.next()) {
+        changes.write(all);
+      }
+    }
+    var checksum = new CRC32C();
+    checksum.update(all.array(), 0, all.length());
+    assertThat(hash.hash()).isEqualTo((int) checksum.getValue());
   }
 
   @Test

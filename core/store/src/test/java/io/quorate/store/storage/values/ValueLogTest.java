@@ -41,6 +41,7 @@ class ValueLogTest {
 
   private final Random random = new Random(1);
   private int writesUntilCrash = Integer.MAX_VALUE;
+  private int reads;
 
   private final HeapEngines.Medium medium =
       new HeapEngines.Medium() {
@@ -49,6 +50,11 @@ class ValueLogTest {
           if (writesUntilCrash-- <= 0) {
             throw new Crash();
           }
+        }
+
+        @Override
+        public void onRead() {
+          reads++;
         }
 
         @Override
@@ -104,6 +110,49 @@ class ValueLogTest {
     while (log.needsTidying()) {
       log.tidy();
     }
+  }
+
+  private int readsOfAllValues(EngineView.Cursor cursor) {
+    int before = reads;
+    try (cursor) {
+      for (; cursor.isValid(); cursor.next()) {
+        assertThat(cursor.value()).isEqualTo(value(Layout.mod(cursor.key())));
+      }
+    }
+    return reads - before;
+  }
+
+  @Test
+  void scanJoinsTheRecordsThatItsReadsCut() {
+    raise(FeatureLevel.VALUE_FILES);
+    var values = new ArrayList<Bytes>();
+    var batch = new Batch();
+    for (int i = 0; i < 200; i++) {
+      values.add(Bytes.utf8(("v" + i).repeat(100 + random.nextInt(i % 9 == 0 ? 60_000 : 3_000))));
+      batch.put(Family.REV, key(i), values.getLast());
+    }
+    log.write(batch);
+    remove(200, each -> each % 7 == 0);
+
+    try (var scan = log.scan(Family.REV, Bytes.EMPTY, null)) {
+      for (int i = 1; i < 200; i += i % 7 == 6 ? 2 : 1, scan.next()) {
+        assertThat(scan.value()).isEqualTo(values.get(i));
+      }
+      assertThat(scan.isValid()).isFalse();
+    }
+  }
+
+  @Test
+  void scanReadsEachFileInFewSteps() {
+    raise(FeatureLevel.VALUE_FILES);
+    for (int first = 0; first < 100; first += 20) {
+      put(first, first + 20);
+    }
+    remove(100, each -> each % 10 == 3);
+
+    int single = readsOfAllValues(log.cursor(Family.REV, Bytes.EMPTY, null));
+    int ahead = readsOfAllValues(log.scan(Family.REV, Bytes.EMPTY, null));
+    assertThat(single - ahead).as("90 reads of files, less two for each file").isEqualTo(80);
   }
 
   private List<Optional<String>> defragment() {
