@@ -147,8 +147,8 @@ final class ArrivingMessages extends Http2FrameListenerDecorator {
     /// gRPC copies no piece of a message, so each piece keeps the buffer into which it was read.
     @Override
     public void inboundWireSize(long more) {
-      arrived += Math.max(more, ClientPort.READ_BYTES);
-      hold(Math.max(arrived, BUFFER_FACTOR * (announced + ClientPort.READ_BYTES)));
+      arrived += Math.max(more, InputTurns.MAX_BYTES);
+      hold(Math.max(arrived, BUFFER_FACTOR * (announced + InputTurns.MAX_BYTES)));
     }
 
     @Override

@@ -15,8 +15,6 @@ import io.netty.channel.ChannelFactory;
 import io.netty.channel.ChannelHandler;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoopGroup;
-import io.netty.channel.FixedRecvByteBufAllocator;
-import io.netty.channel.RecvByteBufAllocator;
 import io.netty.channel.ServerChannel;
 import io.quorate.server.config.ServerConfig;
 import io.quorate.services.etcd.EtcdServices;
@@ -37,10 +35,6 @@ public final class ClientPort {
   /// four times as fast at a round trip of 100 ms. But it adds pings to the traffic, and lets each
   /// connection have more data under way.
   private static final int WINDOW_BYTES = 1 << 20;
-
-  /// Maximum number of bytes read from a connection before the next turn. It bounds the delay of a
-  /// turn, and so the delay for other nodes.
-  static final int READ_BYTES = 32 << 10;
 
   /// A connection that cancels more calls within [#RESET_SECONDS] is closed, because each costs the
   /// node more than the client. The limit is high, because etcd's client cancels a stream for each
@@ -89,7 +83,7 @@ public final class ClientPort {
             // Clients use the same buffer pool as the links to other nodes, so that one metric
             // shows all buffers.
             .withChildOption(ChannelOption.ALLOCATOR, KeptBuffers.ALLOCATOR)
-            .withChildOption(ChannelOption.RECVBUF_ALLOCATOR, oneRead())
+            .withChildOption(ChannelOption.RECVBUF_ALLOCATOR, new InputTurns())
             .protocolNegotiator(firstBytes)
             .handshakeTimeout(Long.MAX_VALUE, TimeUnit.MILLISECONDS) // FirstBytes has its own
             .maxRstFramesPerWindow(MOST_RESETS, RESET_SECONDS)
@@ -121,13 +115,6 @@ public final class ClientPort {
   /// gRPC treats the maximum duration as "never".
   private static long interval(ServerConfig.Keepalive keepalive) {
     return keepalive.interval().isZero() ? Long.MAX_VALUE : keepalive.interval().toNanos();
-  }
-
-  /// Reads [#READ_BYTES] from a connection in each turn.
-  public static RecvByteBufAllocator oneRead() {
-    // Fixed size: an adaptive buffer that is too small would spread waiting input over several
-    // turns.
-    return new FixedRecvByteBufAllocator(READ_BYTES).maxMessagesPerRead(1);
   }
 
   /// Closes the new connections of etcd's clients while a condition holds. Called before [#start].

@@ -14,33 +14,54 @@ import io.netty.channel.SingleThreadEventLoop;
 final class OutputTurns extends ChannelOutboundHandlerAdapter {
   static final int TURN_BYTES = 128 << 10;
 
+  /// A connection that has waited longer than this for its turn may send proportionally more in it.
+  /// Otherwise the long iterations of an overloaded loop would starve even a modest client.
+  private static final long TURN_NANOS = 8_000_000;
+
+  private static final int MAX_TURN_BYTES = 2 << 20;
+
   /// One of the flags that Netty keeps for making a channel unwritable.
   private static final int FLAG = 1;
 
-  private long bytes;
+  private long bytesLeft = TURN_BYTES;
+  private long unreportedBytes;
   private boolean isPaused;
 
   @Override
   public void write(ChannelHandlerContext context, Object message, ChannelPromise promise) {
-    bytes += message instanceof ByteBuf buffer ? buffer.readableBytes() : 0;
+    int bytes = message instanceof ByteBuf buffer ? buffer.readableBytes() : 0;
     context.write(message, promise);
-    if (bytes >= TURN_BYTES
-        && !isPaused
-        && context.executor() instanceof SingleThreadEventLoop loop) {
-      var connection = ClientConnection.of(context.channel());
-      if (connection != null) {
-        connection.onSent(bytes);
-      }
+    report(context, bytes);
+    bytesLeft -= bytes;
+
+    if (bytesLeft <= 0 && !isPaused && context.executor() instanceof SingleThreadEventLoop loop) {
+      long pausedAt = System.nanoTime();
       setPaused(context, true);
       // The pause ends after this iteration of the loop, because a task that another task submits
       // would run before the sockets are read again.
-      loop.executeAfterEventLoopIteration(() -> loop.execute(() -> setPaused(context, false)));
+      loop.executeAfterEventLoopIteration(() -> loop.execute(() -> resume(context, pausedAt)));
     }
+  }
+
+  private void report(ChannelHandlerContext context, int bytes) {
+    unreportedBytes += bytes;
+    if (unreportedBytes >= TURN_BYTES) {
+      var connection = ClientConnection.of(context.channel());
+      if (connection != null) {
+        connection.onSent(unreportedBytes);
+      }
+      unreportedBytes = 0;
+    }
+  }
+
+  private void resume(ChannelHandlerContext context, long pausedAt) {
+    long turns = (System.nanoTime() - pausedAt) / TURN_NANOS;
+    bytesLeft = Math.clamp(turns * TURN_BYTES, TURN_BYTES, MAX_TURN_BYTES);
+    setPaused(context, false);
   }
 
   private void setPaused(ChannelHandlerContext context, boolean now) {
     isPaused = now;
-    bytes = 0;
     var output = context.channel().unsafe().outboundBuffer();
     if (output != null) { // null after the channel is closed
       output.setUserDefinedWritability(FLAG, !now);

@@ -3,6 +3,7 @@ package io.quorate.server.rpc;
 import static io.quorate.test.Patience.PATIENCE_SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.common.util.concurrent.Uninterruptibles;
 import com.google.protobuf.ByteString;
 import io.grpc.CallOptions;
 import io.grpc.ClientCall;
@@ -24,6 +25,7 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -31,22 +33,48 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
 class OutputTurnsTest {
+  private final TestLoops loops = TestLoops.withClientLoops(0);
+  private final SingleThreadEventLoop node = (SingleThreadEventLoop) loops.node().next();
+
+  private static Bytes listOf(int bytes) {
+    var value = KeyValue.newBuilder().setValue(ByteString.copyFrom(new byte[bytes]));
+    return Bytes.of(RangeResponse.newBuilder().addKvs(value).build().toByteArray());
+  }
+
   /// The client's window and the socket have room for the whole list. The short answer is ready two
   /// iterations of the loop later.
   @Test
   void shortAnswerOvertakesAListOnItsConnection() throws Exception {
-    var loops = TestLoops.withClientLoops(0);
-    var node = (SingleThreadEventLoop) loops.node().next();
-    var value = KeyValue.newBuilder().setValue(ByteString.copyFrom(new byte[500 << 10]));
-    var list = Bytes.of(RangeResponse.newBuilder().addKvs(value).build().toByteArray());
+    assertThat(keysOfAnswers(listOf(500 << 10), 1, 0)).containsExactly(0, 1);
+  }
+
+  /// In turns of the usual size, the list would take seven iterations.
+  @Test
+  void connectionSendsMoreInTheLongIterationsOfAnOverloadedLoop() throws Exception {
+    assertThat(keysOfAnswers(listOf(7 * OutputTurns.TURN_BYTES), 5, 100)).containsExactly(1, 0);
+  }
+
+  private void afterIterations(int iterations, int busyMillis, Runnable then) {
+    if (iterations == 0) {
+      then.run();
+      return;
+    }
+    Uninterruptibles.sleepUninterruptibly(Duration.ofMillis(busyMillis));
+    node.executeAfterEventLoopIteration(
+        () -> node.execute(() -> afterIterations(iterations - 1, busyMillis, then)));
+  }
+
+  /// Answers one call with a list, and another one some iterations of the loop later.
+  ///
+  /// @return the number of keys in each answer, in the order of their arrival
+  private List<Integer> keysOfAnswers(Bytes list, int iterations, int busyMillis) throws Exception {
     var waiting = new ArrayList<Rpc.Reply>();
     Rpc range =
         (metadata, request, reply) -> {
           waiting.add(reply);
           if (waiting.size() == 2) {
             waiting.getFirst().complete(list);
-            node.executeAfterEventLoopIteration(
-                () -> node.execute(() -> reply.complete(Bytes.EMPTY)));
+            afterIterations(iterations, busyMillis, () -> reply.complete(Bytes.EMPTY));
           }
         };
     var at = new InetSocketAddress(InetAddress.getLoopbackAddress(), FreePorts.next());
@@ -89,8 +117,9 @@ class OutputTurnsTest {
         call.halfClose();
       }
 
-      assertThat(keys.poll(PATIENCE_SECONDS, TimeUnit.SECONDS)).isZero();
-      assertThat(keys.poll(PATIENCE_SECONDS, TimeUnit.SECONDS)).isOne();
+      return Arrays.asList(
+          keys.poll(PATIENCE_SECONDS, TimeUnit.SECONDS),
+          keys.poll(PATIENCE_SECONDS, TimeUnit.SECONDS));
     } finally {
       channel.shutdownNow();
       port.stop();

@@ -1,0 +1,78 @@
+package io.quorate.server.rpc;
+
+import io.netty.channel.DefaultMaxMessagesRecvByteBufAllocator;
+import java.lang.management.ManagementFactory;
+import java.lang.management.ThreadMXBean;
+import java.util.function.LongSupplier;
+
+/// Reads a client's connection once in each iteration of its loop, and only as many bytes as the
+/// loop can decode in a few milliseconds. A full buffer can hold a thousand calls, and a node that
+/// has just started would need a second for them. Other nodes would then elect new leaders.
+///
+/// It measures the CPU time of the thread, because a pause of the node says nothing about the
+/// connection that was being read.
+public final class InputTurns extends DefaultMaxMessagesRecvByteBufAllocator {
+  static final int MAX_BYTES = 32 << 10;
+
+  static final int MIN_BYTES = 1 << 10;
+
+  /// The size of a connection's first read, whose cost is not known yet.
+  static final int FIRST_BYTES = 4 << 10;
+
+  static final long TURN_NANOS = 4_000_000;
+
+  private final LongSupplier cpuNanos;
+
+  public InputTurns() {
+    this(() -> ThreadClock.BEAN.getCurrentThreadCpuTime());
+  }
+
+  InputTurns(LongSupplier cpuNanos) {
+    super(1);
+    this.cpuNanos = cpuNanos;
+  }
+
+  /// A class of its own, so that the start of a node does not wait for the JVM to load it.
+  private static final class ThreadClock {
+    static final ThreadMXBean BEAN = ManagementFactory.getThreadMXBean();
+  }
+
+  @Override
+  public ExtendedHandle newHandle() {
+    return new Reads();
+  }
+
+  /// The reads of one connection. Netty decodes the bytes of a read before it completes the read.
+  private final class Reads extends MaxMessageHandle {
+    private int size = FIRST_BYTES;
+
+    /// The bytes that are being decoded; 0 if they are too few to be timed.
+    private int timedBytes;
+
+    private long beganAt;
+
+    @Override
+    public int guess() {
+      return size;
+    }
+
+    @Override
+    public void lastBytesRead(int bytes) {
+      super.lastBytesRead(bytes);
+      // Reading the clock takes a system call, which single calls should not pay for.
+      if (bytes >= Math.min(size, FIRST_BYTES)) {
+        timedBytes = bytes;
+        beganAt = cpuNanos.getAsLong();
+      }
+    }
+
+    @Override
+    public void readComplete() {
+      if (timedBytes > 0) {
+        long took = Math.max(1, cpuNanos.getAsLong() - beganAt);
+        size = Math.clamp(timedBytes * TURN_NANOS / took, MIN_BYTES, MAX_BYTES);
+        timedBytes = 0;
+      }
+    }
+  }
+}
