@@ -27,14 +27,16 @@ import java.util.Map;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.regex.Pattern;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/// All floods run at once against three nodes, each within the chart's 2 GiB. No node dies, and a
-/// well-behaved tenant has no error.
+/// All floods run at once against three nodes, each with the chart's 2 GiB and its request of half
+/// a core. No node dies or loses a leadership, and a well-behaved tenant has no error.
 ///
 /// `-Dflood.seconds=N` sets the duration.
 @Tag(Suite.SOAK)
@@ -48,8 +50,12 @@ class FloodSoakIT {
   private static final String TRANSACTIONS = "transactions";
   private static final String LONG_KEYS = "long-keys";
 
+  /// The log of a leadership that has ended without a planned hand-over.
+  private static final Pattern LOST_LEADERSHIP =
+      Pattern.compile("no leader in .*(started an election|no quorum answered|does not respond)");
+
   private final List<AutoCloseable> opened = new ArrayList<>();
-  private final List<MemoryCgroup> limits = new ArrayList<>();
+  private final List<Container> limits = new ArrayList<>();
 
   /// The URLs that the chart's probe asks.
   private final List<String> livenessProbes = new ArrayList<>();
@@ -95,6 +101,7 @@ class FloodSoakIT {
     start();
     var quiet = connect(QUIET, 1, opened);
     var token = connect(RUDE, 1, opened).authenticate().join().getToken();
+    var lostBefore = lostLeaderships();
     beginFloods();
 
     var errors = new ArrayList<String>();
@@ -132,11 +139,20 @@ class FloodSoakIT {
     assertThat(Bystander.observe(quiet, Duration.ofSeconds(5)).errors()).isEmpty();
     System.out.println("all nodes live, and have recovered from the floods");
     assertThat(errors.stream().distinct()).as("%s errors", errors.size()).isEmpty();
+    assertThat(lostLeaderships()).isEqualTo(lostBefore);
+  }
+
+  private List<String> lostLeaderships() {
+    return IntStream.rangeClosed(1, NODES)
+        .boxed()
+        .flatMap(node -> cluster.log(node).lines())
+        .filter(LOST_LEADERSHIP.asPredicate())
+        .toList();
   }
 
   private void start() throws Exception {
     for (int node = 1; node <= NODES; node++) {
-      limits.add(new MemoryCgroup("quorate-floods-n" + node, 2_048 * MIB));
+      limits.add(new Container("quorate-floods-n" + node, 2_048 * MIB));
       var metrics = "http://127.0.0.1:" + FreePorts.next();
       cluster.addFlag(node, "--listen-metrics-urls=" + metrics);
       livenessProbes.add(metrics + "/livez?exclude=serializable_read");
