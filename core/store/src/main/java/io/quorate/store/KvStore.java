@@ -432,8 +432,9 @@ public final class KvStore implements StateMachine<Outcome>, KeyView, LeaseView,
                         new KvStore(copyPorts, limits, DiskRoom.UNLIMITED, target.take()))));
   }
 
-  /// Two checksums in one number over the store's whole content, to compare replicas at the same
-  /// applied index. No delete may be pending. Reads everything: for simulations and tests.
+  /// A digest of the store's whole content, to compare replicas at the same applied index. It packs
+  /// two checksums into one number. No delete may be pending. It reads the whole store, so it is
+  /// meant for simulations and tests.
   public long digest() {
     return state.digest();
   }

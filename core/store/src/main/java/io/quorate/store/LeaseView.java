@@ -17,7 +17,7 @@ public interface LeaseView {
 
   void observeLeases(LeaseObserver by);
 
-  /// Whether and how the group follows a running etcd, from which it takes over. No lease expires
-  /// while the group is closed to clients for that reason.
+  /// Whether and how the group follows a running etcd, from which it takes over. A group that
+  /// follows etcd refuses clients, and none of its leases expires during that time.
   Following following();
 }

@@ -13,11 +13,12 @@
 ///
 /// **Feature level**
 ///
-/// Replicas of different versions must apply alike. So a new kind of command is used only once the
-/// state has a feature level that includes it. The leader raises the level by a command when every
-/// node supports the next one. A version that does not support the level of a state or of an image
-/// refuses to open it. [io.quorate.base.FeatureLevel] lists the levels. A store applies each
-/// command by the rules of its level, because journals and archives of all releases must replay.
+/// Replicas of different versions must apply each command in the same way. So a new kind of command
+/// is used only once the state has a feature level that includes it. The leader raises the level by
+/// a command when every node supports the next level. A version that does not support the level of
+/// a state or of an image refuses to open it. [io.quorate.base.FeatureLevel] lists the levels. A
+/// store applies each command by the rules of the store's feature level, because the journals and
+/// archives of all releases must remain replayable.
 ///
 /// **Limits**
 ///

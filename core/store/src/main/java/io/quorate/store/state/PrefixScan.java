@@ -15,8 +15,9 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Measures the prefixes of a store, in steps. It reads only the index, which has the size of each
-/// version. Each step may see a later state, so the scan keeps no snapshot between its steps.
+/// Measures how much is stored under each key prefix, in steps. It reads only the index, which has
+/// the size of each version. The scan keeps no snapshot between its steps, so each step may see a
+/// later state.
 ///
 /// A znode has up to three keys, each of which is its path after a different prefix, called a head.
 /// The scan merges the ranges of these heads in the order of the paths.
@@ -62,7 +63,8 @@ public final class PrefixScan {
           position = next;
           return true;
         }
-        // Entries with the same position belong to the same step.
+        // All entries with the same key after their heads are read in one step, because the next
+        // step resumes at a later key.
         for (int i = 0; i < heads.size(); i++) {
           var cursor = cursors.get(i);
           if (cursor.isValid() && cursor.key().from(heads.get(i).length()).equals(next)) {

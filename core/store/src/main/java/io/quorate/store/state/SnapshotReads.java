@@ -25,10 +25,11 @@ import org.jspecify.annotations.Nullable;
 /// before the read was submitted.
 ///
 /// The cost of a read is not known in advance. So it is first tried as a short read, with a limit
-/// on its work. If it reaches the limit, it starts again in the next lane, which has other workers
-/// and a higher limit. If the spans show that a range is too large for a lane, the read moves on
-/// before it has read a key. A read whose caller has gone stops, whether it waits or runs. The
-/// callers of a lane take turns, and a read that was expensive delays the next reads of its caller.
+/// on its work. If it reaches the limit, it starts again in the next *lane*, which is a queue with
+/// other workers and a higher limit. If the spans show that a range is too large for a lane, the
+/// read moves to the next lane before it has read a key. A read whose caller has gone stops,
+/// whether it waits or runs. The callers of a lane take turns, and an expensive read delays the
+/// next reads of the same caller.
 final class SnapshotReads {
   /// How many short reads share one snapshot. Under load this saves a thread hand-off per read.
   private static final int MAX_BATCH = 64;
@@ -39,7 +40,7 @@ final class SnapshotReads {
   /// Once the answers reach this size, the remaining reads wait for the next snapshot.
   private static final long MAX_BATCH_BYTES = 1 << 20;
 
-  /// A page may take this many times the work of a short read.
+  /// A read in the lane for pages may take this many times the work of a short read.
   private static final int PAGE_FACTOR = 4;
 
   /// @param giveUp answers an abandoned read
@@ -137,8 +138,8 @@ final class SnapshotReads {
     /// The reads that were taken for a batch, but did not run because the batch ended early.
     private final ArrayDeque<Read<?>> due = new ArrayDeque<>();
 
-    /// How many reads the next batch takes. It shrinks while batches end early, because a new read
-    /// cannot overtake those that are [#due].
+    /// How many reads the next batch takes. The number shrinks while batches end early, because the
+    /// reads that are left over become [#due], and a new read cannot overtake them.
     private int batchSize;
 
     /// @param steps the work that a read may do
@@ -178,8 +179,9 @@ final class SnapshotReads {
       late.forEach(read -> read.giveUp.run());
     }
 
-    /// Answers at least the first of these reads. A batch ends after the work that one read may do,
-    /// so that fetches for the same worker do not wait long.
+    /// Answers a prefix of these reads, at least the first one. A batch ends once it has done as
+    /// much work as a single read may do, so that the fetches for commands, which use the same
+    /// worker, do not wait long.
     private List<Attempt> answers(Engine from, List<Read<?>> reads) {
       var answers = new ArrayList<Attempt>();
       try (var snapshot = from.snapshot()) {

@@ -38,9 +38,10 @@ final class CompactionPurger extends BackgroundJob {
   /// A step also ends after this many bytes of keys, because a key may be as long as a request.
   private static final long STEP_BYTES = 1 << 20;
 
-  /// A step also ends when its changes and the versions that they superseded have this size. Values
-  /// that are not in files have to be read whole, while flushes wait for the same thread. Changes
-  /// with values in files do not count, or the purge would fall behind their writes.
+  /// A step also ends when its changes and the versions that they superseded reach this size. The
+  /// limit is needed because a value that is not in a value file has to be read whole, and flushes
+  /// wait for the same thread meanwhile. Changes with values in files do not count, because the
+  /// purge would otherwise fall behind the writes of such values.
   private static final long STEP_VALUE_BYTES = 4 << 20;
 
   /// The result of a step.
@@ -190,8 +191,8 @@ final class CompactionPurger extends BackgroundJob {
     runWaiters();
   }
 
-  /// Deletes the versions that the next changes superseded, and deletions older than the compaction
-  /// (etcd-93).
+  /// Takes one step of the walk. It deletes the versions that the next changes have superseded, and
+  /// the tombstones that are older than the compaction (etcd-93).
   private Step step(Engine in, PurgeProgress from, long maxBytes) {
     long kept = 0;
     var discarded = new TreeMap<Bytes, Version>();
@@ -252,7 +253,8 @@ final class CompactionPurger extends BackgroundJob {
     var escaped = change.escaped();
     var version = change.version();
     long mod = version.mod();
-    // A creation supersedes at most a deletion, and the walk has passed that one already.
+    // A change that creates a key can have superseded only a tombstone, and the walk has already
+    // handled that tombstone.
     if (mod < target && version.isCreation()) {
       return 0;
     }

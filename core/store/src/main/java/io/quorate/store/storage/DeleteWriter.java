@@ -31,9 +31,9 @@ public final class DeleteWriter extends BackgroundJob {
   public record Space(
       SpaceAccount account, DiskRoom disk, RemovalPacer pacer, LongSupplier compacted) {}
 
-  /// The limit on pending deletes, because each read of a key looks at all of them. Above it,
-  /// commands wait. They do not wait while the disk has no room for the slices, because one of the
-  /// commands may be the compaction that frees the space.
+  /// The limit on the number of pending deletes, which is needed because each read of a key checks
+  /// all of them. Above the limit, commands wait. They do not wait while the disk has no room for
+  /// the slices, because one of the commands may be the compaction that frees the space.
   private static final int MAX_PENDING = 64;
 
   private final Layers layers;
@@ -60,7 +60,8 @@ public final class DeleteWriter extends BackgroundJob {
 
   /// Takes over the deletes that are pending in the engine.
   ///
-  /// @param onCounted takes the number of deleted keys that no command has counted
+  /// @param onCounted takes the number of keys that a slice has deleted, if their command did not
+  ///   count them
   public DeleteWriter(
       Layers layers,
       Worker storage,
@@ -118,10 +119,10 @@ public final class DeleteWriter extends BackgroundJob {
   ///
   /// @param grantedLease gives the lease that the command grants; 0 if it is no grant
   public boolean admits(LongSupplier grantedLease, Runnable ready) {
-    // Below the level for background deletes, no write may follow a pending delete, because stored
-    // data must be valid at their feature level. A grant that reuses the id of an ending lease
-    // would make that lease's delete search all keys. So the grant waits if the delete is able to
-    // finish.
+    // Below the feature level for background deletes, no write may follow a pending delete, because
+    // stored data must be valid at their feature level. If a grant reused the id of a lease whose
+    // keys are still being deleted, that delete would have to search all keys. So the grant waits,
+    // provided that the delete has the disk space to finish.
     boolean hasRoom = space.disk.hasRoom();
     isHoldingCommand =
         isBusy()
@@ -150,8 +151,8 @@ public final class DeleteWriter extends BackgroundJob {
     onDeleteWritten = action;
   }
 
-  /// The deletes up to a revision need no history. The engine must have recorded a later
-  /// compaction, and all changes before that revision must be purged.
+  /// Lets the deletes up to a revision skip writing their history. The engine must have recorded a
+  /// later compaction, and all changes before that revision must be purged.
   public void discardUpTo(long revision) {
     discardedUpTo = Math.max(discardedUpTo, revision);
     resume();

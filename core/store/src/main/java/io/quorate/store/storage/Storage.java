@@ -38,12 +38,12 @@ import java.util.function.Supplier;
 
 /// The storage of one state: its layers from memtable to engine, and the jobs that maintain them.
 public final class Storage {
-  /// A store is copied as engine files only if it has the size of at least this many appends to a
-  /// value file. A smaller store is not worth the flush that this needs.
+  /// A store is copied as engine files only if it is at least as large as this many appends to a
+  /// value file. Copying the files needs a flush, which is not worthwhile for a smaller store.
   private static final int MIN_EXPORTED_APPENDS = 16;
 
-  /// A store is copied as engine files only if they exceed the size in use, which the receiver
-  /// expects, by at most that size divided by this number.
+  /// A store is copied as engine files only if their dead space is at most the size in use divided
+  /// by this number, because the receiver expects to need only the size in use.
   private static final int DEAD_PART = 4;
 
   private final StorePorts ports;
@@ -65,7 +65,8 @@ public final class Storage {
   private Durable durable;
 
   /// @param spans makes the spans of the engine from its newest revision
-  /// @param onDeleted takes the number of deleted keys that no command has counted
+  /// @param onDeleted takes the number of keys that were deleted in the background, if their
+  ///   command did not count them
   public Storage(
       StorePorts ports,
       StoreLimits limits,
@@ -229,21 +230,21 @@ public final class Storage {
     done.run();
   }
 
-  /// Takes a snapshot that holds only whole entries, and opens it on a reader.
+  /// Takes a snapshot that contains no partly applied log entry, and opens it on a reader.
   public <T> void snapshot(Function<Engine.Snapshot, T> open, Consumer<T> then) {
     layers
         .flusher()
         .whenFlushedBetweenEntries(() -> {
-          // The snapshot is taken here, because the engine may hold a part of an entry by the time
-          // the reader runs.
+          // The snapshot is taken here, because the engine may hold a partly applied log entry by
+          // the time the reader runs.
           var snapshot = engine.engine().snapshot();
           engine.run(ports.readers().background(), _ -> open.apply(snapshot), then);
         });
   }
 
-  /// Takes a snapshot that holds only whole entries, together with the spans, and with the engine's
-  /// own files if they are cheaper to copy. The storage worker takes all of them in one task, so no
-  /// write comes between.
+  /// Takes a snapshot that contains no partly applied log entry, together with the spans, and with
+  /// the engine's own files if they are cheaper to copy. The storage worker takes all of them in
+  /// one task, so no write comes between.
   public <T> void copySource(Function<CopySource, T> open, Consumer<T> then) {
     layers
         .flusher()
@@ -258,9 +259,9 @@ public final class Storage {
     return new CopySource(from.snapshot(), new SpanCopy.Writer(layers.spans()), files);
   }
 
-  /// Whether an image should consist of the engine's files. They also contain dead entries, for
-  /// which a receiver with a full disk has no room. The sender needs room too, because it keeps the
-  /// files while its compactions replace them.
+  /// Whether an image should consist of the engine's files. The files also contain dead entries,
+  /// for which a receiver with a full disk has no room. The sender needs room too, because it has
+  /// to keep the exported files while the engine's compactions replace them.
   private boolean isWorthExporting() {
     long bytes = disk.bytesOnDisk();
     long inUse = disk.bytesInUse();

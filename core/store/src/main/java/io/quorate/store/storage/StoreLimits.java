@@ -66,7 +66,8 @@ public record StoreLimits(
         ValueLog.Sizes.DEFAULT);
   }
 
-  /// The number of keys in a new span. A short read can scan the spans at both ends of a range.
+  /// The number of keys in a new span. It is small enough that a short read can scan the spans at
+  /// both ends of a range.
   int spanKeys() {
     return Math.max(1, loopKeys / 8);
   }

@@ -14,8 +14,8 @@ import java.util.function.Consumer;
 import java.util.function.IntFunction;
 import java.util.function.Predicate;
 
-/// The members, protocols and options that a cluster should have, and how far each group has come.
-/// Immutable.
+/// The members, protocols and options that a cluster should have, and the era that each group has
+/// reached on the way there. Immutable.
 ///
 /// @param seats by the id of the node
 /// @param removed the ids of removed nodes, which never return
@@ -31,11 +31,12 @@ public record ClusterPlan(
   /// A drained node keeps its vote in `default` if fewer voters would remain.
   public static final int MIN_DEFAULT_VOTERS = 3;
 
-  /// In the encoding, a topology follows the groups under this number, which no group has.
+  /// A group number that no real group has. In the encoding, it introduces the topology, which
+  /// follows the groups.
   private static final int TOPOLOGY = 0;
 
-  /// In the encoding, the topology's learners follow the topology under this number, if there are
-  /// any.
+  /// A group number that no real group has. In the encoding, it introduces the topology's learners,
+  /// which follow the topology if there are any.
   private static final int LEARNERS = -1;
 
   /// The plan of a cluster that was never changed. All its groups are in their first eras.
@@ -77,8 +78,8 @@ public record ClusterPlan(
     return groupPlan == null ? entry.firstEra() : groupPlan.confirmed();
   }
 
-  /// Returns a directory in which each group has its confirmed era in place of the first. A
-  /// restored group begins with the protocol and the options of that era.
+  /// Returns a directory in which each group has its confirmed era in place of its first era. A
+  /// restored group then begins with the protocol and the options of the confirmed era.
   public GroupDirectory withConfirmedEras(GroupDirectory directory) {
     return directory.withEntries(
         directory.groups().stream()
@@ -138,8 +139,8 @@ public record ClusterPlan(
     return group -> group == DEFAULT_GROUP || isPlaced(group) ? placement(group) : shared;
   }
 
-  /// Whether a group's zoning lets a node get a vote. `default` admits any node, because each node
-  /// has its data anyway.
+  /// Whether a group's zoning lets a node get a vote. `default` admits any node, because every node
+  /// has a replica of `default` anyway.
   public boolean admitsVoter(int group, Zoning zoning, long node) {
     return group == DEFAULT_GROUP || zoning.admitsVoterIn(topology.zoneOf(node));
   }
@@ -157,8 +158,9 @@ public record ClusterPlan(
     return voters.isEmpty() ? Placement.of(confirmed).voters() : voters;
   }
 
-  /// Returns a plan in which exactly those groups are placed that have a number of replicas. They
-  /// begin with their present voters, so nothing moves before the placer has decided.
+  /// Returns a plan in which a group is placed if and only if it asks for its own number of
+  /// replicas. A newly placed group begins with its present voters, so no replica moves before the
+  /// placer has decided.
   public ClusterPlan placing(GroupDirectory directory) {
     if (!hasBegun()
         || !(topology.isInUse() || directory.asksForPlacement() || !topology.drained().isEmpty())) {
@@ -228,8 +230,8 @@ public record ClusterPlan(
     return nodes;
   }
 
-  /// The groups for which a drain of a node would leave too few nodes, with the number that each
-  /// needs. Empty if the node is drained already.
+  /// The groups that would be left with too few nodes if this node were drained, each with the
+  /// number of nodes that it needs. Empty if the node is drained already.
   public SortedMap<Integer, Integer> shortWithout(long node, GroupDirectory directory) {
     var others = undrainedVoters();
     others.remove(node);
@@ -243,8 +245,8 @@ public record ClusterPlan(
     return needs;
   }
 
-  /// The leaving nodes that are in no confirmed era. They must not even be learners there, because
-  /// a pending stop-sign may promote a learner.
+  /// The leaving nodes that are in no confirmed era of any group. A node that is still a learner in
+  /// such an era has not finished leaving, because a pending stop-sign may promote it.
   public NavigableSet<Long> finishedLeaving() {
     var finished = nodes(Seat::isLeaving);
     finished.removeIf(node -> isInDefault(node) || isInOtherGroup(node));

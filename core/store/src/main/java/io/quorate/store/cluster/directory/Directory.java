@@ -28,8 +28,8 @@ import org.jspecify.annotations.Nullable;
 /// method that can fail returns the failure, or null if its command took effect. Alarms and the
 /// quota do not apply, because a change of members may be needed to resolve them.
 ///
-/// The node that takes a request checks it against what it knows, which may be outdated. So the
-/// checks here are those that safety depends on.
+/// The node that receives a request checks it against its own view of the cluster, which may be
+/// outdated. So this class makes the checks that safety depends on, when the command is applied.
 public final class Directory implements Subject.Digested {
   public static final RecordType<GroupDirectory> GROUPS =
       RecordType.of(MetaKey.GROUPS, GroupDirectory.CODEC);
@@ -249,9 +249,9 @@ public final class Directory implements Subject.Digested {
     return null;
   }
 
-  /// Why a node cannot be added; null if it can. The directory must have the disk ids of the
-  /// founders first. A new node has never met them, so only the directory can tell it that a
-  /// founder's disk was wiped.
+  /// Why a node cannot be added; null if it can. No node is added before the directory has the disk
+  /// ids of the founders. A new node has never met the founders, so it can learn only from the
+  /// directory that a founder's disk was wiped.
   ///
   /// @param replaced the node that leaves at the same time; 0 if there is none
   private @Nullable Failure checkNew(long node, List<String> peerUrls, long replaced) {

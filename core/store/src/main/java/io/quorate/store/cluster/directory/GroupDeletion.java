@@ -5,8 +5,8 @@ import io.quorate.base.FeatureLevel;
 
 /// Removes a group from the directory of groups.
 ///
-/// @param number the number of the group, so that a late command spares a new group with the same
-///   name. A log from before [FeatureLevel#NUMBERED_DELETIONS] has [#ANY]
+/// @param number the number of the group, so that a delayed command does not delete a new group
+///   with the same name. A log from before [FeatureLevel#NUMBERED_DELETIONS] has [#ANY]
 public record GroupDeletion(String name, long number) {
   public static final long ANY = 0;
 

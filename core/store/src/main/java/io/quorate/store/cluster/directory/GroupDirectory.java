@@ -82,8 +82,8 @@ public record GroupDirectory(
     return entry == null ? OptionalInt.empty() : OptionalInt.of(entry.number());
   }
 
-  /// Resolves a group name in a user's call. For a user with a home group, `default` means that
-  /// group.
+  /// Resolves a group name in a user's call. For a user with a home group, the name `default` means
+  /// that home group.
   ///
   /// @param home as in [User#home]
   /// @return the name of the group; empty if the name means a home that the user has lost

@@ -2,7 +2,7 @@ package io.quorate.store.cluster.directory;
 
 import io.quorate.consensus.Era;
 
-/// Where a group should be, and where it is.
+/// The protocol and options that a group should have, and the era that it has reached.
 ///
 /// @param confirmed the first era, or the newest one that is known to have decided an entry
 

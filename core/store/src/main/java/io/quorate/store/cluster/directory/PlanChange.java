@@ -27,7 +27,8 @@ public sealed interface PlanChange {
   record Add(long node, List<String> peerUrls, boolean isLearner, int maxLearners)
       implements PlanChange {}
 
-  /// Binds an added id to the first data directory that asks for it.
+  /// Binds an added node id to the data directory of the first node that asks to join under that
+  /// id.
   record Bind(long node, Bytes disk) implements PlanChange {}
 
   /// Records the disk id of a founder that the first leader had not met.

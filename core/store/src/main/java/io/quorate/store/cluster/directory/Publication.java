@@ -31,7 +31,8 @@ public record Publication(
         present.id(), present.disk(), name, present.peerUrls(), clientUrls, version, understands);
   }
 
-  /// What a node has published before, with another feature level.
+  /// A copy of what a node has published before, in which only the supported feature level is
+  /// changed.
   public static Publication inNameOf(NodeEntry entry, long understands) {
     return new Publication(
         entry.id(), entry.name(), entry.clientUrls(), entry.version(), understands);

@@ -15,8 +15,8 @@ import java.util.TreeSet;
 /// @param finished the numbers of the groups that have got their names. A replica that lags may
 ///   still lack a part of their data
 /// @param earlierEras for each finished group that has replaced another: an upper bound for the
-///   number of eras of all its predecessors. The group's terms continue above the terms of those
-///   eras
+///   total number of eras of all its predecessors. The terms of the restored group are higher than
+///   the terms of those eras
 public record Restores(
     SortedMap<Integer, RestoreStep.Begin> pending,
     NavigableSet<Integer> finished,

@@ -27,8 +27,8 @@ public record Target(String protocol, Era.Options options, int voters) {
 
   public static final Codec<Target> CODEC = Codec.of(Target::write, Target::read);
 
-  /// The flags of the options. Without local reads, the flag byte equals the boolean that earlier
-  /// versions expect.
+  /// The bit flags of the encoded options. Without local reads, the flag byte is the same as the
+  /// encoded boolean that earlier versions expect.
   private static final int LEADERLESS_READS = 1;
 
   private static final int LOCAL_READS = 2;

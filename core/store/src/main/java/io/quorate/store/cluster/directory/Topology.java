@@ -17,8 +17,8 @@ import java.util.function.Consumer;
 ///
 /// @param zones by node, for the nodes that have one
 /// @param drained the nodes that should have no replicas, except the replica of `default`
-/// @param voters by group, the nodes on which it should vote. It has `default` as soon as the
-///   cluster uses placement
+/// @param voters by group, the nodes on which the group should have its voters. The map has an
+///   entry for `default` as soon as the cluster uses placement
 /// @param learners by group, the nodes that are its learners because of its [Zoning#learners].
 ///   [ClusterPlan] encodes them
 public record Topology(
@@ -36,12 +36,14 @@ public record Topology(
     learners = Collections.unmodifiableSortedMap(new TreeMap<>(learners));
   }
 
-  /// Whether a text can name a zone, or is empty. A label in Kubernetes has the same limit.
+  /// Whether a text is a valid name of a zone, or is empty. The limit is the same as for a label in
+  /// Kubernetes.
   public static boolean isZone(String name) {
     return name.matches("\\P{Cc}{0,63}");
   }
 
-  /// Whether a group has asked for a number of replicas, or a node was drained.
+  /// Whether the cluster uses placement, because a group has asked for a number of replicas or a
+  /// node was drained.
   public boolean isInUse() {
     return !voters.isEmpty();
   }

@@ -74,7 +74,8 @@ public record Zoning(List<String> voters, List<String> learners, String leader) 
     learners = List.copyOf(learners);
   }
 
-  /// Whether the group needs nodes of its own.
+  /// Whether this zoning names zones for voters or learners, so that the group's replicas have to
+  /// be placed.
   boolean placesReplicas() {
     return !voters.isEmpty() || !learners.isEmpty();
   }
@@ -83,7 +84,8 @@ public record Zoning(List<String> voters, List<String> learners, String leader) 
     return voters.isEmpty() || voters.contains(zone);
   }
 
-  /// Whether a new voter may go to a zone if the zones that are named have no node for it.
+  /// Whether a new voter may go to a zone, at least as a last resort when the named zones have no
+  /// node for it.
   public boolean admitsVoterIn(String zone) {
     return allowsVoterIn(zone) || voters.contains(ANY);
   }

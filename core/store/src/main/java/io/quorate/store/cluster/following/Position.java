@@ -5,11 +5,12 @@ import io.quorate.base.MalformedException;
 import io.quorate.store.cluster.restore.LoadPart;
 import io.quorate.store.storage.mvcc.Version;
 
-/// A place in the history of keys: after the change with this revision and this position within it.
+/// A position in the history of keys. It lies just after the change that has this revision and this
+/// sub-revision (the index of the change within its revision).
 public record Position(long revision, int sub) implements Comparable<Position> {
   private static final int END = Integer.MAX_VALUE;
 
-  /// The place of a store that was never written.
+  /// The position of a store that was never written.
   public static final Position START = endOf(1);
 
   public static final Codec<Position> CODEC =
@@ -27,7 +28,7 @@ public record Position(long revision, int sub) implements Comparable<Position> {
             return new Position(revision, (int) sub);
           });
 
-  /// After all changes of a revision.
+  /// The position after all changes of a revision.
   public static Position endOf(long revision) {
     return new Position(revision, END);
   }
@@ -49,8 +50,9 @@ public record Position(long revision, int sub) implements Comparable<Position> {
     return compareTo(other) > 0;
   }
 
-  /// Whether no change can lie between another position and this change. Each revision of etcd has
-  /// changes, whose positions count from 0.
+  /// Whether this change comes directly after another position, so that no change can be missing
+  /// between them. This relies on etcd having at least one change in each revision, and numbering
+  /// the changes of a revision from 0.
   boolean directlyFollows(Position other) {
     return revision == other.revision
         ? sub - 1 == other.sub

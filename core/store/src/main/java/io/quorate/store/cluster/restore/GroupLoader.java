@@ -47,9 +47,9 @@ public final class GroupLoader {
     this.progress = LoadProgress.RECORD.get(context.stored(), LoadProgress.NOTHING);
   }
 
-  /// Loads a part, and raises the store's feature level if necessary. The group cannot raise it in
-  /// the usual way before it is served. That is safe: all nodes support the level, or `default`
-  /// would not have begun the restore.
+  /// Loads a part, and raises the store's feature level if necessary. A group cannot raise its
+  /// level in the usual way before it serves clients. Raising it here is safe, because `default`
+  /// begins a restore only if all nodes support the level.
   private @Nullable Failure apply(LoadPart part) {
     var storage = context.storage();
     var before = storage.revisions();
@@ -77,8 +77,8 @@ public final class GroupLoader {
   }
 
   /// Sets the restored revisions. The log of a machine gets no revision gap, because the machine's
-  /// copies must be able to resume at any revision. They notice a restore by the new cluster or
-  /// group instead.
+  /// copies must be able to resume at any revision. Instead, a copy notices a restore because the
+  /// cluster or the group is a different one.
   private void setRevisions(Meta.Revisions restored) {
     var storage = context.storage();
     var revisions =

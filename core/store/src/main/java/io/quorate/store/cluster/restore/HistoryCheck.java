@@ -8,8 +8,8 @@ import java.util.List;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/// Answers whether each change of a part can follow the previous one of its key. A store relies on
-/// that, and stops if a key is created while it exists.
+/// Answers whether each change of a part is consistent with the previous change of the same key. A
+/// store relies on such a history, and stops if a key is created while it exists.
 public record HistoryCheck(LoadPart part) implements Query<Boolean> {
   @Override
   public @Nullable List<Bytes> keys() {

@@ -79,10 +79,10 @@ public record LoadPart(long index, List<Lease> leases, List<KeyChange> changes, 
   }
 
   /// @param revisions the revisions of the complete store
-  /// @param markCompacted whether to compact up to the newest revision. The log of a machine is
-  ///   never compacted by this
+  /// @param markCompacted whether to compact up to the newest revision. This option never compacts
+  ///   the log of a machine
   public record End(Meta.Revisions revisions, boolean markCompacted) {
-    /// The end of a group that continues at the [RevisionFloor].
+    /// The end of a restore after which the group's revisions continue at the [RevisionFloor].
     ///
     /// @param found the revisions of the snapshot
     /// @param highest the highest revision that the group is known to have had
@@ -90,7 +90,7 @@ public record LoadPart(long index, List<Lease> leases, List<KeyChange> changes, 
       return new End(found.continuedAt(RevisionFloor.above(highest, wallMillis)), false);
     }
 
-    /// The end after `--bump-revision`.
+    /// The end of a restore with `--bump-revision`.
     ///
     /// @param found the revisions of the snapshot
     public static End bumped(Meta.Revisions found, long bump) {

@@ -9,8 +9,8 @@ import io.quorate.store.storage.mvcc.MetaKey;
 /// @param parts the number of parts so far
 /// @param lastSub the position of the last change within its revision
 public record LoadProgress(long parts, int lastSub, boolean isComplete) {
-  /// The progress before the first part. Its position is the end of revision 1, so no change can
-  /// have that revision.
+  /// The progress before the first part. Its position is the end of revision 1, so a loaded change
+  /// must have a later revision.
   public static final LoadProgress NOTHING = new LoadProgress(0, Integer.MAX_VALUE, false);
 
   public static final Codec<LoadProgress> CODEC =

@@ -124,8 +124,9 @@ public final class CommandAuthorizer implements Sessions.Owners, Subject.Digeste
     return leases.stream().allMatch(lease -> mayUse(lease, authority.user(), forbidden));
   }
 
-  /// Whether a user may use a lease. If the lease has sessions, at least one must not belong to
-  /// another user. The user must also be allowed to write all keys of the lease (etcd-A13).
+  /// Whether a user may use a lease. If the lease has sessions, at least one of them must belong to
+  /// this user or have no owner. The user must also be allowed to write all keys of the lease
+  /// (etcd-A13).
   private boolean mayUse(long lease, long user, List<KeyRange> forbidden) {
     var leaseSessions = sessions.ofLease(lease);
     if (!leaseSessions.isEmpty()
@@ -188,8 +189,8 @@ public final class CommandAuthorizer implements Sessions.Owners, Subject.Digeste
     }
   }
 
-  /// Ends the sessions that were opened without authentication. Anybody could read their stored
-  /// answers, because session ids are easy to guess.
+  /// Ends the sessions that were opened without authentication. Otherwise anybody could read their
+  /// stored answers, because session ids are easy to guess.
   private void endSessionsWithoutOwner() {
     sessions.endAll(session -> !owners.containsKey(session));
   }

@@ -125,8 +125,9 @@ public final class Policy {
     return tokens;
   }
 
-  /// The tokens that were logged out. Only their expiry deletes them, because a token that another
-  /// service has issued stays valid after a change of the password.
+  /// The tokens that were logged out. They are remembered until they expire, even if the user's
+  /// password changes, because a token that another service has issued stays valid after such a
+  /// change.
   public Tokens loggedOut() {
     return loggedOut;
   }
@@ -160,9 +161,9 @@ public final class Policy {
     return new Rights(false, user.home(), permissions);
   }
 
-  /// Whether a caller who was authorized under an earlier version of the policy may still change
-  /// it. This check lets concurrent changes by the same administrator proceed without holding each
-  /// other up.
+  /// Whether a caller who was authorised under an earlier version of the policy is still allowed to
+  /// change the policy. This check lets concurrent changes by the same administrator proceed
+  /// without holding each other up.
   public boolean stillAllowsChanges(Authority authority) {
     var user = authorOf(authority);
     return !isEnabled
@@ -178,8 +179,9 @@ public final class Policy {
         .orElse(null);
   }
 
-  /// The home of the tenant that a change concerns; [User#NO_HOME] if it concerns the cluster. The
-  /// group in a name, as in `app@shop`, decides that only if no user or role has the name yet.
+  /// The home group of the tenant that a change concerns; [User#NO_HOME] if it concerns the
+  /// cluster. For an existing user or role, the stored record names the home. Only for a new name
+  /// does the group in the name decide, such as `shop` in `app@shop`.
   public int homeOf(PolicyChange change, CommandAuthorizer.Groups groups) {
     var ofUser = change.changedUser();
     var name = ofUser != null ? ofUser : change.changedRole();
@@ -197,8 +199,9 @@ public final class Policy {
     return tenant(named).users.isEmpty() ? User.NO_HOME : named;
   }
 
-  /// Whether its author is allowed to make a change. A tenant's administrators change only that
-  /// tenant. They cannot change its owner, except that the owner may change its own password.
+  /// Whether the author of a change is allowed to make it. A tenant's administrators may change
+  /// only their own tenant. They cannot change the user who owns it, except that the owner may
+  /// change its own password.
   ///
   /// @param home see [#homeOf]
   boolean allows(Authority authority, PolicyChange change, int home) {
@@ -437,7 +440,7 @@ public final class Policy {
     return !losers.isEmpty();
   }
 
-  /// Passes the permissions in a group on to its successor.
+  /// Transfers the permissions in a group to the group that replaces it.
   public void movePermissions(int from, int to) {
     var moved = roles.values().stream().filter(role -> !role.moved(from, to).equals(role)).toList();
     if (!moved.isEmpty()) {
@@ -446,7 +449,7 @@ public final class Policy {
     }
   }
 
-  /// Passes the users and roles of a tenant on to the successor of its group.
+  /// Transfers the users and roles of a tenant to the group that replaces its home group.
   public void moveTenant(int from, int to) {
     var tenant = tenant(from);
     if (tenant.bytes > 0) {

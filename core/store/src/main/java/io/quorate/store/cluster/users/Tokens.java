@@ -16,7 +16,8 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
-/// Tokens of all users: either the valid random ones, or those that were logged out.
+/// A set of tokens of all users. It holds either the valid random tokens, or the tokens that were
+/// logged out.
 public final class Tokens {
   /// The limit for a user without a home, and for all users of a home together.
   static final int MAX_PER_USER = 10_000;

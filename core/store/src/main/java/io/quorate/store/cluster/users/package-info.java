@@ -5,8 +5,9 @@
 /// the version in the command's [io.quorate.store.etcd.command.Authority].
 ///
 /// Another group cannot read `default` while it applies a command, because its replicas would
-/// diverge. It stores one number instead, its *minimum version*. A command with a version below the
-/// minimum version has no effect, and its node checks the call again.
+/// diverge. So each group stores one number instead, its *minimum version*. A command with a
+/// version below the minimum version has no effect, and the node that proposed it checks the call
+/// again.
 ///
 /// Two rights depend on the state at the time of the command, so [CommandAuthorizer] checks them:
 /// only its owner may use a session, and only users who may write all keys of a lease may use that

@@ -8,9 +8,9 @@ import java.util.Set;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
-/// The decoded request of a [Command] that names keys or leases, which it declares through this
-/// interface. The checks of rights, the waits for locks and backups, and the fetching of keys rely
-/// on that declaration alone.
+/// The decoded request of a [Command] that names keys or leases. The request declares these keys
+/// and leases through this interface. The checks of rights, the waits for locks and backups, and
+/// the fetching of keys rely on that declaration alone.
 ///
 /// Each action implements one of four kinds: [Writing], [OfPart], [Naming] or [Loading].
 public sealed interface Action {
@@ -29,9 +29,9 @@ public sealed interface Action {
   /// means no lease.
   default void declareLeases(Set<Long> leases) {}
 
-  /// The keys at which it may meet the lock of a transaction across groups.
+  /// The keys on which the lock of a transaction across groups would block this action.
   ///
-  /// @throws IllegalArgumentException if no lock stops it
+  /// @throws IllegalArgumentException if locks never block this kind of action
   default Footprint footprint() {
     throw new IllegalArgumentException("no lock stops " + getClass().getName());
   }
@@ -55,7 +55,7 @@ public sealed interface Action {
     /// The live version of a key, without its value.
     void versionOf(Bytes key);
 
-    /// The same with its value.
+    /// The live version of a key, with its value.
     void valueOf(Bytes key);
   }
 
@@ -63,8 +63,8 @@ public sealed interface Action {
   /// writes.
   non-sealed interface Writing extends Action {}
 
-  /// An action that checks a group's part of a transaction across groups. It does not wait for a
-  /// backup, which pauses the start of the whole transaction instead.
+  /// An action that checks a group's part of a transaction across groups. It does not wait while a
+  /// backup pauses writes, because the backup delays the start of the whole transaction instead.
   non-sealed interface OfPart extends Action {
     TransactionPart part();
 

@@ -16,10 +16,11 @@ import org.jspecify.annotations.Nullable;
 
 /// What a [Subject] works with: the storage, the other subjects, and the command that is applied.
 ///
-/// A subject may get the subjects that are opened before it. If it needs a later one, it declares
-/// an interface, which the later one provides.
+/// A subject may look up the subjects that are opened before it. If it needs a subject that is
+/// opened later, it declares an interface, and the later subject provides the implementation.
 public final class ApplyContext {
-  /// The locks of transactions across groups. Each method gives the holder; null if there is none.
+  /// The locks of transactions across groups. Each method returns the transaction that holds the
+  /// lock; null if there is none.
   public interface Locks {
     @Nullable TransactionId lockOn(Request.Op request);
 

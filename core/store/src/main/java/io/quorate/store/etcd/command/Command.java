@@ -31,7 +31,8 @@ public record Command(
     return new Command(type, 0, 0, 0, request);
   }
 
-  /// A command that a node proposes by itself, although a client could cause one of its type.
+  /// A command that a node proposes on its own authority, although clients can also cause commands
+  /// of this type.
   public static Command ofNode(CommandType type, Bytes request) {
     return of(type, request).by(Authority.NODE);
   }

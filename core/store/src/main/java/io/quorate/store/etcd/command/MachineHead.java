@@ -7,12 +7,13 @@ import io.quorate.store.storage.mvcc.KeyValues;
 import io.quorate.store.storage.mvcc.Keys;
 import java.util.regex.Pattern;
 
-/// The key that marks a group as the log of a user's state machine. The commands of such a machine
-/// exist only in the history of a key. So no compaction may pass the revision that the head names.
+/// The *head* is the key that marks a group as the log of a user's state machine. The commands of
+/// such a machine exist only in the history of a key. So no compaction may go beyond the revision
+/// that the head's value names.
 public final class MachineHead {
   public static final Bytes KEY = Bytes.utf8("quorate/machine/head");
 
-  /// The first line of the value. Only clients read the others.
+  /// Matches the first line of the head's value. Only clients read the other lines.
   private static final Pattern KEEP = Pattern.compile("keep (\\d{1,18})\n");
 
   private static final int KEEP_BYTES = 32;

@@ -60,7 +60,8 @@ public record ReadCheck(boolean isUnchanged, List<Long> leases) {
     final List<Version> versions = new ArrayList<>();
     private final TreeSet<Bytes> bounds = new TreeSet<>();
 
-    /// For each bound, the position of the first key from it up to the next bound, if there is one.
+    /// For each bound of a range, the index in `versions` of the first key between that bound and
+    /// the next one. A bound without such a key has no entry.
     private final TreeMap<Bytes, Integer> positions = new TreeMap<>();
 
     Found(List<SeenRange> reads) {

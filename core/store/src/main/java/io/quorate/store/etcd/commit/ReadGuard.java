@@ -5,9 +5,9 @@ import io.quorate.store.storage.mvcc.KeyRange;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Shows whether a transaction has locked keys of a read before the read took its snapshot. The
-/// result of the read is then not valid: it may lack writes of a transaction that other groups
-/// already show.
+/// Detects whether a transaction has locked keys of a read before the read took its snapshot. The
+/// result of the read is then invalid, because it may lack writes of the transaction that are
+/// already visible in other groups.
 public final class ReadGuard implements AutoCloseable {
   final List<KeyRange> keys;
   private final List<ReadGuard> open;

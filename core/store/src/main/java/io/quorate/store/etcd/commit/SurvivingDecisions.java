@@ -10,8 +10,9 @@ import java.util.Map;
 
 /// Ends prepared transactions when only the replicas of one node are left.
 ///
-/// No prepare may outlive such a recovery. The session of the prepare is lost, and a session of the
-/// new cluster could get the same id and commit the old writes.
+/// No prepared transaction may outlive such a recovery. The client's session that identifies the
+/// transaction is lost, and a session of the new cluster could get the same id and commit the old
+/// writes.
 public final class SurvivingDecisions {
   private SurvivingDecisions() {}
 

@@ -43,8 +43,9 @@ public final class TransactionCommands {
           .withKeys(Reserve.class)
           .answers(Transactions::reserve);
 
-  /// Refuses new transactions, and fails while other groups still need decisions of this one. The
-  /// request is the number of the restored group that is about to replace it.
+  /// Makes the group refuse new transactions. The command fails while other groups still need
+  /// commit decisions that this group has made. The request is the number of the restored group
+  /// that is about to replace this group.
   public static final CommandType SUSPEND =
       SUBJECT.ofNodes(45, "TxnSuspend", Command::number).answers(Transactions::suspend);
 
@@ -94,8 +95,9 @@ public final class TransactionCommands {
                     TransactionId.CODEC.read(in), in.count(), KeyRange.LIST_CODEC.read(in)));
   }
 
-  /// Commits a transaction in its coordinator, unless it conflicts with others. The command belongs
-  /// to the client's session, which makes the first decision final.
+  /// Commits a transaction in its coordinator, unless it conflicts with other transactions. The
+  /// command belongs to the client's session, so a repeated command gets the stored answer and the
+  /// first decision is final.
   ///
   /// @param coordinator the number of this group
   /// @param participants the other groups
@@ -115,8 +117,8 @@ public final class TransactionCommands {
 
   /// Ends a transaction in a participant.
   ///
-  /// @param position identifies the prepare to commit. Any other prepare of the transaction is
-  ///   dropped, so 0 drops all
+  /// @param position the position of the prepare to commit. Any other prepare of the transaction is
+  ///   dropped, so position 0 drops the transaction in any case
   public record Finish(TransactionId id, long position) {
     public static final Codec<Finish> CODEC =
         Codec.of(

@@ -76,9 +76,9 @@ public final class Transactions implements ApplyContext.Locks, Subject.Digested 
         });
   }
 
-  /// The size of a transaction for the limit that is checked when a command is applied. It leaves
-  /// out most of the locks. That must not change, because replicas of all versions must apply
-  /// commands identically.
+  /// The size of a transaction, as it counts towards the limit that is checked when a command is
+  /// applied. It leaves out most of the memory of the locks. The formula must not change, because
+  /// replicas of all versions must apply commands identically.
   private static long sizeOf(Holding held) {
     return switch (held) {
       case Prepared prepared -> OVERHEAD + prepared.part().encodedWrites().length();
@@ -162,9 +162,9 @@ public final class Transactions implements ApplyContext.Locks, Subject.Digested 
     return Collections.unmodifiableCollection(decisions.values());
   }
 
-  /// The position of the prepare in another group that this coordinator has decided to commit. If
-  /// there is none, the result is 0, and every prepare there has to be dropped. Valid only once the
-  /// transaction is decided.
+  /// The position of the prepare in another group that this coordinator has decided to commit. The
+  /// result is 0 if there is no such decision, and that group then has to drop every prepare of the
+  /// transaction. The result is valid only once the transaction is decided.
   public long decidedPosition(TransactionId id, int group) {
     var decision = decisions.get(id);
     return decision == null ? 0 : decision.positionIn(group);
@@ -190,7 +190,7 @@ public final class Transactions implements ApplyContext.Locks, Subject.Digested 
     return holding.isEmpty() ? null : locks.against(request, null);
   }
 
-  /// The transaction because of which a lease must not end yet; null if there is none.
+  /// The transaction whose lock prevents a lease from ending; null if there is none.
   @Override
   public @Nullable TransactionId lockOnLease(long id) {
     return locks.onLease(id);
@@ -244,10 +244,10 @@ public final class Transactions implements ApplyContext.Locks, Subject.Digested 
     return position(now);
   }
 
-  /// Whether a request for locks comes late, after this group has committed the transaction. It
-  /// must be refused: a transaction has only one stored record, so the locks would overwrite the
-  /// decision. Earlier versions take the locks, so the check depends on the feature level, which
-  /// keeps replicas identical.
+  /// Whether a request for locks arrives after this group has committed the transaction. Such a
+  /// request must be refused, because a transaction has only one stored record and the locks would
+  /// overwrite the decision. Earlier versions grant the locks in this case, so the check depends on
+  /// the feature level, to keep all replicas identical.
   private boolean isLate(TransactionId id) {
     return context.hasLevel(FeatureLevel.CHANGES) && hasDecision(id);
   }
@@ -296,8 +296,9 @@ public final class Transactions implements ApplyContext.Locks, Subject.Digested 
 
   /// Locks keys against writes. The transaction can then read them and commit without a conflict.
   ///
-  /// The lock stops later transactions immediately, so they cannot delay a reservation. If earlier
-  /// transactions still hold locks, the command has to be repeated after they have ended.
+  /// The lock blocks later transactions immediately, so they cannot delay a reservation. If earlier
+  /// transactions still hold locks on the keys, the command has to be repeated after they have
+  /// ended.
   Outcome reserve(Reserve asked) {
     if (isLate(asked.id())) {
       return new Outcome.Failed(Failure.TRANSACTION_CONFLICT);

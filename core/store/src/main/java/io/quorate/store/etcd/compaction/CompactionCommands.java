@@ -27,9 +27,10 @@ public final class CompactionCommands {
           .ofClients(4, "Compaction", Request.Compact::read)
           .changes(CompactionCommands::compact);
 
-  /// Discards the deletions at the compacted revision, which a compaction keeps, by compacting the
-  /// next revision. If there is no next revision yet, it creates one without changes. The request
-  /// is the compacted revision. It needs the feature level [FeatureLevel#FULL_DISKS].
+  /// Discards the tombstones at the compacted revision, which an ordinary compaction keeps. To do
+  /// so it compacts up to the next revision, and creates that revision without changes if it does
+  /// not exist yet. The request is the compacted revision. The command needs the feature level
+  /// [FeatureLevel#FULL_DISKS].
   public static final CommandType COMPACT_DELETE =
       SUBJECT
           .ofNodes(41, "CompactDelete", Command::number)

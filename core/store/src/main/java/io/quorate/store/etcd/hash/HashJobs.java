@@ -20,13 +20,14 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// Computes hashes of the store on demand, on the background reader. A worker for scans helps with
-/// a hash of the whole store. Both work in steps, so that other reads run in between.
+/// Computes hashes of the store on demand, on the background reader. For a hash of the whole store,
+/// a worker for scans takes over a part of the work. Both threads work in steps, so that other
+/// reads run in between.
 ///
-/// A compaction changes the hash at its own revision, but a caller who has asked before must get
-/// the same answer afterwards (etcd-97). So when a compaction is applied, an earlier answer for its
-/// revision is kept. The compaction itself computes no hash, because that would read the whole
-/// store.
+/// A compaction changes the hash at the compacted revision, but a caller who asked for that hash
+/// before the compaction must get the same answer afterwards (etcd-97). So when a compaction is
+/// applied, an earlier answer for its revision is kept. The compaction itself computes no hash,
+/// because that would read the whole store.
 public final class HashJobs {
   /// The maximum number of kept answers, separately for recent ones and for compacted revisions.
   /// They are in memory only.

@@ -6,13 +6,15 @@ import org.jspecify.annotations.Nullable;
 /// The next piece of a check that reads all retained changes of a store, in the order of their
 /// revisions. So value files are read from start to end.
 ///
-/// The check begins with the changes since the last compaction, because the next one discards some
-/// of them. Otherwise a key that changes often would never be checked in a large store.
+/// The check begins with the changes since the last compaction, because the next compaction will
+/// discard some of them. In a large store, a check that began with the oldest changes would never
+/// reach a key that changes often.
 ///
 /// @param mod the revision of the first change
 /// @param sub the position of that change within its revision
 /// @param last no change after this revision is included
-/// @param older the check continues with the changes up to this revision; 0 if it ends
+/// @param older after `last`, the check goes on to the older changes, up to this revision; 0 if the
+///   check ends at `last`
 /// @param bytes the piece ends once the size of its changes reaches this
 public record Piece(long mod, int sub, long last, long older, long bytes) {
   public static final Codec<Piece> CODEC =

@@ -7,9 +7,9 @@ import java.util.BitSet;
 import java.util.List;
 import java.util.TreeMap;
 
-/// Finds the deletes of a transaction whose ranges no later operation uses. Only these can become
-/// pending deletes, which are carried out in the background. Otherwise a later operation would
-/// still find the keys.
+/// Finds the *final* deletes of a transaction: those whose ranges no later operation uses. Only a
+/// final delete can become a pending delete, which is carried out in the background, because a
+/// later operation would still find the keys of a pending delete.
 final class FinalDeletes {
   /// The keys of the later operations as disjoint ranges, by their first key.
   private final TreeMap<Bytes, KeyRange> used = new TreeMap<>();

@@ -63,8 +63,9 @@ public final class KvWrites {
 
   /// Deletes the keys of leases. Each lease gets a revision of its own (etcd-157).
   public Outcome revoke(List<Long> ids) {
-    // Several leases are revoked without pending deletes, because earlier versions let no revision
-    // follow a pending delete. Only versions before 0.3.0 name several leases.
+    // A command that revokes several leases makes no pending deletes, because earlier versions
+    // allow no further revision while a delete is pending. Only versions before 0.3.0 name several
+    // leases in one command.
     var ofLeases = ids.size() == 1 ? rules.get() : DeleteRules.LIMITED;
     for (long id : ids) {
       var write = begin(new ResponseBudget(0), ofLeases);

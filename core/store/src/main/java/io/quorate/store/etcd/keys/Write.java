@@ -270,8 +270,8 @@ public final class Write {
   }
 
   /// Makes the delete of a lease's keys pending, in a time that does not depend on their number.
-  /// Its range ends at the end of the keys' longest common prefix, so that the delete affects few
-  /// other reads.
+  /// The range of the delete reaches from the first key to the end of the keys' longest common
+  /// prefix. It is kept that narrow so that the delete affects few other reads.
   private void revokeUncounted(long lease, Bytes first) {
     int shared = 0;
     for (int most = first.length(); shared < most; ) {

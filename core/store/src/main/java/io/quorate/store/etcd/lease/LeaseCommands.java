@@ -119,7 +119,8 @@ public final class LeaseCommands implements Subject.Digested {
     if (lockedBy != null) {
       return new Outcome.Locked(lockedBy);
     }
-    // Only versions before 0.3.0 name several leases. Their lessor tries the locked ones again.
+    // Only versions before 0.3.0 name several leases in one command. Locked leases are skipped, and
+    // the lessor of such a version tries to expire them again.
     var free = expiry.leases().stream().filter(id -> lockOn(id) == null).toList();
     boolean isPrepared = context.prepared(ApplyContext.PreparedWrite.class) != null;
     return isPrepared && free.size() < expiry.leases().size() ? context.done() : end(free, true);

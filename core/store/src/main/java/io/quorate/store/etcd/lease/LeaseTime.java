@@ -10,8 +10,9 @@ import io.quorate.store.etcd.command.Command;
 /// The requests of [LeaseCommands#KEEP_TIME], by which long leases keep their remaining time when
 /// the lessor changes. They need [io.quorate.base.FeatureLevel#LEASE_TICKS].
 ///
-/// A group counts *ticks*, and each long lease records the count at its grant or last renewal. Two
-/// ticks are at least [#TICK_SECONDS] apart. So one write per tick serves any number of leases.
+/// A group counts *ticks*, and each long lease records the count at its grant or last renewal.
+/// Consecutive ticks are at least [#TICK_SECONDS] apart, so the counts give a lower bound for the
+/// time that a lease has used. One write per tick thus serves any number of leases.
 public sealed interface LeaseTime {
   long TICK_SECONDS = 10;
 

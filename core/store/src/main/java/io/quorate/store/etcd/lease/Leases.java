@@ -63,7 +63,7 @@ public final class Leases {
   }
 
   /// A lower bound for the seconds since the grant or last renewal of a lease. The first tick does
-  /// not count, because it may have followed at once.
+  /// not count, because it may have come immediately after the grant or renewal.
   public long usedSeconds(long id) {
     return Math.max(0, ticks - starts.getOrDefault(id, ticks) - 1) * LeaseTime.TICK_SECONDS;
   }
@@ -137,8 +137,8 @@ public final class Leases {
         .tell(LeaseObserver.class, expired ? by -> by.onExpire(id) : by -> by.onRevoke(id));
   }
 
-  /// Changes the lessor if the number is the next one. So of two concurrent proposals only one
-  /// takes effect.
+  /// Changes the lessor if the proposed lessorship has the next number. So only one of two
+  /// concurrent proposals takes effect.
   void become(Lessorship next) {
     if (next.number() == lessorship.number() + 1) {
       lessorship = next;

@@ -2,16 +2,17 @@ package io.quorate.store.etcd.lease;
 
 import io.quorate.base.Codec;
 
-/// The request of [LeaseCommands#BECOME_LESSOR]: makes a node the lessor, which keeps the time of
-/// leases. It takes effect only if its number is one more than the current one.
+/// The request of [LeaseCommands#BECOME_LESSOR]: makes a node the *lessor*, which measures the TTLs
+/// of the leases. It takes effect only if its number is one more than that of the current
+/// lessorship.
 ///
-/// Log entries never contain clock values. Only the lessor measures time, and its number tells
-/// which measurement an expiry is based on.
+/// Log entries never contain clock values. Only the lessor measures time. An expiry carries the
+/// number of the lessorship, which tells whose measurement it is based on.
 ///
 /// @param number 0 if there was no lessor yet
 /// @param node the lessor's id
-/// @param incarnation identifies the start of that node, because a restarted node has lost its
-///   measurements
+/// @param incarnation identifies one run of that node's process, because a restarted node has lost
+///   its measurements
 public record Lessorship(long number, long node, long incarnation) {
   public static final Lessorship NONE = new Lessorship(0, 0, 0);
 

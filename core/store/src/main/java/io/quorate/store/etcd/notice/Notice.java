@@ -13,14 +13,14 @@ import io.quorate.store.storage.mvcc.KeyRange;
 /// A notice changes no state, and no result depends on it. So it needs no feature level: an earlier
 /// version rejects the unknown command, and has the same state afterwards.
 public sealed interface Notice {
-  /// Announces that a request is repeatedly blocked by locks on these keys. New transactions wait
-  /// before they lock them.
+  /// Announces that a request is repeatedly blocked by locks on these keys. New transactions then
+  /// wait before they lock the keys, so that the request can get through.
   record Claim(Footprint keys) implements Notice {}
 
   /// A backup needs a moment without writes. New writes wait in all groups, at most for this time.
   record Pause(long nanos) implements Notice {}
 
-  /// Ends the notice at this position.
+  /// Ends the notice whose command has this position in the log.
   record Release(long position) implements Notice {}
 
   /// Is called while a notice is applied, also when the log is replayed.

@@ -22,8 +22,9 @@ public final class RangeQuery {
   /// Estimated heap use of a key to be sorted in addition to its bytes, rounded up.
   private static final int HELD_OVERHEAD = 150;
 
-  /// With a limit, only the best keys are kept. They are selected when this many others have
-  /// accumulated, so that the cost per key stays low.
+  /// With a limit, only the keys that sort first are kept. The other keys are dropped in batches,
+  /// once the held keys exceed twice the limit by twice this number, so that the cost per key stays
+  /// low.
   private static final int SURPLUS = 1000;
 
   private final Request.Range request;
@@ -101,9 +102,10 @@ public final class RangeQuery {
     return isSorted() ? !cutsByKey() && RangeSearch.findsBest(request) : request.isFiltered();
   }
 
-  /// Collects the same keys as a scan would, but searches with the help of the spans. The memory
-  /// that it holds meanwhile depends on this node's spans. So commands must not search, because
-  /// their responses must exceed the budget on all replicas or on none.
+  /// Collects the same keys as a scan would, but uses the spans to skip parts of the range. The
+  /// memory that the search holds depends on this node's spans, and counts towards the budget. So
+  /// commands must not use the search, because the response to a command must exceed the budget on
+  /// all replicas or on none.
   ///
   /// @return false if the budget is exceeded
   private boolean search(SpannedKeys spanned, long revision) {

@@ -21,8 +21,9 @@ final class RangeSearch implements SpannedKeys.Search {
   private final boolean isDescending;
   private final Comparator<Found> bestFirst;
 
-  /// The best keys so far, the worst of them first. One more than the limit is kept, to tell
-  /// whether there are more.
+  /// The keys that sort first among those seen so far. The head of the queue is the one that sorts
+  /// last. One key more than the limit is kept, to tell whether the range has more keys than the
+  /// limit.
   private final PriorityQueue<Found> best;
 
   /// @param order the order of the response. Keys that are equal in it stay in key order

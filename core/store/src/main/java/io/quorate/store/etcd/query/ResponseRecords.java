@@ -14,16 +14,17 @@ import java.util.List;
 import java.util.function.Consumer;
 
 /// The `mvccpb.KeyValue` records of a response. They are collected in batches. Most values are read
-/// last, all together and straight into the response, because the engine is faster if it gets them
-/// in its own order. Until then only their keys are held.
+/// at the end, all together and straight into the response, because the engine reads faster in the
+/// order in which it stores them. Until then only their keys are held.
 public final class ResponseRecords {
   private static final int PART = 256;
   private static final long PART_BYTES = 1 << 20;
 
-  /// About the memory that a key takes while its value waits to be read.
+  /// The approximate memory that a key takes while the read of its value is deferred.
   private static final long DEFERRED_BYTES = 200;
 
-  /// Beyond this many waiting keys, a batch waits only if that takes less memory than its records.
+  /// Once this many reads of values are deferred, a further batch is deferred only if its keys take
+  /// less memory than its encoded records would.
   private static final int MAX_DEFERRED_SMALL = 50_000;
 
   private final Keys keys;
@@ -63,8 +64,8 @@ public final class ResponseRecords {
     return new ResponseRecords(keys, field, true, true, budget);
   }
 
-  /// The records in a range response. Keys-only responses lack the lease as well, unless they are
-  /// sorted by value, because etcd takes them from its index (etcd-37).
+  /// The records in a range response. Keys-only responses also lack the lease, unless they are
+  /// sorted by value, because etcd answers such requests from its in-memory index (etcd-37).
   static ResponseRecords of(Request.Range range, Keys keys, ResponseBudget budget) {
     boolean withLeases = !range.keysOnly() || range.target() == SortTarget.VALUE;
     return new ResponseRecords(

@@ -107,8 +107,8 @@ public sealed interface Request {
     }
 
     /// Whether a stale local read is enough: there is at least one read, and all reads allow it. A
-    /// transaction that only compares is never serializable, because clients use it to elect a
-    /// leader and must not see two (etcd-86).
+    /// transaction that only compares is never serializable, because clients use such transactions
+    /// to elect a leader, and a stale answer could give them two leaders (etcd-86).
     public boolean isSerializable() {
       return isReadOnly()
           && (!success.isEmpty() || !failure.isEmpty())

@@ -15,7 +15,7 @@ public final class Validation {
   /// The failure of an invalid request; null if it is valid. The order of the checks is etcd's.
   ///
   /// @param maxTxnOps maximum number of compares, and of operations per branch. A nested
-  ///   transaction may use what the outer one leaves (etcd-75)
+  ///   transaction may use only the part of this limit that the outer one has not used (etcd-75)
   public static @Nullable Failure check(Request request, int maxTxnOps) {
     return switch (request) {
       case Request.Txn txn -> {

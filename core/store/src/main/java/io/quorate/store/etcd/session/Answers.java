@@ -6,8 +6,9 @@ import io.quorate.api.errors.WriteLimits;
 import io.quorate.store.etcd.request.Outcome.Settled;
 import org.jspecify.annotations.Nullable;
 
-/// The stored answers of a session. Their numbers are at most [WriteLimits#MAX_UNACKNOWLEDGED]
-/// above the acknowledged one, so a ring of that size has a place for each.
+/// The stored answers of a session. Their sequence numbers are at most
+/// [WriteLimits#MAX_UNACKNOWLEDGED] above the acknowledged number, so a ring buffer of that size
+/// has a slot for each.
 final class Answers {
   /// Receives each answer in the order of the numbers.
   interface Sink {
@@ -112,8 +113,9 @@ final class Answers {
     }
   }
 
-  /// How many places of the ring lie up to a number. Loops count places instead of numbers, because
-  /// a number may be [Long#MAX_VALUE].
+  /// How many slots of the ring belong to the sequence numbers up to this one. Loops count slots
+  /// instead of sequence numbers, because a number may be [Long#MAX_VALUE] and the loop would
+  /// overflow.
   private int placesUpTo(long number) {
     return Math.clamp(number - acknowledged, 0, ring.length);
   }

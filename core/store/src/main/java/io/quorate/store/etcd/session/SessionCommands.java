@@ -7,7 +7,8 @@ import io.quorate.store.etcd.command.CommandType;
 import io.quorate.store.etcd.command.Subject;
 import java.util.Set;
 
-/// The commands about sessions. [Sessions#apply] handles the numbers that any command may have.
+/// The commands about sessions. Any command may carry a session and sequence numbers, and
+/// [Sessions#apply] handles those.
 public final class SessionCommands {
   public static final Subject<Sessions> SUBJECT = new Subject<>(Sessions.class, Sessions::new);
 
@@ -17,7 +18,8 @@ public final class SessionCommands {
           .withKeys(Open.class)
           .answers(Sessions::open);
 
-  /// Ensures that the command with this number in the session has taken effect or never does.
+  /// Decides the fate of the command with this number in the session: if that command has not taken
+  /// effect yet, it never will.
   public static final CommandType SETTLE = withoutRequest(11, "Settle");
 
   /// Only acknowledges answers of the session.
@@ -51,8 +53,8 @@ public final class SessionCommands {
 
   private SessionCommands() {}
 
-  /// Declares a command that has only a session and numbers. Its handler always fails, because the
-  /// command reaches it only if it names no session.
+  /// Declares a command that carries only a session and sequence numbers, and no request. Its
+  /// handler always fails, because the handler is reached only if the command names no session.
   private static CommandType withoutRequest(int number, String label) {
     return SUBJECT
         .ofClients(number, label, bytes -> bytes)

@@ -32,8 +32,8 @@ import java.util.function.Supplier;
 
 /// The live sessions with their stored answers.
 ///
-/// Most answers are acknowledged soon. So they are added to a memtable only before its flush, with
-/// [#flush], and most never are.
+/// Most answers are acknowledged soon. So answers are added to a memtable only just before it is
+/// flushed (see [#flush]), and most are deleted before they ever reach one.
 public final class Sessions implements Subject.Digested {
   /// Estimated heap use of an answer in addition to its bytes, rounded up. It is a constant, so
   /// that all replicas compute the same size.
@@ -149,9 +149,9 @@ public final class Sessions implements Subject.Digested {
     return bytes;
   }
 
-  /// By how much a command may increase the memory of the stored answers, at most.
+  /// An upper bound for the growth of the stored answers' memory that a command causes.
   ///
-  /// @param bytes the largest size that the command's own answer may have in this count
+  /// @param bytes the largest size that may be counted for the command's own answer
   public long growthBy(long id, long number, long acknowledged, long bytes) {
     var session = sessions.get(id);
     if (session == null) {
@@ -175,7 +175,7 @@ public final class Sessions implements Subject.Digested {
     return sessions.size();
   }
 
-  /// Whether a further session may open although the group is full.
+  /// Whether the group has so few sessions that a further one may open even if the group is full.
   public boolean hasReserve() {
     return sessions.size() < WriteLimits.RESERVED_SESSIONS;
   }
@@ -245,8 +245,8 @@ public final class Sessions implements Subject.Digested {
     return sessions.containsKey(id);
   }
 
-  /// Whether a command has taken effect, or never can. Its session must have been opened at some
-  /// time.
+  /// Whether the fate of a command is final: it has taken effect, or it never can. Its session must
+  /// have been opened at some time.
   public boolean isSettled(long id, long number) {
     var session = sessions.get(id);
     return session == null
@@ -299,7 +299,8 @@ public final class Sessions implements Subject.Digested {
     }
   }
 
-  /// Applies a command of a session, unless it has taken effect before or never may.
+  /// Applies a command of a session, unless it has already taken effect or is barred from ever
+  /// taking effect.
   ///
   /// @param maxReply longer answers are returned in the form in which they are stored
   /// @param write makes the command's changes and returns its answer. It may replace the memtable,

@@ -123,7 +123,8 @@ public final class HeldHistory {
 
     private boolean step(Engine.Snapshot state) {
       if (history == null) {
-        // The snapshot may record a later compaction, but nothing is purged for that yet.
+        // The snapshot may already record a later compaction, but no version has been purged for
+        // that compaction yet. So the earlier compacted revision still holds.
         var stored = StoreView.of(state);
         var shown = new Revisions(stored.revisions().newest(), revisions.compacted());
         history = new History(new StoreView(state, stored.keys(), shown), walk.from());

@@ -37,8 +37,8 @@ public final class WriteEvent {
     return revision;
   }
 
-  /// Whether it lists all changes. If not, the write has deleted many more keys, which only
-  /// [#mayChange] and the history know.
+  /// Whether this event lists all changes of the write. If not, the write has deleted many more
+  /// keys, which can be found only through [#mayChange] and the history.
   public boolean isComplete() {
     return pending.isEmpty();
   }
@@ -58,8 +58,8 @@ public final class WriteEvent {
     return size;
   }
 
-  /// Whether the write may have changed a key of the range. Fast; true may be wrong, false never
-  /// is.
+  /// Whether the write may have changed a key of the range. The check is fast. It may give false
+  /// positives, but no false negatives.
   public boolean mayChange(KeyRange range) {
     var next = within.newest().ceilingKey(range.from());
     return (next != null && range.contains(next))

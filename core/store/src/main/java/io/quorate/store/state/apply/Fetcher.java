@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 /// the cache. Requests that arrive during a read are combined into the next one.
 ///
 /// It reads the engine's latest state, which is current for every key that is not in the memtables.
-/// All groups share its worker, so it reads in short steps.
+/// All groups share the worker that does these reads, so it reads in short steps.
 public final class Fetcher {
   /// The most requests that are combined into one read.
   private static final int MAX_BATCH = 64;
@@ -116,8 +116,9 @@ public final class Fetcher {
     proceed(read, onFetched);
   }
 
-  /// The ranges of a command share one budget. A command that exceeds it is prepared on a worker,
-  /// so reading its other ranges here would only keep the short reads of all groups waiting.
+  /// All ranges of a command share one budget for reading ahead. A command that exceeds the budget
+  /// is prepared on a worker anyway, so reading its remaining ranges here would only keep the short
+  /// reads of all groups waiting.
   private void addRanges(ReadSet readSet, Read read) {
     var used = new long[readSet.ranges().isEmpty() ? 0 : readSet.commands()];
     for (var range : readSet.ranges()) {

@@ -28,8 +28,8 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// The effect of a command that scans many keys, computed by the reader before the command is
-/// applied. So the loop is not blocked, and heartbeats are not delayed.
+/// The effect of a command that scans many keys. A reader thread computes it before the command is
+/// applied, so that the scan neither blocks the loop nor delays heartbeats.
 ///
 /// No other command is applied meanwhile, and the reader uses an engine that contains everything
 /// applied before. So the result is the same as on the loop, on every replica and in every replay.

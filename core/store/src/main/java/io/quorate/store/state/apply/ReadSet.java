@@ -25,8 +25,8 @@ public final class ReadSet implements Action.Reads {
   /// @param command the number of the command that reads it, counted from 0
   record Range(KeyRange keys, boolean withValues, int command) {}
 
-  /// If a transaction has read more single keys, they count as scans: the cache may not hold them
-  /// all.
+  /// If a transaction across groups has read more keys or ranges than this, its single keys are
+  /// treated as scans too, because the cache may not hold them all.
   private static final int MAX_FETCHED_READS = 1_000;
 
   private final LayeredKeys inMemory;
@@ -162,9 +162,9 @@ public final class ReadSet implements Action.Reads {
   }
 
   /// Whether a transaction would succeed now, as far as the keys in memory tell. A compare-and-swap
-  /// reads its key only if it fails, so that value need not be fetched for one that will succeed.
-  /// If an earlier command makes it fail after all, the value is in the memtable, or is read when
-  /// it is needed.
+  /// reads the value of its key only if the compare fails, so the value need not be fetched for a
+  /// transaction that will succeed. If an earlier command makes the compare fail after all, the
+  /// value is in the memtable, or is read when it is needed.
   private boolean willSucceed(Request.Txn txn) {
     for (var compare : txn.compares()) {
       if (!compare.keys().isSingle()

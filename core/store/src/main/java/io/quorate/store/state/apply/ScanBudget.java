@@ -10,11 +10,11 @@ import io.quorate.store.storage.mvcc.Keys;
 /// Deleted keys count until they are purged, and a large key or value counts as several keys. A
 /// range or lease counts as one key even if it is empty, because it takes a read to find that out.
 final class ScanBudget {
-  /// Reading a value of this size takes as long as scanning a key.
+  /// Reading this many bytes of a value takes as long as scanning one key.
   private static final int VALUE_BYTES = 8 << 10;
 
-  /// This many bytes of a key take as long as scanning a further key, because a scan passes over
-  /// them several times.
+  /// Each this many bytes of a key count as one more scanned key, because a scan passes over the
+  /// bytes of a key several times.
   private static final int KEY_BYTES = 512;
 
   private final Layers layers;

@@ -1,5 +1,5 @@
 /// Applies commands. [Dispatcher] passes each one to its subject in the [CommandTable]. The other
-/// classes prepare it, so that the loop need not wait for storage.
+/// classes do the reads of a command in advance, so that the loop need not wait for storage.
 ///
 /// - A put needs the previous version of its key. It comes from a memtable or from the cache of
 ///   live versions. If it is in neither, [Fetcher] reads it while the batch is still being decided.

@@ -100,8 +100,8 @@ public final class BulkImage extends EngineImage {
   }
 
   /// Adds the next part of the engine's own files; returns false if there is none. If a value file
-  /// is damaged, the image has the entries instead of these files, because only the entries show
-  /// whether the damage is in a live value.
+  /// is damaged, the image contains the engine's entries instead of its files, because only the
+  /// entries show whether the damage is in a live value.
   private boolean addEngineFilePart(WireWriter out, int bytes) {
     var part = engineFiles != null && state.isIntact() ? engineFiles.next(bytes) : null;
     if (part == null) {

@@ -34,7 +34,7 @@ final class BulkReader implements AutoCloseable {
   private FileCopies files;
 
   /// A family of at least this size is loaded as sorted files. A smaller one is written as a batch,
-  /// so that small groups cause no files of their own.
+  /// so that a small group does not create files of its own.
   private final int loadedBytes;
 
   private final PieceChain chain = new PieceChain();

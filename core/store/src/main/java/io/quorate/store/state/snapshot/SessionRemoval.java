@@ -9,8 +9,9 @@ import io.quorate.store.storage.memtable.Memtable;
 import io.quorate.store.storage.mvcc.MetaKey;
 
 /// Removes the sessions from restored data, and also the transactions across groups that had not
-/// taken effect here at the moment of the snapshot. The leases of the sessions stay until they
-/// expire, because a lock's holder relies on its lease even while it is cut off from the cluster.
+/// taken effect in this group at the moment of the snapshot. The leases of the sessions stay until
+/// they expire, because a lock's holder relies on its lease even while it is cut off from the
+/// cluster.
 ///
 /// No node uses the engine yet, so the changes need not be atomic. They are written in small
 /// batches, because `quorate snapshot restore` has a small heap.

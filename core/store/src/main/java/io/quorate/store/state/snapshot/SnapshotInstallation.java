@@ -8,7 +8,8 @@ import io.quorate.replica.ports.StateMachine;
 import org.jspecify.annotations.Nullable;
 
 /// Gives a store the state of a snapshot file, with its sessions and its position in the log. So
-/// unlike a restore, the store can apply the entries that followed the snapshot.
+/// the store can then apply the entries that followed the snapshot, which it cannot do after a
+/// restore.
 ///
 /// The caller protects the file against damage, because this class does not verify its SHA-256.
 public final class SnapshotInstallation {

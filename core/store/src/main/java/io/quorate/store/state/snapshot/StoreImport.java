@@ -90,8 +90,8 @@ public final class StoreImport {
   ///
   /// @param checksum identifies the imported file
   /// @param revisions the revisions of the new store
-  /// @param purged the last compaction whose discarded versions were not imported. The node deletes
-  ///   the versions of a later one
+  /// @param purged the last compaction whose discarded versions were left out of the import. If the
+  ///   store has a later compaction, the node deletes the versions which that one discards
   public Restored finish(Bytes checksum, Meta.Revisions revisions, long purged, Users users) {
     boolean hasPolicy =
         RestoredPolicy.imported(engine, users.isEnabled, users.revision, users.users, users.roles);

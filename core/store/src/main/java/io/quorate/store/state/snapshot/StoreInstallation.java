@@ -37,7 +37,8 @@ import org.jspecify.annotations.Nullable;
 
 /// Fills a new engine with the pieces of an image, in the [ImageFormat] or as a [BulkImage].
 public final class StoreInstallation implements Installation, ImageReader.Sink {
-  /// A batch has the size of this many appends to a value file, because each batch needs an fsync.
+  /// A batch is written once it has the size of this many appends to a value file. Batches are that
+  /// large because each one needs an fsync.
   private static final int APPENDS = 4;
 
   private final Engines engines;

@@ -16,9 +16,10 @@ public final class CacheBudget {
     this.capacityBytes = capacityBytes;
   }
 
-  /// A cache was used and may have grown. Only other caches are emptied.
+  /// Records that a cache was used and may have grown. If the limit is then exceeded, other caches
+  /// are emptied, but never this one.
   ///
-  /// @param size how much of it counts
+  /// @param size the part of the cache's size that counts towards the limit
   void onUse(LiveKeyCache cache, long size) {
     var before = size == 0 ? sizes.remove(cache) : sizes.put(cache, size);
     bytes += size - (before == null ? 0 : before);

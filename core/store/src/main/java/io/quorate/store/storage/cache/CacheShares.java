@@ -4,13 +4,13 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 
-/// Divides the memory for large caches among the groups of a node that need it, whatever their
-/// names are.
+/// Divides the memory for large caches among those groups of a node that need it. The name of a
+/// group gives it no lasting priority.
 ///
 /// A group begins with small caches, which count towards the [CacheBudget]. Once its versions do
 /// not fit into them, it gets an equal share of the memory for large caches. At that moment, any
 /// group for which small caches suffice gives its share back. The group `default` begins with all
-/// of that memory.
+/// the memory for large caches.
 public final class CacheShares {
   /// The capacities of a group's caches.
   public record Size(long versionBytes, long valueBytes) {}

@@ -75,8 +75,8 @@ public final class LiveKeyCache {
     return VersionCache.canHold(key);
   }
 
-  /// A key is read. Its value is cached if it is in the memtables, because the next flush removes
-  /// it from there.
+  /// Records that a key is read. If its value is in the memtables, the value is also cached,
+  /// because the next flush removes it from the memtables.
   public void onRead(Bytes key, @Nullable Change overlaid) {
     if (!values.onRead(key) && overlaid != null && !overlaid.version().isDelete()) {
       values.put(overlaid.version(), overlaid.keyValue());
@@ -188,8 +188,8 @@ public final class LiveKeyCache {
     return versions.bytes() + values.bytes();
   }
 
-  /// Frees all memory. The keys are not loaded again, because that would in turn evict another
-  /// group's cache.
+  /// Frees all memory. The keys are not loaded again, because loading them would in turn evict
+  /// another group's cache.
   void evictAll() {
     versions.clear();
     values.clear();

@@ -99,9 +99,9 @@ final class ValueCache {
 
   /// A key has changed. Replaces its value if it is cached.
   ///
-  /// Watchers may need the previous value at each change. So a key that changes often moves to the
-  /// frequent segment. That happens if the segment could hold one value of this size for each
-  /// revision since the key's last change.
+  /// Watchers may need the previous value at each change, so a key that changes often moves to the
+  /// frequent segment. A key counts as changing often if that segment could hold one value of this
+  /// size for each revision since the key's last change.
   void onChange(Bytes key, Version version, Bytes keyValue) {
     var earlier = recent.entries.get(key);
     long revisions = earlier == null ? 0 : version.mod() - earlier.version.mod();

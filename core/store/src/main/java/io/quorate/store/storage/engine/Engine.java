@@ -80,8 +80,9 @@ public interface Engine extends EngineView, AutoCloseable {
     defragment(done);
   }
 
-  /// Like [#defragment(Bytes, Bytes, Consumer)] for keys that are all removed and never return. It
-  /// ends only when no file has their keys or values, so it waits for older snapshots.
+  /// Like [#defragment(Bytes, Bytes, Consumer)], for keys that are all removed and will never be
+  /// written again. It ends only when no file contains their keys or values, so it waits until
+  /// older snapshots are closed.
   default void erase(Bytes from, Bytes to, Consumer<Optional<String>> done) {
     defragment(from, to, done);
   }

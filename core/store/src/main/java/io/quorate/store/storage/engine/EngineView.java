@@ -51,7 +51,8 @@ public interface EngineView {
       return value();
     }
 
-    /// Whether the value is in a file, and is known without a read to have created its key.
+    /// Whether the value is in a value file, and its pointer shows that the change created its key.
+    /// This needs no read of the file.
     default boolean isKnownCreation() {
       return false;
     }

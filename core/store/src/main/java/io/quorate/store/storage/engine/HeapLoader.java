@@ -6,7 +6,8 @@ import io.quorate.base.Bytes;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// Loads an engine on the heap. Its files are short, so that crashes fall between them.
+/// Loads an engine on the heap. It writes short sorted files, so that a simulated crash can fall
+/// between two of them.
 final class HeapLoader implements Engine.Loader {
   private static final int FILE_ENTRIES = 50;
 

@@ -19,8 +19,8 @@ final class EngineCopy {
   private int family;
   private Bytes next = Bytes.EMPTY;
 
-  /// The bytes written beyond `next` since the last step. The next step copies that much more, so
-  /// the migration ends under any load.
+  /// The bytes that were written since the last step to keys that are not copied yet. The next step
+  /// copies that many bytes in addition, so that the migration ends under any load.
   private long owedBytes;
 
   /// @param target an empty engine

@@ -19,7 +19,8 @@ import org.jspecify.annotations.Nullable;
 /// The engine of one directory of a group. Its entries are in the shared engine until they are
 /// large, and then migrate to a separate one. Its value files stay where they are.
 final class GroupEngine implements Engine {
-  /// The entries are measured whenever the size limit, divided by this number, has been written.
+  /// The size of the entries is measured again each time the bytes written reach the size limit for
+  /// a migration divided by this number.
   private static final int MEASUREMENTS = 16;
 
   private final Location location;
@@ -184,8 +185,9 @@ final class GroupEngine implements Engine {
     hasRemains = false;
   }
 
-  /// Durably removes the entries of a part. A feature level stays in their place, because an
-  /// earlier version would otherwise see an empty store, and delete its value files.
+  /// Durably removes the entries of a part. It leaves a feature level in their place, which earlier
+  /// versions refuse. Otherwise an earlier version would see an empty store, and delete its value
+  /// files.
   static void vacate(Part part) {
     var level = new Batch();
     Meta.putFeatureLevel(level, FeatureLevel.SEPARATE_ENGINES.number());

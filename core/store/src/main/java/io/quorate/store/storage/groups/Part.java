@@ -88,8 +88,8 @@ final class Part extends PartView implements Engine {
     return new PartSnapshot(shared.snapshot(), prefix);
   }
 
-  /// Syncs the shared engine. That makes all groups durable, so the next group's sync has less to
-  /// do.
+  /// Syncs the shared engine. That makes the writes of all groups durable, so the next group's sync
+  /// has less to do.
   @Override
   public void sync() {
     if (dirty.clear()) {

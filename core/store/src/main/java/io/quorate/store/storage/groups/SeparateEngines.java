@@ -11,8 +11,8 @@ import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// The separate engines of a node's large groups. Only one migration runs at a time, so that no
-/// other migration takes the free disk space that it counts on. Thread-safe.
+/// The separate engines of a node's large groups. Only one migration runs at a time, because a
+/// second one could take the free disk space that the first one needs. Thread-safe.
 final class SeparateEngines {
   private final Engines engines;
   private final GroupEngines.Limits limits;

@@ -94,8 +94,8 @@ public final class DeleteSlice {
       batch.remove(Family.IDX, Layout.newest(escaped));
       newest.put(key, new Change(key, version, keyValue, null, old.version()));
     }
-    // A version from the delete's own revision is not discarded here. The purge has yet to visit
-    // it, to find the version that it replaced.
+    // A version from the delete's own revision is not discarded here, because the purge has yet to
+    // visit that version, in order to find the one that it replaced.
     if (isCompacted && old.version().mod() < delete.mod()) {
       discard(escaped, old.version(), isNewest);
     } else {
@@ -108,7 +108,8 @@ public final class DeleteSlice {
     }
     if (old.version().lease() != 0) {
       var attached = Layout.attached(old.version().lease(), key);
-      // The entry stays if a later put with the same lease has replaced it.
+      // The entry that attaches the key to the lease must stay if a later put with the same lease
+      // has overwritten it.
       if (isNewest
           || Objects.equals(
               Version.CODEC.encode(old.version()), engine.get(Family.META, attached))) {

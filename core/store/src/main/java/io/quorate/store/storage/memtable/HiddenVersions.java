@@ -14,10 +14,10 @@ import java.util.Collection;
 
 /// Completes the batch of a memtable's flush while deletes are pending.
 ///
-/// A put of a key that a pending delete hides creates the key anew, and knows no earlier version.
-/// But the engine may still have the earlier version as the live one. This class moves that version
-/// to the history, where the delete finds it. The entry that attaches it to a lease stays until the
-/// delete is written.
+/// If a pending delete hides a key, a put creates the key anew, without an earlier version. But the
+/// engine may still have the earlier version as the live one. This class moves that version to the
+/// history, where the pending delete finds it. The entry that attaches the version to a lease stays
+/// until the delete is written.
 final class HiddenVersions {
   private HiddenVersions() {}
 

@@ -63,7 +63,8 @@ public final class MemtableFlusher {
   private boolean dirty;
   private boolean flushRequested;
 
-  /// The counted size of the sealed memtable, until the storage worker gives it to the account.
+  /// The counted size of the sealed memtable, until the storage worker adds it to the
+  /// `SpaceAccount`.
   private volatile long sealedBytes;
 
   /// Whether a command is being applied. An observer may request a flush meanwhile, but a memtable
@@ -145,7 +146,7 @@ public final class MemtableFlusher {
     return begun > 0;
   }
 
-  /// The counted size of the versions that the account does not have yet.
+  /// The counted size of the versions that are not added to the `SpaceAccount` yet.
   public long unflushedBytes() {
     return memtables.active().countedBytes() + sealedBytes;
   }
@@ -200,9 +201,9 @@ public final class MemtableFlusher {
     }
   }
 
-  /// Whether the memtable has to be flushed before the next entry is applied. This is so while
-  /// somebody waits for a flush between entries: if every memtable ended within an entry, they
-  /// would wait forever.
+  /// Whether the memtable has to be flushed before the next entry is applied. This is the case
+  /// while a caller waits for a flush that ends between two entries. Without this rule, every
+  /// memtable might end within an entry, and the caller would wait forever.
   public boolean mustFlushFirst() {
     return dirty && !isWithinEntry() && waiters.stream().anyMatch(Waiter::betweenEntries);
   }
@@ -279,7 +280,7 @@ public final class MemtableFlusher {
       if (waiter.memtable > number || (waiter.betweenEntries && !betweenEntries)) {
         return false;
       } else if (waiter.betweenEntries) {
-        // Those that wait for complete entries run first, because the other actions may start a
+        // The waiters that need complete entries run first, because the other actions may start a
         // flush that ends within an entry.
         due.addFirst(waiter);
       } else {

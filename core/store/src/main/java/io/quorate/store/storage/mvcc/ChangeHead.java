@@ -17,8 +17,8 @@ public record ChangeHead(Bytes escaped, Version version, boolean isInFile) {
   /// The change at a cursor over `REV`. Of a value in a file, only the head is read.
   ///
   /// The checksum of a head cannot be verified, and a damaged key could make a purge delete the
-  /// history of another key. So the key in the head is trusted only if the index has this change
-  /// for it. Otherwise the whole value is read.
+  /// history of another key. So the key in the head is trusted only if the index lists this change
+  /// under that key. Otherwise the whole value is read.
   ///
   /// @param index a cursor over `IDX`, which is moved
   public static ChangeHead at(EngineView.Cursor changes, EngineView.Cursor index) {

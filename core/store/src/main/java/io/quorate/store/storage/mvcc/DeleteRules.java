@@ -6,8 +6,8 @@ import io.quorate.base.FeatureLevel;
 ///
 /// @param isUnlimited whether the delete of a range is exempt from the limits of a command. All
 ///   replicas must agree on this
-/// @param slice a delete that does not fit into it becomes pending. This has no influence on the
-///   result, so replicas may differ in it
+/// @param slice a delete that exceeds this size becomes pending. The size has no influence on the
+///   result, so it may differ between replicas
 /// @param countsLeases whether the pending delete of a lease has to state the number of its keys
 public record DeleteRules(boolean isUnlimited, Slice slice, boolean countsLeases) {
   /// The most changes that a delete keeps in memory.

@@ -41,7 +41,8 @@ public class EngineKeys implements Keys {
     return pending;
   }
 
-  /// The same stored keys without a pending delete and those after it.
+  /// A view of the same stored keys in which this pending delete and all later ones have not
+  /// happened.
   protected EngineKeys before(PendingDelete delete) {
     return new EngineKeys(view, pending.before(delete));
   }
@@ -261,8 +262,9 @@ public class EngineKeys implements Keys {
   }
 
   /// Iterates over many changes once, with a [scan][EngineView#scan] from a position within a
-  /// revision. If that revision has a pending delete, the revision's earlier changes are included,
-  /// because a position counts the keys of that delete.
+  /// revision. If that revision has a pending delete, the iteration begins at the start of the
+  /// revision instead, because the positions of that delete's changes follow only from counting its
+  /// keys.
   public Changes scanChanges(long from, int sub) {
     return changes(from, sub, true);
   }
@@ -285,8 +287,8 @@ public class EngineKeys implements Keys {
     /// The key whose entries have been read; null at the start.
     private @Nullable Bytes done;
 
-    /// Steps before the next seek. After a key with many entries, the next one probably has as
-    /// many.
+    /// How many entries to step over before the next seek. After a key with many entries, the next
+    /// key probably has many too.
     private int nexts = NEXTS_BEFORE_SEEK;
 
     IndexWalk(KeyRange range, long revision, boolean withDeleted, EngineView view) {
