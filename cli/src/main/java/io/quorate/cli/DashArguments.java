@@ -29,7 +29,8 @@ final class DashArguments {
         commandLine.getErr().println("quorate: warning: " + message);
       }
     }
-    // A value such as -hello is read as -h and a rest, which a request for help would ignore.
+    // A value such as -hello is read as the option -h and an unmatched rest. It is reported here,
+    // because picocli would print the help and ignore the rest.
     boolean isHelp = parsed.isUsageHelpRequested() || parsed.isVersionHelpRequested();
     var values =
         parsed.originalArgs().stream()

@@ -106,7 +106,8 @@ final class ServerCommand implements Callable<Integer> {
       prepare(config);
       server = Server.start(config, failure.of(config.name()));
     } catch (DiskException e) {
-      // Without a cause, the directory does not belong to this node. With one, the disk failed.
+      // An exception without a cause means that the directory does not belong to this node. One
+      // with a cause means that the disk has failed.
       if (e.getCause() == null) {
         throw new UsageException(String.valueOf(e.getMessage()));
       }
@@ -132,8 +133,9 @@ final class ServerCommand implements Callable<Integer> {
     var _ = removed.thenRun(end::countDown);
     var heap = new HeapTrimmer();
     while (!end.await(HeapTrimmer.INTERVAL_SECONDS, TimeUnit.SECONDS)) {
-      // The JVM may write its class archive when it ends, and crashes if a thread links a lambda
-      // then. The first run of the trimmer links many.
+      // The trimmer must not run during the shutdown. The JVM may write its class archive when it
+      // ends, and crashes if a thread links a lambda at that time. The first run of the trimmer
+      // links many lambdas.
       if (!isStopping.get()) {
         heap.run();
       }

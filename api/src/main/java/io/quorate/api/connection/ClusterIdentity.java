@@ -56,7 +56,8 @@ public final class ClusterIdentity {
     return verdict;
   }
 
-  /// One equal disk is enough: a node that has just joined may know a member by its wiped disk.
+  /// One equal disk is enough for a match. Not all need be equal, because a node that has just
+  /// joined may still know a member by a disk that was wiped since.
   private Match compare(Map<Integer, Integer> named) {
     if (disks.isEmpty() || named.entrySet().stream().anyMatch(disks.entrySet()::contains)) {
       return Match.SAME;

@@ -26,8 +26,9 @@ public final class Headers {
   /// The version of etcd's API that the client speaks.
   public static final String CLIENT_VERSION = "client-api-version";
 
-  /// The place of a write: the session's id, the write's number, and the acknowledged number if it
-  /// is not 0, separated by slashes. A second header would cost about 3% of the puts per second.
+  /// Identifies a write in a session: the session's id, the write's number, and the acknowledged
+  /// number if it is not 0, separated by slashes. They share one header, because a second one would
+  /// cost about 3% of the puts per second.
   public static final String SESSION = "quorate-session";
 
   /// The consistency level of a read.
@@ -36,7 +37,7 @@ public final class Headers {
   /// The oldest revision that a read may see.
   public static final String MIN_REVISION = "quorate-min-revision";
 
-  /// The oldest state that a read may see, in milliseconds.
+  /// The greatest age of the state that a read may see, in milliseconds.
   public static final String MAX_STALENESS = "quorate-max-staleness";
 
   /// The keys of requests that begin with [#OWN_PREFIX]. A node refuses any other such key.

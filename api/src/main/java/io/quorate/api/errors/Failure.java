@@ -63,7 +63,7 @@ public enum Failure {
       "etcdserver: can only promote a learner member which is in sync with leader"),
   UNHEALTHY(Code.UNAVAILABLE, REFUSED, "etcdserver: unhealthy cluster"),
 
-  /// The code is the one that etcd sends (etcd-C9).
+  /// The code is `UNKNOWN`, because etcd sends that code for this error (etcd-C9).
   NOT_ENOUGH_STARTED(
       Code.UNKNOWN,
       REFUSED,
@@ -99,7 +99,7 @@ public enum Failure {
   SESSION_ENDED(Code.NOT_FOUND, FORGOTTEN, "quorate: the session has ended"),
   /// The request was not tried here, but may have taken effect in the session's own cluster.
   FOREIGN_SESSION(Code.NOT_FOUND, "quorate: the session belongs to another cluster"),
-  /// Perhaps its group was deleted and created again.
+  /// The session's group may have been deleted and created again.
   SESSION_OF_ANOTHER_GROUP(
       Code.NOT_FOUND,
       "quorate: the session belongs to another group: name that group in the metadata"
@@ -203,7 +203,7 @@ public enum Failure {
       Code.UNKNOWN,
       REFUSED,
       "auth: authentication failed, password was given for no password user"),
-  /// etcd reports success, and keeps the user without a password.
+  /// In this case etcd reports success, and leaves the user without a password.
   NO_PASSWORD_TO_CHANGE(
       Code.FAILED_PRECONDITION,
       "quorate: this user was added without a password, and cannot get one: add another user, or"
@@ -300,7 +300,8 @@ public enum Failure {
       Code.RESOURCE_EXHAUSTED,
       APPLIED,
       "quorate: the write took effect, but its response would exceed the size limit of this node"),
-  /// The call may have taken effect if it writes before it reads, as a call for a lock does.
+  /// The group's replica has left this node during the call. A call that writes before it reads,
+  /// such as a call for a lock, may have taken effect.
   REPLICA_MOVED(
       Code.UNAVAILABLE, "quorate: the group has left this node during the call: try again"),
   REPLACED_MEANWHILE(
@@ -379,7 +380,7 @@ public enum Failure {
   REPLICA_DAMAGED(Code.DATA_LOSS, "quorate: the replica is damaged"),
   DEFRAGMENTATION_FAILED(Code.UNKNOWN, "quorate: the defragmentation has failed"),
 
-  // Calls without a result (etcd-14, 16, 17)
+  // Calls without a result: no leader, a timeout or an overload (etcd-14, 16, 17)
 
   NO_LEADER(Code.UNAVAILABLE, "etcdserver: no leader"),
   NO_LEADER_IN_TIME(Code.DEADLINE_EXCEEDED, "context deadline exceeded"),

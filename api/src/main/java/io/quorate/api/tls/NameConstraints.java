@@ -55,7 +55,7 @@ record NameConstraints(List<AltName> permitted, List<AltName> excluded) {
     return (limits.isEmpty() || limits.stream().anyMatch(base -> contains(base, name)))
         && excluded.stream()
             .filter(base -> base.type() == name.type())
-            // A wildcard must not stand for an excluded host.
+            // A wildcard name is refused too if it covers an excluded host.
             .noneMatch(base ->
                 contains(base, name)
                     || (name.type() == AltName.DNS && name.covers(base.toString())));

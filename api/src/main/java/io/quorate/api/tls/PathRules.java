@@ -19,7 +19,9 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.regex.Pattern;
 
-/// The rules for a path whose signatures are correct. They are the rules of etcd (etcd-A20).
+/// The rules for a certificate path whose signatures are correct. They are etcd's rules: the dates
+/// and the extended key usage of each certificate count, and so do the name constraints and the
+/// path length of each CA (etcd-A20).
 ///
 /// The JDK's rules differ. They ignore the dates and limits of a trusted CA and the extended key
 /// usage of any CA, and they demand a key usage of the first certificate.

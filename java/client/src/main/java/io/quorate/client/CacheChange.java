@@ -30,7 +30,7 @@ public final class CacheChange implements AutoCloseable {
   /// eviction has failed.
   private final Map<@Nullable String, Optional<ChangeHold>> holds = new LinkedHashMap<>();
 
-  /// What [#expectPut] has read, by the same keys.
+  /// The miss that [#expectPut] has recorded for each key. The key null stands for all keys.
   private final Map<@Nullable String, Reading<?>> misses = new HashMap<>();
 
   CacheChange(SharedCache<?> cache, CacheProtocol<?> protocol, boolean expires) {

@@ -37,8 +37,9 @@ public final class CacheLookup<V> {
     return reading != null && cache.store(reading, loaded);
   }
 
-  /// Writes a value that may be the result of a load, but may also replace a value whose source has
-  /// changed. If the key was written since this lookup, it is evicted instead.
+  /// Stores a value for a caller that cannot tell whether the value is the result of a load, or a
+  /// replacement after its source has changed. If the key was written since this lookup, the key is
+  /// evicted instead.
   ///
   /// @throws QuorateException as [SharedCache#put] does
   public void storeOrEvict(V newValue) {

@@ -13,7 +13,8 @@ import java.util.regex.Pattern;
 final class ContainerExit {
   static final String HOOK = "quorate-client-exit";
 
-  /// Linux gives lower process ids only to the first processes of a machine or a container.
+  /// A process id below this number shows that the JVM runs in a container, because Linux gives
+  /// such ids only to the first processes of a machine or a container.
   private static final int RESERVED_PIDS = 300;
 
   /// The longest wait. The JVM does not show whether a thread is a shutdown hook, so the wait may

@@ -30,7 +30,8 @@ public final class DistributedLock implements Lock {
   /// read lock, it admits all threads.
   private final Semaphore turn;
 
-  /// The write lock of a read lock, and the other way round.
+  /// The other lock of the same [DistributedReadWriteLock]: the write lock if this is the read
+  /// lock, and the other way round.
   private @Nullable DistributedLock partner;
 
   DistributedLock(

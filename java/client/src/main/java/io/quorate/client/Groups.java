@@ -92,8 +92,9 @@ public final class Groups {
   ///
   /// @param member the name or the hexadecimal ID of the member whose replica is copied; empty for
   ///   the most advanced replica
-  /// @param bumpRevision added to the revision. It must exceed the number of lost writes; with 0,
-  ///   the group continues at a revision from the clock, and keeps its history
+  /// @param bumpRevision is added to the replica's revision, and must exceed the number of lost
+  ///   writes. With 0, the group continues at a revision that is derived from the clock, and keeps
+  ///   its history
   public GroupRecovery recover(String name, String member, long bumpRevision) {
     return recover(name, member, bumpRevision, false);
   }

@@ -20,8 +20,8 @@ public final class HeldLock implements AutoCloseable {
   private final LockListener listener;
   private final Events events = new Events();
 
-  /// The loss has a queue of its own, because a slow listener of another event must not delay its
-  /// report.
+  /// The loss of the lock is reported through a queue of its own, because a slow listener of
+  /// another event must not delay that report.
   private final ListenerQueue lossCalls;
 
   private final ListenerQueue otherCalls;
@@ -70,8 +70,8 @@ public final class HeldLock implements AutoCloseable {
       return returned(exitCalls);
     }
 
-    /// A leadership counts as released at once. It lasts until its candidacy is closed, so waiting
-    /// for it would be useless.
+    /// A leadership counts as released at once. It lasts until its candidacy is closed, so a client
+    /// that is about to close would wait for its release in vain.
     @Override
     public CompletableFuture<Done> released() {
       return origin.isElection() ? Shell.done() : ended;

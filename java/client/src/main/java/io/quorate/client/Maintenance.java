@@ -89,7 +89,7 @@ public final class Maintenance {
     var request = HashKVRequest.newBuilder().setRevision(revision).build();
     var response = calls.read(MaintenanceGrpc.getHashKVMethod(), request);
     var header = response.getHeader();
-    // Only set by servers since 3.6.
+    // Only servers of etcd 3.6 and later set the revision of the hash.
     long hashed =
         response.getHashRevision() > 0
             ? response.getHashRevision()

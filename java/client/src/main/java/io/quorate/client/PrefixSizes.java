@@ -21,7 +21,8 @@ public record PrefixSizes(
     long sizeInUse,
     long sizeOnDisk) {
 
-  /// Each version counts with its key, its value and about 64 bytes, before compression.
+  /// The size of the keys with one prefix. Each version of a key counts with its key, its value and
+  /// about 64 bytes, before compression.
   ///
   /// @param prefix ends with the separator, unless it is a whole key or the start of long keys
   /// @param oldVersions the superseded versions and deletes that no compaction has removed yet

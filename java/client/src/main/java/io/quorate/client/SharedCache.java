@@ -305,7 +305,8 @@ public final class SharedCache<V> implements AutoCloseable {
         counters.puts.increment();
         return Optional.empty();
       }
-      // Another client was faster, or has evicted a key with the same marker.
+      // Another client has stored the key first, or has evicted a key that shares its eviction
+      // marker with this one.
     }
   }
 

@@ -55,7 +55,8 @@ final class Shell {
       return done();
     }
 
-    /// Whether the current thread does this work, and so cannot wait for it.
+    /// Whether the current thread runs the work of this dependent. The thread then must not wait
+    /// for that work, because it would wait for itself.
     default boolean isCurrent() {
       return false;
     }

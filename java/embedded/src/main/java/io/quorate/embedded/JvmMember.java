@@ -15,8 +15,8 @@ import org.slf4j.LoggerFactory;
 final class JvmMember implements Member {
   private static final Logger LOG = LoggerFactory.getLogger(EmbeddedNode.class);
 
-  /// The node sizes its caches and threads as if it shared the JVM with another one. That leaves
-  /// the rest to the program.
+  /// The node sizes its caches and threads as if two nodes shared the JVM. That leaves the other
+  /// share to the program.
   private static final int SHARES = 2;
 
   private final String address;

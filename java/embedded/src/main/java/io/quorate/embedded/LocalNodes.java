@@ -32,8 +32,8 @@ final class LocalNodes implements Nodes {
   private final Path directory;
   private final Roster roster;
 
-  /// Whether the node runs with short timeouts, as a single node does. No other node could lead
-  /// then, so their only effect is a faster start.
+  /// Whether the node runs with short timeouts, as the only node of a cluster does. No other node
+  /// could take over the leadership, so the short timeouts only make the start faster.
   private boolean hasShortTimeouts;
 
   private @Nullable LocalMember next;

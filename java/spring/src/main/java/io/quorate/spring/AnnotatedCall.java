@@ -44,7 +44,8 @@ final class AnnotatedCall {
   /// subscription.
   private volatile @Nullable CacheTransaction transaction = CacheTransaction.current();
 
-  /// The writes before the subscription, which are repeated for a reactive transaction.
+  /// The cache writes that were made before the subscription. They are repeated if the subscriber
+  /// turns out to have a reactive transaction.
   private final List<Runnable> earlyWrites = new CopyOnWriteArrayList<>();
 
   /// Keeps the method's keys out of the caches while it runs.
@@ -179,7 +180,8 @@ final class AnnotatedCall {
       return result;
     } else if (result instanceof CompletableFuture<?> future) {
       return future.thenCompose(value -> {
-        // A later write comes from the end of a transaction, and no result can wait for it.
+        // Any later write runs at once. It comes from the end of a transaction, when the method's
+        // result can no longer wait for it.
         hasCompleted = true;
         return takeWrites().thenApply(ended -> value);
       });

@@ -39,11 +39,11 @@ final class CacheTransaction {
   private final Map<Entry, Addition> additions = new HashMap<>();
   private boolean hasEnded;
 
-  /// Whether Spring asks [#beforeCommit] before the source changes. Only then may the keys of an
-  /// instance that is cut off return to the caches.
+  /// Whether Spring calls [#beforeCommit] before each change of the source. Only then may the
+  /// change expire, so that its keys are cached again while this instance is cut off.
   private volatile boolean guardsCommits;
 
-  /// For a transaction, whose commit [#beforeCommit] can refuse.
+  /// Creates the object for a Spring transaction, whose commit [#beforeCommit] can refuse.
   static CacheTransaction guardingCommits() {
     var transaction = new CacheTransaction();
     transaction.guardCommits();

@@ -18,7 +18,8 @@ import org.springframework.integration.leader.event.DefaultLeaderEventPublisher;
 /// Stands for election in each role of `quorate.leader-roles`, and with each [Candidate] bean. It
 /// publishes Spring Integration's `OnGrantedEvent` and `OnRevokedEvent`.
 public final class QuorateLeaders implements SmartLifecycle {
-  /// The phase of Spring Integration's own initiators: after the endpoints that a leader starts.
+  /// The lifecycle phase of Spring Integration's own leader initiators. It comes after the phase of
+  /// the endpoints that a leader starts.
   private static final int PHASE = Integer.MAX_VALUE - 1000;
 
   private final List<String> roleNames;

@@ -41,8 +41,8 @@ public final class QuorateLockProvider implements ExtensibleLockProvider {
   /// @throws QuorateException if the cluster does not answer. The job must not run then
   @Override
   public Optional<SimpleLock> lock(LockConfiguration configuration) {
-    // The time is taken before the read, so that an attempt which a failover delays does not repeat
-    // a finished job.
+    // The time is taken before the read, because a failover may delay the read. With a later time,
+    // the lock of a job that has just run could seem expired, and the job would run again.
     var now = ClockProvider.now();
     var found = client.get(key(configuration));
     if (found.isEmpty()) {

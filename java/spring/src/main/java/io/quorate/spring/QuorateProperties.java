@@ -85,7 +85,8 @@ public record QuorateProperties(
     if (lease.toSeconds() < 1 || lease.toNanosPart() != 0) {
       throw invalid("lease", lease, "The lease must be whole seconds, such as 30s.");
     }
-    // An instance with such a typo in its namespace would share no locks with the others.
+    // Surrounding white space or an unresolved placeholder is refused, because an instance with
+    // such a typo in its namespace would share no locks with the other instances.
     if (!namespace.equals(namespace.strip()) || namespace.contains("${")) {
       throw invalid(
           "namespace",

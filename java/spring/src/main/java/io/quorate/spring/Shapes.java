@@ -112,7 +112,8 @@ final class Shapes {
       addAnnotations(name + "." + field.getName(), field);
     }
     if (type.isEnum()) {
-      // Jackson may write the position of a constant.
+      // The order of the constants is a part of the shape, because Jackson may write a constant as
+      // its ordinal.
       facts.add(
           name + Stream.of(type.getEnumConstants()).map(each -> ((Enum<?>) each).name()).toList());
     } else {

@@ -232,7 +232,8 @@ final class Diagnosis<M extends Machine<C, A>, C, A extends @Nullable Object> {
     try {
       field.set(into, Values.valueOf(field, from));
     } catch (IllegalAccessException e) {
-      // This field stays a suspect only if no other one explains the difference.
+      // The field cannot be copied, so this experiment cannot show whether it causes the
+      // difference.
     }
   }
 

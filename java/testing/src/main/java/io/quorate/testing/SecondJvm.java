@@ -58,7 +58,7 @@ final class SecondJvm {
   private record Result(long position, int read, String text) implements Serializable {}
 
   /// @param holder the class whose static field has the machine's type
-  /// @param reads null for one that cannot be sent
+  /// @param reads an element is null if that read cannot be sent to the other JVM
   private record Job(
       Class<?> holder,
       String field,
@@ -115,7 +115,8 @@ final class SecondJvm {
     return Optional.empty();
   }
 
-  /// Searches the machine's class, and the classes of the callers.
+  /// Finds the static field that holds the machine's type. It searches the machine's class, and the
+  /// classes on the call stack.
   private static Optional<Field> fieldWith(MachineType<?, ?, ?> type, Class<?> machineClass) {
     var classes = new ArrayList<Class<?>>(List.of(machineClass, machineClass.getNestHost()));
     StackWalker.getInstance(StackWalker.Option.RETAIN_CLASS_REFERENCE)

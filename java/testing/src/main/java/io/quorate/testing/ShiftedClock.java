@@ -60,7 +60,8 @@ final class ShiftedClock implements ClassFileTransformer {
 
   static void install(Instrumentation jvm) throws UnmodifiableClassException {
     System.setProperty(OFFSET, "0");
-    // The JVM does not transform a class that the transformer itself is first to need.
+    // The JDK's classes for dates are loaded first, because the JVM does not transform a class that
+    // is first loaded while the transformer runs.
     var unused = List.of(Instant.now(), Calendar.getInstance().toInstant());
     jvm.addTransformer(new ShiftedClock(), true);
     jvm.retransformClasses(
@@ -95,7 +96,8 @@ final class ShiftedClock implements ClassFileTransformer {
         files.parse(bytes),
         (type, element) -> {
           if (element instanceof MethodModel method && readsClock(method)) {
-            // The source of `Instant.now()` uses the milliseconds only to calibrate itself.
+            // The method behind `Instant.now()` uses the milliseconds only to calibrate itself, so
+            // the instant that it returns is shifted instead.
             boolean makesInstant =
                 "java/time/Clock".equals(name)
                     && method.methodName().equalsString("currentInstant");

@@ -240,7 +240,8 @@ public final class Call<Q, A> {
     return sent > (answered == null ? 0 : 1);
   }
 
-  /// Whether the failure is the stored answer of a session, which holds for all attempts.
+  /// Whether the failure is the answer that the session has stored for this write. Such a failure
+  /// is final, because every attempt gets the same answer.
   boolean isSettled() {
     return isSettled;
   }
@@ -465,7 +466,8 @@ public final class Call<Q, A> {
     void begin(long now) {
       newest = this;
       nextStart = now + patience;
-      // With a timeout below the latency, a call without a deadline would be repeated forever.
+      // An attempt that may overlap with others gets a minimum time. Otherwise, if the timeout were
+      // below the latency, a call without a deadline would be repeated forever.
       due = now + Math.max(task.view().timeout(), kind.mayOverlap ? MIN_ATTEMPT : 0);
       connect();
     }

@@ -83,7 +83,8 @@ final class Endpoint {
     heardAt = loop.nanos();
   }
 
-  /// When the node counts as silent, unless it is heard before; never if its speed is unknown.
+  /// The time from which the node counts as silent, unless it sends something before then. That
+  /// time never comes while the node's usual answer time is unknown.
   ///
   /// @param sentAt when a request was sent to it
   long silentAt(long sentAt) {
@@ -92,8 +93,8 @@ final class Endpoint {
         : Math.max(sentAt, heardAt) + Math.max(MIN_SILENCE, SILENT_ANSWER_TIMES * usualNanos);
   }
 
-  /// Lets later calls use a new connection if this one has delivered nothing since a time. Its
-  /// calls continue.
+  /// Lets later calls use a new connection if the present one has delivered nothing since the given
+  /// time. The calls on the old connection continue.
   void replaceIfSilentSince(long time) {
     if (connection != null && heardAt < time) {
       connection.close();

@@ -9,8 +9,8 @@ import java.util.Optional;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/// One gRPC call to one node. It applies the namespace, and shows each response to the group's
-/// state. Responses are read one at a time, so a slow reader slows the node down.
+/// One gRPC call to one node. It applies the namespace, and passes each response to the
+/// [GroupState]. Responses are read one at a time, so a slow reader slows the node down.
 public final class Exchange<Q, A> implements Transport.Receiver<A> {
   static final CallError ENDED =
       CallError.of(Status.UNAVAILABLE.withDescription("the node ended the stream"));

@@ -117,8 +117,8 @@ public final class GroupState {
     number = -1;
   }
 
-  /// The era of a header. It is the upper half of the term, which counts the changes of members and
-  /// protocols.
+  /// The era that a header shows, which counts the changes of members and protocols. It is stored
+  /// in the upper 32 bits of the header's term.
   private static long eraIn(ResponseHeader header) {
     return header.getRaftTerm() >>> Integer.SIZE;
   }

@@ -49,7 +49,8 @@ public final class NumberedWrite {
     this.number = session.takeNumber();
   }
 
-  /// Takes a number, which the caller must [#end]. Empty if the server has no sessions.
+  /// Takes the next sequence number of a session for a write. The caller must [#end] the write.
+  /// Empty if the server has no sessions.
   public static Promise<Optional<NumberedWrite>> begin(Task task) {
     var core = task.core();
     if (!core.mayHave(ClientCore.Service.SESSIONS)) {

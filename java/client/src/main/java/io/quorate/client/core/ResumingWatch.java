@@ -100,8 +100,9 @@ public final class ResumingWatch {
     open(attempts, true);
   }
 
-  /// @param mayMove whether the watch may move on to a replica. It is false for the second try,
-  ///   because nodes may disagree about the replicas
+  /// @param mayMove whether the watch may be opened again at a node with a replica, if the first
+  ///   node only forwards it. It is false for that second try, because nodes may disagree about
+  ///   where the replicas are
   private void open(Task attempts, boolean mayMove) {
     var request =
         WatchRequest.newBuilder()
@@ -135,7 +136,9 @@ public final class ResumingWatch {
             != Endpoints.NONE;
   }
 
-  /// The failure in a response that ends the watch for lack of a right (etcd-A14), or of memory.
+  /// The failure in a response that cancels the watch because the user lacks a permission, or
+  /// because the node lacks memory. As in etcd, the status is in the text of the cancel reason
+  /// (etcd-A14).
   private static Optional<CallError> denialIn(WatchResponse response) {
     var reason = DENIAL.matcher(response.getCancelReason());
     if (!response.getCanceled() || !reason.matches()) {

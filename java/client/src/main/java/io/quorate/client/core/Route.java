@@ -25,8 +25,9 @@ final class Route {
   private final Endpoints endpoints;
   private final View view;
 
-  /// The indexes of the endpoints, in the order of the hint. The first has served the forwarded
-  /// call, so weak reads do not go back in time when the client changes to it.
+  /// The indexes of the endpoints, in the order of the hint. The first one is the replica that has
+  /// served the forwarded call, so weak reads do not go back in time when the client switches to
+  /// it.
   private List<Integer> replicas = List.of();
 
   /// The value of [Endpoints#moves] when the hint arrived.

@@ -21,8 +21,8 @@ final class Session {
   private long last;
   private long acknowledged;
 
-  /// The number that was acknowledged when the last write began. That write has carried it to the
-  /// store.
+  /// The acknowledged number that was last sent to the store. Each write carries the number that is
+  /// acknowledged when it begins.
   private long told;
 
   private boolean isAcknowledgementPlanned;
@@ -59,7 +59,8 @@ final class Session {
     return (int) (number % MAX_OPEN);
   }
 
-  /// Ends a write. Once it is acknowledged, it has no effect any more.
+  /// Marks a write as ended. Once its number is acknowledged, a late attempt of that write can no
+  /// longer take effect.
   void end(long number) {
     hasEnded[place(number)] = true;
 

@@ -8,10 +8,10 @@ import java.util.TreeMap;
 
 /// Moves a client away from an endpoint that has become slow.
 ///
-/// If calls take much longer than they used to, the client compares its endpoints by linearizable
-/// calls. A slow leader delays all endpoints alike until it has handed over, so the client compares
-/// several times before it takes the new times as usual. A client whose calls are as fast as ever
-/// makes no additional call.
+/// If calls take much longer than they used to, the client compares its endpoints by timing
+/// linearizable calls. A slow leader delays all endpoints alike until it has handed over its
+/// leadership. So the client compares several times before it accepts the longer times as normal. A
+/// client whose calls are as fast as ever makes no additional call.
 
 final class SlowEndpoint {
   /// The calls of this time are judged together.
@@ -26,7 +26,8 @@ final class SlowEndpoint {
   private static final int PROBES = 5;
   private static final long PROBE_TIMEOUT = 3 * Loop.SECOND;
 
-  /// Probes are up to this far apart, because a node with a CPU limit is fast for moments.
+  /// The longest random pause before a probe. The probes are spread out, because a node with a CPU
+  /// limit is fast for short moments, and could answer a burst of them quickly.
   private static final long PROBE_GAP = 100 * Loop.MILLISECOND;
 
   private static final long NOTABLE = 25 * Loop.MILLISECOND;

@@ -7,7 +7,8 @@ import java.util.function.Supplier;
 /// A piece of work with one deadline for all its steps. Cancelling it fails the present step and
 /// all later ones. Derived tasks are cancelled together, except for a [#child].
 public final class Task {
-  /// A node answers a change after 30 seconds at the latest.
+  /// The additional time for a [#change]. A node holds such a call for at most 30 seconds before it
+  /// answers.
   private static final long CHANGE_WAIT = 35 * Loop.SECOND;
 
   private final ClientCore core;
@@ -159,8 +160,9 @@ public final class Task {
     return call(Call.Kind.WRITE, method, request).start();
   }
 
-  /// Makes a call that may be repeated, and that a node answers when a group's era has changed. Its
-  /// deadline is later than the deadline of this task.
+  /// Makes a repeatable call that changes members, protocol or options. The node answers only when
+  /// the group has entered its next era, so the call's deadline is later than the deadline of this
+  /// task.
   public <Q, A> Promise<A> change(MethodDescriptor<Q, A> method, Q request) {
     return until(deadline + CHANGE_WAIT)
         .call(Call.Kind.IDEMPOTENT_WRITE, method, request)

@@ -49,8 +49,9 @@ public final class TrustedLease {
   private final Renewals renewals;
   private final Set<User> users = new LinkedHashSet<>();
 
-  /// The numbers of keys that are certainly gone. New keys reuse them, because the store has to
-  /// skip each deleted key of a queue until its history is compacted.
+  /// The numbers in the names of keys that are certainly deleted. New keys reuse these names,
+  /// because a read of a queue has to skip each distinct deleted key until the history is
+  /// compacted.
   private final Deque<Integer> freeNumbers = new ArrayDeque<>();
 
   private final Set<ByteString> keys = new LinkedHashSet<>();
@@ -171,9 +172,9 @@ public final class TrustedLease {
     }
   }
 
-  /// Declares the lease lost, and tells all its users. The lease is revoked when they have left, or
-  /// when it could have expired. Without the revocation, a new leader would give it a whole TTL
-  /// again.
+  /// Declares the lease lost, and tells all its users. The lease is revoked when all users have
+  /// left it, or at the time at which it could have expired. The revocation is needed because a new
+  /// leader would give the lease a whole TTL again.
   public void lose() {
     if (!isOver) {
       long rest = Math.max(timeUntil(1), (long) (ttl * (1 - TRUSTED_SHARE)));

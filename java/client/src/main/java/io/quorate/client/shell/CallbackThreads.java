@@ -7,8 +7,9 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import org.jspecify.annotations.Nullable;
 
-/// Runs code of the program, which may block. A callback never waits for another one. Only one
-/// thread at a time is being woken, so a burst of short callbacks needs few threads.
+/// Runs callbacks of the program, which may block. A callback never waits for another one. The next
+/// thread is woken only when the previous one has begun to run, so a burst of short callbacks needs
+/// few threads.
 public final class CallbackThreads implements Executor {
   private final ExecutorService pool =
       Executors.newCachedThreadPool(work -> thread(work, "quorate-client-call"));

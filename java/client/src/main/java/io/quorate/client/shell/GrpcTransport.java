@@ -128,7 +128,8 @@ public final class GrpcTransport implements Transport {
     private Tls.@Nullable Context context;
     private boolean isClosed;
 
-    /// The addresses of the name if gRPC does not resolve it, and how many were not tried yet.
+    /// The addresses of the host name, if this class has resolved it instead of gRPC, and the
+    /// number of them that were not tried yet.
     private InetAddress[] addresses = {};
 
     private int addressesLeft;

@@ -25,10 +25,10 @@ import org.jspecify.annotations.Nullable;
 /// Sends the frequent small puts and gets of a connection on one stream. A stream for each call
 /// would take most of the CPU time that such a call costs.
 ///
-/// The stream opens when calls are frequent, and carries them once the node has confirmed that the
-/// connection is direct. So etcd and proxies get plain calls. A proxy applies its limits for one
-/// request to the whole stream, and the client would learn them only by losing the writes that are
-/// open then.
+/// The stream opens when calls are frequent, and carries them once the node has confirmed that no
+/// proxy is in between. So etcd and proxies get plain calls. A proxy would apply its limits for one
+/// request to the whole stream, and the client would discover these limits only by losing the
+/// writes that are open when the proxy cuts the stream.
 final class Multiplexer {
   /// The stream opens after this many small calls within a [#PERIOD].
   private static final int FREQUENT = 8;
@@ -39,7 +39,7 @@ final class Multiplexer {
   /// A larger message gets a stream of its own, so that the others do not wait for it.
   private static final int MAX_BYTES = 32 << 10;
 
-  /// After a failure or a larger response, no stream opens for this time.
+  /// After a failure, or a response above [#MAX_BYTES], no shared stream opens for this time.
   private static final long PAUSE = 10 * Loop.SECOND;
 
   /// Opens plain calls.
@@ -55,8 +55,9 @@ final class Multiplexer {
   private int callsInPeriod;
   private long pauseEnd = Long.MIN_VALUE;
 
-  // HTTP/2 interleaves the streams of a connection. So that writes keep their order, multiplexed
-  // and plain ones are never open at the same time.
+  // The number of open writes that have a stream of their own. HTTP/2 interleaves the streams of a
+  // connection, so multiplexed and plain writes are never open at the same time, which keeps them
+  // in order.
   private int plainWrites;
   private int multiplexedPuts;
 

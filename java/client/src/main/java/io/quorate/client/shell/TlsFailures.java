@@ -72,7 +72,8 @@ final class TlsFailures {
       case NO_TLS -> certain(NO_TLS);
       case CLOSED -> Optional.of(new Cause(NO_TLS, false, null));
       case UNKNOWN -> Optional.empty();
-      // In TLS 1.3, a node refuses a client after the handshake. A reset can overtake its alert.
+      // In TLS 1.3, a node refuses a client's certificate only after the handshake. The reset of
+      // the connection can then arrive before the alert that gives the reason.
       case TLS ->
           Optional.of(
               new Cause(

@@ -23,9 +23,11 @@ import org.jspecify.annotations.Nullable;
 /// | `changes/KEY/`, `clears/` | a [ChangeHold] for each open change of the source |
 /// | `stamp` | names the data in which the entries were stored: see [DataStamp] |
 ///
-/// Markers never expire. A client can pause for any time between reading its clock and the arrival
-/// of its request, so no time to live would be long enough. Keys share a fixed number of markers
-/// instead. A marker that was written for another key only costs a further load.
+/// An eviction writes a *marker* key, whose revision shows a slower load that its value is
+/// outdated. Markers never expire, because a client can pause for any time between reading its
+/// clock and the arrival of its request, so no time to live would be long enough. To bound their
+/// number, the keys share a fixed set of markers by their hash. A marker that was written for
+/// another key only costs a further load.
 final class CacheKeys {
   /// The number of markers. All clients of a cache must agree on it, and on the hash function.
   private static final int SLOTS = 16_384;
@@ -81,8 +83,8 @@ final class CacheKeys {
     return new LockQueue(directory + changeFolder(key) + "/", true);
   }
 
-  /// The key of a hold without a lease. It has the prefix of a shared attempt, so that the holds on
-  /// leases do not wait for it.
+  /// The key of a hold without a lease. It has the prefix of a shared attempt in a [LockQueue], so
+  /// that the holds on leases do not wait for it.
   ///
   /// @param key null for a change of all keys
   /// @param id a random number

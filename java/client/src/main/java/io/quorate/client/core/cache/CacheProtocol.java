@@ -32,11 +32,13 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param <V> the type of decoded values
 public final class CacheProtocol<V> {
-  /// The claim for a load. Its lease is the time for which the others wait if the client dies.
+  /// The claim with which a client takes its turn to load a key. If that client dies, other clients
+  /// wait until this lease has expired.
   private static final Acquirable.Claim LOAD = new Acquirable.Claim(ByteString.EMPTY, 10);
 
-  /// The claim for a change that expires. Its client can still commit after it has been cut off for
-  /// most of this lease. The lease is also the time for which a dead client's keys are misses.
+  /// The claim for a change that expires. The client can still commit the change after it has been
+  /// cut off for most of this lease. If the client dies, lookups of the change's keys miss until
+  /// this lease has expired.
   private static final Acquirable.Claim CHANGE = new Acquirable.Claim(ByteString.EMPTY, 60);
 
   private final CacheKeys keys;
@@ -158,8 +160,9 @@ public final class CacheProtocol<V> {
           return send.apply(keys.store(miss.key, value, lease, miss.revision))
               .then(response -> {
                 invalidator.invalidate(miss.key, response.getHeader().getRevision());
-                // If the data were restored meanwhile, the entry is evicted again. Restored data
-                // may have lower revisions, which pass all comparisons.
+                // If the group was restored meanwhile, the entry is evicted again. Restored data
+                // may have lower revisions, so the transaction's comparisons may have let an
+                // outdated value pass.
                 return miss.history.equals(task.group().history())
                     ? Promise.of(response.getSucceeded())
                     : evict(task, miss.key).map(done -> false);
@@ -285,8 +288,8 @@ public final class CacheProtocol<V> {
                         !alone.getSucceeded())));
   }
 
-  /// Ends a change without writing a marker, which would keep the client from storing its own
-  /// result. If the hold was lost, it evicts the key after all.
+  /// Ends a change without writing a marker, because a marker would keep the client from storing
+  /// its own result. If the hold was lost, it evicts the key after all.
   public Promise<Done> endChangeQuietly(Task task, @Nullable String key, ChangeHold hold) {
     return hold.release(task).then(wasHeld -> wasHeld ? Promise.done() : evictOrClear(task, key));
   }

@@ -81,7 +81,8 @@ final class Invalidator<V> {
     return last != null && last.time.elapsedNanos(last.loop) < maxAge;
   }
 
-  /// Keeps the result of a read that has just been sent, if the watch will report its next change.
+  /// Keeps the result of a read that has just been sent as a local copy, provided that the watch
+  /// will report the next change of the key.
   void keep(String key, Promise<Reading<V>> result) {
     if (watching == null) {
       return;

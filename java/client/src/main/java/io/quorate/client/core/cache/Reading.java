@@ -24,7 +24,8 @@ public final class Reading<V> {
   @Nullable LastingChange oldestChange;
 
   /// Whether this copy has had a hit since [LocalCopies] last checked. The field is not
-  /// synchronized, because a lost update only costs a read.
+  /// synchronized, because a lost update can only displace the copy early, which costs one read
+  /// from a node.
   boolean isUsed;
 
   /// @param bytes null for a miss
@@ -47,7 +48,7 @@ public final class Reading<V> {
     return Optional.ofNullable(oldestChange);
   }
 
-  /// A miss of another key at the same moment.
+  /// Returns a miss for another key, with the history and the revision of this reading.
   public <T> Reading<T> missOf(String other) {
     return new Reading<>(other, history, revision, null, isChanging);
   }

@@ -11,7 +11,7 @@ import java.util.Optional;
 /// @param writer identifies the copy
 /// @param number counts the bundles of that copy
 /// @param millis the writer's wall clock
-/// @param version the version that the machine has at least from this bundle on; 0 for any
+/// @param version this bundle raises the machine to at least this version; 0 if it raises nothing
 record Bundle(long writer, long number, long millis, int version, List<byte[]> commands) {
   private static final byte FORMAT = 1;
   private static final int HEADER_BYTES = 1 + 3 * Long.BYTES + Integer.BYTES;

@@ -179,9 +179,9 @@ final class Follower<A extends @Nullable Object> implements ResumingWatch.Listen
   }
 
   /// The size of the log since the latest snapshot, in steps. A step is the size of that snapshot,
-  /// but at least the configured minimum. The copy that writes a bundle which raises this number
-  /// saves a snapshot. So snapshots write no more than the log does, and another copy repeats an
-  /// abandoned attempt.
+  /// but at least the configured minimum. When a bundle raises this number, the copy that has
+  /// written the bundle saves a snapshot. So snapshots write no more bytes than the log does. If a
+  /// copy abandons its snapshot, the next step causes a new attempt.
   private long snapshotsDue(Place at) {
     var latest = requireNonNull(head).head();
     long step = Math.max(settings.logBytes(), latest.content().bytes());

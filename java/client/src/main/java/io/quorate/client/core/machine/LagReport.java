@@ -9,8 +9,9 @@ import java.util.OptionalLong;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
-/// Keeps a copy's position in its key while the copy lags. A copy lags if it has not applied what
-/// the log had an interval ago. One that keeps up writes nothing, and an idle one reads nothing.
+/// Keeps a copy's position in its key while the copy lags. A copy lags if it has not applied all
+/// that the log contained one interval ago. A copy that keeps up writes nothing, and an idle copy
+/// does not even read.
 final class LagReport {
   private static final long INTERVAL = 2 * Loop.SECOND;
 

@@ -172,7 +172,8 @@ final class Outbox<A extends @Nullable Object> {
 
   /// Called when the copy has received a bundle from the log.
   ///
-  /// @return the callers of its commands, if it is the one under way. [#onLanded] must follow then
+  /// @return the callers of the bundle's commands, if it is the bundle that this copy has under
+  ///   way. The caller of this method must then call [#onLanded]
   Optional<List<Reply<A>>> claim(Bundle bundle) {
     if (flight == null || bundle.writer() != writer || bundle.number() != sent) {
       return Optional.empty();

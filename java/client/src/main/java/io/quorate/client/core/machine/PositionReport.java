@@ -12,10 +12,11 @@ import io.quorate.client.core.Task;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
-/// Tells operators how many commands the log has. Only a reader of all bundles can count them.
+/// Stores the number of commands in the log, for operators. A copy has to do that, because only a
+/// reader of all bundles can count the commands.
 ///
-/// The copy that has written the latest bundle reports it, at most once in an interval. So the
-/// reports never outnumber the bundles, however many copies run.
+/// Only the copy that has written the latest bundle reports the number, at most once in an
+/// interval. So the reports never outnumber the bundles, however many copies run.
 final class PositionReport {
   private static final long INTERVAL = 2 * Loop.SECOND;
 

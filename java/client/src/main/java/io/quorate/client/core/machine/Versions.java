@@ -15,7 +15,8 @@ import java.util.function.IntSupplier;
 /// the copy checks regularly whether all other copies support a higher one too, and then raises the
 /// version.
 ///
-/// A copy that registers too late finds the raise in the log, and stops there.
+/// A copy with older code may register too late to prevent the raise. It then stops when it reaches
+/// the raise in the log.
 final class Versions {
   /// The lease of a copy's key. A crashed copy keeps the version from rising for this time.
   private static final long LEASE_SECONDS = 10;

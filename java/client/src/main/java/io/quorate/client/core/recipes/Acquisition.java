@@ -13,7 +13,8 @@ import java.util.function.Function;
 
 /// One wait for a lock. If its key or lease is lost, it begins again at the end of the queue.
 public final class Acquisition {
-  /// The time that nodes get for their answers after a limited wait.
+  /// How long the client still waits for a node's answer after the time limit for the lock has
+  /// passed.
   public static final long GRACE = 2 * Loop.SECOND;
 
   private static final long OVERTIME_STEP = 200 * Loop.MILLISECOND;
@@ -26,7 +27,7 @@ public final class Acquisition {
   private final Promise<Optional<Hold>> result = new Promise<>();
 
   /// @param until the end of the wait for other holders
-  /// @param waitsLonger is asked after that time
+  /// @param waitsLonger is asked at `until` whether to keep waiting
   Acquisition(
       Task task,
       LockQueue queue,

@@ -37,7 +37,8 @@ import org.jspecify.annotations.Nullable;
 /// writes until the commit. Methods without a [Task] touch no state of the client, so the program's
 /// thread may call them.
 public final class BufferedTransaction {
-  /// An ordinary transaction has at most 128 operations.
+  /// The most reads that are checked by the comparisons of an ordinary etcd transaction, which may
+  /// have at most 128 operations.
   private static final int MAX_COMPARISONS = 100;
 
   /// What the transaction has read and will write in a group.
@@ -67,7 +68,8 @@ public final class BufferedTransaction {
       return part.build();
     }
 
-    /// All keys that it has read or would have written.
+    /// The reservation of all keys that the transaction has read or would have written in this
+    /// group.
     ReservedPart reservation(String group) {
       var all = new LinkedHashSet<>(reads.keySet());
       writes.keySet().forEach(key -> all.add(Keys.single(key)));
@@ -196,8 +198,9 @@ public final class BufferedTransaction {
   private Promise<Boolean> commitWithin(Task task, Part only) {
     var core = task.core();
     if (only.writes.isEmpty()) {
-      // All reads saw one revision. But a transaction across groups may have been about to change
-      // what the later ones saw, and a read at a weaker level may be stale.
+      // All reads saw one revision, but two cases still need a check by the cluster. A transaction
+      // across groups may have been about to change the keys of the later reads, and a read at a
+      // weaker level may be stale.
       var level = task.view().level();
       boolean isLinearizable = level == null || level.name().equals(ReadLevel.LINEARIZABLE.name());
       return (only.reads.size() <= 1 && isLinearizable)

@@ -42,8 +42,8 @@ record NodeQueue(Task task, OwnedKey own, Keys blockers) implements QueueSteps {
     long end = Math.min(until, task.now() + Math.min(LATER_WAIT, own.lease().ttl() / 3));
     var request =
         AwaitRequest.newBuilder().setKey(own.key()).setCreated(last.token()).setRange(range());
-    // A node asks the leader after it has waited, so a node that is cut off cannot keep the client
-    // waiting.
+    // After its wait, the node checks with the leader before it answers. So a node that is cut off
+    // fails the call, and cannot keep the client waiting.
     var call =
         new Call<>(
             task,

@@ -182,8 +182,9 @@ final class OwnedKey implements TrustedLease.User {
 
   /// Deletes the key. If no node answers in time, the deletion continues in the background.
   ///
-  /// If a delayed request could still create the key again, the lease takes no new keys, so that it
-  /// ends soon, and the key is watched until then.
+  /// A delayed request may still create the key again. In that case the lease is retired, so that
+  /// it takes no new keys and ends soon. Until then the key is watched, and deleted if it
+  /// reappears.
   Promise<Done> release() {
     owner = () -> {};
     if (mayReappear) {
