@@ -451,8 +451,9 @@ final class AuthService {
         ServedGroup.replyTo(
             reply,
             outcome -> {
-              // The name may have passed from a tenant to the cluster in the meantime. Waiting for
-              // the home group alone is not enough then.
+              // The user or role may have passed from a tenant to the cluster since `home` was
+              // looked up. The change then concerns all groups, so waiting for the tenant's home
+              // group alone is not enough.
               boolean staysInHome =
                   outcome instanceof Outcome.Done
                       && minVersions.policy().versionOf(User.NO_HOME) == before;

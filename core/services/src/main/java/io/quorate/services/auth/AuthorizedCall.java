@@ -142,7 +142,8 @@ final class AuthorizedCall implements Rpc.Reply, Authorizer.Lasting {
     if (!isAnswered
         && demand().answer() != Demand.Answer.UNCHECKED
         && caller.denial(this::demand) != null) {
-      // Without a quorum the call keeps waiting. Its answer is checked in any case.
+      // If the newest policy is out of reach for lack of a quorum, the call keeps waiting. That is
+      // safe, because the rights are checked again before the answer is sent.
       caller.checkNewest(this::demand, () -> {}, denial -> refuse(method.errorOf(denial)), _ -> {});
     }
   }

@@ -376,7 +376,7 @@ final class AuthorizedStream implements StreamRpc.Requests, Authorizer.Lasting {
     }
 
     /// Whether responses may be sent at once. If not, the stream resumes when the policy has
-    /// changed, or when this node has caught up.
+    /// changed, or when this node has caught up with `default`.
     private boolean isOpen() {
       if (authorizer.minVersions().isBehind(caller.home())) {
         catchUp();

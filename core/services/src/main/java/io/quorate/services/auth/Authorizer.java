@@ -155,7 +155,7 @@ public final class Authorizer {
     return caller;
   }
 
-  /// Moves a call whose request is still arriving to the account of its caller.
+  /// Charges a call whose request is still arriving to the account of its caller.
   public void identify(Charge charge, Rpc.Metadata metadata) {
     identify(
         charge,

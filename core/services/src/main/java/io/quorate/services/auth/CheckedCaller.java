@@ -137,8 +137,8 @@ final class CheckedCaller implements Caller {
     isRouted = true;
   }
 
-  /// Whether the caller may have a home of which this node has not heard. Such a call must not go
-  /// to `default` before the node has caught up.
+  /// Whether the caller may have a home group of which this node has not heard yet. Such a call
+  /// must not be routed to `default` before the node has caught up with the policy.
   boolean mayHaveUnknownHome(Rpc.Metadata metadata) {
     boolean hasCredentials =
         credentials.token() != null
@@ -152,8 +152,8 @@ final class CheckedCaller implements Caller {
         || !metadata.groupName().equals(GroupEntry.DEFAULT)) {
       return false;
     }
-    // The check is skipped here, because a monitoring user needs no role, and must get the status
-    // of a node that has no quorum.
+    // A diagnostic call does not wait for this node to catch up while `default` has no leader. A
+    // monitoring user needs no role, and must still get the status of a node that has no quorum.
     if (method.scope() == Scope.DIAGNOSTIC && !minVersions.knowsLeader()) {
       return false;
     }
@@ -161,7 +161,8 @@ final class CheckedCaller implements Caller {
     return user == null || user.roles().isEmpty();
   }
 
-  /// The claimed user as the policy has it now; null if its login has ended.
+  /// The user whom the credentials name, as the present policy has that user; null if the user's
+  /// login has ended.
   private @Nullable User currentUser() {
     var claimed = claimedUser();
     var present = claimed == null ? null : minVersions.policy().user(claimed.name());

@@ -14,7 +14,8 @@ import java.util.function.Consumer;
 final class LargeRequests {
   private static final int MAX_SMALL_BYTES = 4 << 10;
 
-  /// The limit for [RequestParts], beside the parts that `--max-txn-ops` allows.
+  /// The number of parts (see [RequestParts]) that a request may have in addition to the parts that
+  /// `--max-txn-ops` allows.
   private static final long BASE_PARTS = 50_000;
 
   /// The parts of one transaction operation: a compare, and two messages in each of the two

@@ -170,9 +170,9 @@ final class LoginService {
     }
   }
 
-  /// Continues when the reachable nodes have caught up with `default`, as they do before they
-  /// answer `AuthStatus`. A logout does not count as a change of the policy, because any user could
-  /// then hold up all calls.
+  /// Continues when the reachable nodes have caught up with `default`. It calls `AuthStatus` at
+  /// each of them, because a node catches up before it answers that method. A logout does not count
+  /// as a change of the policy, because any user could then hold up all calls by logging out.
   private void awaitOtherNodes(Runnable then) {
     var node = served.node();
     var others =

@@ -30,8 +30,9 @@ final class Logins {
 
   /// The user of a token.
   ///
-  /// @param isOld whether it is a signed token from before the last change of the policy. That does
-  ///   not count for a user with a home, so that tenants cannot end each other's tokens
+  /// @param isOld whether the token is a signed one from before the last change of the policy. It
+  ///   is always false for a user with a home group, so that one tenant's changes cannot invalidate
+  ///   the tokens of another
   record Login(User user, Token token, boolean isOld) {}
 
   private final Node<Outcome> node;
@@ -106,7 +107,8 @@ final class Logins {
 
   private @Nullable Login ofClaims(AuthPorts.@Nullable Claims claims) {
     var user = claims == null ? null : policy().user(claims.user());
-    // The revision that clients see is the policy's version plus one.
+    // A token carries the revision that clients see, which is the policy's version plus one. So
+    // `<=` refuses the tokens from before the last change of the password.
     if (claims == null || user == null || claims.revision() <= user.passwordVersion()) {
       return null;
     }
@@ -126,7 +128,8 @@ final class Logins {
         .onProgress(() -> {
           var present = policy().loggedOut();
 
-          // Installing a snapshot replaces the whole list, so its count of additions is not enough.
+          // The count of additions alone would miss a change, because installing a snapshot
+          // replaces the whole list of logouts.
           if (!present.equals(seenLogouts) || present.additions() != seenAdditions) {
             seenLogouts = present;
             seenAdditions = present.additions();

@@ -59,7 +59,8 @@ public final class MinPolicyVersions {
 
   /// Follows the minimum version of a group, and raises it whenever this node leads the group.
   public void serve(ServedGroup group) {
-    // An earlier replica may have stopped while it raised the minimum version.
+    // An earlier replica of this group may have stopped while it was raising the minimum version,
+    // and so have left its entry behind.
     raising.remove(group.number());
     group.store().observe(CommandAuthorizer.Observer.class, () -> onMinVersion(group));
     group.group().onLeadership(_ -> raiseIfLeader(group));

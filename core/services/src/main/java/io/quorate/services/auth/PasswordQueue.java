@@ -18,15 +18,15 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// Runs slow hashes off the loop, one at a time. Tenants take turns, within a tenant its addresses,
-/// and at an address its users. So a flood of logins delays others by only one hash each. All users
-/// without a home count as one tenant.
+/// Runs slow password hashes off the loop, one at a time. The tenants take turns, the addresses of
+/// a tenant take turns, and so do the users at one address. So a flood of logins delays each hash
+/// of another sender by only one hash. All users without a home count as one tenant.
 ///
 /// The queue has accounts of its own, because the caller of a login only claims to be its user, and
 /// must not use up the memory of that user's account.
 ///
-/// If many jobs of a user and address wait, the newest runs first. The callers of the oldest are
-/// about to give up, so nobody would get an answer in time.
+/// If many jobs of one user and address wait, the newest runs first. The callers of the oldest jobs
+/// are about to give up, so in the order of arrival nobody would get an answer in time.
 final class PasswordQueue {
   /// The maximum number of waiting jobs per user and address. A further job displaces the oldest.
   private static final int MAX_IN_LINE = 256;

@@ -20,7 +20,8 @@ record PolicyView(Policy policy, int home, String group) {
     return home != User.NO_HOME;
   }
 
-  /// The stored name of a user. The owner keeps its own name.
+  /// The name under which the policy stores a user. The owner of the tenant's group is stored under
+  /// the given name, and the tenant's other users under their full names.
   String userName(String given) {
     var user = policy.user(given);
     return user != null && user.isOwner() && user.home() == home ? given : roleName(given);
@@ -36,8 +37,9 @@ record PolicyView(Policy policy, int home, String group) {
     return user != null && sees(user.home()) ? user : null;
   }
 
-  /// Finds the user that a caller asks about. A tenant's ordinary user always gets its own record,
-  /// because it must not get an owner that has the same short name.
+  /// Finds the user that a caller asks about. A tenant's ordinary user always gets its own record.
+  /// A lookup by name could give it the record of the group's owner, who may have the same short
+  /// name.
   @Nullable User userFor(@Nullable User caller, String given) {
     return user(
         caller != null && caller.isTenantUser() && !caller.isAdministrator()

@@ -5,8 +5,9 @@ import io.quorate.node.Node;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// A read whose response had no memory waits until its client has taken the earlier responses. A
-/// node that was stalled answers many reads at once, faster than even a healthy client takes them.
+/// Lets a read whose response found no room in the caller's account wait until the client has taken
+/// its earlier responses. This is needed because a node that was stalled answers many reads at
+/// once, faster than even a healthy client takes them.
 final class ResponseWait {
   private static final long MAX_NANOS = 5_000_000_000L;
 

@@ -179,8 +179,8 @@ final class ConsistentCut {
     } else if (parts.size() == 1) {
       succeed();
     } else {
-      // The first step is local, and avoids the barriers if a group is already known to have
-      // changed.
+      // `LOOK` comes first because it needs no quorum. It avoids the barriers if a group is already
+      // known to have changed.
       ifConfirmed(Step.LOOK, () -> ifConfirmed(Step.BARRIER, this::succeed));
     }
   }

@@ -119,7 +119,8 @@ final class LogRead {
     }
   }
 
-  /// @param known has the caller's last entry, unless it is gone or the journal is rewriting it
+  /// @param known this replica's entry at the index of the caller's last entry; empty if the
+  ///   journal no longer has that entry, or is rewriting it
   private void compare(List<Entry> known) {
     if (!known.isEmpty() && checksumOf(known.getFirst()) != request.getChecksum()) {
       complete(Result.OTHER_LOG);
@@ -158,7 +159,7 @@ final class LogRead {
   }
 
   /// Adds entries to the response. Entries that were applied during the call are left out, so that
-  /// the revision belongs to the last entry of most responses.
+  /// in most responses the reported revision is the one after the response's last entry.
   private void add(List<Entry> read) {
     for (var entry : read) {
       if (entry.index() <= response.getApplied()) {

@@ -73,7 +73,8 @@ public final class OlderEntries {
     }
   }
 
-  /// Whether a backup should still wait for an entry that only a silent node can have.
+  /// Whether a backup should still wait for an entry that can only be on a node that has not
+  /// answered.
   boolean isWorthWaiting(int group, long entry) {
     var wait =
         waits.merge(

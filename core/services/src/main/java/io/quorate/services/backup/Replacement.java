@@ -10,8 +10,8 @@ import io.quorate.store.etcd.commit.TransactionCommands;
 import io.quorate.store.etcd.request.Outcome;
 
 /// Prepares a group for its replacement by a restore. The group suspends its transactions, and
-/// waits until the other groups have followed its decisions. Otherwise they would take its deletion
-/// for an abort.
+/// waits until the other groups have followed its decisions. Otherwise those groups would find
+/// their coordinator deleted, and abort transactions that it has committed.
 ///
 /// A group that does not answer is replaced all the same, because a restore is the last resort for
 /// a lost group.

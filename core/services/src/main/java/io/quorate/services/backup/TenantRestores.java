@@ -30,8 +30,8 @@ import org.jspecify.annotations.Nullable;
 /// Keeps a restore by the administrator of a tenant within that tenant. Its snapshot is untrusted
 /// input, and must not store what the tenant's ordinary calls could not.
 public final class TenantRestores {
-  /// The right to begin a restore. A tenant may only ask to replace its own group. Only `root` may
-  /// give any settings.
+  /// The right to begin a restore. A tenant may only ask to replace its own group. A request with
+  /// any further settings needs `root`.
   static final Right<BeginRestoreRequest> TO_BEGIN =
       call -> {
         var name = call.request().getGroup().getName();
@@ -69,8 +69,8 @@ public final class TenantRestores {
     return !caller.permit().rights().isRoot();
   }
 
-  /// Whether a caller may continue or end a restore. Once its restore is finished, that group is
-  /// the tenant's home.
+  /// Whether a caller may continue or end a restore. A tenant may also use a restore that is
+  /// finished, if the restored group has become its home group.
   boolean mayUse(Caller caller, int restore) {
     var begun = served.store().groups().restores().pending().get(restore);
     return !isOfTenant(caller)
@@ -78,7 +78,9 @@ public final class TenantRestores {
         || (begun != null && begun.tenant() != 0 && begun.tenant() == caller.home());
   }
 
-  /// Why a tenant cannot use a restore. A deleted group may be its own restore that was cancelled.
+  /// Why a tenant cannot use a restore. If the restore's group is deleted, the answer is "not
+  /// found" instead of a denial, because it may have been the tenant's own restore that was
+  /// cancelled.
   Failure denial(int restore) {
     var directory = served.store().groups();
     boolean isDeleted =

@@ -88,7 +88,8 @@ final class TransactionCommit {
   /// @param holds what the transaction holds in each group, by its number
   void begin(Map<Integer, Step.Holds> holds) {
     if (holds.values().stream().anyMatch(Step.Holds::hasLocks)) {
-      // The transaction does not wait for claims, because they may be waiting for its own locks.
+      // A transaction that already holds locks does not wait for claims, because the claiming
+      // requests may be waiting for those locks.
       prepare(holds.values().stream().allMatch(Step.Holds.RESERVATION::equals));
       return;
     }
@@ -105,7 +106,8 @@ final class TransactionCommit {
 
   /// Prepares the transaction in the groups. A transaction that has reserved all its keys waits for
   /// their readers instead of being aborted. It cannot deadlock, because reservations exclude each
-  /// other. It is also prepared in its coordinator, because a decision cannot wait.
+  /// other. Such a transaction is also prepared in its coordinator, because the command that
+  /// decides cannot wait for readers.
   private void prepare(boolean waits) {
     Countdown.forAll(
         waits ? shares : others, (share, done) -> prepare(share, waits, done), this::onPrepared);
@@ -257,7 +259,8 @@ final class TransactionCommit {
       result.onRefused(decision);
       return;
     }
-    // The coordinator knows only that the transaction was cancelled, and a participant knows why.
+    // The reason comes from a participant if there is one, because the coordinator knows only that
+    // the transaction was cancelled.
     var why =
         recorded == Failure.GIVEN_UP && obstacle instanceof Outcome.Failed(var first)
             ? first

@@ -20,7 +20,8 @@ public final class TransactionEnd {
   /// Has the coordinator record "aborted" unless it has decided. Once this succeeds,
   /// [io.quorate.store.etcd.commit.Transactions#decidedPosition] is valid on this node.
   ///
-  /// @param acknowledged the client needs no answers up to this number
+  /// @param acknowledged the sequence number in the session up to which the client needs no more
+  ///   answers
   static void settle(
       Caller caller,
       ServedGroup coordinator,

@@ -221,8 +221,8 @@ public final class TransactionService {
     return null;
   }
 
-  /// @param shares in the order of the groups' names, so that of two transactions over the same two
-  ///   groups one always commits
+  /// @param shares in the order of the groups' names, so that if two transactions over the same two
+  ///   groups conflict, one of them always commits
   private void begin(
       CommitRequest request, Rpc.Metadata metadata, List<Share> shares, Rpc.Reply reply) {
     var coordinator = coordinator(shares.getFirst().group(), reply);
@@ -432,7 +432,8 @@ public final class TransactionService {
                         KeyRange.of(
                             Bytes.of(each.getKey().toByteArray()),
                             Bytes.of(each.getRangeEnd().toByteArray())))
-                    // A user who only reads must not hold up writers.
+                    // Only keys that the user may write are reserved, because a user who only reads
+                    // must not hold up writers.
                     .filter(metadata.caller().permit().rights().writable(group.number())::covers)
                     .toList()),
         reply,

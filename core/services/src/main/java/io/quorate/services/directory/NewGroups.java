@@ -139,8 +139,8 @@ public final class NewGroups {
   }
 
   /// Chooses the first leader. New groups take the voters in turn, beginning after the leader of
-  /// `default`. So no node leads two groups more than another, which would cause a hand-over a few
-  /// seconds later.
+  /// `default`. So the numbers of groups that the nodes lead differ by at most one. A difference of
+  /// two would cause a hand-over a few seconds later.
   private ReplicaId firstLeader(List<ReplicaId> voters) {
     var leader = served.group().leadership().leader();
     int place = leader == null ? 0 : voters.indexOf(new ReplicaId(leader.node(), 1));

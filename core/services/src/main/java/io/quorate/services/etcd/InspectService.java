@@ -70,7 +70,8 @@ final class InspectService {
     }
     var rights = metadata.caller().permit().rights();
     if (!rights.hasHome()) { // a tenant cannot act on them
-      // The warnings for root name znodes, which ACLs may hide from a stranger.
+      // A stranger gets no warnings that are meant for root, because they name znodes that ACLs may
+      // hide from it.
       boolean isStranger =
           metadata.caller().permit().user() == null && !metadata.credentials().isTrusted();
       addWarnings(isStranger ? Rights.NONE : rights, response);

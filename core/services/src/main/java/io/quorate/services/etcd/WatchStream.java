@@ -188,7 +188,8 @@ final class WatchStream implements StreamRpc.Watchers, EventSink {
   }
 
   private void create(WatchCreateRequest request) {
-    // Sends pending events first, because they are not after the revision in the response.
+    // Pending events are sent first, because their revisions are not above the revision that the
+    // response to this request reports.
     hub.flush();
     var keys = WatchedKeys.of(request);
     long asked = request.getWatchId();

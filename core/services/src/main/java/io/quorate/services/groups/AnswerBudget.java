@@ -79,7 +79,8 @@ public final class AnswerBudget {
     long free = WriteLimits.MAX_ANSWER_BYTES - sessions.answerBytes() - underWay;
     long needed = 0;
     if (user != UNRESTRICTED) {
-      // The user may have as many commands under way at each other node.
+      // The commands in flight are counted once per node, because the user may have as many in
+      // flight at each other node.
       long nodes = served.node().members().nodes().size();
       needed = sessions.answerBytesOf(user) + nodes * underWayBy.getOrDefault(user, 0L);
     }

@@ -26,8 +26,9 @@ final class FloorGate {
         done -> propose(() -> done.after(GroupTasks.RETRY_NANOS)));
   }
 
-  /// Lets the unary calls of a method wait for the floor as long as a write would. They continue in
-  /// the next turn, because the replica is applying an entry when the answer arrives.
+  /// Lets the unary calls of a method wait for the floor as long as a write would. The calls
+  /// continue in the next turn, because the result of the floor's command arrives while the replica
+  /// is applying an entry.
   void delay(String method, RpcMethods rpcs) {
     rpcs.unary()
         .computeIfPresent(

@@ -74,7 +74,8 @@ public final class GroupRegistry {
   private ClusterPlan plan = ClusterPlan.NONE;
   private boolean isPlanned;
 
-  /// Whether a replica was deleted since the last update. The plan may name a newer one here.
+  /// Whether a replica was deleted since the last update. If so, the plan may assign a newer
+  /// replica of the same group to this node, which can be opened now.
   private boolean mayOpenSuccessor;
 
   /// The listener of each group, by its number. It runs when the group's limits may have changed.
@@ -104,7 +105,8 @@ public final class GroupRegistry {
   ///
   /// @throws DamageException if the data of a group are damaged
   public void open() throws DamageException {
-    // The groups of a restored cluster begin after `default`, which waits for the node's admission.
+    // In a restored cluster, the other groups are opened only after `default` has begun, and
+    // `default` waits until the node is admitted to the cluster.
     if (node.group().replica().hasBegun()) {
       update();
       node.table().deleteRemains(directory.lastNumber());
@@ -173,7 +175,8 @@ public final class GroupRegistry {
     }
     var ended = new TreeSet<Integer>();
     for (var group : node.groups()) {
-      // The journal may know groups whose creation this node has not applied again yet.
+      // A group above the directory's last number has not ended. After a restart, the journal may
+      // know groups whose creation this node has not applied again yet.
       if (group.number() != Node.DEFAULT_GROUP && group.number() <= directory.lastNumber()) {
         ended.add(group.number());
       }
@@ -248,8 +251,8 @@ public final class GroupRegistry {
     var own = confirmed.memberOn(node.id());
     var group = node.table().get(entry.number());
     if (own == null) {
-      // After a restart, the journal may hold a replica that an era beyond this directory has
-      // added.
+      // The confirmed era has no replica on this node. An open replica is still kept if a later era
+      // has added it, because after a restart the journal may be ahead of this directory.
       if (group == null || confirmed.number() > group.replica().id().era()) {
         return false;
       }

@@ -388,7 +388,8 @@ public final class ServedGroup {
     } else if (store.alarms().refusal(request) == null) {
       propose(caller, command, call);
     } else {
-      // The alarm may already have been disarmed at another node.
+      // The alarm is checked again after a barrier, because it may already have been disarmed at
+      // another node.
       afterBarrier(
           call,
           () -> {
@@ -442,9 +443,9 @@ public final class ServedGroup {
 
   /// Encodes a command with the authority of its caller.
   ///
-  /// A check of rights that is older than this node's policy does not count. So a new group needs
-  /// no minimum version at first, because a node that serves the group knows the policy from the
-  /// time of its creation.
+  /// The command is refused if the caller's rights were checked against an older policy than this
+  /// node has. That is why a new group needs no minimum version at first: any node that serves the
+  /// group has at least the policy from the time of the group's creation.
   ///
   /// @param call gets the failure if the command must not be proposed
   public void authorize(

@@ -130,8 +130,8 @@ public final class SessionService {
       served.answer(outcome, reply);
       return;
     }
-    // The stored salt counts, because the store ignores the proposed one below the feature level
-    // that introduces salts.
+    // The id uses the stored salt, because the store ignores the proposed salt below the feature
+    // level that introduces salts.
     long salt = stored().saltOf(done.position()).orElse(open.salt());
     var session =
         new SessionId(served.node().members().cluster() ^ salt, served.number(), done.position());
@@ -182,7 +182,7 @@ public final class SessionService {
 
   private void acknowledge(Rpc.Metadata metadata, AcknowledgeRequest request, Rpc.Reply reply) {
     long upTo = request.getAcknowledged();
-    // The command has no number of its own.
+    // An acknowledgement has no sequence number of its own, so it passes the lowest valid one.
     var sequence = sequence(request.getSession(), upTo + 1, upTo, reply);
     if (sequence != null) {
       propose(

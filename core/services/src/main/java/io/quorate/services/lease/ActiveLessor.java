@@ -28,9 +28,10 @@ import org.jspecify.annotations.Nullable;
 /// expires one TTL after its grant, its last renewal, or the start of the lessorship, whichever is
 /// latest. A long lease begins a lessorship with the time that it has left, see [LeaseTime].
 ///
-/// A renewal is answered after a barrier that began when it arrived. So this node was still the
-/// lessor after the client had sent the renewal, and the next lessor starts its timers later. Once
-/// the expiry of a lease is proposed, the lease is not renewed: requests wait for the outcome (L7).
+/// A renewal is answered only after a read barrier that began when the renewal arrived. So this
+/// node was still the lessor after the client had sent the renewal, and the next lessor starts its
+/// timers later. Once the expiry of a lease is proposed, requests for that lease wait for the
+/// outcome, because an expired lease must never be renewed (L7).
 final class ActiveLessor {
   private static final long NANOS_PER_SECOND = 1_000_000_000;
 
@@ -182,7 +183,8 @@ final class ActiveLessor {
   void onGranted(long id, long ttlSeconds) {
     var lease = new Lease(id, Math.max(ttlSeconds, minTtlSeconds(node.timing())), nextOrder++);
     leases.put(id, lease);
-    // The holder may have waited for this lessor, and needs some time to renew.
+    // The lease gets at least one tick, because its holder may have been waiting for a new lessor,
+    // and needs some time to renew.
     long left = Math.max(lease.ttlSeconds - store.leases().usedSeconds(id), LeaseTime.TICK_SECONDS);
     expireIn(lease, Math.min(left, lease.ttlSeconds));
     sleep();

@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
 /// Entries contain no times. A new lessor gives each lease its full TTL, minus the time that a long
 /// lease has certainly used. So a change of leader never shortens a lease. A lessor that was
 /// replaced without knowing it does no harm: it answers only after a barrier, and its expiry
-/// commands have an outdated number (L6).
+/// commands have an outdated number. So only the current lessor expires a lease (L6).
 public final class Lessor implements LeaseHandler, LeaseObserver {
   /// The lessorship is requested again after this time.
   private static final long RETRY_NANOS = 100_000_000;

@@ -141,8 +141,9 @@ final class JoinService implements Join.Handler {
     if (isHere) {
       withOtherDisk.add(entry.id());
     }
-    // The advice gives the id unless the member has its role. A node that has not got this join
-    // request would take a replacement by name for the repetition of an unfinished one.
+    // The advice names the member by its id, unless the member already has its role in all groups.
+    // Before that, a node that has not seen this join request would mistake a replacement by name
+    // for the repetition of an unfinished replacement.
     boolean isClear = !planner.nameOf(entry).isEmpty() && new Roles(plan).hasItsRole(entry.id());
     var name = isClear ? planner.nameOf(entry) : Long.toHexString(entry.id());
     return new Join.NotYet(

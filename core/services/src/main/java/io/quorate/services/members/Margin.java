@@ -22,8 +22,9 @@ final class Margin {
   /// @param eras the confirmed eras of all groups
   /// @param reports the reports of the nodes that have answered, whose links therefore work in both
   ///   directions
-  /// @param up those nodes, and the ones that have both links but have not answered in time. A busy
-  ///   node must not count as lost, because the cluster may depend on it
+  /// @param up the nodes that have answered, and those whose links are open in both directions but
+  ///   that have not answered in time. A busy node must not count as lost, because the cluster may
+  ///   depend on it
   Margin(Collection<Era> eras, SortedMap<Long, NodeReport> reports, Set<Long> up) {
     this.up = up;
     this.reports = reports;

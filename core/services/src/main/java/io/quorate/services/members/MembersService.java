@@ -271,8 +271,8 @@ final class MembersService {
     } else if (!seat.hasJoined()) {
       return NodeState.Stage.ADDED;
     }
-    // A voter has caught up, or it would not have got its vote. For a learner, only its own report
-    // shows that.
+    // Only a learner can lag here, because a voter gets its vote only after it has caught up.
+    // Whether a learner has caught up shows only in its own report.
     var report = check.up().get(entry.id());
     boolean lags =
         seat.isLearner()

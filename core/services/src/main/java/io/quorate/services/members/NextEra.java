@@ -45,7 +45,8 @@ final class NextEra {
     var useful = new ArrayList<>(voters);
     useful.removeIf(
         voter -> !staying.contains(voter) && !inStep.contains(voter) && isGone.test(voter.node()));
-    // If the voters cannot change yet, the learners and the protocol may.
+    // The second choice keeps the present voters, so that the learners and the protocol can change
+    // even if the voters cannot change yet.
     for (var chosen : List.of(doAllVote ? staying : useful, era.voters())) {
       var answering = chosen.stream().filter(inStep::contains).toList();
       if (answering.isEmpty()) {

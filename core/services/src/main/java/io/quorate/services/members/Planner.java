@@ -82,7 +82,8 @@ final class Planner {
     var nodes = new ArrayList<NodeEntry>();
     for (var founder : node.members().nodes().values()) {
       var listed = store.directory().stream().filter(each -> each.id() == founder.id()).findAny();
-      // The flags have the current URLs. The directory has those with which the cluster began.
+      // The peer URLs come from the flags, because the directory has only the URLs with which the
+      // cluster began.
       nodes.add(
           listed
               .orElse(

@@ -88,9 +88,11 @@ public final class Redundancy {
     return new Margin(eras.get().values(), answers, up);
   }
 
-  /// Whether a rollout restarts this node last. One node must pass the check even in a degraded
-  /// cluster, or a load balancer would have no node left. A StatefulSet restarts the lowest name
-  /// last, so after this node, it stops only nodes that the cluster does not count on.
+  /// Whether a rollout restarts this node last. Such a node passes the check even in a degraded
+  /// cluster, because a load balancer would otherwise have no node left. A StatefulSet restarts the
+  /// nodes in descending order of their names. This node has the lowest name among those that do
+  /// not lag, so any node that the rollout stops after it is one that the cluster does not count
+  /// on.
   private boolean isLastInRollout(Margin margin) {
     return margin.up().stream()
         .filter(each -> !node.isLearner(each))
@@ -100,9 +102,9 @@ public final class Redundancy {
         .equals(Optional.of(node.id()));
   }
 
-  /// Checks that the cluster tolerates the failures that a number of nodes promises: it has at
-  /// least that many nodes that may vote, and each group can count on all the voters that it should
-  /// have.
+  /// Checks that the cluster tolerates as many failures as a cluster of `nodes` nodes should: it
+  /// has at least that many nodes that may vote, and each group can count on all the voters that it
+  /// should have.
   public void checkSize(int nodes, Consumer<Optional<String>> then) {
     reports.collect(answers -> {
       var margin = marginOf(answers);

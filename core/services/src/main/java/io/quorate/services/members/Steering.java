@@ -179,7 +179,8 @@ final class Steering {
     }
     replica.wake();
     if (replica.decided() == era.base()) {
-      // The era needs a decided entry, and a leader of Zab appends none of its own accord.
+      // The era can be confirmed only after it has decided an entry. So a no-op is proposed,
+      // because a Zab leader appends no entry by itself.
       if (replica.status().last() == era.base()
           && replica.status().leadership().isLedBy(replica.id())) {
         replica.proposeNoOp();
@@ -224,8 +225,8 @@ final class Steering {
   }
 
   /// Whether the next era has to wait for a continuous backup. A node that leaves `default` takes
-  /// its journal with it. So it stays until the backup has had the time to read the entries that
-  /// new voters lack.
+  /// its journal with it, and new voters lack the older entries in that journal. So the node stays
+  /// until the backup has had the time to read those entries.
   private boolean losesUnreadEntries(Group<Outcome> group, Era next) {
     return group.number() == Node.DEFAULT_GROUP
         && node.now() < keepsJournalsUntil

@@ -17,7 +17,8 @@ public final class Cut {
   public enum State {
     /// The replica has not changed since its snapshot, and has no prepared writes.
     CONFIRMED,
-    /// It has no prepared writes, but it has changed or has no snapshot.
+    /// The replica has no prepared writes, but it has changed since its snapshot, or has no
+    /// snapshot.
     CHANGED,
     PREPARED,
     /// The barrier has failed.

@@ -104,8 +104,8 @@ public final class NodeApi {
               in -> new EntriesRequest(in.u32(), in.count(), in.u32())),
           Entry.LIST_CODEC);
 
-  /// A stream for one group of a backup. Each step gets a report, and the last request the
-  /// snapshot.
+  /// A stream for one group of a backup. Each step is answered with a report, except the last one,
+  /// which is answered with the snapshot.
   public static final NodeMethod<Cut.Request, Cut.Report> CUT =
       new NodeMethod<>(
           "node/Cut",

@@ -37,8 +37,8 @@ public final class Survey<A> {
     ask(isAsked, ATTEMPTS, then);
   }
 
-  /// Joins the round that is under way, or begins one. It asks only once, so that many clients who
-  /// watch the cluster cause little traffic.
+  /// Joins the round that is under way, or begins one. Such a round does not repeat lost questions,
+  /// so that many clients who watch the cluster cause little traffic.
   public void share(Consumer<SortedMap<Long, A>> then) {
     sharing.add(then);
     if (sharing.size() == 1) {

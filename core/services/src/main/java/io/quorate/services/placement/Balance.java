@@ -17,9 +17,9 @@ import org.jspecify.annotations.Nullable;
 /// 4. It evens out two nodes that differ by two replicas, unless that makes the target's disk much
 ///    fuller than another.
 ///
-/// No move undoes one of the first two kinds. The other kinds lower a sum of squares, and the
-/// fourth kind keeps the shares within half of the difference at which the third kind begins. So
-/// the moves eventually end.
+/// The moves eventually end, for three reasons. No move undoes a move of kind 1 or 2. Moves of
+/// kinds 3 and 4 lower a sum of squares. A move of kind 4 never triggers one of kind 3, because it
+/// keeps the shares within half of the difference at which kind 3 begins.
 ///
 /// The loads and disks must not count the group in question.
 record Balance(NodeLoads loads, Disks disks, GroupDirectory directory) {

@@ -41,8 +41,8 @@ final class Disks {
     largest.forEach((group, size) -> sizes.merge(moverOf(group), size, Long::sum));
   }
 
-  /// The group with whose voters a group moves. A placed group moves by itself, and the others move
-  /// with the voters of `default`.
+  /// The group whose voters determine where this group's replicas are: the group itself if it is
+  /// placed, and otherwise `default`.
   private int moverOf(int group) {
     return plan.isPlaced(group) ? group : ClusterPlan.DEFAULT_GROUP;
   }

@@ -28,9 +28,9 @@ import org.jspecify.annotations.Nullable;
 /// has, and prefers the nodes that the plan names. So a move that has lost its reason, or does not
 /// fit, is taken back.
 ///
-/// The placer learns of a new era late, so a move may finish just as it is taken back. The way back
-/// then looks like a move without a reason. It is not taken back in turn, because the plan and the
-/// group could swap their voters endlessly.
+/// The placer learns of a new era late, so a move may finish just as the placer reverts it. The
+/// return to the former voters then looks like a new move without a reason. The placer does not
+/// revert that return, because the plan and the group could otherwise swap their voters endlessly.
 public final class Placer {
   /// `default` grows to this many voters, unless its number of replicas is configured.
   public static final int DEFAULT_VOTERS = 7;
@@ -132,7 +132,7 @@ public final class Placer {
       next.remove(next.stream().max(byDispensability(group, next, planned)).orElseThrow());
     }
     while (next.size() < wanted && addBest(group, next, planned)) {
-      // Each round has added a voter.
+      // The body is empty, because `addBest` adds the voter.
     }
     boolean isShort = next.size() < wanted;
     // If there are too few substitutes, present voters stay. Only a voter whose node leaves the

@@ -123,7 +123,8 @@ final class LeaderStream implements StreamRpc.Requests, EventSink {
         return;
       }
       sent = event.revision();
-      // The encoded event of a put is its key-value in field 2, as in the response.
+      // The encoded event can serve as the body of the response, because both have the key-value in
+      // field 2.
       responses.send(served.response(sent, event.encoded(false)));
     }
   }

@@ -265,8 +265,8 @@ final class OwnerQueue {
       }
     }
 
-    /// Writes a key that an earlier call has created, so that the end of that call does not delete
-    /// it.
+    /// Writes the key again if an earlier call has created it. That makes this call the key's last
+    /// writer, so the key is not deleted when the earlier call ends.
     ///
     /// @param isFirst whether the name is owned already. Then the key stays even if this call is
     ///   cancelled, because the client may know that it owns the name

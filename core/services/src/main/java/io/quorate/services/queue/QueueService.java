@@ -150,8 +150,9 @@ final class QueueService {
       }
     }
 
-    /// Reads the place through the leader when the wait is over, because this node may be cut off
-    /// and miss a deletion. In that case the call fails, and the client calls another node.
+    /// When the time to wait is over, reads the key's place through the leader, because this node
+    /// may be cut off and have missed a deletion. If it is cut off, the call fails, and the client
+    /// calls another node.
     private void onTimeout() {
       isLate = true;
       if (queue != null || reader.isWatching()) {

@@ -211,7 +211,8 @@ final class Recovery {
     if (!RevisionFloor.isUsable(kept.newest(), now)) {
       log(RevisionFloor.fallbackWarning(kept.newest()));
     }
-    // The lost voters may have decided other entries in place of the undecided ones.
+    // The revisions of the undecided entries become a revision gap, because the lost voters may
+    // have decided other entries in their place.
     var doubtful = kept.openGapAfter(survivor.store().revision());
     return LoadPart.End.atFloor(doubtful, kept.newest(), now);
   }

@@ -124,7 +124,8 @@ public final class Survivor {
     return histories.computeIfAbsent(group, _ -> new JournalHistory(Protocols::named));
   }
 
-  /// See [LogReplay.Ports#keptBy]. Paxos never cuts its log.
+  /// See [LogReplay.Ports#keptBy]. Only records of Raft and Zab appear here, because Paxos never
+  /// truncates its log.
   private static long keptBy(JournalRecord record) {
     return switch (record) {
       case RaftRecord.Log(long from, _) -> from - 1;

@@ -47,7 +47,8 @@ public final class KnownReplicas implements Replicas {
         || groups.locate(number) instanceof GroupLocation.Loading) {
       then.accept(!groups.isElsewhere(number));
     } else {
-      // The other node's directory may be ahead of this one.
+      // This node first catches up with `default`, because the directory of the calling node may be
+      // ahead of its own.
       Runnable look = () -> then.accept(!groups.isElsewhere(number));
       node.group().barrier(Callback.of(_ -> groups.whenCurrent(look), _ -> then.accept(false)));
     }

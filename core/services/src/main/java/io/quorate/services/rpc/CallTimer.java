@@ -10,8 +10,9 @@ public final class CallTimer {
   /// For calls that are not timed. It never runs.
   public static final CallTimer NONE = new CallTimer(() -> 0, SlowCalls.Thresholds.NEVER);
 
-  /// The lower threshold is divided by this number. Phases that end within the resulting time from
-  /// the call's start count as [Phase#OTHER], so a fast call needs no array.
+  /// A phase that ends early in a call is counted as [Phase#OTHER], so that a fast call needs no
+  /// array of phases. "Early" means within the lower threshold, divided by this number, from the
+  /// call's start.
   private static final int UNRECORDED_PART = 20;
 
   /// The log shows these names in lower case.

@@ -78,8 +78,9 @@ public final class Gate {
   }
 
   /// Counts a call that has not waited for a turn, because it was refused or has only opened a
-  /// stream. Decoding it has cost the loop nearly as much as serving it. If the slice is used up,
-  /// the call takes its turn afterwards, so a connection that floods the node is paused.
+  /// stream. Decoding such a call costs the loop nearly as much as serving it. If the slice is used
+  /// up, the cost becomes a *debt* of the call's connection, which then waits for its turn. So a
+  /// connection that floods the node is paused.
   public void bill(Charge call) {
     var connection = call.ofConnection();
 
@@ -91,7 +92,8 @@ public final class Gate {
     }
   }
 
-  /// All debts of a connection share one place in the queue, so that they take no memory.
+  /// Queues the debts of a connection. They share one place in the queue, so that further debts
+  /// take no memory.
   private void awaitDebt(Charge connection) {
     Work pay =
         _ -> {

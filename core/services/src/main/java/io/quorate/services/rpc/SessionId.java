@@ -55,7 +55,7 @@ public record SessionId(long origin, long group, long number) {
   /// The place of a request in a session.
   ///
   /// @param number the request's number, from 1
-  /// @param acknowledged the client needs no answers up to this number
+  /// @param acknowledged the request number up to which the client needs no more answers
   public record Sequence(SessionId session, long number, long acknowledged) {
 
     /// The highest acknowledged number. It keeps the numbers of a session's unacknowledged requests

@@ -7,7 +7,7 @@ import io.quorate.store.etcd.request.Outcome;
 import java.util.Set;
 import java.util.TreeSet;
 
-/// Completes a compaction that would not make room.
+/// Follows a compaction that would not free disk space with a second one that does.
 ///
 /// An operator deletes keys, and compacts the newest revision, which is the revision of the delete.
 /// Such a compaction keeps the deletions (etcd-93), and with long keys they take as much space as

@@ -26,10 +26,12 @@ import org.jspecify.annotations.Nullable;
 ///
 /// At the quota, this node first raises the alarm `NOSPACE`, so that all nodes refuse puts, and
 /// then refuses the put itself (etcd-23, M6). A full disk needs no alarm, because its node tells
-/// the others: see [io.quorate.node.FullDisks]. So the refusals end by themselves.
+/// the other nodes: see [io.quorate.node.FullDisks]. So the refusals for a full disk end by
+/// themselves when it has room again.
 ///
-/// Both are checked only before a request is proposed: entries in the log take effect on all nodes.
-/// The writes that are under way at one node may exceed the quota by an eighth, or by 4 MiB.
+/// Quota and disks are checked only before a request is proposed, because an entry that is in the
+/// log must take effect on all nodes. The writes that are under way at one node may exceed the
+/// quota by an eighth, or by 4 MiB.
 ///
 /// A compaction makes room as soon as it is acknowledged, although the size falls only when the
 /// store has purged the old versions. So a node at the quota first waits for a barrier, which
@@ -50,7 +52,8 @@ public final class Quota {
   /// A write that would reach the quota, unless a compaction has made room.
   private record Doubtful(long cost, long mostBytes, Runnable admit, Runnable refuse) {}
 
-  /// The store when the group began to lack disk space, or at its last compaction since then.
+  /// The store's compacted revision and size at the time when the group began to lack disk space,
+  /// or at its last compaction since then.
   private record Baseline(long compacted, long countedBytes) {}
 
   final StoredGroup stored;
@@ -149,10 +152,11 @@ public final class Quota {
     return !chargeDeletes();
   }
 
-  /// Tells the disk's account how much the group has grown while it lacks disk space. That must
-  /// also happen for the deletes that other nodes have admitted.
+  /// Charges the group's growth since it began to lack disk space to the part of the disk's reserve
+  /// that is meant for deletes. The growth includes the deletes that other nodes have admitted, so
+  /// this must be called even if this node admits none.
   ///
-  /// @return whether the group may take more
+  /// @return whether the group may accept further deletes
   public boolean chargeDeletes() {
     boolean isLacking = lacksDiskSpace();
     if ((!isLacking && deletesSince == null) || stored.group().isStopped()) {

@@ -53,8 +53,8 @@ public final class Reclaimer {
       quota.chargeDeletes();
       deletes.check(each);
     }
-    // The journal's spare segment is given up only at this point. Earlier, the program that has
-    // filled the disk would take that space too.
+    // The journal's spare segment is given up only once the disk hangs or a purge is running. If it
+    // were freed earlier, the program that has filled the disk would take that space too.
     if (node.diskStates().hangs()
         || open.stream().anyMatch(each -> each.store().disk().isPurging())) {
       node.giveUpSpareSegment();

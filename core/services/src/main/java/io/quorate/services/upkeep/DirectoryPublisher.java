@@ -79,7 +79,8 @@ public final class DirectoryPublisher {
   }
 
   private Command creation() {
-    // If all founders have named the newest level in their hellos, the cluster begins with it.
+    // If all founders have named the newest feature level in their hellos, the cluster begins at
+    // that level.
     boolean areCurrent =
         group.number() == Node.DEFAULT_GROUP && node.allSupport(FeatureLevel.UNDERSTOOD);
     long understands =

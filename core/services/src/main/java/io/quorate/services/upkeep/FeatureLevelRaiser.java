@@ -18,12 +18,14 @@ import java.util.function.Consumer;
 /// all nodes support the level.
 ///
 /// A new group begins at a low level, and so do the data of an old release. Such a group holds all
-/// other commands back until it has [FeatureLevel#OLDEST_PEER]. The handshake refuses each node
-/// below that level. So the leader publishes the level in the name of all nodes, also of lost ones.
+/// other commands back until it has [FeatureLevel#OLDEST_PEER]. Every node that can take part
+/// supports that level, because the handshake refuses the nodes that do not. So the leader
+/// publishes the level in the name of all nodes, including lost ones.
 ///
-/// A higher level of `default` waits until every node has published it itself. A node that returns
-/// to the previous release may not have published that yet, so its last hello counts as well. The
-/// other groups follow `default`.
+/// `default` rises to a higher level only when every node has published its own support for that
+/// level. A node that was rolled back to the previous release may not have published its lower
+/// level yet, so the level in its last hello is checked as well. The other groups follow the level
+/// of `default`.
 public final class FeatureLevelRaiser {
   private final Node<Outcome> node;
   private final Group<Outcome> group;
@@ -39,7 +41,8 @@ public final class FeatureLevelRaiser {
     this.log = log;
   }
 
-  /// The level that each node supports if it can take part at all.
+  /// The feature level that every node is certain to support, because a node without it cannot take
+  /// part in the cluster.
   static long levelOfAllNodes(Node<?> node) {
     return Math.max(FeatureLevel.OLDEST_PEER, node.group().replica().featureLevel());
   }

@@ -9,13 +9,14 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /// Keeps the history that a compaction would take from watchers that were synced and have fallen
-/// behind. Only they read it. For all others, the compaction takes effect at once.
+/// behind. Only those watchers read the kept history. For all other readers, the compaction takes
+/// effect at once.
 ///
 /// Held history takes disk space, so it is released when one of the three limits below, or a limit
 /// of [HeldStates], is reached. A watcher that still needs it then ends as compacted.
 final class HistoryKeeper {
-  /// How long a watcher's client may be not ready, in sum, before the watcher is synced again. The
-  /// time that the node itself takes does not count.
+  /// For how many seconds in total a watcher's client may be not ready while the watcher is behind.
+  /// The time that the node itself takes does not count.
   static final int MAX_STALLED_SECONDS = 60;
 
   /// How long the history before one compaction is held at most.

@@ -281,9 +281,9 @@ final class Replay implements HeldHistory.Walk {
     }
   }
 
-  /// Whether the packed events exceed their room. In the last lane, the last remaining watcher may
-  /// use all the room, so each pass there either completes the revision for a watcher or ends a
-  /// watch.
+  /// Whether the packed events exceed their room. In [Lane#LARGE], this is never true for the last
+  /// remaining watcher. So each pass in that lane makes progress: it either completes the revision
+  /// for a watcher, or ends a watch.
   private boolean lacksRoom() {
     return lane == Lane.LARGE
         ? packer.bytes() > maxPackedBytes && packer.lists() > 1

@@ -149,7 +149,8 @@ public final class WatchHub {
     if (!all.isEmpty()) {
       whileWatched.run();
     }
-    // A sink may close watchers and streams in return.
+    // The queue is checked anew in each step, because a sink that gets events may close watchers
+    // and streams.
     while (hasDue()) {
       flushNext();
     }
@@ -364,8 +365,8 @@ public final class WatchHub {
 
   // Unsynced watchers
 
-  /// Changes from a revision on are neither sent directly nor recorded. The watchers that they may
-  /// concern read them from the history.
+  /// Records that the changes from a revision on are neither sent directly nor added to the
+  /// recording. The watchers that these changes may concern read them from the history instead.
   private void readBack(long from, Predicate<KeyRange> concerns) {
     flush();
     var concerned = all.stream().filter(each -> concerns.test(each.filter().keys())).toList();
@@ -444,7 +445,8 @@ public final class WatchHub {
   }
 
   private void onReplayed(ReplayQueue queue, Replay round, boolean isComplete) {
-    // Synced watchers get the recorded changes as well, and get them first.
+    // The pending events of the synced watchers are sent first, because the replayed watchers are
+    // about to get the same changes from the recording.
     flush();
     for (var part : round.batches()) {
       var watcher = part.watcher;

@@ -13,12 +13,12 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/// The lists of children that a tree has read last. With them, the loop answers a list without the
-/// storage engine.
+/// A cache of the lists of children that were read most recently in a tree. With it, the loop
+/// answers a request for such a list without the storage engine.
 ///
-/// Locks and elections read a list right after they have changed it. So the changes to a list are
-/// collected, and merged into it when it is asked for. A list may still be outdated, so each read
-/// compares the list's `pzxid` with that of the parent.
+/// The recipes for locks and elections read a list right after they have changed it. So the changes
+/// to a list are collected, and merged into the list when it is requested. A cached list may still
+/// be outdated, so each read compares the list's `pzxid` with that of the parent.
 final class ChildLists {
   /// The maximum size of all lists together. One list may take all of it, because ZooKeeper's
   /// clients accept lists of up to 1 MiB.

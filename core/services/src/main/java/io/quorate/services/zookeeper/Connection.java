@@ -37,9 +37,10 @@ import org.jspecify.annotations.Nullable;
 
 /// One connection of a ZooKeeper client.
 ///
-/// It has one *step* under way: consecutive writes as one command, consecutive reads of one state,
-/// or one other request. Small reads between writes are part of their command. Two commands in
-/// flight could be reordered, because batches can be.
+/// The connection has one *step* under way at a time: consecutive writes as one command,
+/// consecutive reads of one state, or one other request. Small reads between writes are part of the
+/// writes' command. Only one command is in flight, because two commands could be in different
+/// batches, and batches can be reordered.
 final class Connection implements StreamRpc.Requests, Watches.Client {
   /// What a write counts for the quota, without its bytes.
   private static final int WRITE_COST = 256;
@@ -49,8 +50,9 @@ final class Connection implements StreamRpc.Requests, Watches.Client {
   private static final int REPLY_PART = 4;
 
   /// How long a write waits if requests have arrived before the reply to a reconnect was sent. The
-  /// client may have given up this connection, and have written elsewhere since. Its host then
-  /// answers the reply with a reset, which ends the connection before the write begins.
+  /// client may have given up this connection, and have written through another one since, so the
+  /// old write must not follow. In that case the client's host answers the reply with a TCP reset,
+  /// and the wait lets that reset end the connection before the write begins.
   private static final long EARLY_WRITE_NANOS = 250_000_000;
 
   private static final int MAX_READS_BETWEEN = 128;
@@ -200,7 +202,8 @@ final class Connection implements StreamRpc.Requests, Watches.Client {
     }
     isAdvancing = false;
     if ((isAccepting || (!inbox.hasRoom() && !isStepping)) && responses.isReady()) {
-      // The steps wait for a renewal, and no ping can arrive to cause one.
+      // The steps wait until the session is renewed. Usually a ping causes the renewal, but no ping
+      // can arrive while the connection reads no requests.
       renew();
     }
     askForMore();
@@ -359,7 +362,8 @@ final class Connection implements StreamRpc.Requests, Watches.Client {
   private void onAccepted() {
     isAccepting = false;
     isStepping = false;
-    // Requests may also wait behind the login result of a certificate.
+    // A pending login result counts as early requests, because requests may be waiting behind the
+    // login result of a certificate.
     if (!hasOpenedSession && (!inbox.isEmpty() || loginResult != null)) {
       writesWaitUntil = served.node().now() + EARLY_WRITE_NANOS;
     }

@@ -44,7 +44,8 @@ final class Identities {
   boolean add(Operation.Authenticate request) {
     var scheme = request.scheme();
     if (!scheme.equals(Identity.DIGEST)) {
-      // The connection has these identities from its start.
+      // Nothing is added for the schemes `ip` and `x509`, because the connection has those
+      // identities from its start.
       return scheme.equals(Identity.IP)
           || (scheme.equals(Identity.X509)
               && access.identities().stream().anyMatch(own -> own.scheme().equals(scheme)));

@@ -26,7 +26,8 @@ final class LargeZnodes {
   private final int clientBytes;
   private final Map<Bytes, Finding> findings = new TreeMap<>();
 
-  /// The log has at most [#MAX_ZNODES] lines in the minute from this time on.
+  /// The start of the current minute of logging. Within that minute, the log gets at most
+  /// [#MAX_ZNODES] lines.
   private long quietSince;
 
   private int lines;

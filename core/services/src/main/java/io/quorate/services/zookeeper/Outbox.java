@@ -63,7 +63,8 @@ final class Outbox {
     return charge.hasRoom(BUDGET_BYTES) ? BUDGET_BYTES : TIGHT_BUDGET_BYTES;
   }
 
-  /// Whether the replies of a step may wait for the client.
+  /// Whether the replies of a step may be queued for the client: they are small, or the account has
+  /// room for them.
   boolean admits(Bytes replies) {
     return replies.length() <= Prices.SMALL_RESPONSE_BYTES || charge.hasRoom(replies.length());
   }

@@ -12,16 +12,17 @@ import java.util.function.Consumer;
 /// Renews the lease of a session while its client sends requests, and says whether the node may
 /// send.
 ///
-/// With a timeout T, a client closes its connection after 2T/3 of silence, and the lease lasts T
-/// + 2 seconds. The node sends only within T/3 + 1.5 seconds from the start of a confirmed renewal.
-///   So the client notices at least half a second before its session can expire.
+/// With a session timeout T, a client closes its connection after 2T/3 of silence, and the lease
+/// lasts T plus 2 seconds. The node sends only within T/3 plus 1.5 seconds from the start of a
+/// confirmed renewal. So the client notices the silence at least half a second before its session
+/// can expire.
 final class Renewals {
   private static final long MILLISECOND = 1_000_000;
   private static final long INTERVAL_NANOS = 1_000 * MILLISECOND;
 
   /// The time that is added to T/3 for the window in which the node may send. An idle client pings
-  /// after T/3. The last renewal may be one interval older than its last request, and half a second
-  /// remains for the ping's transit.
+  /// T/3 after its last request. The last renewal may be one renewal interval older than that
+  /// request, and half a second remains for the ping's transit.
   private static final long GRACE_NANOS = 1_500 * MILLISECOND;
 
   private final ServedGroup served;

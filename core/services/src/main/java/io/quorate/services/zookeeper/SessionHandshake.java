@@ -75,8 +75,9 @@ final class SessionHandshake {
     return hasUsualLength ? password.slice(0, SECRET_BYTES) : password;
   }
 
-  /// Hashes a secret. The hash also covers the cluster and the group. A session in a restored tree
-  /// may have missed writes that its client has seen, so it has to count as expired.
+  /// Hashes a secret together with the ids of the cluster and the group. So a session counts as
+  /// expired in a restored tree. That is necessary, because such a tree may lack writes that the
+  /// session's client has seen.
   private Bytes hash(Bytes secret) {
     var text = new WireWriter();
     text.u64(served.node().members().cluster());
