@@ -217,7 +217,8 @@ public final class DiskStates {
     return stateOf(which).isOutOfService();
   }
 
-  /// Whether this node's journal or storage have not answered for seconds, whatever other disks do.
+  /// Whether this node's journal or storage has not answered for seconds. The disks of other nodes
+  /// play no part in this.
   public boolean hangs() {
     return delayNanos >= FitnessJudge.HANG_TIMEOUTS * timeoutNanos;
   }

@@ -21,15 +21,17 @@ public final class Eraser {
 
   private static final long SECOND = 1_000_000_000;
 
-  /// An erasure also removes the entries of all other groups from the journal. It first waits this
-  /// long, so that healthy followers can read them.
+  /// An erasure also removes the entries of all other groups from the journal. So it first waits
+  /// this long, to let healthy followers read those entries.
   private static final long SHORT_GRACE = 3 * SECOND;
 
-  /// If a node is down, an erasure waits this long after its return, so that it can catch up.
+  /// If another node is down, an erasure waits this long after that node's return, so that the node
+  /// can catch up from the journal.
   private static final long RETURN_GRACE = 15 * SECOND;
 
-  /// The longest wait before old segments are released, and the wait after a read by a continuous
-  /// backup. It outlasts the restart of a node or of that backup.
+  /// The longest time that an erasure waits before it releases old segments. It also waits this
+  /// long after a read by a continuous backup. The time is enough for a restart of a node or of
+  /// that backup.
   private static final long LONG_GRACE = 180 * SECOND;
 
   /// The pause between two erasures, so that one covers many deletions.

@@ -68,7 +68,8 @@ public final class FullDisks {
 
   /// Whether a group may grow, as far as the disks of its members are concerned.
   public boolean allowGrowth(Group<?> group) {
-    // The era of a node that waits to join comes from its flags, and may have invalid quorums.
+    // A replica that has not begun is not checked, because the era of a node that waits to join
+    // comes from its flags, and may have invalid quorums.
     if (!disks.hasFullDisks() || !group.replica().hasBegun()) {
       return true;
     }
@@ -235,10 +236,11 @@ public final class FullDisks {
                 .start(group, voter, Reason.FULL_DISK, new ElectionEvent.DiskFull(voter)));
   }
 
-  /// Whether this node keeps following `default` although its disk is full. From `default`, a node
-  /// learns that a replica has moved away or should join again, and both free its disk. It also
-  /// needs `default` to serve the groups that cannot spare it. So a node with other groups follows
-  /// `default` for as long as that takes little space.
+  /// Whether this node keeps following `default` although its disk is full. Only from `default`
+  /// does a node learn that one of its replicas has moved away or should join again empty, and both
+  /// events free disk space. The node also needs `default` to serve the groups that cannot go on
+  /// without it. So a node with other groups follows `default` for as long as that takes little
+  /// space.
   private boolean needsDirectory() {
     var space = disks.space();
     long growth = node.group().replica().sizeBytes() - defaultBytes;

@@ -283,7 +283,7 @@ public final class Group<R> {
 
   /// Runs an action at once, unless this node leads and may not have applied an entry that another
   /// node has already acknowledged to a client. In that case the action waits for a read barrier.
-  /// It also runs if the barrier fails, because it needs only this node's state.
+  /// The action also runs if the barrier fails, because it needs only this node's state.
   public void whenLeaderIsCurrent(Runnable action) {
     var standing = isLeader() ? replica.standing() : null;
     if (standing == null

@@ -29,9 +29,9 @@ import org.jspecify.annotations.Nullable;
 /// voter, it hands over a group whose load is about half of the difference. A busy group moves to
 /// even out the numbers only if that also evens out the load.
 ///
-/// Before all that, a group leaves a node that does not [suit][LeaderChoice#suits] it, and no group
-/// is handed to such a node. That also holds for `default`. A sick node gives up its groups at
-/// once: see [SickLeader].
+/// Before any balancing, a group's leader moves away from a node that does not
+/// [suit][LeaderChoice#suits] the group, and no group is handed to such a node. This rule also
+/// holds for `default`. A sick node gives up its groups at once: see [SickLeader].
 ///
 /// Groups that sleep are handed over, too. That wakes each of them once, for a few seconds. If they
 /// stayed, many groups that wake up together would meet on one node, and would have to move while
@@ -51,8 +51,8 @@ final class LeaderSpread<R> {
   /// The most groups that a node hands over at once because it does not suit them or is sick.
   private static final int MAX_RETURNS = 16;
 
-  /// A group with a smaller load is not worth moving to even out the load. Its load does not keep
-  /// it from moving to even out the numbers either.
+  /// A group with less load than this is not worth moving to even out the load. Such a group may
+  /// always move to even out the numbers of leaders, whatever that does to the load.
   private static final long MIN_LOAD = 100;
 
   /// A node hands a group over because of its load only when it has been the busiest for this many
@@ -101,7 +101,7 @@ final class LeaderSpread<R> {
   }
 
   void onSuspicion(long peer, Suspicion suspicion) {
-    // A node that is down is reported repeatedly, which is no change.
+    // Only a change of the set counts, because a node that is down is reported repeatedly.
     if (suspicion == Suspicion.WITHDRAWN ? broken.remove(peer) : broken.add(peer)) {
       changedAt = node.now();
       if (suspicion == Suspicion.WITHDRAWN) {

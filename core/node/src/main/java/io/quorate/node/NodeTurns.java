@@ -85,7 +85,8 @@ final class NodeTurns {
         each.turn(now);
       }
     }
-    // Other nodes get a leader's entries while its own disk still writes them.
+    // The messages are sent before the journal is flushed, so that other nodes get a leader's
+    // entries while the leader's own disk is still writing them.
     connections.transport.flush();
     if (node.journal().pendingBytes() > 0 && !node.journal().isFlushing()) {
       connections.peerDiskIds.saveDurable();
