@@ -7,8 +7,8 @@ import java.util.List;
 /// Not thread-safe. A step throws only if an invariant is broken; then the node must stop, see
 /// [io.quorate.base.InvariantException].
 public interface Consensus {
-  /// Handles all inputs in order, then expired timers. So messages received during a pause count
-  /// before a timeout. An empty list is a tick.
+  /// Handles all inputs in order, and only then the expired timers. So messages that arrived during
+  /// a pause of the process count before a timeout can fire. An empty list is a tick.
   ///
   /// @param now monotonic time in nanoseconds, read after the last input arrived. It never
   ///   decreases, and it is neither stored in an entry nor sent
@@ -32,7 +32,8 @@ public interface Consensus {
   Standing standing();
 
   /// Marks an entry at the leader. The entry's origin, which is the replica that has proposed it,
-  /// may then [count][Input.Counted] its acknowledgements itself. The origin may learn the decision
-  /// before the leader does, so each later read index of this term must be at least `index`.
+  /// may then [count][Input.Counted] the entry's acknowledgements itself. The origin may then learn
+  /// of the decision before the leader does, so each later read index of this term must be at least
+  /// `index`.
   void mark(long index);
 }

@@ -7,9 +7,9 @@ public interface Effects {
   /// Journals a record after all earlier ones.
   void journal(JournalRecord record);
 
-  /// Sends a message without waiting for earlier records that contain only entries. The message
-  /// still waits until each earlier record that [holds sends][JournalRecord#holdsSends()] back is
-  /// durable.
+  /// Sends a message without waiting for earlier journal records that contain only entries. The
+  /// message still waits until each earlier record that [holds back
+  /// sends][JournalRecord#holdsSends()] is durable.
   void send(ReplicaId to, Message.Notice message);
 
   /// Sends a message once all records before it are durable. A member may send to itself: its own
@@ -30,8 +30,8 @@ public interface Effects {
   /// Drops a read barrier. A change of leadership loses all open barriers.
   void readLost(ReadId id);
 
-  /// Asks the replica to fetch decided entries that are too old for the peers' logs in memory. It
-  /// should fetch up to `atLeast` or beyond, from the member `hint` or from any other.
+  /// Asks the replica to fetch decided entries that the peers no longer hold in memory. It should
+  /// fetch up to `atLeast` or beyond, from the member `hint` or from any other.
   void behind(ReplicaId hint, long atLeast);
 
   /// The known leadership has changed.

@@ -56,8 +56,8 @@ public record Era(
       int localReadsMillis) {
     public static final Options DEFAULT = new Options(0, 0, 0, 0, false);
 
-    /// The longest apply delay for local reads. A transaction across groups waits for this delay
-    /// three times, and must commit before it counts as abandoned.
+    /// The longest apply delay for local reads. It is limited because a transaction across groups
+    /// waits for this delay three times, and must commit before it counts as abandoned.
     public static final int MAX_LOCAL_READS_MILLIS = 500;
 
     public static final int MAX_LEASE_MILLIS = 3_600_000;

@@ -24,15 +24,15 @@ public sealed interface Input {
   /// Transfers leadership if this member leads.
   record Transfer(ReplicaId to) implements Input {}
 
-  /// Another member of the era wants to learn each decision at once, up to an index. This is only a
-  /// hint, and only for the present leadership.
+  /// Another member of the era wants to be told at once of each decision, up to an index. This is
+  /// only a hint, and is valid only for the present leadership.
   record Awaits(ReplicaId member, long upTo) implements Input {}
 
   /// The network suspects a peer, or no longer does. This is only a hint.
   record Suspect(ReplicaId peer, Suspicion now) implements Input {}
 
-  /// Whether this replica's disk or storage engine does not respond, so that another member should
-  /// lead.
+  /// Reports whether this replica is *impaired*: its disk or storage engine does not respond, so
+  /// another member should lead.
   ///
   /// An impaired member does not start elections. An impaired leader transfers leadership at once
   /// to a voter that it still hears. It steps down if there is none, or if that voter has not taken

@@ -82,8 +82,8 @@ public final class Quorum {
   /// Whether these voters confirm a read: they still followed the leader after the read began, so
   /// no later leader can have decided anything before it.
   ///
-  /// A later leader needs an electing quorum of voters that have left this leader. So any electing
-  /// quorum must overlap the voters that confirm the read.
+  /// A later leader needs the votes of an electing quorum, and those voters no longer follow this
+  /// leader. So the voters that confirm the read must overlap every electing quorum.
   public boolean confirmsRead(Predicate<ReplicaId> followed) {
     return count(followed) > voters.size() - electing;
   }

@@ -1,8 +1,8 @@
 package io.quorate.consensus;
 
-/// The facts about its term and its log that a member can report to other nodes. With them, a node
-/// far from the leader decides its own writes and confirms its own reads in one round trip,
-/// whatever the protocol.
+/// The facts about its term and its log that a member can report to other nodes. From these
+/// reports, a node far from the leader can learn in one round trip that its own writes are decided,
+/// and can confirm its own reads, whatever the protocol.
 ///
 /// @param term the highest term that the member has promised: Raft's term, Zab's accepted epoch, or
 ///   the number of a Paxos ballot

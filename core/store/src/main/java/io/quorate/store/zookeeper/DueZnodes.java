@@ -12,8 +12,8 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param from the first path to look at
 /// @param arrivals for some revisions, a lower bound for the time at which this node applied that
-///   revision and all later ones. A TTL does not begin before that time, even if a slow clock has
-///   set the znode's `mtime`
+///   revision and all later ones. A znode's TTL does not begin before that time, even if its
+///   `mtime` is earlier because a slow clock has set it
 public record DueZnodes(Bytes from, long nowMillis, NavigableMap<Long, Long> arrivals)
     implements Query<DueZnodes.Page> {
   private static final int PAGE_ZNODES = 500;

@@ -10,14 +10,15 @@ import java.util.List;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
-/// Finds out whether a tree, with its history, has an ACL that denies something to somebody.
+/// Finds out whether a tree or its history has a restrictive ACL, which is one that does not grant
+/// every permission to everyone.
 public record RestrictionScan() implements Query<Boolean> {
   private static final Access ANYONE = new Access(List.of());
   private static final Bytes STATS = TreeKeys.stat(ZnodePaths.ROOT);
   private static final Bytes CONFIG = TreeKeys.stat(BuiltIn.CONFIG);
 
-  /// Whether an ACL denies something to somebody. The znode `config` does not count: it is
-  /// read-only in each tree, but holds no data of clients.
+  /// Whether an ACL is restrictive. The znode `config` does not count, because it is read-only in
+  /// every tree, but holds no data of clients.
   static boolean restricts(Bytes statKey, Acl acl) {
     return !acl.equals(Acl.OPEN)
         && !statKey.equals(CONFIG)

@@ -82,14 +82,15 @@ public final class Tree implements Subject.Digested {
     context.observers().tell(TreeChange.Observer.class, by -> by.accept(change));
   }
 
-  /// Whether a command has written or removed an ACL that denies something to somebody. The tree
-  /// remembers that permanently, because the journal keeps such znodes after a compaction.
+  /// Whether a command has ever written or removed a restrictive ACL (one that does not grant
+  /// everything to everyone). The tree remembers that permanently, because the journal still
+  /// contains such znodes after a compaction.
   public boolean wasRestricted() {
     return wasRestricted;
   }
 
-  /// Writes the flag for the digest only if it is set, so that nodes of mixed versions get the same
-  /// digest for an unrestricted tree.
+  /// Adds the flag [#wasRestricted] to the digest only if it is set, so that nodes of mixed
+  /// versions get the same digest for an unrestricted tree.
   @Override
   public void write(WireWriter out) {
     if (wasRestricted) {

@@ -26,7 +26,7 @@ public sealed interface TreeChange {
 
   record SessionEnd(long session) implements TreeChange {}
 
-  /// A znode has or had an ACL that denies something to somebody.
+  /// A znode has or had a restrictive ACL, which is one that does not grant everything to everyone.
   record Restriction() implements TreeChange {}
 
   /// An image was installed. The changes before it were not reported.

@@ -49,9 +49,10 @@ public sealed interface TreeCommand extends Action.Writing {
 
   /// Gives a session its next connection.
   ///
-  /// At the feature levels 20 and 21, a password consists of a secret and of the number of the
-  /// connection that has handed it out. There, the first reconnect replaces the stored hash of the
-  /// whole password by the hash of the secret. Such a session goes on accepting any number.
+  /// At the feature levels 20 and 21, a session's password consists of a secret and of the number
+  /// of the connection that has handed it out. At these levels, the first reconnect replaces the
+  /// stored hash of the whole password by the hash of the secret alone. From then on, the session
+  /// accepts the secret with any connection number.
   ///
   /// @param passwordHash the hash of the whole password
   /// @param secretHash the hash of the password without that number
@@ -97,8 +98,9 @@ public sealed interface TreeCommand extends Action.Writing {
     /// The most bytes of data that the reads of a command return.
     public static final int READ_BYTES = 256 << 10;
 
-    /// Whether a read may be included between writes. A read that sets a watch may not, because its
-    /// node would have to order the events of the later writes after its reply.
+    /// Whether a read may be included between the writes of a command. A read that sets a watch may
+    /// not, because the node would then have to send the events of the later writes after the reply
+    /// to that read.
     public static boolean mayInclude(Operation read) {
       return (read instanceof Operation.GetData get && !get.watches())
           || (read instanceof Operation.Exists exists && !exists.watches());

@@ -51,15 +51,16 @@ final class ZnodeReads {
       if (packet.operation() instanceof Operation.GetChildren get
           && isOutdated(get.path())
           && read.keys() != null) {
-        // A read that names its keys may run on the loop, which must not scan.
+        // A read that declares its keys may run on the loop, where scans are not allowed. So it
+        // stops here and reports the outdated list, instead of scanning the children.
         outdated = read.known().get(get.path());
         break;
       }
       answered++;
       if (packet.operation() instanceof Operation.SetWatches earlier) {
         restore(earlier);
-        // The reply repeats the last zxid. With a higher one, the client's next `setWatches` would
-        // miss events.
+        // The reply repeats the zxid of the previous reply. If it carried a higher one, the client
+        // would send that zxid in its next `setWatches`, and miss events.
         Replies.empty(packet.xid(), zxid, ErrorCode.OK, out);
       } else {
         zxid = revision;
@@ -220,8 +221,9 @@ final class ZnodeReads {
     watches.add(new TreeRead.Watch(path, kind));
   }
 
-  /// Sets the watches of an earlier connection. Those whose event has happened fire instead. The
-  /// current znodes show which events have happened, so this needs no history.
+  /// Sets the watches that the client had on an earlier connection. A watch whose event has
+  /// happened meanwhile fires instead. The current znodes show which events have happened, so this
+  /// needs no history.
   private void restore(Operation.SetWatches earlier) {
     long seen = earlier.zxid();
     for (var path : earlier.data()) {

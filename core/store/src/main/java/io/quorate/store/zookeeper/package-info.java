@@ -1,8 +1,9 @@
 /// A *tree*: a group whose keys are the znodes of ZooKeeper's clients. Here a *session* is
 /// ZooKeeper's, and a *zxid* is a revision.
 ///
-/// All state is keys and leases, so images, backups and placement need nothing new. [TreeKeys] has
-/// the layout. A session is a lease with the same id, which holds its key and its ephemerals.
+/// The whole state of a tree consists of keys and leases, so images, backups and placement need no
+/// special code for trees. [TreeKeys] has the layout. A session is a lease with the same id, and
+/// the session's own key and its ephemeral znodes are attached to that lease.
 ///
 /// | class | task |
 /// | --- | --- |

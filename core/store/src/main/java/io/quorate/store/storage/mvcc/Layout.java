@@ -16,10 +16,10 @@ import io.quorate.store.storage.engine.EngineException;
 /// | `IDX` | escaped key, 00 01, inverted revision and position | a superseded [Version] or a delete |
 /// | `META` | see [MetaKey] | metadata, and the records of the subjects |
 ///
-/// Numbers are big-endian, so that they sort as bytes. Revision and position in the history are
-/// bitwise inverted, so that the newest superseded version comes first. Escaping puts FF after each
-/// 00 of a key. This keeps the order of keys, and separates the entries of a key from the entries
-/// of longer keys.
+/// Numbers are big-endian, so that they sort as bytes. In the history of a key, the revision and
+/// the position within it are bitwise inverted, so that the newest superseded version comes first.
+/// Escaping puts FF after each 00 of a key. This keeps the order of keys, and separates the entries
+/// of a key from the entries of longer keys.
 public final class Layout {
   /// The length of a key in `REV`.
   public static final int REVISION_LENGTH = 12;
@@ -172,13 +172,12 @@ public final class Layout {
     return Bytes.of(out.array());
   }
 
-  /// The start of a key's history without the changes after a revision.
+  /// Where to seek in a key's history to skip the changes after a revision.
   static Bytes historyUpTo(Bytes escaped, long mod) {
     return history(escaped, mod, -1);
   }
 
-  /// The start of a key's history before a change: the entry found there is the version that the
-  /// change superseded.
+  /// Where to seek in a key's history for the version that a change has superseded.
   public static Bytes historyBefore(Bytes escaped, long mod, int sub) {
     return sub == 0 ? history(escaped, mod - 1, -1) : history(escaped, mod, sub - 1);
   }

@@ -3,8 +3,9 @@ package io.quorate.store.storage.mvcc;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
-/// The positions of the versions that were live at a revision, for a reader that passes all changes
-/// in order. One scan of the index replaces a seek for each change.
+/// The positions of the versions that were live at a revision, for a reader that goes through all
+/// changes in order. One scan of the index collects them, which saves the reader a seek for each
+/// change.
 ///
 /// Memory holds one slice of the positions, and each further slice needs another scan. A scan
 /// advances a little with each call of [#covers], so that no call takes long. Until the scan is

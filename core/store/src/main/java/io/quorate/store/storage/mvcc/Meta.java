@@ -103,7 +103,8 @@ public final class Meta {
       return new Revisions(bumped, isLogOfMachine ? compacted : bumped);
     }
 
-    /// The feature level that a store needs for these revisions, if it has this level otherwise.
+    /// The feature level that a store needs in order to hold these revisions, but at least the
+    /// given level.
     public long neededLevel(long otherwise) {
       return hasGap() ? Math.max(otherwise, FeatureLevel.REVISION_FLOOR.number()) : otherwise;
     }

@@ -14,9 +14,9 @@ import java.util.List;
 /// @param count the number of keys, at least 1; or [#UNCOUNTED]
 /// @param range contains the keys
 /// @param lease only the keys of this lease are deleted; 0: all keys of the range
-/// @param isLeaseReused whether a new lease has the same id. Its keys may then replace the entries
-///   that attach the deleted keys, so those have to be searched among all keys. This needs
-///   [io.quorate.base.FeatureLevel#FULL_DISKS]
+/// @param isLeaseReused whether a new lease has the same id. The new lease's keys may then
+///   overwrite the entries that attach the deleted keys to the old lease, so the deleted keys have
+///   to be searched among all keys. This needs [io.quorate.base.FeatureLevel#FULL_DISKS]
 public record PendingDelete(
     long revision, int sub, int count, KeyRange range, long lease, boolean isLeaseReused) {
   /// The count of a lease's delete whose keys were not counted, because counting would delay all

@@ -46,8 +46,8 @@ public record PendingDeletes(List<PendingDelete> all) {
         : new PendingDeletes(Stream.concat(all.stream(), more.stream()).sorted(ORDER).toList());
   }
 
-  /// These deletes, with those marked whose lease id a new lease has reused. See
-  /// [PendingDelete#isLeaseReused].
+  /// A copy of these deletes, in which the deletes of these leases are marked, because new leases
+  /// have reused their ids. See [PendingDelete#isLeaseReused].
   public PendingDeletes withReused(Set<Long> leases) {
     return leases.isEmpty()
         ? this
@@ -62,7 +62,7 @@ public record PendingDeletes(List<PendingDelete> all) {
     return new PendingDeletes(List.copyOf(all.subList(1, all.size())));
   }
 
-  /// The deletes that precede one of these deletes.
+  /// The pending deletes that precede the given one, which must be in this list.
   public PendingDeletes before(PendingDelete delete) {
     return new PendingDeletes(all.subList(0, all.indexOf(delete)));
   }

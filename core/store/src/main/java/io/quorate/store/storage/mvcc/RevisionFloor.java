@@ -2,9 +2,9 @@ package io.quorate.store.storage.mvcc;
 
 /// Chooses the revision at which restored data continue, so that no revision is given out twice.
 ///
-/// The *floor* is the number of ticks of 10 µs since 2026. It is above all earlier revisions if the
-/// clocks are right, and the group has averaged fewer than 100,000 revisions per second. See
-/// `docs/decisions/0024-a-restore-continues-at-the-clock.md`.
+/// The *floor* is the time since the start of 2026, in units of 10 µs. It is above all earlier
+/// revisions, provided that the clocks are right and that the group has averaged fewer than 100,000
+/// revisions per second. See `docs/decisions/0024-a-restore-continues-at-the-clock.md`.
 public final class RevisionFloor {
   /// Is added to the highest known revision if the clock gives no usable floor.
   public static final long FALLBACK_BUMP = 1_000_000_000;

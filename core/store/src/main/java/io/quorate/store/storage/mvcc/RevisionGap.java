@@ -6,8 +6,9 @@ import io.quorate.base.Codec;
 /// so they count as compacted. A gap needs [io.quorate.base.FeatureLevel#REVISION_FLOOR].
 ///
 /// @param last the last revision that certainly means the same as before the restore
-/// @param floor the first revision after the gap. It is 0 while the gap is open: the hosts of a new
-///   cluster restore separately, so they must get the [RevisionFloor] from their log
+/// @param floor the first revision after the gap. It is 0 while the gap is *open*, which means that
+///   the floor is not known yet. The hosts of a new cluster restore separately, so they have to
+///   agree on the [RevisionFloor] through their log
 public record RevisionGap(long last, long floor) {
   public static final RevisionGap NONE = new RevisionGap(0, 0);
 

@@ -28,7 +28,8 @@ final class StoredOrder {
     int indexBits = bitsOf(found.size());
     int subBits = bitsOf(lastSub);
 
-    // The order changes only the speed, so revisions that are too far apart may stay unsorted.
+    // The order affects only the speed of the reads. So the versions stay unsorted if their
+    // revisions are too far apart to be packed into one number.
     if (count < 2 || bitsOf(lastMod - firstMod) + subBits + indexBits >= Long.SIZE) {
       return order;
     }

@@ -5,12 +5,12 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 
-/// Limits the disk space of the old states that a store keeps for clients. Such a state keeps the
-/// versions that are purged after it was taken.
+/// Limits the disk space of the old states that a store keeps for clients. Such a state takes space
+/// because it keeps the versions that are purged after it was taken.
 ///
-/// Together the states may keep as much as the quota, and at most as much as the disk still has
-/// room for. A single state is never ended because of the quota, since it keeps no more than the
-/// store had when it was taken.
+/// Together the states may keep as many bytes as the quota allows, and at most as many as the disk
+/// still has room for. A single state is never released because of the quota, since it keeps no
+/// more than the store had when the state was taken.
 ///
 /// Only the node loop may use it.
 public final class HeldStates {
@@ -21,8 +21,8 @@ public final class HeldStates {
     BACKUP
   }
 
-  /// While a state is held, the free space of a disk without room may shrink by the reserve divided
-  /// by this number.
+  /// Limits how much free space a disk without room may lose while a state is held. The limit is
+  /// the disk's reserve divided by this number.
   private static final int RESERVE_PART = 4;
 
   /// One state, with the sizes at the time when it was taken.
@@ -71,8 +71,8 @@ public final class HeldStates {
   /// @param quotaBytes negative: no quota
   /// @param slackBytes the dead space in files of values that does not count
   public void limit(long quotaBytes, long slackBytes) {
-    // A state also keeps the files that were replaced by a rewrite. Only a later measurement shows
-    // how many of them the end of a state has freed, so just one state is given up here.
+    // A state also keeps the files that a rewrite has replaced. Only a later measurement shows how
+    // many of those files the release of a state has freed, so just one state is released here.
     if (isTooMuch(account.sizes().held() - slackBytes, quotaBytes)) {
       giveUpOne();
     }

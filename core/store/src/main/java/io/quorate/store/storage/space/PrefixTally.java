@@ -9,8 +9,9 @@ import java.util.TreeSet;
 
 /// Finds the largest prefixes of any depth. A prefix ends with the separator, or is a whole key.
 ///
-/// The keys arrive in order, so a prefix is complete at the first key without it. Only the prefixes
-/// of the last key and the largest complete ones are kept, and yet all sums are exact.
+/// The keys arrive in order, so the sums of a prefix are complete at the first key that lacks the
+/// prefix. So only the prefixes of the last key and the largest complete prefixes have to be kept,
+/// and all sums are still exact.
 public final class PrefixTally {
   /// Keys that agree in this many bytes after the common prefix count as one prefix.
   public static final int MAX_NAME = 256;
@@ -67,7 +68,8 @@ public final class PrefixTally {
     path.add(new Open(common));
   }
 
-  /// @param keys 0 if the bytes belong to a key that is counted elsewhere
+  /// @param keys the number of keys to add; 0 if the bytes belong to a key that is counted
+  ///   elsewhere
   public void addLive(Bytes key, int keys, long bytes) {
     var open = moveTo(key);
     open.keys += keys;

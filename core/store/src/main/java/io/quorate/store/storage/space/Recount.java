@@ -25,7 +25,8 @@ public final class Recount extends BackgroundJob {
   /// Where the next step begins; null at the end.
   private @Nullable Bytes next = Bytes.EMPTY;
 
-  /// The counted size so far, without what the account had counted at the time of the snapshot.
+  /// The size that this job has counted so far, minus the size that the account had already counted
+  /// when the snapshot was taken.
   private long missingBytes;
 
   public Recount(SharedEngine engine, Worker storage, SpaceAccount account) {

@@ -14,17 +14,19 @@ import java.util.Map;
 
 /// Keeps the removal of old versions from filling a disk that has no room.
 ///
-/// An engine first writes a marker with the key of each removed entry, so the removal of long keys
-/// takes as much space as they do. On such a disk, the removal therefore goes in *rounds*. When the
-/// markers have used up the disk space that is granted to them, the removal pauses, and the engine
-/// rewrites the keys that the round has touched. That frees both the markers and the entries.
+/// To remove an entry, an engine first writes a *marker* (a tombstone) with the entry's key. So the
+/// removal of long keys at first takes as much space as the keys do. On a disk without room, the
+/// removal therefore proceeds in *rounds*. When the markers have used up the disk space that is
+/// granted to them, the removal pauses, and the engine rewrites the key range that the round has
+/// touched. That frees both the markers and the entries.
 public final class RemovalPacer {
   /// The keys of one step take at most the group's share of the space for markers, divided by this
   /// number.
   private static final int STEP_PART = 4;
 
-  /// A round frees nothing while a long read keeps the old files. The removal then waits for the
-  /// space, at first for the smaller number of ticks, and four times as long after each such round.
+  /// A round frees nothing while a long read keeps the old files. The removal then pauses until the
+  /// space is free, at first for at most this many ticks. Each further round that frees nothing
+  /// makes the pause four times as long, up to [#MAX_PAUSE_TICKS].
   private static final int MIN_PAUSE_TICKS = 4;
 
   private static final int MAX_PAUSE_TICKS = 64;
@@ -129,7 +131,8 @@ public final class RemovalPacer {
     }
   }
 
-  /// Whether steps wait, and the disk has too little space for the rounds to free any.
+  /// Whether steps are waiting, and the rounds cannot free any space: a round has freed nothing, or
+  /// too little space is granted to the markers.
   public boolean isStarved() {
     return !waiters.isEmpty()
         && (pauseTicks > MIN_PAUSE_TICKS || disk.shareOf(Purpose.MARKERS) < STEP_PART);

@@ -72,8 +72,9 @@ public final class StoreSpace {
   /// The space that is worth reclaiming; 0 unless the store takes more than twice its counted size
   /// plus `slackBytes`.
   ///
-  /// Long keys take more space than their counted size. So the store must also have changed in
-  /// proportion to its size, or it would be rewritten again and again.
+  /// Long keys take more space than their counted size, so a store may exceed that limit even
+  /// directly after a rewrite. Therefore the store must also have changed in proportion to its size
+  /// since the last rewrite. Otherwise it would be rewritten again and again.
   public long deadBytes(long slackBytes) {
     var sizes = account.sizes();
     long counted = sizes.counted() + leaseBytes.getAsLong();

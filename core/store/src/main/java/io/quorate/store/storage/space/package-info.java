@@ -6,9 +6,10 @@
 /// | on disk | an estimate of the engine, with dead space |
 /// | in use | the smaller of the counted size, and the size on disk without dead values. The quota applies to it |
 ///
-/// The store counts where it writes and purges versions, and stores the sum in the same batch.
-/// Compression may make the size on disk the smaller one. A compaction lowers the counted size at
-/// once, and the size on disk only when the space is reclaimed.
+/// The store updates the counted size wherever it writes or purges versions, and stores the new sum
+/// in the same batch. Compression may make the size on disk smaller than the counted size. A
+/// compaction lowers the counted size at once, and the size on disk only when the space is
+/// reclaimed.
 ///
 /// [SpaceAccount] keeps these sizes. [Recount] counts a store that has no stored sum. [PrefixTally]
 /// divides the counted size among the prefixes of the keys.

@@ -2,7 +2,7 @@ package io.quorate.store.storage.spans;
 
 import io.quorate.store.storage.mvcc.KeyRange;
 
-/// What can be said about some live keys without reading them.
+/// Bounds on the keys and revisions of some live keys, which are known without reading those keys.
 ///
 /// @param keys contains the keys
 /// @param create contains the revisions that created them

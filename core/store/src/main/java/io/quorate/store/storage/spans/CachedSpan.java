@@ -38,7 +38,8 @@ final class CachedSpan {
   /// The heap use of an instance, in addition to its packed versions.
   private static final int OVERHEAD = 64;
 
-  /// A span leaves the cache after this many minutes or merges without a read.
+  /// A span leaves the cache when it has not been read for this many units of age. Each minute and
+  /// each merge of its arrays counts as one unit.
   private static final int MAX_AGE = 8;
 
   /// The minutes and merges since the last read. All successive instances of a cached span share
@@ -63,8 +64,9 @@ final class CachedSpan {
     this.mergedBytes = earlier == null ? bytes : earlier.mergedBytes;
   }
 
-  /// @param versions in key order, and the newest version of each key first. If a key has more than
-  ///   [#VERSIONS], the list must contain at least one further version, to show that
+  /// @param versions in key order, and the newest version of each key first. If a key has more
+  ///   versions than [#VERSIONS], the list must contain at least one of the further versions, so
+  ///   that the span knows that it lacks some
   /// @param compacted no read needs an earlier revision
   static CachedSpan of(List<Found> versions, long compacted) {
     return merged(versions, compacted, new Age());
@@ -77,7 +79,7 @@ final class CachedSpan {
     int place = 0;
     for (var each : versions) {
       place = newer != null && newer.key().equals(each.key()) ? place + 1 : 0;
-      // The version could be read until this revision.
+      // The revision at which this version was superseded, so that it stopped being the live one.
       long end = newer == null || place == 0 ? Keys.NEWEST : newer.version().mod();
       boolean isOldDelete = each.version().isDelete() && each.version().mod() <= compacted;
       if (place >= VERSIONS) {

@@ -7,8 +7,9 @@ import java.util.Objects;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// Remembers costly counts. A count at a fixed revision never changes, so a later page of a list
-/// can subtract the keys in between from the count of an earlier page.
+/// Remembers counts that were costly to compute. The count of a range at a fixed revision never
+/// changes. So a later page of a paginated list gets its count from the count of an earlier page,
+/// by subtracting the keys between the two pages.
 ///
 /// Any thread may use it. Of two concurrent additions one may be lost, which costs only time.
 final class RecentCounts {

@@ -2,8 +2,9 @@ package io.quorate.store.storage.spans;
 
 /// The memory for the cached spans of all stores of a node. Any thread may use it.
 ///
-/// A full cache admits nothing, and evicts only spans that nobody reads. Otherwise a repeated list
-/// that exceeds the cache would evict each span before it reads that span again.
+/// A full cache admits no further span, and evicts only spans that nobody reads. Otherwise, when a
+/// client repeatedly lists a range that exceeds the cache, each span would be evicted before it is
+/// read again.
 public final class SpanBudget {
   private final long capacityBytes;
   private long usedBytes;

@@ -20,7 +20,8 @@ import org.jspecify.annotations.Nullable;
 /// worker, so no write happens during a step.
 ///
 /// - A span that is unknown or has grown to twice its size is split.
-/// - Loose bounds are tightened once they have slowed a read.
+/// - Revision bounds that have become wider than necessary (*loose*) are tightened once they have
+///   slowed a read.
 /// - After a compaction, small neighbours are merged.
 public final class SpanScanner extends BackgroundJob {
   /// How many full spans a step scans.
@@ -89,8 +90,8 @@ public final class SpanScanner extends BackgroundJob {
     return summary.weight() > 2L * spanKeys;
   }
 
-  /// Merges small neighbouring spans, but only in pairs. Spans must grow slowly, because a scan
-  /// still passes the engine's tombstones of purged keys for a while.
+  /// Merges small neighbouring spans, but only in pairs. Spans must grow slowly, because for a
+  /// while a scan of a span still has to skip the engine's tombstones of purged keys.
   private void merge(long compaction) {
     spans.onCompaction(compaction);
     var result = new ArrayList<Span>();
@@ -116,7 +117,8 @@ public final class SpanScanner extends BackgroundJob {
   private final class Step {
     private final EngineKeys keys;
 
-    /// The summary of no keys. Deletions before the last compaction may have left no trace.
+    /// The summary of an empty span. It is not exact before the last compaction, because keys that
+    /// were deleted before then may have left no trace.
     private final Summary none;
 
     private long keysLeft = (long) STEP_SPANS * spanKeys;

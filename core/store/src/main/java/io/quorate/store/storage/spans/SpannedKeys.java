@@ -79,9 +79,9 @@ public final class SpannedKeys extends EngineKeys {
     this.spans = spans;
   }
 
-  /// The same keys without a pending delete and those after it. The tree may already include slices
-  /// of the delete that the snapshot lacks. So it is not trusted for spans that have changed at the
-  /// delete's revision.
+  /// A view of the same keys in which this pending delete and all later ones have not happened. The
+  /// tree may already include slices of the delete that the snapshot lacks. So the tree is not
+  /// trusted for spans that have changed at the delete's revision or later.
   @Override
   protected EngineKeys before(PendingDelete delete) {
     var earlier =
@@ -178,7 +178,8 @@ public final class SpannedKeys extends EngineKeys {
     return new Listed(live);
   }
 
-  /// A scan of the engine. If it passes a quarter of a span, the span should be cached.
+  /// A scan of a span in the engine. Once it has passed a quarter of the span's keys, it asks for
+  /// the span to be cached.
   private final class Scan extends AbstractWalk {
     private final SpanTree.Span span;
     private final Walk stored;

@@ -20,8 +20,8 @@ import org.jspecify.annotations.Nullable;
 /// A flush reaches the spans before it reaches the engine. So spans that are taken after a snapshot
 /// of the engine know all of its changes, and perhaps later ones.
 public final class Spans {
-  /// The current spans, and the spans before the last flush. With the latter, an older snapshot
-  /// need not scan the spans that a concurrent flush changes.
+  /// The current spans, and the spans before the last flush. A read of an older snapshot uses the
+  /// earlier spans, so it need not scan the spans that a concurrent flush changes.
   ///
   /// @param revision the store's revision after the last flush
   /// @param revisionBefore the store's revision before the last flush
@@ -31,8 +31,8 @@ public final class Spans {
   private volatile State state;
   private volatile @Nullable KeyRange loose;
 
-  /// The last revision whose changes came in several flushes, as while a group follows an etcd. A
-  /// cached span may have changes of that revision that a snapshot lacks.
+  /// The last revision whose changes came in several flushes, which happens while a group follows
+  /// an etcd. A cached span may have changes of that revision that a snapshot lacks.
   private volatile long lastSplit;
 
   /// The last compaction, as far as the spans know it.

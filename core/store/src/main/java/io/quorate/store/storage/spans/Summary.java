@@ -11,7 +11,8 @@ import org.jspecify.annotations.Nullable;
 /// @param stableSince no key was created or deleted after this revision
 /// @param create bounds of the revisions that created the live keys
 /// @param mod bounds of the revisions that last changed them
-/// @param isLoose whether the key that set a bound may have changed since
+/// @param isLoose whether the bounds may be wider than necessary, because the key that set a bound
+///   may have changed since
 record Summary(
     long live, long weight, long stableSince, Interval create, Interval mod, boolean isLoose) {
   static final Summary EMPTY = new Summary(0, 0, 0, Interval.NONE, Interval.NONE, false);
@@ -39,12 +40,12 @@ record Summary(
     return stableSince <= revision;
   }
 
-  /// The summary of one span that has the keys of both.
+  /// The summary of the span that results from merging two spans.
   Summary plus(Summary other) {
     return joined(other, weight + other.weight);
   }
 
-  /// The summary of two spans in the tree.
+  /// The summary of a subtree that consists of two spans or subtrees.
   Summary beside(Summary other) {
     return joined(other, Math.max(weight, other.weight));
   }

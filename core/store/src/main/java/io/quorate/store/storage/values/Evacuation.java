@@ -14,8 +14,9 @@ import org.jspecify.annotations.Nullable;
 /// Copies the live values of a file to another one, in steps. After a crash it starts again, and
 /// skips the values that it has already copied, because they are dead in the old file.
 ///
-/// It walks over the file's records. If a damaged length ends that walk, it searches all of `REV`
-/// for the remaining pointers. So only the damage of a live value stops the node.
+/// It walks over the file's records. If a damaged length field ends that walk, it searches all of
+/// `REV` for the remaining pointers into the file. So damage stops the node only if it is in a live
+/// value.
 final class Evacuation {
   /// How many entries of `REV` a step of the search looks at.
   private static final int SEARCH_STEP = 4_096;

@@ -8,13 +8,13 @@ import java.util.Set;
 
 /// Keeps a file until all reads that may have a pointer to it have ended.
 ///
-/// A read can have pointers only to files that were live at its start or later. A read of a fixed
-/// state has no pointers to files that were created later, so it keeps at most the files that the
-/// store had at that time.
+/// A read can have pointers only to files that were live when the read began, or later. A read of a
+/// fixed state has no pointers to files that were created after that state, so it keeps at most the
+/// files that the store had at that time.
 final class Pins {
   /// A read that is under way.
   final class Pin {
-    /// The number of retirements before the read began.
+    /// How many times files had been retired when the read began.
     private final long begunAt;
 
     private long lastFile = Long.MAX_VALUE;
@@ -39,7 +39,7 @@ final class Pins {
     }
   }
 
-  /// @param retiredAt how many retirements came before its own
+  /// @param retiredAt how many times files had been retired before this file was
   private record Retired(long file, long bytes, long retiredAt) {}
 
   private final Set<Pin> pins = new LinkedHashSet<>();

@@ -12,9 +12,9 @@ import org.jspecify.annotations.Nullable;
 
 /// A snapshot of a [ValueLog] as it is stored: its files, and the entries of the inner engine.
 ///
-/// A copy must not spread damage. So each record is checked as it is read. A file may have a torn
-/// end or a damaged dead record, which do no harm. Behind such a place, [#check] reads each value
-/// that is still live.
+/// A copy must not spread damage, so each record is checked as it is read. A file may have a torn
+/// end or a damaged dead record, which do no harm. The records after such a place cannot be checked
+/// in sequence, so [#check] reads each live value among them through its pointer.
 public final class StoredState {
   /// The next bytes of a file.
   public record FilePart(long file, List<Bytes> bytes) {}

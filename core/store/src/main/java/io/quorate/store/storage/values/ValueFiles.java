@@ -31,20 +31,20 @@ final class ValueFiles {
   private static final Pattern NAME = Pattern.compile("(\\d{1,18})" + Pattern.quote(SUFFIX));
 
   /// Files are evacuated, the emptiest one first, while more than a quarter of their total size is
-  /// dead. If each file were evacuated as soon as a quarter of it was dead, three bytes would be
-  /// copied for each byte freed.
+  /// dead. The limit applies to the total, because evacuating each file as soon as a quarter of it
+  /// is dead would copy three bytes for each byte freed.
   private static final int DEAD_PART = 4;
 
-  /// A file that is still growing is evacuated only if it has at least its full length divided by
-  /// this number.
+  /// A file that is still growing is evacuated only once it has reached the full length of a file
+  /// divided by this number.
   private static final int TAIL_PART = 8;
 
   /// A value with its key in `REV`.
   record Value(Bytes key, Bytes bytes) {}
 
   /// The two files that are appended to: one for new values, and one for evacuated values. Values
-  /// that have outlived a file tend to stay live. If they were mixed with new values, each
-  /// evacuation would copy them again.
+  /// that have survived an evacuation tend to stay live. If they were mixed with new values, each
+  /// later evacuation would copy them again.
   enum Tail {
     WRITTEN,
     EVACUATED

@@ -18,8 +18,8 @@ import java.util.TreeSet;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// An engine that keeps the large values of another one in files. A key of `REV` may be put only
-/// once, and its value must not begin with 00.
+/// An engine that wraps an inner engine, and keeps the large values in files instead. A key of
+/// `REV` may be put only once, and its value must not begin with 00.
 public final class ValueLog extends ValueView implements Engine {
   /// @param valueBytes smaller values stay in the inner engine
   /// @param appendBytes the least size of large values for which an append to a file is worth its
@@ -51,8 +51,8 @@ public final class ValueLog extends ValueView implements Engine {
   }
 
   /// While files are due for evacuation, evacuations must read this many bytes for each byte that
-  /// is appended. With random overwrites, they need about 2.3 to keep up. With just one step for
-  /// each flush, the dead space would grow without bound under full load.
+  /// is appended. With random overwrites, a ratio of about 2.3 is needed to keep up. If evacuations
+  /// took just one step for each flush, the dead space would grow without bound under full load.
   private static final int EVACUATED_PER_APPENDED = 3;
 
   private final Engine engine;
@@ -201,8 +201,9 @@ public final class ValueLog extends ValueView implements Engine {
   public void tidy() {
     boolean hasEvacuated = evacuate();
     // An evacuation is finished at once if it lags behind the writes, or if the disk has no room.
-    // The space of an emptied file must return before the next file is copied. Without room, that
-    // includes the files of other groups: their unfinished copies could use up the reserve.
+    // The space of an emptied file must be freed before the next file is copied. On a disk without
+    // room, this also holds across groups, because the unfinished copies of several groups could
+    // use up the disk's reserve.
     while ((owedBytes > 0 || !sizes.disk.hasRoom()) && evacuation != null) {
       evacuate();
     }
@@ -354,8 +355,8 @@ public final class ValueLog extends ValueView implements Engine {
     return new DiskUse(inner + files.bytes() + held, held, inner + files.liveBytes());
   }
 
-  /// The size of the swept values that count both in a file and in the inner engine. A write buffer
-  /// keeps such a value until its flush, which drops it.
+  /// The size of the swept values that are counted twice: in a value file and in the inner engine.
+  /// The inner engine's write buffer keeps such a value until the buffer is flushed.
   private long bytesCountedTwice() {
     return sweptBytes == 0 ? 0 : Math.min(sweptBytes, engine.bytesUnflushed());
   }

@@ -12,8 +12,9 @@ import org.jspecify.annotations.Nullable;
 
 /// Reads an inner engine or its snapshot, and replaces pointers by their values.
 ///
-/// A lookup in `REV` may find a value that the view lacks, because the cache of pointers is shared
-/// by all snapshots. That value is still the only one that its key ever had. Cursors are exact.
+/// A lookup in `REV` may find a value that is not part of this view, because all snapshots share
+/// the cache of pointers. The value is never a wrong one, because a key of `REV` only ever has one
+/// value. Cursors return exactly the entries of the view.
 class ValueView implements EngineView {
   /// What all views of a store share.
   record Sources(Folder folder, ValueFiles files, PointerCache.Part cache, Pins pins) {}

@@ -1,5 +1,5 @@
-/// Keeps large values in append-only files, so that reading one costs about a copy (Lu et al.,
-/// "WiscKey: Separating Keys from Values in SSD-conscious Storage", FAST 2016).
+/// Keeps large values in append-only files, so that reading one costs little more than copying its
+/// bytes (Lu et al., "WiscKey: Separating Keys from Values in SSD-conscious Storage", FAST 2016).
 ///
 /// [ValueLog] is an engine that wraps another one. In the family `REV`, the inner engine holds a
 /// [Pointer] in place of a large value. The rest of the store never sees pointers, so snapshots and

@@ -6,7 +6,7 @@ import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.Base64;
 
-/// Who a connection is, or whom an entry of an [Acl] means. ZooKeeper calls it an id.
+/// An identity that a connection has, or that an entry of an [Acl] names. ZooKeeper calls it an id.
 public record Identity(Bytes scheme, Bytes id) {
   public static final Bytes WORLD = Bytes.utf8("world");
   public static final Bytes DIGEST = Bytes.utf8("digest");

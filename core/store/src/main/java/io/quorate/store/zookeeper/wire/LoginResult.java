@@ -6,16 +6,16 @@ import io.quorate.base.WireReader;
 import io.quorate.base.WireWriter;
 import java.util.List;
 
-/// What the node with the socket has found out about its client: from the certificate, or in a step
-/// of SASL. It is a message of its own in the connection's stream, and takes the place of the
-/// request that it answers.
+/// What the node that holds a client's socket has found out about that client, from its certificate
+/// or in a step of SASL. The result travels as a message of its own in the connection's stream, in
+/// place of the request that it answers.
 ///
-/// A client cannot forge it. It begins like a frame with a negative length, and the listeners of
-/// all versions refuse such frames.
+/// A client cannot forge such a message, because it begins like a frame with a negative length, and
+/// the listeners of all versions refuse such frames.
 ///
 /// @param identities those that the connection gains
 /// @param reply the frames for the client; may be empty
-/// @param ends what ends after the reply
+/// @param ends whether the connection, and perhaps its session, ends after the reply
 public record LoginResult(List<Identity> identities, Bytes reply, End ends) {
   private static final int MARK = -1;
 

@@ -52,7 +52,8 @@ public final class Replies {
     return headers;
   }
 
-  /// The parts of a failed multi all have an error, which is `OK` before the part that has failed.
+  /// Finds the error of a failed multi. Each part of such a multi carries an error code, and the
+  /// parts before the one that failed carry `OK`.
   private static int errorOfParts(ByteBuffer in, int end) {
     int error = 0;
 
