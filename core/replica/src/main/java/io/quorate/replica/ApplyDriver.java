@@ -12,7 +12,7 @@ import java.util.function.LongSupplier;
 /// little later.
 final class ApplyDriver {
   /// Nanoseconds that applied commands may wait before they are written to the storage. With few
-  /// writes per second, a shorter delay costs more than the writes themselves.
+  /// writes per second and a shorter delay, the flushes would cost more than the writes themselves.
   private static final long FLUSH_DELAY_NANOS = 50_000_000;
 
   private final Applier<?> applier;

@@ -217,8 +217,8 @@ final class EraChange {
     }
   }
 
-  /// Handles a message from a replica in another era. Tells the sender this era if the sender is
-  /// behind, and otherwise catches up from it.
+  /// Handles a message from a replica in another era. If the sender is in an earlier era, this
+  /// replica tells it the present era. Otherwise this replica catches up from the sender.
   ///
   /// @param base the sender holds the entries up to this index, if its era is the later one
   void onOtherEra(ReplicaId from, long era, long base) {

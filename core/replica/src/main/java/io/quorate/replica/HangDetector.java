@@ -35,8 +35,8 @@ record HangDetector(
             : waiting + (stateMachine.isPreparing() ? PREPARATION_TIMEOUTS : 1) * timeoutNanos);
   }
 
-  /// When journal or storage will have been silent for this many election timeouts, and for much
-  /// longer than the disks of a quorum.
+  /// The time at which the journal or the storage will have been unresponsive for this many
+  /// election timeouts, and also for much longer than the disks of a quorum take.
   long deadline(int timeouts) {
     long usual = deadline();
     if (usual == Long.MAX_VALUE || replica.era().voters().size() == 1) {

@@ -24,16 +24,17 @@ import java.util.function.Consumer;
 ///    [holds][Standing#held] the log of that term.
 /// 3. The origin decides up to a marked entry that it holds, once a deciding quorum holds it too.
 ///
-/// The origin thus applies the same rule as the leader. Every later leader has heard a member of
-/// that quorum after its acknowledgement, and so keeps the entry and all before it. The origin may
-/// know a decision before the leader does. So it never decides beyond a marked entry, and the
-/// leader's read indexes cover all marked entries. A leader appends no batch after a stop-sign, so
-/// it marks no entry there.
+/// The origin thus applies the same rule as the leader. Every later leader hears from a member of
+/// that quorum after that member's acknowledgement, and so keeps the entry and all entries before
+/// it. The origin may know of a decision before the leader does. To keep reads linearizable, it
+/// never decides beyond a marked entry, and the leader's read indexes cover all marked entries. A
+/// leader appends no batch after a stop-sign, so it marks no entry there.
 ///
 /// No message of this class is sent again. If one is lost, the origin hears the decision from the
 /// leader.
 final class OriginCounting {
-  /// The acknowledgements that this voter owes to an origin: up to the origin's last marked entry.
+  /// The acknowledgements that this voter still has to send to an origin. They reach up to the
+  /// origin's last marked entry.
   private static final class Debt {
     long marked;
     long told;

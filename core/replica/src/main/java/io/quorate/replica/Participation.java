@@ -154,7 +154,7 @@ final class Participation {
     }
   }
 
-  /// Checks the invariants E6 and E8: terms never fall, and each term has at most one leader.
+  /// Checks two invariants: terms never fall, and each term has at most one leader (E6, E8).
   private void checkOrder(Leadership now) {
     require(
         now.term() >= highest.term(),
@@ -174,8 +174,8 @@ final class Participation {
   }
 
   /// Tells the listener of a new era. If the log is at the era's base, the era's first leader is
-  /// reported as the leader at once. Callers send it their proposals, which its consensus machine
-  /// orders when it has entered the era.
+  /// reported as the leader at once. Callers then send their proposals to that leader, whose
+  /// consensus machine orders them as soon as it has entered the era.
   void reportEra(long decided) {
     var era = era();
     listener.onEra(era);

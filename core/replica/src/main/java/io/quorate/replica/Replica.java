@@ -82,7 +82,7 @@ public final class Replica<R> {
   ///   That replica deletes its own data, once its last reader has finished
   public void join(boolean hasPredecessor) {
     // Refuses images from before this era. A lagging member may offer a state that is older than
-    // what this node has shown its clients, also before a restart.
+    // one that this node has already shown its clients, possibly before a restart.
     parts.catchUp.refuseImagesBefore(era().base());
     if (!hasPredecessor) {
       parts.stateMachine.deleteRemains();
@@ -407,9 +407,9 @@ public final class Replica<R> {
 
   // Checkpoints
 
-  /// A new journal segment begins. If the group has items waiting for the flush, it writes its
-  /// checkpoint now, ahead of them. Otherwise it may write the checkpoint later, but before its
-  /// next item.
+  /// A new journal segment begins. If the group has items that wait for the next flush, the replica
+  /// writes its checkpoint now, ahead of those items. Otherwise it may write the checkpoint later,
+  /// but before its next item.
   public void onNewSegment() {
     if (parts.log.onNewSegment()) {
       writeCheckpointIfDue();

@@ -353,8 +353,9 @@ final class ReplicaParts<R>
   @Override
   public StateMachine.Installation begin(ReplicaMessage.Offer offer) {
     var directory = "%s-%s".formatted(offer.at().index(), settings.self().incarnation());
-    // The name includes the era that has added this replica. An earlier replica on this node may
-    // have got the same image, and may delete its directory late.
+    // The directory's name includes the era that has added this replica. Otherwise an earlier
+    // replica on this node, which may have got the same image, could delete the directory with a
+    // delayed clean-up.
     return stateMachine.install(
         settings.isDefault() ? directory : directory + "-" + participation.id().era());
   }

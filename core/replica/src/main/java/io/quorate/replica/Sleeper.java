@@ -18,14 +18,15 @@ import java.util.function.LongSupplier;
 /// and tells them so. The clock of a consensus machine stands still during its sleep. So a woken
 /// leader still leads, and woken followers act as if they had just heard it.
 ///
-/// Requests, messages and changes of links wake a replica. [Liveness] stands in for the heartbeats:
+/// Requests, messages and changes of links wake a replica. While it sleeps, the node's [Liveness]
+/// detects failures in place of the heartbeats:
 ///
 /// - A follower wakes up when its leader is down.
 /// - A leader wakes up when it has lost its quorum, or when a member that lacks entries returns.
 ///
-/// A follower that wakes up or cannot sleep wakes its leader. If a message about sleep is lost, the
-/// election timeout of a voter wakes the others. A learner calls no election, so it wakes the
-/// voters when it has lost its leader.
+/// A follower that wakes up or cannot sleep wakes its leader. If a message about sleep is lost, a
+/// voter's election timeout expires, and its election wakes the other members. A learner starts no
+/// election, so it wakes the voters directly when it has lost its leader.
 ///
 /// A group with leader leases never sleeps, because leases need a clock that keeps running.
 final class Sleeper {
@@ -104,10 +105,10 @@ final class Sleeper {
 
   /// Whether a message ends the sleep.
   ///
-  /// The answers to a leader's last heartbeats reach it when it already sleeps. They do not wake
-  /// it, but wait in the consensus machine. Otherwise a group with distant members would never
-  /// sleep. A request may wait with them, but not for long: its sender cannot fall asleep, and so
-  /// wakes the leader.
+  /// The answers to a leader's last heartbeats reach the leader when it already sleeps. They do not
+  /// wake it, but wait as inputs of the consensus machine. Otherwise a group with distant members
+  /// would never sleep. A request that arrives in the same period waits too, but not for long,
+  /// because its sender cannot fall asleep and therefore wakes the leader.
   boolean isWokenBy(ReplicaId from, ReplicaMessage message) {
     if (!isAsleep()) {
       return false;
@@ -164,8 +165,8 @@ final class Sleeper {
   }
 
   /// Wakes the members that lag, and this leader too. A member that has slept through an election
-  /// does not know this leader. A leader of Zab waits for its followers to contact it, so no
-  /// message of the protocol would wake that member.
+  /// does not know this leader. In Zab, a leader waits for its followers to contact it, so no
+  /// message of the protocol would wake such a member.
   private void wakeLagging() {
     for (var member : othersUp(replica.era())) {
       if (!isCurrent(member.node(), replica.status())) {

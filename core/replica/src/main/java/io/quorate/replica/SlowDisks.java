@@ -12,7 +12,8 @@ final class SlowDisks {
   /// A disk hangs only if it takes this many times as long as the disks of a quorum.
   private static final int SLOWER_THAN_OTHERS = 3;
 
-  /// The flushes that an election needs in a row. Each may wait for an earlier one.
+  /// The number of consecutive journal flushes that an election needs. Each of them may have to
+  /// wait for an earlier flush.
   private static final int ELECTION_FLUSHES = 4;
 
   private static final int MAX_STRETCH = 12;
@@ -50,8 +51,8 @@ final class SlowDisks {
         .toArray();
   }
 
-  /// How much of the time since the last call the timers of the consensus machine must leave out.
-  /// It is 0 while a leader is known, so this never prolongs a leader lease.
+  /// How much of the time since the last call is hidden from the timers of the consensus machine,
+  /// to slow them down. It is 0 while a leader is known, so this never prolongs a leader lease.
   long pausedNanos(long now, List<ReplicaId> voters, boolean isLed) {
     long elapsed = isStretching ? now - stretchedUntil : 0;
     long stretch = isLed || !liveness.hasSlowDisks() ? 1 : stretchOf(voters);

@@ -16,9 +16,9 @@
 ///   state machine is never ahead of the journal. After a crash it continues from its last flush,
 ///   and the journal replays the rest.
 /// - The state may be flushed between two commands of an entry, so an entry with many large
-///   commands need not fit into memory. The position in the entry is stored with it. A start treats
-///   such an entry as decided, and continues after the applied commands. Images are taken only
-///   between entries.
+///   commands need not fit into memory. The position within the entry is stored with the state.
+///   After a restart, the replica treats such an entry as decided, and continues after the applied
+///   commands. Images are taken only between entries.
 /// - The state is flushed after `--snapshot-bytes` of journal records, which bounds how much a
 ///   start replays.
 ///
@@ -27,7 +27,7 @@
 /// - A decided stop-sign ends the era. [EraChange] drops the machine and its held messages, and
 ///   journals a checkpoint of the next era. The replica takes part in that era once the checkpoint
 ///   is durable. The journal is written in order, so the complete past is durable then, too.
-/// - Entries behind the stop-sign are void. Their origins propose them again under the same ids.
+/// - Entries after the stop-sign are void. Their origins propose them again under the same ids.
 /// - `EraAnnouncer` tells replicas of earlier eras to catch up. Decided entries look the same under
 ///   every protocol, so any replica can serve them.
 /// - A replica that an era adds starts from an image. One that an era removes keeps its state, and

@@ -12,11 +12,11 @@ import java.util.List;
 /// An acceptor: promises ballots and accepts proposals ("Paxos Made Simple" 2.2).
 ///
 /// It accepts a proposal unless it has promised a higher ballot (P2). It keeps an accepted value
-/// until it holds the chosen one (P9).
+/// until it holds the value that was chosen for that slot (P9).
 ///
-/// For a slot whose chosen value it knows, it journals nothing more. So the latest record of a slot
-/// always holds the chosen value. It still acknowledges that same value under any later ballot,
-/// because no other value can be chosen there.
+/// Once it knows the chosen value of a slot, it journals nothing more for that slot. So the latest
+/// record of such a slot always holds the chosen value. It still acknowledges a proposal of that
+/// same value under any later ballot, because no other value can be chosen there.
 final class Acceptor {
   private final MultiPaxos paxos;
   private Ballot promised;
@@ -37,7 +37,8 @@ final class Acceptor {
     out.journal(new PaxosRecord.Promised(ballot));
   }
 
-  /// Phase 1. A bid against a leader that this member still hears gets no answer.
+  /// Phase 1. A prepare for a higher ballot gets no answer while this member still hears another
+  /// leader, unless that leader has asked for the bid.
   void onPrepare(long now, ReplicaId from, PaxosMessage.Prepare prepare, Effects out) {
     if (prepare.ballot().isBelow(promised)) {
       var why =
@@ -121,7 +122,8 @@ final class Acceptor {
   }
 
   /// Whether there is room to accept an entry. A member that is catching up also accepts proposals,
-  /// up to a limit. It learns the rest later. The limit is twice what a leader may have undecided.
+  /// up to a limit, and learns the values of the remaining slots later. The limit is twice the size
+  /// of the undecided entries that a leader may have.
   private boolean hasRoom(Entry entry) {
     return paxos.log.undecidedBytes() + entry.size() <= 2 * paxos.self.limits().undecidedBytes()
         || entry.index() == paxos.log.decided() + 1;

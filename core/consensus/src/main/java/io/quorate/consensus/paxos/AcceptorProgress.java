@@ -54,8 +54,8 @@ final class AcceptorProgress {
     this.acceptedAt = now;
   }
 
-  /// Whether to send the proposal of a slot. A slot that the leader has decided is sent once, and
-  /// not repeated.
+  /// Whether to send the proposal of a slot to this member. The proposal of a slot that the leader
+  /// has decided is sent once, and not repeated.
   boolean lacks(long slot) {
     return slot > decided && (slot >= unsent || !accepted.contains(slot));
   }
@@ -81,7 +81,8 @@ final class AcceptorProgress {
         accepted.add(slot);
       }
     }
-    // A decided slot needs no acceptance, but it fills the link until it has arrived.
+    // A decided slot needs no acceptance, but its message still counts as in flight until it has
+    // arrived, because it occupies the link.
     long arrived = Math.max(decided, runs.isEmpty() ? 0 : runs.getLast().last());
     long overdue = now - links.underWayNanos(id);
     if (inFlight.removeIf(
@@ -102,9 +103,9 @@ final class AcceptorProgress {
     return true;
   }
 
-  /// Whether a message must have been lost: the member answers, but for `patience` nanoseconds it
-  /// has accepted nothing in flight, or only later messages, and the message cannot be under way
-  /// any more.
+  /// Whether a message must have been lost. That is the case if the member answers, the oldest
+  /// message in flight can no longer be under way, and for `patience` nanoseconds the member has
+  /// accepted either nothing or only later messages.
   boolean isStuck(long now, long patience) {
     var oldest = inFlight.peekFirst();
     if (oldest == null || now - lastHeard >= patience) {

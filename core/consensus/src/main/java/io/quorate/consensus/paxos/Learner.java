@@ -10,10 +10,10 @@ import java.util.List;
 /// A learner: finds out which values are chosen ("Paxos Made Simple" 2.3), and decides slots in
 /// order.
 ///
-/// The leader is the distinguished learner, which counts the acceptances. It tells the others up to
-/// which slot all values are chosen, and under which ballot. A member's own value for a slot is the
-/// chosen one only if it was accepted under that ballot (P6). Otherwise the member asks for the
-/// value.
+/// The leader is the distinguished learner, which counts the acceptances. It tells the other
+/// members up to which slot all values are chosen, and under which ballot. A member's own value for
+/// a slot is the chosen one only if it was accepted under that ballot (P6). Otherwise the member
+/// asks for the value.
 final class Learner {
   private static final long NEVER = Long.MIN_VALUE;
 

@@ -221,8 +221,9 @@ public final class MultiPaxos implements Consensus {
     }
   }
 
-  /// A leader steps down when it learns of decisions that it does not know. Otherwise it might
-  /// report its own proposals for these slots as chosen (P6), see [PaxosLeader#contradicts].
+  /// A leader steps down when a catch-up brings decisions that it did not know. Otherwise it might
+  /// report its own proposals for these slots as chosen, although only chosen values may be
+  /// executed (P6). See [PaxosLeader#contradicts].
   private void onCaughtUp(long now, long point, Effects out) {
     if (role instanceof PaxosLeader && point > log.decided()) {
       stepDownAndBid(now, Reason.SUPERSEDED.cause(), out);
@@ -337,8 +338,9 @@ public final class MultiPaxos implements Consensus {
     }
   }
 
-  /// Steps down and bids again at once. Either there is another leader, and the others will refuse;
-  /// or a failed bid has left a higher promise, and they will accept a bid above it.
+  /// Steps down and bids again at once. If there is another leader, the other members will refuse
+  /// the bid. If a failed bid has only left a higher promise behind, they will accept a bid above
+  /// that promise.
   private void stepDownAndBid(long now, Cause why, Effects out) {
     stepDown(now, why, out);
     election.expireTimer(now);

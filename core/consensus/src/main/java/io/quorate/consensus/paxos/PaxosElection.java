@@ -11,10 +11,10 @@ import org.jspecify.annotations.Nullable;
 /// Elects the distinguished proposer ("Paxos Made Simple" 2.4).
 ///
 /// Proposers that keep outbidding each other make no progress, and a member with a bad connection
-/// must not depose a leader that all others hear. So a member bids only if its random election
-/// timeout has expired *and* a quorum for phase 1 says that it hears no leader either. A leader
-/// that no quorum answers steps down. So a member that reaches a quorum becomes leader, whatever
-/// its log holds.
+/// must not depose a leader that all other members hear. So a member bids only if its random
+/// election timeout has expired *and* a phase 1 quorum says that it hears no leader either. A
+/// leader that no quorum answers steps down. So a member that reaches a quorum becomes leader,
+/// whatever its log holds.
 final class PaxosElection {
   private final MultiPaxos paxos;
   private final ElectionTimer timer;
@@ -161,13 +161,13 @@ final class PaxosElection {
   // The bid
 
   /// Bids with a ballot above all known ones. The bid is durable before any other member learns of
-  /// it (P1).
+  /// it, so the proposer cannot use the same ballot again after a restart (P1).
   private void bid(long now, @Nullable ReplicaId suspected, boolean transfer, Effects out) {
     onBallot(paxos.promised());
     paxos.stepDown(now, causeOfBid(paxos.self.id(), transfer), out);
     paxos.acceptor.promise(seen.next(paxos.place(paxos.self.id())), out);
-    // The timeout is extended, because both sides of phase 1 write to disk. Waiting is safe,
-    // because a proposer learns when it is outbid.
+    // The timeout is extended, because both the proposer and the acceptors write to disk in phase
+    // 1. Waiting longer does no harm, because a proposer is told when it is outbid.
     timer.extend();
     var phase1 = new Phase1(paxos, suspected, transfer, now);
     paxos.role(phase1);
@@ -186,8 +186,8 @@ final class PaxosElection {
     }
   }
 
-  /// The leader transfers leadership to this member. It bids without asking first, because the
-  /// others still hear the leader.
+  /// The leader transfers leadership to this member. The member bids without first asking whether
+  /// the other members hear a leader, because they still do and would refuse.
   void onTakeOver(long now, Effects out) {
     if (mayBid() && !paxos.isImpaired()) {
       bid(now, null, true, out);

@@ -53,7 +53,8 @@ final class PaxosLeader implements PaxosRole {
   /// The latest ballot check. All messages carry its number, and answers return it.
   private long round;
 
-  /// A slot that another member had decided before this leader, and when the leader learned that.
+  /// A slot that another member had decided before this leader did, and the time at which the
+  /// leader learned of it.
   private long aheadUpTo;
 
   private long aheadSince;
@@ -154,8 +155,9 @@ final class PaxosLeader implements PaxosRole {
     reads.mark(index);
   }
 
-  /// Whether a value was chosen that this ballot did not propose. Then a higher ballot has chosen
-  /// it, and what was accepted under this ballot in that slot must not be reported as chosen.
+  /// Whether one of these chosen values differs from what this ballot has proposed. A higher ballot
+  /// must then have chosen it, and the value that was accepted in that slot under this ballot must
+  /// not be reported as chosen.
   boolean contradicts(List<Entry> chosen) {
     long said = fresh.isEmpty() ? next : fresh.getFirst().index();
     for (var entry : chosen) {
@@ -237,9 +239,10 @@ final class PaxosLeader implements PaxosRole {
     onDecidedThere(from, answer.decided(), out);
   }
 
-  /// Asks for values that another member has decided first. The member at which a write arrived
-  /// routinely decides its marked slots first, by counting acceptances itself. For such slots, the
-  /// leader waits for the acceptances that are in flight instead.
+  /// Asks for the values of slots that another member has decided before this leader. Marked slots
+  /// are an exception: the member at which a write arrived routinely decides them first, because it
+  /// counts the acceptances itself. For such slots, the leader instead waits for the acceptances
+  /// that are in flight.
   private void onDecidedThere(ReplicaId member, long decided, Effects out) {
     if (aheadUpTo <= paxos.log.decided()) {
       aheadUpTo = decided;

@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// A promise comes in parts, each with a range of slots. A range counts only if it adjoins the
 /// slots reported so far. So lost, repeated and reordered messages do no harm. An acceptor answers
-/// the first request with all parts, and each further request with one.
+/// the first request with all parts, and each further request with one part.
 final class Phase1 implements PaxosRole {
   private final MultiPaxos paxos;
   private final Ballot ballot;

@@ -11,14 +11,15 @@ import java.util.TreeMap;
 
 /// Answers read barriers without the leader, if the era allows it.
 ///
-/// The member asks a quorum for phase 1 for the highest slot that each acceptor has accepted. Every
-/// quorum that has chosen a value overlaps it. So the answer is ready once the highest reported
-/// slot is decided here. The barriers of a step share one question. Several questions may be under
-/// way, and an answer counts for all up to its own.
+/// The member asks each acceptor for the highest slot that it has accepted, and waits for the
+/// answers of a phase 1 quorum. That quorum overlaps every quorum that has chosen a value. So the
+/// barrier can be answered once the highest reported slot is decided here. The barriers of a step
+/// share one question. Several questions may be under way, and an answer also counts for all
+/// earlier questions.
 ///
 /// A slot that was accepted but not chosen stays open until it is proposed again. The member asks
-/// the leader to do that. Without a leader, the next election does it. A barrier is dropped after
-/// two election timeouts.
+/// the leader to propose it. Without a leader, the next elected leader proposes it. A barrier is
+/// dropped after two election timeouts.
 final class QuorumReads {
   private static final long NEVER = Long.MAX_VALUE;
 

@@ -90,8 +90,9 @@ final class SlotLog {
     return slots.tailMap(slot, true);
   }
 
-  /// The slot up to which all are chosen, or accepted under this ballot. A value of another ballot
-  /// ends that prefix as a gap does, because it may be stale.
+  /// The slot up to which all slots are chosen, or accepted under this ballot. A value that was
+  /// accepted under another ballot ends that prefix, just as a gap does, because the value may be
+  /// stale.
   long acceptedUpTo(Ballot ballot) {
     long upTo = decided;
     while (isOpen(upTo + 1, ballot) || isChosen(upTo + 1)) {

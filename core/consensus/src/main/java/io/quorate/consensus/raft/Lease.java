@@ -9,11 +9,11 @@ import java.util.function.Predicate;
 /// A leader lease (thesis 6.4.1): how long a leader may answer reads alone, because no other leader
 /// can have been elected yet.
 ///
-/// Voters keep a promise, whatever they suspect (see
+/// Voters keep the following promise even if they suspect the leader (see
 /// [ElectionTimer][io.quorate.consensus.shared.ElectionTimer]). A voter that hears its leader at
 /// time h of its own clock starts no election and grants no vote before h + L, where L is the era's
-/// `leaseMillis`. Only a leadership transfer releases voters earlier. Before it, the leader gives
-/// up its lease for the rest of its term, because the transfer message may be delayed.
+/// `leaseMillis`. Only a leadership transfer releases voters earlier. Before a transfer, the leader
+/// gives up its lease for the rest of its term, because the transfer message may be delayed.
 ///
 /// Proof of the duration. The leader begins a round at time t₀ of its own clock, and enough voters
 /// to confirm a read answer it. Each of them heard the leader after t₀, and a later leader needs

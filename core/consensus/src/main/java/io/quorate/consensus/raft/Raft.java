@@ -146,7 +146,8 @@ public final class Raft implements Consensus {
   @Override
   public void step(long now, List<Input> inputs, Effects out) {
     if (tailDropped) {
-      // Journals the drop. Otherwise the next restart would join new entries to the dropped ones.
+      // Journals that the conflicting tail of the log was dropped. Otherwise the next restart would
+      // append new entries to the dropped ones.
       tailDropped = false;
       out.journal(new RaftRecord.Log(log.decided() + 1, List.of()));
     }

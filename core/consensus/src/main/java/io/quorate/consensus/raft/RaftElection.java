@@ -104,9 +104,9 @@ final class RaftElection {
         || timer.hearsLeader(now, raft.leader());
   }
 
-  /// Whether this member refuses a candidate because it has a leader. It does not refuse that
-  /// leader itself, which becomes a candidate after it had to step down for a higher term. While a
-  /// leader lease may be valid, however, the member refuses even its leader.
+  /// Whether this member refuses a candidate because it has a live leader. It does not refuse that
+  /// leader itself, which becomes a candidate when a higher term has forced it to step down. While
+  /// a leader lease may be valid, however, the member refuses even its leader.
   private boolean refuses(ReplicaId candidate, long now) {
     return leaderIsAlive(now) && (timer.isBound(now) || !candidate.equals(raft.leader()));
   }

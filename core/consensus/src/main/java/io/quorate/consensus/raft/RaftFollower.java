@@ -43,7 +43,8 @@ final class RaftFollower {
     behindInRound = NONE;
     var log = raft.log;
     var previous = append.previous();
-    // The leader holds everything that is decided here (R6).
+    // A leader holds all decided entries (R6). So a previous entry that is decided here needs no
+    // check for a match.
     if (previous.index() > log.decided() && !log.matches(previous)) {
       long hint = Math.min(previous.index() - 1, log.lastIndex());
       hint = Math.max(log.lastUpToTerm(hint, previous.term()), log.decided());
@@ -170,8 +171,8 @@ final class RaftFollower {
     reportPosition(out);
   }
 
-  /// Reports the progress of a catch-up to the leader at once, because under load the leader soon
-  /// drops the following entries from memory.
+  /// Reports the progress of a catch-up to the leader at once, because under load the leader will
+  /// soon drop from memory the entries that this member needs next.
   private void reportPosition(Effects out) {
     var leader = raft.leader();
     if (behindInRound != NONE && leader != null) {

@@ -26,7 +26,8 @@ public final class BacklogDeadline {
 
   public boolean hasPassed(long now) {
     if (now >= checkAt) {
-      // The backlog ends early if a member fails, so it is read again after each heartbeat.
+      // The backlog ends early if a member fails, so the backlog is read again after each heartbeat
+      // interval.
       long end = usualEnd + roundTrips * self.links().backlogNanos(awaited);
       checkAt = Math.min(end, now + self.timing().heartbeatNanos());
     }

@@ -11,9 +11,9 @@ import java.util.function.LongFunction;
 
 /// Decides when a leader tells the other members which entries are decided.
 ///
-/// Each message with entries carries the decided index, so a busy leader needs few notices. A
-/// member that [awaits][Input.Awaits] decisions gets one at the end of the step. The others get one
-/// after a delay.
+/// Each message with entries carries the decided index, so a busy leader needs few separate
+/// notices. A member that [awaits][Input.Awaits] decisions gets a notice at the end of the step.
+/// All other members get one after a delay.
 public final class DecisionNotices {
   private static final long DELAY = 2_000_000;
   private static final long NONE = Long.MAX_VALUE;

@@ -17,14 +17,16 @@ import org.jspecify.annotations.Nullable;
 /// - Timeouts are random, between one and two election timeouts, to avoid repeated split votes
 ///   (Raft thesis 3.4).
 /// - Only a message from the leader resets the timer.
-/// - An attempt lasts until the next timeout, which leaves time for slow networks and disks.
+/// - An attempt to get elected lasts until the next timeout, which leaves time for slow networks
+///   and disks.
 /// - A timeout is longer by the [backlog][Links#backlogNanos] of the links, because a heartbeat or
 ///   a vote may wait behind data.
-/// - A broken connection to the leader, or the silence of its host, expires the timer early. The
-///   members then start their elections in the order of the era, so that the first one wins.
+/// - The timer expires early if the connection to the leader breaks, or if the leader's host is
+///   silent. The members then start their elections one after the other, in the order in which the
+///   era lists them, so that the first one wins.
 /// - With leader leases, a member starts no election while a lease may rely on it (thesis 6.4.1).
-///   That is the lease time after each message from the leader, and also after the member's own
-///   start, because it does not remember the last message.
+///   It waits for the lease time after each message from the leader. It also waits for that time
+///   after its own start, because it does not remember when the last message came.
 public final class ElectionTimer {
   /// The delay between two members that lost the connection to the same leader.
   private static final long STAGGER_NANOS = 10_000_000;
@@ -135,8 +137,8 @@ public final class ElectionTimer {
     deadline = Math.min(timeout, time);
   }
 
-  /// Repeats the requests of an attempt that a broken connection caused, because other members may
-  /// notice the loss a little later.
+  /// Schedules a repetition of the attempt's requests if a broken connection caused the attempt,
+  /// because other members may notice the loss of the leader a little later.
   ///
   /// @param lost the leader whose connection broke; null after a timeout
   public void repeatSoon(long now, @Nullable ReplicaId lost) {

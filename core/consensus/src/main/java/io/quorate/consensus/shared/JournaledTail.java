@@ -49,8 +49,9 @@ public final class JournaledTail {
         : entries.subList((int) (decided.index() - first) + 1, entries.size());
   }
 
-  /// Whether the tail reaches a decided point but belongs to another history. Then the next record
-  /// must say that the tail is gone, or the next restart would join new entries to it.
+  /// Whether the tail reaches a decided point but belongs to another history. The next journal
+  /// record must then say that the tail is dropped, or the next restart would append new entries to
+  /// it.
   public boolean isAnother(Point decided) {
     long offset = decided.index() - first;
     return last() >= decided.index()

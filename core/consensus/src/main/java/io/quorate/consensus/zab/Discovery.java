@@ -13,11 +13,12 @@ import java.util.TreeSet;
 /// leaders of older epochs can commit nothing more, and members of the quorum hold everything they
 /// have committed.
 ///
-/// In the paper, the leader then takes the most recent history of the quorum. Here it was elected
-/// for having the most recent one, so an ACK-E with a more recent history does not count.
-/// ZooKeeper's leader returns to the election in this case. Then a single member with a newer tail,
-/// which no quorum follows, could prevent any leader. Here the leader returns to the election only
-/// if it finds no quorum without that member in time.
+/// In the paper, the leader then takes the most recent history of the quorum. Here the leader was
+/// elected because it has the most recent history, so an ACK-E with an even more recent history
+/// does not count towards the quorum. ZooKeeper's leader returns to the election in this case. But
+/// then a single member that has a newer tail, and that no quorum follows, could prevent every
+/// election from succeeding. So here the leader returns to the election only if it does not find a
+/// quorum without that member in time.
 final class Discovery {
   private final Zab zab;
   private final Map<ReplicaId, Long> acceptedEpochs = new TreeMap<>();

@@ -18,9 +18,9 @@ final class Epochs {
   private long accepted;
   private long current;
 
-  /// The leader whose NEWEPOCH was accepted. After a restart it is unknown, and the member promises
-  /// this epoch to no leader again. Otherwise two leaders with the same epoch could both count this
-  /// member.
+  /// The leader whose NEWEPOCH was accepted. After a restart that leader is unknown, so the member
+  /// does not promise this epoch to any leader again. Otherwise two leaders with the same epoch
+  /// could both count this member.
   private @Nullable ReplicaId acceptedFrom;
 
   /// Whether the epochs have changed since the last record of them.

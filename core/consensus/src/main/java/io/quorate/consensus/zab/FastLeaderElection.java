@@ -29,16 +29,16 @@ import org.jspecify.annotations.Nullable;
 /// - A member follows a candidate only after that candidate says that it leads. The member does not
 ///   check the quorum; the leader steps down if it loses it.
 ///
-/// Members that follow or lead only answer notifications, and stay as they are. So a member that
-/// has lost the leader alone, or has restarted, does not disturb them, and finds the leader by
-/// their answers.
+/// Members that follow or lead only answer notifications, and do not change their role. So they are
+/// not disturbed by a member that has restarted, or that is the only one to have lost the leader.
+/// Such a member finds the leader through their answers.
 final class FastLeaderElection implements ZabRole {
   private static final long NEVER = Long.MAX_VALUE;
 
   private final Zab zab;
 
-  /// The preferred candidate among equals, for a leadership transfer. The former leader announces
-  /// it, and then the candidate itself.
+  /// The candidate that wins among equally recent ones, for a leadership transfer. The former
+  /// leader announces this preference, and then the candidate announces it too.
   private @Nullable ReplicaId preferred;
 
   /// The latest notifications of the other voters that are in the election, in the current round.

@@ -30,7 +30,8 @@ final class Synchronization {
   }
 
   /// The leader enters its own epoch. This is the last effect of the step, so that NEWLEADER does
-  /// not wait for the leader's disk. The leader counts itself once the record is durable.
+  /// not wait for the leader's disk. The leader counts itself towards the quorum once the record of
+  /// the epoch is durable.
   void enter(Effects out) {
     if (!entered) {
       entered = true;

@@ -158,7 +158,8 @@ public final class Zab implements Consensus {
 
   private void start(Effects out) {
     if (tailDropped) {
-      // Otherwise the next restart would join new entries to the dropped tail.
+      // Journals that the tail was dropped. Otherwise the next restart would append new entries to
+      // the dropped tail.
       out.journal(new ZabRecord.History(history.decided() + 1, List.of()));
     }
     epochs.save(out);
@@ -289,9 +290,10 @@ public final class Zab implements Consensus {
     }
   }
 
-  /// Replaces the history up to a decided point, and raises both epochs to the point's: the point
-  /// follows the whole initial history of its epoch. Later entries stay only if the history holds
-  /// the point itself. Otherwise they belong to another history and are undecided.
+  /// Replaces the history up to a decided point. Both epochs are raised to the point's epoch,
+  /// because an entry comes after the whole initial history of its epoch. Later entries stay only
+  /// if the history holds the point itself. Otherwise they belong to another history and are
+  /// undecided.
   ///
   /// A leader whose epoch a quorum has accepted holds everything that older epochs have decided
   /// (Z9). So if this leader lacks a decided entry, a later epoch has decided it. If the leader's

@@ -110,7 +110,8 @@ final class ZabFollower implements ZabRole {
 
   private void onNewEpoch(long newEpoch, Effects out) {
     if (newEpoch < zab.epochs.accepted()) {
-      // The leader steps down because of this member's CEPOCH.
+      // This member has accepted a later epoch, so it cannot follow. The leader will step down when
+      // it sees that epoch in this member's CEPOCH.
       zab.look(null, Reason.HIGHER_TERM.cause(zab.self.id()), out);
       return;
     }
@@ -229,8 +230,8 @@ final class ZabFollower implements ZabRole {
   }
 
   /// The index up to which this member holds the leader's history. It is 0 before NEWLEADER,
-  /// because the history may be another one until then, and the next leader would ignore the
-  /// entries of a DIFF.
+  /// because until then the member's history may differ from the leader's, and the next leader
+  /// would ignore the entries that a DIFF has brought.
   @Override
   public long held() {
     return isSynchronized ? zab.history.lastIndex() : 0;

@@ -47,9 +47,9 @@ final class ZabLeader implements ZabRole {
   /// The latest read round. Pings carry it, and answers return it.
   private long round;
 
-  /// The deadline of discovery. A quorum has one election timeout to follow, and then two to accept
-  /// the epoch, because both sides write to disk. After an ACK-E that does not count, the whole
-  /// phase has only one election timeout.
+  /// The deadline of discovery. A quorum has one election timeout to send CEPOCH, and then two more
+  /// to accept the epoch, because both the leader and the followers write to disk. After an ACK-E
+  /// that does not count towards the quorum, the whole phase has only one election timeout.
   private BacklogDeadline discoveryEnds;
 
   private final long began;
@@ -68,8 +68,8 @@ final class ZabLeader implements ZabRole {
     }
   }
 
-  /// Announces the leadership and follows itself. The epoch must be above the acceptedEpoch of all
-  /// followers, even of those that the quorum does not need.
+  /// Announces the leadership, and counts this member as its own first follower. The new epoch must
+  /// be above the acceptedEpoch of all followers, even of those that the quorum does not need.
   void begin(Map<ReplicaId, CEpoch> followers, Effects out) {
     for (var other : zab.others) {
       out.send(other, notification());

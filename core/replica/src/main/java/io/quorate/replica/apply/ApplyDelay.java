@@ -6,8 +6,9 @@ import java.util.function.LongSupplier;
 /// Holds decided entries back in a group with local reads.
 ///
 /// An entry is *due* when the delay of its own era has passed since this replica learnt of its
-/// decision. The readers at all other replicas rely on that, so there is no exception for learners,
-/// no-ops, stop-signs or fetched entries. An image needs no delay, because its source has waited.
+/// decision. Local reads at all other replicas rely on that delay, so there is no exception for
+/// learners, no-ops, stop-signs or fetched entries. An image needs no delay, because the replica
+/// that sent it has already waited for each of its entries.
 public final class ApplyDelay {
   /// The entries from an index on are not due before a time.
   private record Hold(long from, long until) {}

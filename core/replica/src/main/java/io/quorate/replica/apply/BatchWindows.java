@@ -53,8 +53,9 @@ final class BatchWindows {
         : null;
   }
 
-  /// Records an entry after its last command is applied. That must not happen earlier, because
-  /// metadata that are stored with a partly applied entry must still admit its batch.
+  /// Records an entry after its last command is applied. It must not be recorded earlier: a state
+  /// may be stored with a partly applied entry, and its metadata must then still admit the entry's
+  /// batch, so that the rest is applied after a restart.
   ///
   /// @param batch the result of [#effectOf]
   void onApplied(Entry entry, Payload.@Nullable Batch batch) {
