@@ -49,7 +49,7 @@ public enum FeatureLevel {
   /// the revision of a large delete, to make room.
   FULL_DISKS(18),
   /// Nodes far from the leader count acknowledgements and confirm reads themselves. A group may
-  /// have a home in some zones.
+  /// name the zones for its replicas and its leader.
   DISTANCES(19),
   /// A tree's ACLs may have the schemes `sasl` and `x509`. The password of a session names the
   /// connection that has handed it out.
@@ -70,10 +70,11 @@ public enum FeatureLevel {
   /// A large group has a separate engine, whose files its images may hold.
   SEPARATE_ENGINES(25),
 
-  /// A restored store continues at a revision from the clock, and knows which revisions are lost. A
-  /// group suspends its transactions before a restore replaces it. A tree remembers that it has had
-  /// a restricting ACL. A session has a random id, and may come with a lease of its own. A tenant
-  /// has users and roles of its own. A user may log out. A tenant may restore its group.
+  /// A restored store continues at a revision that is derived from the clock, and knows which
+  /// revisions are lost. A group suspends its transactions before a restore replaces it. A tree
+  /// remembers that it has had a restricting ACL. A session has a random id, and may come with a
+  /// lease of its own. A tenant has users and roles of its own. A user may log out. A tenant may
+  /// restore its group.
   REVISION_FLOOR(26);
 
   /// The number of the highest level that this version supports. A node does not join an era, nor

@@ -7,8 +7,8 @@ import io.quorate.base.WireWriter;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
-/// Records in a separate file how long the journal is, because no frame can prove that more frames
-/// followed it.
+/// Records in a separate file how long the journal is, so that a missing end is detected. The
+/// frames alone cannot show that, because no frame can prove that more frames followed it.
 ///
 /// The file has two slots on separate sectors, which are written alternately. So a torn write
 /// leaves the previous mark intact.

@@ -23,8 +23,8 @@ import org.jspecify.annotations.Nullable;
 /// | 48–51 | checksum: CRC32C of the disk id, bytes 0–47 and the body |
 ///
 /// The checksum covers the position, so that old content of a reused file is not mistaken for a
-/// frame. It also covers the disk id, so that a client cannot write a value that passes for a
-/// frame.
+/// frame. It also covers the disk id, so that a client cannot write a value that would be mistaken
+/// for a frame.
 ///
 /// @param number of the frame
 /// @param offset in its segment

@@ -18,8 +18,8 @@ import org.jspecify.annotations.Nullable;
 /// Not thread-safe: only the node's loop uses it. One flush runs at a time. Records that are
 /// appended meanwhile form the next frame.
 public final class Journal {
-  /// After this idle time in nanoseconds, an empty frame is written. It proves that the last frame
-  /// with records was durable.
+  /// After this idle time in nanoseconds, an empty frame is written. It proves to the next start
+  /// that the last frame with records was durable.
   private static final long PROOF_DELAY = 50_000_000;
 
   /// The delay in nanoseconds from the first frame after an end mark until the next end mark is
@@ -95,7 +95,8 @@ public final class Journal {
   private long proofDue = NEVER;
   private boolean isFrugal;
 
-  /// Frames before this one are not kept as recent, because an erasure has to remove them.
+  /// Frames before this one do not count as [recent][#recentStart], because an erasure has to
+  /// remove them.
   private long retainedFrom;
 
   private long marks;
@@ -250,16 +251,16 @@ public final class Journal {
   }
 
   /// Whether the next frame should begin a new segment. A segment grows to at least twice the size
-  /// of its checkpoints. Otherwise, checkpoints larger than a segment would make each frame begin a
-  /// new segment and write them again.
+  /// of its checkpoints. Otherwise, if the checkpoints were larger than a segment, each frame would
+  /// begin a new segment and write the checkpoints again.
   private boolean isSegmentFull() {
     var segment = segments.current();
     return !segment.hasRoomFor(Frame.space(pendingBytes())) && segment.end() >= 2 * checkpointBytes;
   }
 
   /// The first frame of a segment begins with checkpoints of the groups whose items were waiting.
-  /// These items follow. They are part of the checkpoints already, and replaying them again has no
-  /// effect.
+  /// The waiting items follow in the same frame. The checkpoints already include their effect, so
+  /// replaying them afterwards changes nothing.
   private void checkpoint() {
     var waited = pending;
     pending = underWay;

@@ -147,7 +147,8 @@ final class Scan {
       nextFrame = frame.number();
       previous = frame.previous();
     } else if (file.number() > 1) {
-      // A segment is deleted only when a frame of a later one is durable.
+      // A segment is deleted only when a frame of a later one is durable, so a journal without any
+      // frame must still have its first segment.
       throw new DamageException(
           Segment.name(file.number()),
           Frame.SECTOR,
@@ -273,7 +274,8 @@ final class Scan {
       while (in.remaining() > 0) {
         int group = (int) in.count();
         int type = in.u8();
-        // Memory limits count an entry by its own size, so it must not keep the whole frame.
+        // The item is detached from the frame's array. Memory limits count an entry by its own
+        // size, so an entry must not keep the whole frame in memory.
         replay.item(frame.number(), group, type, in.raw(in.u32()).detach());
       }
     }

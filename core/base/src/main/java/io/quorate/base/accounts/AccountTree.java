@@ -12,9 +12,9 @@ import java.util.Map;
 /// it holds no more than its share.
 ///
 /// Shares shrink when further accounts appear, but the earlier accounts keep what they hold, so
-/// together they could take all the memory. Each level therefore leaves a sixteenth of the limit to
-/// the levels above it. Many connections then cannot crowd out another address, nor many addresses
-/// another user, nor many users another group.
+/// together they could take all the memory. So the accounts that are small on one level must leave
+/// a sixteenth of the limit free for those that are small on a higher level. Many connections then
+/// cannot crowd out another address, nor many addresses another user, nor many users another group.
 public final class AccountTree {
   /// Stands for the group of a call whose caller is not known. No group can have this name.
   public static final String STRANGERS = "(strangers)";
@@ -165,8 +165,8 @@ public final class AccountTree {
   /// be small with `more` bytes added; 0 if there is none.
   int highestSmallLevel(Charge charge, long more) {
     int level = 0;
-    // A forwarded call is a client by itself, so its own account would always be small and is
-    // skipped.
+    // A forwarded call counts as a client of its own. Its own account holds only that call and
+    // would always be small, so it is skipped.
     var first = charge.client().isConnection() ? charge.account() : charge.account().parent();
 
     for (var each = first; each != null && each.level() > 0; each = each.parent()) {
@@ -181,7 +181,8 @@ public final class AccountTree {
     if (hasRoom(charge, more)) {
       return true;
     }
-    // Unread responses do not count here: their clients read them, or are evicted after a timeout.
+    // Unread responses do not count here, because their memory becomes free anyway: their clients
+    // either read them or are evicted after a timeout.
     if (highestSmallLevel(charge, more) > 0 && bytes() - unreadBytes > limit / 4 * 3) {
       evictions.evictLargest();
       return bytes() + more <= limit;

@@ -107,8 +107,9 @@ public final class Client {
     }
   }
 
-  /// A clock that stands still while the node does not read the connection. The node then misses
-  /// the client's window updates, so it cannot send, and cannot learn whether the client reads.
+  /// A clock that stands still while the node has paused reading the connection. During such a
+  /// pause the node misses the client's HTTP/2 window updates, so it cannot send, and cannot learn
+  /// whether the client reads its responses.
   long listeningNanos() {
     return (isPaused ? pausedAt : tree.ports().now()) - pausedNanos;
   }

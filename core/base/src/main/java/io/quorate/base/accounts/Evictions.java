@@ -15,11 +15,13 @@ import java.util.function.Function;
 final class Evictions {
   private static final long SECOND = 1_000_000_000;
 
-  /// While memory is short, a large account may leave a response unread for this time.
+  /// While memory is short, the client of a large account is evicted if it leaves a response unread
+  /// for longer than this.
   private static final long UNREAD_NANOS = 5 * SECOND;
 
-  /// A connection that reads this much meanwhile is not closed. HTTP/2 interleaves its responses,
-  /// so on a busy node, hundreds of them may make progress while none completes.
+  /// A connection that reads this many bytes within [#UNREAD_NANOS] is not closed. HTTP/2
+  /// interleaves the responses of a connection, so on a busy node, hundreds of them may make
+  /// progress while none completes.
   private static final long READING_BYTES = 1 << 20;
 
   /// The time in which the calls of a closed connection usually end.

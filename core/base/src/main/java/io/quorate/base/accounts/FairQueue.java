@@ -8,8 +8,8 @@ import java.util.PriorityQueue;
 import org.jspecify.annotations.Nullable;
 
 /// A queue that shares the node's work fairly among accounts. On each level of the account tree,
-/// the account that has used least comes next. The work of one connection keeps its order. An idle
-/// account saves no credit.
+/// the account that has used least comes next. The work of one connection keeps its order. An
+/// account builds up no credit while it is idle.
 ///
 /// @param <T> a piece of work
 public final class FairQueue<T> {

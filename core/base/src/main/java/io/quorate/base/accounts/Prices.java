@@ -1,8 +1,8 @@
 package io.quorate.base.accounts;
 
-/// The memory and the work that clients cost a node. Work is estimated from counts instead of
-/// timed, because a pause of the node loop would be blamed on the wrong caller. One unit of work is
-/// about a microsecond of the loop.
+/// The memory and the work that clients cost a node. Work is estimated from counts instead of being
+/// timed, because with timing, a pause of the node loop would be charged to whichever caller was
+/// being served. One unit of work is about a microsecond of the loop.
 public final class Prices {
   /// The memory of a connection, without its calls.
   public static final long CONNECTION_BYTES = 8 << 10;
@@ -21,7 +21,7 @@ public final class Prices {
   public static final long LEASE_BYTES = 400;
 
   /// The work of decoding a call that is then refused, or that opens a stream. It is more than the
-  /// price of a served call, which leaves the transport's work out.
+  /// price of a served call, because that price does not include the transport's work.
   public static final long DECODING = 50;
 
   private static final long CALL = 10;

@@ -3,21 +3,23 @@ package io.quorate.replica.catchup;
 import io.quorate.replica.messages.ReplicaMessage;
 
 /// Chooses how many bytes a replica that catches up asks for at a time: its *window*. Heartbeats
-/// queue behind the data in flight, so those data must cross the link well within an election
+/// queue behind the data in flight, so a whole window must cross the link well within an election
 /// timeout.
 ///
-/// From a distant source, the window comes as several pieces. Whenever a piece is stored, another
-/// one is requested, so the link is not idle while a request travels. A large window from a near
-/// source is split too, so that the source reads one piece while another one travels.
+/// From a distant source, the window is requested as several pieces. Whenever a piece is stored,
+/// another one is requested, so the link is not idle while a request travels. A large window from a
+/// near source is split too, so that the source reads one piece while another one travels.
 final class AnswerSize {
   private static final int MIN_BYTES = 8 << 10;
   private static final int FIRST_BYTES = 64 << 10;
   private static final int GROWTH = 4;
 
-  /// One more piece may be in flight for each such interval in the round-trip time.
+  /// The number of pieces in flight grows with the distance of the source: it is one, plus the
+  /// round-trip time divided by this interval.
   private static final long NANOS_PER_PIECE = 10_000_000;
 
-  /// A near source sends several pieces if each has at least this size.
+  /// The window from a near source is split into several pieces only if each piece then has at
+  /// least this size.
   private static final int NEAR_PIECE_BYTES = 1 << 20;
 
   /// When an answer was asked for, and how many bytes had arrived by then.
@@ -40,8 +42,9 @@ final class AnswerSize {
     return new Request(now, receivedBytes);
   }
 
-  /// How many pieces to ask for at a time. A link with little bandwidth gets one, although its
-  /// answers are as slow as those of a distant source.
+  /// How many pieces to ask for at a time. The answers on a link with little bandwidth are as slow
+  /// as those of a distant source, but such a link gets only one piece, because its window is
+  /// small.
   ///
   /// @param most the limit of the source
   /// @param imageBytes the size of the image, as offered. An image that fits into the window is
@@ -85,8 +88,8 @@ final class AnswerSize {
     }
   }
 
-  /// How much longer than usual an answer may be under way, because it is larger than the replica
-  /// has asked for. An entry or a value is never cut.
+  /// How much longer than usual an answer may be under way if it is larger than the replica has
+  /// asked for. That happens because an entry or a value is never split.
   static long extraNanos(long answerBytes, int askedBytes) {
     return Math.clamp(answerBytes / askedBytes - 1, 0, 45) * 1_000_000_000L;
   }

@@ -25,8 +25,9 @@ import java.util.stream.IntStream;
 public final class CatchUp implements ImageLimits.Receiver {
 
   /// How often a request is repeated to a member that has answered before, until another member is
-  /// asked. The number is high, because another member may lack the entries that this one keeps for
-  /// the replica. Then the replica needs a new image, which may have gigabytes.
+  /// asked. The number is high, because the present source keeps the entries that this replica
+  /// needs, and another member may lack them. The replica would then need a new image, which may
+  /// have gigabytes.
   private static final int MAX_RETRIES = 15;
 
   /// How often an empty replica sends its first request within one timeout. Its node has just
@@ -62,9 +63,9 @@ public final class CatchUp implements ImageLimits.Receiver {
   /// Entries up to this index are decided somewhere.
   private long target;
 
-  /// A replica that does not follow asks for this index when its group has shrunk. Unlike the entry
-  /// at [#target], this one may not exist: the replica may be larger only because it is late with a
-  /// compaction.
+  /// The index that a replica which has stopped following asks for when its group has shrunk.
+  /// Unlike the entry at [#target], this entry may not exist, because the replica's state may be
+  /// larger only because its own clean-up after a compaction is late.
   private long guessedTarget;
 
   /// An image of a lower index is ignored, so its request times out.
@@ -224,9 +225,9 @@ public final class CatchUp implements ImageLimits.Receiver {
         && retries > 0
         && others.contains(hint)
         && !hint.equals(source())) {
-      // The source is silent, but this member is active, so it becomes the source. The whole group
-      // may be waiting for this replica, as under Zab, so even starting a new image is better than
-      // more retries.
+      // The source is silent, but the member that sent the hint is active, so that member becomes
+      // the source. The whole group may be waiting for this replica, as happens under Zab, so even
+      // starting a new image is better than more retries.
       pullFrom(others.indexOf(hint));
     }
   }
@@ -414,9 +415,9 @@ public final class CatchUp implements ImageLimits.Receiver {
     replica.send(source(), question);
   }
 
-  /// Whether an answer comes from the member that is asked now. Numbers of requests and images are
-  /// not enough to tell: another member may use the same number for another image, and a request
-  /// from before a restart may have had the same number.
+  /// Whether an answer comes from the member that is asked now. The number of the request or image
+  /// is not enough to match an answer: another member may use the same number for another image,
+  /// and a request from before a restart may have had the same number.
   private boolean isAsked(ReplicaId from) {
     return !others.isEmpty() && from.equals(source());
   }
@@ -441,7 +442,8 @@ public final class CatchUp implements ImageLimits.Receiver {
       return;
     }
     if (entries.isEmpty()) {
-      // The next member is asked at once, but each member only once before the timeout.
+      // If the source has no later entries, the next member is asked at once. After all members
+      // have been asked, the replica waits for the timeout.
       if (answer.decided() < next && ++emptyAnswers < others.size()) {
         askElsewhere();
       }

@@ -29,12 +29,13 @@ public final class CatchUpSource implements ImageLimits.Sender {
   /// An image is closed this long after the last request for a piece of it.
   private static final long IMAGE_TIMEOUT_NANOS = 10_000_000_000L;
 
-  /// The shorter timeout that applies while another replica waits for an image. Once the reader has
-  /// all data, an image is closed after twice this time in any case.
+  /// The shorter timeout for an image that applies while another replica waits for one. Once the
+  /// reading replica has all data, its image is closed after twice this time, even if no replica
+  /// waits.
   private static final long CROWDED_TIMEOUT_NANOS = 1_000_000_000L;
 
-  /// After this many images with damage, no further one is offered. The second image does not use
-  /// the storage engine's own files, so it is intact if the damage is not in the data themselves.
+  /// After this many damaged images, no further one is offered. The second image does not use the
+  /// storage engine's own files, so it is intact unless the damage is in the live data themselves.
   private static final int MAX_DAMAGED_IMAGES = 2;
 
   private static final class OpenImage {

@@ -10,15 +10,15 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/// The limits of a node for the images that its replicas send and receive. Without them, a new
-/// member of 1,000 groups would take memory, network and storage from the clients.
+/// The limits of a node for the images that its replicas send and receive. Without them, a new node
+/// that needs the images of 1,000 groups would take memory, network and storage from the clients.
 public final class ImageLimits {
   /// How long the node keeps reporting that an image did not fit. The report expires, because the
   /// group may have shrunk since.
   private static final long SHORTAGE_NANOS = 300_000_000_000L;
 
-  /// How many images a node sends at a time, and how many it receives. An open image keeps old data
-  /// in the storage.
+  /// How many images a node sends at a time, and how many it receives. The number is small, because
+  /// an open image keeps old data in the storage.
   private static final int MAX_IMAGES = 2;
 
   /// A piece is at most the free space divided by this number.
@@ -56,8 +56,9 @@ public final class ImageLimits {
 
   private record Shortage(long neededBytes, long at) {}
 
-  /// The rate limit lets later pieces make up for this much delay. Otherwise each fsync and each
-  /// late timer would push a transfer further below its rate.
+  /// If a transfer falls behind its rate limit by up to this time, later pieces may go faster to
+  /// make up for it. Otherwise each fsync and each late timer would push a transfer further below
+  /// its rate.
   private static final long MAX_CREDIT_NANOS = 100_000_000;
 
   /// After a delay longer than this, the rate limit starts again without credit.
@@ -140,7 +141,8 @@ public final class ImageLimits {
     // An image may be larger than its sender says, so it always needs some room.
     expected.put(receiver, Math.max(1, bytes - storedBytes) + progress.bufferedBytes);
     boolean hasRoom = expectedBytes() <= roomFor(Math.max(bytes, storedBytes), present);
-    // A piece often takes less space than its length, so it may use the margin of that room.
+    // A piece often takes less disk space than its length. So the piece need only fit into the free
+    // space, and may use the margin that the room for images leaves.
     boolean fits = hasRoom && progress.bufferedBytes + progress.pieceBytes <= space.freeBytes();
     if (fits) {
       shortages.remove(group);
@@ -170,10 +172,10 @@ public final class ImageLimits {
     return Math.max(bytes, stored + Math.max(stored, progress.pieceBytes));
   }
 
-  /// The space that arriving images may take, if one of them has this size. A new replica stays
-  /// well clear of the disk's reserve. An image may use the reserve if it is no larger than the
-  /// state that it replaces. So may the image of a replica that still follows on a full disk,
-  /// because its group needs it.
+  /// The space that arriving images may take, if one of them has this size. The image of a new
+  /// replica must stay well clear of the disk's reserve. An image may use the reserve if it is no
+  /// larger than the state that it replaces. It may also do so if its replica still follows the log
+  /// on a full disk, because the group needs that replica.
   private long roomFor(long bytes, Present present) {
     if (present.bytes < 0) {
       return space.roomBytes();

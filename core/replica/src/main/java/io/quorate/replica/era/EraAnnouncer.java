@@ -14,10 +14,10 @@ import java.util.TreeSet;
 ///   timeout.
 /// - A replica answers each message of an earlier era with its own era.
 /// - A leader repeats the announcement to members that have not entered its era. A learner, or a
-///   follower of Zab's leader, might otherwise never learn that the era has begun.
-/// - Any replica repeats the announcement to the members until it knows a decided entry of the era,
-///   because it may be the only one that knows that the stop-sign is decided. A replica that is not
-///   a member never learns such an entry, so it does not stop.
+///   follower under Zab, might otherwise never learn that the era has begun.
+/// - Any replica repeats the announcement to the members until it knows a decided entry of the new
+///   era, because it may be the only replica that knows that the stop-sign is decided. A replica
+///   that is not a member of the new era never learns of such an entry, so it keeps repeating.
 public final class EraAnnouncer {
   /// The replica whose era is announced.
   public interface ReplicaAccess extends ReplicaMessage.Sender {

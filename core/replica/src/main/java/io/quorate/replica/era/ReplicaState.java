@@ -27,7 +27,8 @@ public sealed interface ReplicaState {
   /// of the era stays here.
   ///
   /// @param newVoters the voters that the era has added. They may know that this node's data
-  ///   directory is an older copy, so the replica waits until they have answered this node
+  ///   directory was replaced by an older copy, so the replica waits until they have answered this
+  ///   node's handshake
   /// @param listensUntil when it enters the era without their answers
   record Waiting(List<ReplicaId> newVoters, long listensUntil) implements ReplicaState {
     public static final Waiting FOR_NOBODY = new Waiting(List.of(), 0);

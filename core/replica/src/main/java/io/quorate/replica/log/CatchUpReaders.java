@@ -13,8 +13,9 @@ import java.util.function.LongSupplier;
 /// would never catch up.
 ///
 /// A replica that reads much more slowly than the journal grows cannot catch up anyway. So there is
-/// a limit on what the journal keeps for a replica beyond its recent part: twice as much as the
-/// replica has read of its image, or, without an image, what it lacked when it began to read.
+/// a limit on what the journal keeps for a replica in addition to its recent records. The limit is
+/// twice the bytes that the replica has read of its image. For a replica without an image, it is
+/// the size of what the replica lacked when it began to read.
 public final class CatchUpReaders {
   /// A replica is forgotten this long after its last request.
   private static final long TIMEOUT_NANOS = 10_000_000_000L;

@@ -62,8 +62,8 @@ public final class EntryIndex {
       first = index;
       last = index - 1;
     }
-    // Entries may come in any order, and holes are filled later: a checkpoint holds undecided
-    // entries, and precedes decided entries that waited for the same frame.
+    // Entries may come in any order, and holes are filled later. For example, a checkpoint holds
+    // undecided entries, and is written before the decided entries that waited for the same frame.
     while (last < index) {
       makeRoom(last + 1 - first + 1);
       frames[slot(++last)] = NONE;

@@ -36,9 +36,10 @@ public final class JournalHistory {
   private long checkpointFrame = Long.MAX_VALUE;
   private String directory = FIRST_DIRECTORY;
 
-  /// Whether the journal has records of the group before any item with their era. That is valid
-  /// only if a deletion follows: the last records of a deleted replica can begin a segment without
-  /// a checkpoint. The segments before them are kept until the deletion is durable.
+  /// Whether the journal has records of the group before any item that names their era. That is
+  /// valid only if the replica's deletion follows, because the last records of a deleted replica
+  /// can begin a segment without a checkpoint. The segments before those records are kept until the
+  /// deletion is durable.
   private boolean awaitsDeletion;
 
   /// A deleted replica, whose entries are still in the journal.
@@ -192,9 +193,9 @@ public final class JournalHistory {
 
   /// The index of the last entry that the journal or the state proves to be decided.
   ///
-  /// A partly applied entry counts as decided, even if no journal record says so. That is needed
-  /// because the state machine cannot give an image before it has applied the rest of the entry,
-  /// and the replica that has to decide the entry may need an image.
+  /// A partly applied entry counts as decided, even if no journal record says so. Otherwise the
+  /// group could deadlock: this state machine cannot give an image before it has applied the rest
+  /// of the entry, and another replica that is needed to decide the entry may first need an image.
   public long decidedWith(StateMachine.Durable state) {
     return max(decided, state.applied().index() + (state.appliedCommands() > 0 ? 1 : 0));
   }

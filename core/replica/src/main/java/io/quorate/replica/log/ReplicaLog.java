@@ -105,7 +105,7 @@ public final class ReplicaLog {
     return lastHardStateFrame;
   }
 
-  // Writing. What a method returns is the frame that will make the item durable.
+  // Writing. Each method returns the frame that will make the item durable.
 
   public long writeEraStart(Era era) {
     hold();
@@ -241,8 +241,8 @@ public final class ReplicaLog {
 
   // Releasing
 
-  /// Releases the segments before a new checkpoint once that is durable, after a flush if the state
-  /// has changed since the last one.
+  /// Releases the segments before a new checkpoint once that checkpoint is durable. If the state
+  /// machine has decided entries that are not durable in its storage, it is flushed first.
   ///
   /// @return whether there was a new checkpoint
   public boolean releaseOlder(Point decided) {
@@ -258,7 +258,8 @@ public final class ReplicaLog {
     return true;
   }
 
-  /// Releases all frames that are not recent, after a flush if their entries need one.
+  /// Releases all frames that are not recent. If the state machine has not made their entries
+  /// durable yet, it is flushed first.
   public void trimOrFlush() {
     trim();
     if (!isFlushing && index.oldestFrame() < journal.recentStart()) {

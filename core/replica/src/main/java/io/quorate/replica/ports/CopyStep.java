@@ -4,8 +4,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// Reads a part of an image or a snapshot on a worker. If the data are damaged, only that copy
-/// fails. The node goes on, because its groups may need its vote. It still stops if a command or a
-/// read needs the damaged data.
+/// fails. The node keeps running, because its groups may need its vote. The node still stops if a
+/// command or a read needs the damaged data.
 ///
 /// @param <T> the part
 public final class CopyStep<T extends @Nullable Object> implements Runnable {

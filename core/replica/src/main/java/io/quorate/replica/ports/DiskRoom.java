@@ -48,7 +48,7 @@ public interface DiskRoom {
   long freeBytes();
 
   /// The size of the *reserve*: free space that is kept for the journal, and for the work that
-  /// frees space. Such work needs it because a rewrite makes its copy before it deletes the
+  /// frees space. Such work needs free space because a rewrite makes its copy before it deletes the
   /// original.
   long reserveBytes();
 

@@ -18,15 +18,16 @@ public final class DiskSpace implements DiskRoom {
   /// The whole reserve is at most this fraction of the disk.
   private static final int MAX_PART = 4;
 
-  /// The shortest interval between two measurements. Above it, the interval is the time in which
-  /// writes of one byte per nanosecond would reach the reserve.
+  /// The shortest interval between two measurements. The actual interval is the time in which
+  /// writes at 1 GB/s would use up the free space down to the reserve, within the minimum and the
+  /// maximum.
   private static final long MIN_INTERVAL_NANOS = 20_000_000;
 
   private static final long MAX_INTERVAL_NANOS = 1_000_000_000;
 
   /// A disk still counts as full for this long after its free space was last below the reserve,
-  /// unless it has plenty of room again. Rewrites move the free space up and down, and each change
-  /// of the state may move leaders.
+  /// unless it has plenty of room again. This hysteresis is needed because rewrites move the free
+  /// space up and down, and each change between full and not full may move leaders.
   private static final long FULL_NANOS = 3_000_000_000L;
 
   private final Disk disk;
@@ -98,7 +99,8 @@ public final class DiskSpace implements DiskRoom {
       return grantOf(purpose) / 2 / Math.max(1, accounts.size());
     }
 
-    /// Beyond their shares, the groups take from the other half of the grant.
+    /// Half of the grant is divided into the groups' shares. What the groups take beyond their
+    /// shares must together fit into the other half.
     @Override
     public boolean charge(Purpose purpose, long bytes) {
       taken.put(purpose, bytes);
@@ -111,7 +113,7 @@ public final class DiskSpace implements DiskRoom {
     }
   }
 
-  /// Whether only the reserve is left, or was a moment ago.
+  /// Whether the free space is below the reserve, or was a moment ago.
   public boolean isFull() {
     return isFull;
   }

@@ -17,7 +17,8 @@ public interface Liveness {
   boolean isReachable(long node);
 
   /// Whether a node has answered this node's handshake since this node started, or refuses
-  /// connections. Until then, that node may know that this node's data directory is an older copy.
+  /// connections. The answer matters because the other node may know that this node's data
+  /// directory was replaced by an older copy.
   boolean hasAnswered(long node);
 
   /// Whether the disk of a node is full, so that its replicas may have stopped following.

@@ -40,7 +40,8 @@ public interface ReplicaListener<R> {
 
   void onImage(ImageEvent event);
 
-  /// The state was replaced by a newer one, so batches may have taken effect unseen.
+  /// The state was replaced by a newer one, so batches may have taken effect without being reported
+  /// to this listener.
   ///
   /// @param mayTakeEffect false for a batch that already took effect, or never will
   void onInstalled(Predicate<BatchId> mayTakeEffect);

@@ -2,10 +2,10 @@ package io.quorate.replica.ports;
 
 import static io.quorate.base.InvariantException.require;
 
-/// A limit in bytes that the groups of a node share. Each group has a *part*, which may grow while
-/// it holds no more than what is still free. So one busy part gets half of the budget, and two get
-/// a third each. Each part may always hold a thousandth of the budget, so that full parts cannot
-/// starve it.
+/// A limit in bytes that the groups of a node share. Each group has a *part*, which may grow as
+/// long as it holds no more than the budget still has free. So one busy part gets half of the
+/// budget, and two get a third each. Each part may always hold a thousandth of the budget, so that
+/// full parts cannot starve it.
 public final class SharedBudget {
   private final long total;
   private long held;
