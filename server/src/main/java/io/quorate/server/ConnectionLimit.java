@@ -86,7 +86,7 @@ final class ConnectionLimit {
     @Override
     public void channelRead(ChannelHandlerContext context, Object accepted) {
       var connection = (Channel) accepted;
-      // Otherwise a client that has vanished would count for ever.
+      // Without TCP keepalive, a client that has vanished would count toward the limit for ever.
       connection.config().setOption(ChannelOption.SO_KEEPALIVE, true);
       connection.config().setOption(ChannelOption.TCP_NODELAY, true);
       onOpened(connection);

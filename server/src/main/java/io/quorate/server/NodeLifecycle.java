@@ -134,7 +134,8 @@ final class NodeLifecycle {
     if (replica.hasBegun()) {
       StartupChecks.requireSameOptions(config, replica.era());
     }
-    // Must run before the first turn, which already calls the listeners.
+    // The services must be wired before the first turn, because that turn already calls their
+    // listeners.
     var groups =
         new ServiceWiring(
             node,
@@ -229,7 +230,7 @@ final class NodeLifecycle {
   /// older copy. This comes before the client ports open, because such a node must serve nothing.
   private void meetOtherNodes() throws IOException, InterruptedException {
     openPeerPort();
-    // The node's waits for other nodes begin with its first turn.
+    // The loop starts only now, because the node's waits for other nodes begin with its first turn.
     parts.loop.submit(parts.loop::start);
     // The wait has a limit, because a loop that has failed takes no turn and would never end it.
     var _ = confirmed.await(2 * config.consensus().electionMillis(), TimeUnit.MILLISECONDS);

@@ -157,7 +157,8 @@ final class NodeLoop {
         planWake();
       } else if (!turnPlanned) {
         turnPlanned = true;
-        // A task that another task submits would run before the sockets are read again.
+        // The next turn is queued only after this iteration of the event loop. If this task
+        // submitted it directly, it would run before the sockets are read again.
         loop.executeAfterEventLoopIteration(() -> loop.execute(this::turn));
       }
     } catch (Throwable e) {

@@ -142,8 +142,8 @@ final class Parts {
                 LOG::warn),
             stores);
     var connections = new ClientLoops(loops, clientLoops);
-    // The accounts get half the heap size, for heap and direct memory together. Netty may use as
-    // much direct memory as the heap has.
+    // The accounts may use half of the maximum heap size, for heap and direct memory together.
+    // Netty may allocate as much direct memory as the maximum heap size.
     accounts =
         new AccountTree(
             Runtime.getRuntime().maxMemory() / 2,

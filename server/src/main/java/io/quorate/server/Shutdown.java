@@ -83,7 +83,8 @@ final class Shutdown {
   private void awaitAnswers() throws InterruptedException {
     try {
       long end = System.nanoTime() + LAST_CALLS_MILLIS * MILLISECOND;
-      // A client closes its connection as soon as it has no open call there.
+      // Waits until the clients have disconnected. During a stop, a client closes its connection as
+      // soon as it has no open call on it.
       while (System.nanoTime() < end && parts.loop.ask(parts.listeners::clients, 5) > 0) {
         Thread.sleep(5);
       }
@@ -147,7 +148,8 @@ final class Shutdown {
             return true;
           },
           5);
-      // A read that is still running fails when the journal is closed.
+      // Failures of the readers are ignored from here on, because a read that is still running
+      // fails when the journal is closed.
       parts.readers.abandon();
       // A node that did not start, or whose loop has failed, is not closed.
       if (parts.node.hasStarted() && !parts.loop.isBroken()) {

@@ -14,8 +14,8 @@ import java.util.concurrent.locks.ReentrantLock;
 /// Tasks that wait keep their memory. The task that holds the most memory may always continue, and
 /// the others only while they together hold less than a limit.
 final class TurnWorker implements Worker {
-  /// A task that holds less than this fraction of the limit may exceed the limit by half. So large
-  /// tasks cannot stop small ones.
+  /// A task counts as small if it holds less than the limit divided by this number. For a small
+  /// task, the limit is 50 % higher, so that large tasks cannot stop small ones.
   private static final int SMALL_PART = 16;
 
   private final DiskThread threads;

@@ -53,7 +53,7 @@ final class AuditLog implements Consumer<AuditRecord> {
           "--audit-log must name a file, but %s is a directory".formatted(file));
     }
     try {
-      // Opening a pipe would wait for its reader.
+      // Only a regular file is opened as a test, because opening a pipe would wait for its reader.
       if (!Files.exists(file) || Files.isRegularFile(file)) {
         open().close();
       }

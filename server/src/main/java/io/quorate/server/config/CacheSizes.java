@@ -65,9 +65,9 @@ public record CacheSizes(
     return budget;
   }
 
-  /// Divides a budget among the caches. Live versions get the most, because a put reads from the
-  /// storage unless all of them fit. The storage can also use the kernel's page cache. Its own
-  /// cache gets the part of the budget for which the heap has no room.
+  /// Divides a budget among the caches. The cache of live versions gets the most, because a put
+  /// reads from the storage unless all live versions fit. The storage can also use the kernel's
+  /// page cache, so its own cache gets only the part of the budget for which the heap has no room.
   private static CacheSizes divide(long budget, long heapBytes) {
     long onHeap = Math.min(budget - part(budget, 4, 48 * MIB), part(heapBytes, 8, 32 * MIB));
     long otherGroups = onHeap / 4;

@@ -54,9 +54,9 @@ public record Membership(Members members, long self) {
     return new Membership(configured, configured.named(config.name()).id());
   }
 
-  /// Derives the members for a directory of an earlier version, which has no such file. Ids depend
-  /// on the token, which may include quotes, and on the URLs, which are known if there is only one
-  /// node.
+  /// Derives the members for a directory of an earlier version, which has no file of members. It
+  /// tries candidates until the ids match the stored identity. The ids depend on the token, which
+  /// may have included quotes, and on the URLs, which are known if there is only one node.
   private static @Nullable Membership ofEarlierVersion(ServerConfig config, Identity identity) {
     for (var quote : List.of("", "\"", "'")) {
       var token = quote + config.cluster().token() + quote;

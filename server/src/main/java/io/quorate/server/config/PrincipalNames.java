@@ -74,7 +74,8 @@ public final class PrincipalNames {
     if (PLACEHOLDER.matcher(format).results().anyMatch(each -> !isPart(each.group(1), count))) {
       throw new IllegalArgumentException("its format may use only $0 to $" + count);
     }
-    // With an empty alternative the pattern always matches, so a wrong replacement fails now.
+    // This tests the replacement text. The empty alternative makes the pattern always match, so an
+    // invalid replacement fails here, and not at a login.
     var _ = Pattern.compile("|" + from.pattern()).matcher("").replaceFirst(to);
     return (parts, _) -> {
       if (parts.size() != count + 1) {

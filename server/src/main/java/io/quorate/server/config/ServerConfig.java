@@ -264,7 +264,7 @@ public record ServerConfig(
           directories.add(Path.of(text));
         }
       } catch (InvalidPathException e) {
-        // No such directory can exist.
+        // The text is not a valid path, so no such directory can exist.
       }
     }
     return List.copyOf(directories);

@@ -48,7 +48,7 @@ public record UrlConfig(
     return listenPeer.stream().allMatch(Endpoint::isTls);
   }
 
-  /// One URL cannot serve only gRPC and only HTTP (etcd-G10).
+  /// Refuses an address that is listed both for gRPC only and for HTTP only (etcd-G10).
   private static void requireApart(List<Endpoint> grpc, List<Endpoint> http) {
     for (var endpoint : http) {
       if (grpc.stream()

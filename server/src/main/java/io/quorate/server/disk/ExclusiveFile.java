@@ -50,7 +50,8 @@ public final class ExclusiveFile implements Closeable {
     var channel =
         FileChannel.open(path, Set.of(CREATE, READ, WRITE, NOFOLLOW_LINKS), OwnerOnly.FILE);
     try {
-      // The last holder may have renamed the file just before it released the lock.
+      // The path must still name the same file, because the last holder may have renamed the file
+      // just before it released the lock.
       if (isTaken(channel) || !Objects.equals(named, identity(path))) {
         throw new UsageException(
             "another command is writing %s: wait until it has ended".formatted(subject));

@@ -92,7 +92,8 @@ public final class FileDisk implements Disk {
     try (var files = Files.newDirectoryStream(path)) {
       var names = new ArrayList<String>();
       for (var file : files) {
-        // Files.isRegularFile would return false if the attributes are not readable.
+        // The attributes are read directly, because `Files.isRegularFile` would hide an error by
+        // returning false.
         if (Files.readAttributes(file, BasicFileAttributes.class).isRegularFile()) {
           names.add(file.getFileName().toString());
         }

@@ -14,7 +14,8 @@ import java.util.concurrent.ConcurrentHashMap;
 /// A temporary directory that is locked while its process lives. So the next command can tell the
 /// directory of a killed predecessor from that of a running command, and delete it.
 public final class ScratchDirectory implements Closeable {
-  /// The directories of this process. Testing one of its own locks would release that lock.
+  /// The scratch directories of this process. They are never tested for a lock, because testing a
+  /// lock that the process holds itself would release it.
   private static final Set<Path> OWN = ConcurrentHashMap.newKeySet();
 
   private final Path path;
@@ -31,7 +32,7 @@ public final class ScratchDirectory implements Closeable {
     try (var others = Files.newDirectoryStream(parent.toRealPath(), prefix + "*")) {
       others.forEach(this::deleteIfAbandoned);
     } catch (IOException | DirectoryIteratorException e) {
-      // The parent may be writable but not readable.
+      // The cleanup is skipped, because the parent may be writable but not readable.
     }
   }
 

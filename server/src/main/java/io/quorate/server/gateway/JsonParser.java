@@ -150,7 +150,7 @@ final class JsonParser {
 
   private Bytes base64() throws IOException, MalformedException {
     expect(JsonToken.STRING, "a string in base64");
-    // The command base64 breaks its output into lines.
+    // Line breaks are removed, because the command `base64` breaks its output into lines.
     var text = in.nextString().replace("\n", "").replace("\r", "");
     boolean isForUrls = text.indexOf('-') >= 0 || text.indexOf('_') >= 0;
     try {

@@ -118,7 +118,8 @@ final class JsonResponses {
     if (waiting.isEmpty() && status != null) {
       writeEnd(status);
     } else {
-      // A scheduled task, unlike a submitted one, lets the loop read its sockets first.
+      // The task is scheduled instead of submitted, because the loop then reads its sockets before
+      // it runs the task.
       var loop = exchange.channel().eventLoop();
       exchange.flush().addListener(done -> loop.schedule(this::onFlushed, 0, TimeUnit.SECONDS));
     }

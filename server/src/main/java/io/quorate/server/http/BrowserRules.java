@@ -14,10 +14,10 @@ import org.jspecify.annotations.Nullable;
 
 /// Keeps foreign web pages from using a node through a visitor's browser (etcd-H7, H8).
 ///
-/// Browsers send `Origin` with each POST and each WebSocket, so a foreign origin is refused. A page
-/// can also point its own DNS name at the node, and then is no longer foreign. So a plaintext
-/// request of a browser must use a name that no stranger controls. With TLS, the certificate
-/// prevents this.
+/// Browsers send `Origin` with each POST and each WebSocket, so a request with a foreign origin is
+/// refused. With DNS rebinding, a page can also point its own host name at the node, and its origin
+/// then does not look foreign. So a plaintext request of a browser must use a host name that no
+/// stranger controls. With TLS, the certificate prevents that attack.
 public final class BrowserRules {
   private static final String ALL = "*";
   private static final String POLICY =
@@ -89,10 +89,10 @@ public final class BrowserRules {
     return own.equals(origin(origin)) ? null : FOREIGN_ORIGIN;
   }
 
-  /// Whether a request without TLS comes from a browser. A GET to the page's own host has no
-  /// `Origin`. But browsers add `Accept-Language`, which a page cannot remove. Node.js adds it too,
-  /// together with `Sec-Fetch-Mode`. A page cannot set that header, and browsers send it only with
-  /// TLS or to loopback.
+  /// Whether a request without TLS comes from a browser. `Origin` does not show that, because a GET
+  /// to the page's own host has none. But browsers add `Accept-Language`, which a page cannot
+  /// remove. Node.js adds that header too, and is told apart by `Sec-Fetch-Mode`. A page cannot set
+  /// `Sec-Fetch-Mode`, and browsers send it only with TLS or to loopback.
   private static boolean isPlainGetOfBrowser(HttpHeaders request) {
     return request.contains(HttpHeaderNames.ACCEPT_LANGUAGE) && !request.contains("Sec-Fetch-Mode");
   }

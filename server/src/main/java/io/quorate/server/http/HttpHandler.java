@@ -238,7 +238,8 @@ public final class HttpHandler extends ChannelDuplexHandler {
             context, request, path == null ? "" : path, headers, () -> advance(context));
     exchange = started;
     var violation = request.decoderResult().isFailure() ? MALFORMED : MessageRules.refusal(request);
-    // The end of such a request is unknown, so nothing after it is handled.
+    // After a request that violates the rules, no further request is handled, because it is unknown
+    // where that request ends.
     hasWholeRequest = violation != null;
     if (violation != null) {
       started.closeAfterResponse();

@@ -171,7 +171,8 @@ final class PlainExchange implements Exchange {
         .writeAndFlush(last)
         .addListener(written -> {
           if (written.isSuccess()) {
-            // A separate task, so that other connections are served between two requests.
+            // This runs as a separate task, so that other connections are served between two
+            // requests of this one.
             context.executor().execute(this::onWritten);
           } else {
             abort();

@@ -116,8 +116,8 @@ final class ReadyPages {
     }
     var next = selected.next();
     if (next.getKey().equals(ROLLOUT) && results.stream().anyMatch(each -> each.error != null)) {
-      // Skips the rollout check after a failure. Once that check has passed it always passes, and a
-      // pass means nothing while the node has no quorum.
+      // The rollout check is skipped if another check has failed. Once the rollout check has passed
+      // it always passes, so it must not pass while the node has no quorum.
       runNext(selected, results, reader, done);
       return;
     }

@@ -131,7 +131,8 @@ final class WebSocketExchange extends SimpleChannelInboundHandler<WebSocketFrame
     if (frame instanceof CloseWebSocketFrame) {
       end().addListener(written -> abort());
     } else if (frame instanceof PingWebSocketFrame) {
-      // A client that does not read must not fill the memory with answers.
+      // A ping is answered only while the socket is writable, because a client that does not read
+      // must not fill the memory with answers.
       if (!hasEnded && channel().isWritable()) {
         context.writeAndFlush(new PongWebSocketFrame(frame.content().retain()));
       }

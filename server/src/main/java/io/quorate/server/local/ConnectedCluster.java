@@ -122,7 +122,8 @@ public abstract class ConnectedCluster extends ProcessCluster {
         throw failure("%s, and %s has ended".formatted(what, host.member().name()));
       }
     }
-    // Otherwise gRPC waits a second or more after each attempt to reach a node that starts.
+    // Without this reset, gRPC would wait a second or more after each failed attempt to reach a
+    // node that is starting.
     channels.forEach(ManagedChannel::resetConnectBackoff);
     Thread.sleep(POLL_MILLIS);
   }

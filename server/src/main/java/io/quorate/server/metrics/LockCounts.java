@@ -33,7 +33,7 @@ final class LockCounts implements WriteObserver {
   private boolean isExpiry;
   private int reads;
 
-  /// The changes since the last read of all keys began; null when it has ended.
+  /// The changes since the current read of all keys began; null unless such a read is under way.
   private @Nullable List<Changes> pending;
 
   LockCounts(KeyView store) {

@@ -83,8 +83,8 @@ final class StoreMetrics {
                 .forEach(alarm -> values.add(1, Long.toHexString(alarm.node()), typeOf(alarm))));
   }
 
-  /// The alarm's name or, as in etcd, the number of an unknown type. So the labels of a node's
-  /// alarms differ.
+  /// The alarm's name or, as in etcd, the number of an unknown type. The number keeps the labels of
+  /// a node's alarms distinct.
   private static String typeOf(Alarm alarm) {
     return alarm.type() == Alarm.NO_SPACE || alarm.type() == Alarm.CORRUPT
         ? alarm.name()

@@ -24,8 +24,8 @@ final class Accepted extends ChannelInboundHandlerAdapter implements Network.Gre
   private boolean greeted;
   private boolean welcome;
 
-  /// Whether a message arrived. A node that rejects the answer to its hello sends none, and keeps
-  /// reconnecting.
+  /// Whether a message has arrived on this link. A node that rejects the answer to its hello sends
+  /// no message, and keeps reconnecting.
   private boolean isUsed;
 
   private long from;

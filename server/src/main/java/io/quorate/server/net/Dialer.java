@@ -182,7 +182,7 @@ final class Dialer {
       return;
     }
     if (!isGuess && !(dialing.cause() instanceof ConnectTimeoutException)) {
-      // The message of the cause repeats the address.
+      // The address is cut from the message of the cause, because the text below already names it.
       var why =
           String.valueOf(dialing.cause().getMessage())
               .replaceFirst(".*failed[^:]*: ", "")
@@ -287,8 +287,8 @@ final class Dialer {
     private long pingNanos = FIRST_PING_NANOS;
 
     /// Whether the unanswered ping is a regular one, which ends a sample of the round trip. The
-    /// additional pings on a lagging link are no samples of their own, because the lag would then
-    /// soon count as distance.
+    /// additional pings on a lagging link do not form samples of their own, because the lag would
+    /// then soon be mistaken for distance.
     private boolean isRegular;
 
     /// The shortest ping since the last regular one.

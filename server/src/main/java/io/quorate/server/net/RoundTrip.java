@@ -6,8 +6,9 @@ import java.util.ArrayDeque;
 /// node does not count as distance. Neither does a queue, because a ping on a busy link can only
 /// lower the result.
 ///
-/// If the nodes lack CPU time, even the shortest ping is late. Such pings scatter, unlike those on
-/// a longer route. So the result rises only by more than they scatter.
+/// If the nodes lack CPU time, even the shortest ping is late. The times of such pings vary widely,
+/// whereas those on a longer route are steady. So the result rises only if the increase exceeds the
+/// variation of the pings.
 final class RoundTrip {
   private static final int SAMPLES = 16;
 

@@ -30,8 +30,9 @@ final class BoltWriter {
   /// in etcd's own files.
   private static final long NO_FREELIST = -1;
 
-  /// A leaf takes further pages until it wastes at most this much, or has [#LARGE_LEAF] bytes.
-  /// Otherwise values of just over half a page would double the size, which etcd's quota counts.
+  /// A leaf grows by further pages until it wastes at most this many bytes, or has [#LARGE_LEAF]
+  /// bytes. Otherwise values of just over half a page would double the size of the file, which
+  /// counts toward etcd's quota.
   private static final int SMALL_WASTE = PAGE / 8;
 
   private static final int LARGE_LEAF = 8 * PAGE;
@@ -108,7 +109,8 @@ final class BoltWriter {
       leafSize += element.size();
     }
 
-    /// Adds a child to a branch. A full branch leaves enough children for the next one.
+    /// Adds a child to the unfinished branch of a level. When that branch is full, it is written
+    /// without its last [#MIN_CHILDREN] children, so that the next branch has enough of them.
     private void link(int level, Element child) throws IOException {
       if (level == branches.size()) {
         branches.add(new ArrayList<>());

@@ -197,7 +197,8 @@ public record ClusterSnapshot(Path path, boolean skipHashCheck, Progress progres
   /// @param found the content of all files
   GroupDirectory groups(SequencedMap<String, SnapshotFile.Status> found) {
     var known = found.firstEntry().getValue().summary().groups();
-    // A group may have been deleted after the snapshot of default was taken.
+    // Only groups with a snapshot are kept, because a group may have been deleted after the
+    // snapshot of `default` was taken.
     var saved = known.groups().stream().filter(group -> found.containsKey(group.name())).toList();
     return saved.isEmpty()
         ? GroupDirectory.EMPTY.withLimits(Node.DEFAULT_GROUP, known.limitsOf(Node.DEFAULT_GROUP))

@@ -86,7 +86,8 @@ public final class EtcdExport {
   /// so the file schedules a compaction up to the end of the gap, which etcd runs at its start.
   private void putRevisions(Meta.Revisions revisions) throws IOException {
     if (revisions.newest() > lastRevision) {
-      // etcd and etcdutl take the revision from the last record.
+      // An empty record is added at the newest revision, because etcd and etcdutl take the current
+      // revision from the last record.
       changes.put(place(revisions.newest(), 0, false), Bytes.EMPTY);
     }
     var meta = buckets.bucket(EtcdSnapshot.META_BUCKET);

@@ -85,9 +85,10 @@ public record GroupStores(
     return restored;
   }
 
-  /// Chooses the nodes for the next group. They are spread over its zones, and take turns in the
-  /// order of their ids, so all nodes choose the same. Other zones count only if the group admits
-  /// them, or if no node is known to be in its zones.
+  /// Chooses the nodes for the next group. The chosen nodes are spread over the group's zones.
+  /// Nodes take turns in the order of their ids, so every node that restores makes the same choice.
+  /// Other zones are used only if the group admits them, or if no node is known to be in the
+  /// group's zones.
   ///
   /// @param replicas 0 for all nodes
   private Members next(int replicas, Zoning zoning, Deque<Members.Member> turns) {

@@ -19,7 +19,8 @@ final class LongKeys {
   /// of the size of their files.
   static final int MIN_BYTES = 32 << 10;
 
-  /// A flush writes at least about this much for each first or last key.
+  /// A flush writes at least about this many bytes for each key that becomes the first or the last
+  /// one of a file. It gives the estimated chance that a long key becomes such a key.
   private static final int BYTES_PER_FILE_END = 4 << 20;
 
   /// The first bytes of a key name its group, if several groups share the engine.

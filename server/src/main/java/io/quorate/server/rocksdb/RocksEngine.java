@@ -114,9 +114,9 @@ final class RocksEngine implements Engine {
   /// Bytes of batches since the last flush.
   private volatile long unflushed;
 
-  /// The lock that other threads hold while they check the database. They do not count as users,
-  /// because the last user closes the database, and a check could then do so while the owner
-  /// already deletes its files.
+  /// The lock that other threads hold while they check the database. Those threads do not count as
+  /// users, because the last user closes the database. A check could then be the one that closes
+  /// it, while the owner is already deleting its files.
   private final Object checks = new Object();
 
   private volatile boolean isClosed;
@@ -328,7 +328,8 @@ final class RocksEngine implements Engine {
   /// the calls, so the loop soon ends.
   private void flushAll() throws RocksDBException {
     do {
-      // All families are named, because RocksDB would flush only one, whatever the option.
+      // All families are named, because RocksDB would otherwise flush only one, even with atomic
+      // flushes turned on.
       database.flush(complete, handles);
     } while (database.getAggregatedLongProperty(UNFLUSHED_MEMTABLES) > 0);
   }
@@ -367,9 +368,10 @@ final class RocksEngine implements Engine {
     onSnapshotClosed();
   }
 
-  /// Makes RocksDB replace its manifest, which keeps the first and the last key of deleted files.
-  /// RocksDB replaces it only when it adds a change to a manifest that is too large, so this
-  /// removes the empty range once more.
+  /// Makes RocksDB replace its manifest, because the old one still holds the first and the last key
+  /// of deleted files. RocksDB replaces a manifest only when it adds a change to one that is too
+  /// large. So this method lowers the size limit, and causes a change by deleting the empty range
+  /// once more.
   ///
   /// @return the error message, if there was a failure
   private Optional<String> renewManifest(Bytes from, Bytes to) {
@@ -516,9 +518,9 @@ final class RocksEngine implements Engine {
     return OWN_FILES + property(SIZE_OF_FILES) + bytesUnflushed();
   }
 
-  /// The size of the memtables, but at most the bytes written since the last flush. Memtables are
-  /// allocated in large blocks. A nearly empty one would otherwise make a node seem 400 times
-  /// larger than another one with the same data that has flushed them.
+  /// The size of the memtables, but at most the bytes written since the last flush. The limit is
+  /// needed because memtables are allocated in large blocks. A node with a nearly empty memtable
+  /// would otherwise seem 400 times larger than a node that has flushed the same data.
   @Override
   public long bytesUnflushed() {
     return Math.min(property(SIZE_OF_MEMTABLES), unflushed);
@@ -619,7 +621,8 @@ final class RocksEngine implements Engine {
       if (isClosed) {
         return Optional.empty();
       }
-      // A compaction may delete a file just after it was listed.
+      // A missing file is looked up in a second listing, because a compaction may have deleted it
+      // just after the first one.
       return liveFiles().stream()
           .filter(file -> Files.notExists(file) && liveFiles().contains(file))
           .findFirst()

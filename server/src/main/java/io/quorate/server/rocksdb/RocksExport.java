@@ -139,7 +139,8 @@ final class RocksExport implements Engine.Export {
   /// Checks the blocks of a table, so that a copy spreads no damage. RocksDB skips the partitions
   /// of a filter here. It checks them at each use, and does without a damaged one.
   private void verify(String name) {
-    // These options lack the node's cache, which would answer in place of the file.
+    // The file is read with new options, because the node's cache would answer in place of the
+    // file.
     try (var options = new Options();
         var table = new SstFileReader(options)) {
       table.open(directory.resolve(name).toString());

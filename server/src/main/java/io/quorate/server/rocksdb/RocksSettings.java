@@ -54,20 +54,22 @@ final class RocksSettings implements AutoCloseable {
 
   private static final int INDEX_BLOCK = 4 << 10;
 
-  /// Number of index files that trigger a compaction. Keys arrive in random order, so each
-  /// compaction rewrites all files, and filters make lookups in several files cheap.
+  /// The number of index files that triggers a compaction. It is high, because keys arrive in
+  /// random order, so that each compaction rewrites all files. Filters keep lookups in several
+  /// files cheap.
   private static final int INDEX_FILES = 8;
 
-  /// The size of the index's first level in memtables. Each such compaction rewrites that level.
+  /// The size of the index's first level, as a number of memtables. Each compaction that
+  /// [#INDEX_FILES] triggers rewrites that level.
   private static final int INDEX_LEVEL = 2;
 
   /// Delays a needless rewrite. When a snapshot is released, RocksDB rewrites each file that was
   /// moved to the last level, in case it has entries that only snapshots needed. Reads release
-  /// snapshots all the time, and the files of a load have no such entries.
+  /// snapshots all the time, and the files of a bulk load have no such entries.
   private static final Duration LAST_LEVEL_DELAY = Duration.ofDays(1);
 
-  /// A memtable's filter and blocks are small, because even an almost empty memtable takes its
-  /// filter and one block, and ten databases have thirty memtables.
+  /// A memtable's filter and blocks are small, because even an almost empty memtable allocates its
+  /// filter and one block. That adds up, because each database has three memtables.
   private static final double MEMTABLE_BLOOM = 0.02;
 
   private static final long MEMTABLE_BLOCK = 128 << 10;
@@ -131,7 +133,8 @@ final class RocksSettings implements AutoCloseable {
             .setEnv(env)
             .setCreateIfMissing(true)
             .setCreateMissingColumnFamilies(true)
-            // Without a log, each family would otherwise become durable separately.
+            // RocksDB's own log is off, so without atomic flushes each family would become durable
+            // separately.
             .setAtomicFlush(true)
             .setWriteBufferManager(memtables)
             .setMaxBackgroundJobs(compactions + 1)
@@ -146,7 +149,8 @@ final class RocksSettings implements AutoCloseable {
             .setKeepLogFileNum(2)
             .setMaxLogFileSize(SYNC_STEP);
     records = family(table()).setMaxBytesForLevelBase(RECORDS_LEVEL * memtableBytes);
-    // The index is read by point lookups that mostly miss the memtable and the cache.
+    // The index has a Bloom filter and a hash index in its blocks, because it is read by point
+    // lookups that mostly miss the memtable and the cache.
     index =
         family(
                 table()

@@ -7,8 +7,9 @@ import java.util.Map;
 
 /// Counts the bytes that each group has in the memtables of a shared engine. Any thread may use it.
 ///
-/// RocksDB estimates a range of a memtable from the average entry. A few large values among many
-/// small ones would seem ten times smaller than they are.
+/// RocksDB's own estimate for a range of a memtable will not do, because it assumes entries of the
+/// average size. A few large values among many small ones would seem ten times smaller than they
+/// are.
 final class UnflushedParts {
   /// The first bytes of a key name its group.
   private static final int START_BYTES = Integer.BYTES;

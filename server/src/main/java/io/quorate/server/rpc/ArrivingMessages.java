@@ -98,7 +98,7 @@ final class ArrivingMessages extends Http2FrameListenerDecorator {
     handler
         .connection()
         .forEachActiveStream(each -> {
-          // The input of a call that has ended is discarded.
+          // A call that has ended counts as 0, because its input is discarded.
           sum[0] +=
               each.state().localSideOpen() ? BUFFER_FACTOR * windows.unconsumedBytes(each) : 0;
           return true;

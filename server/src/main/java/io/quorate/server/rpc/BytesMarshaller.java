@@ -27,7 +27,8 @@ public final class BytesMarshaller implements MethodDescriptor.Marshaller<Bytes>
       return known.bytes();
     }
     try {
-      // Without a known length, gRPC would allocate 16 KiB for every few bytes.
+      // The length is given if it is known, because reading a message of unknown length would
+      // allocate 16 KiB even for a few bytes.
       return Bytes.of(
           stream instanceof KnownLength
               ? stream.readNBytes(stream.available())

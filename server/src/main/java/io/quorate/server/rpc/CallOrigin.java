@@ -39,7 +39,8 @@ public record CallOrigin(
   ///
   /// @param namesTenantUser whether its certificate may name a tenant's user
   public static Attributes on(Channel connection, boolean namesTenantUser) {
-    // Each stream of HTTP/2 is a channel of its own.
+    // The TLS handler may be on the parent channel, because each stream of HTTP/2 is a channel of
+    // its own.
     var tls = connection.pipeline().get(SslHandler.class);
     if (tls == null && connection.parent() != null) {
       tls = connection.parent().pipeline().get(SslHandler.class);

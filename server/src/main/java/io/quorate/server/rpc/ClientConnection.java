@@ -42,8 +42,8 @@ public final class ClientConnection {
     channel.closeFuture().addListener(_ -> connection.onNode(() -> connection.client().onClosed()));
   }
 
-  /// Null for a channel that no listener has counted. Each stream of the gateway's HTTP/2 is a
-  /// channel of its own.
+  /// The connection of a channel; null if no listener has counted it. The parent channel is tried
+  /// too, because each stream of the gateway's HTTP/2 is a channel of its own.
   public static @Nullable ClientConnection of(Channel channel) {
     var own = channel.attr(KEY).get();
     return own != null || channel.parent() == null ? own : channel.parent().attr(KEY).get();

@@ -32,7 +32,8 @@ public final class InputTurns extends DefaultMaxMessagesRecvByteBufAllocator {
     this.cpuNanos = cpuNanos;
   }
 
-  /// A class of its own, so that the start of a node does not wait for the JVM to load it.
+  /// The bean is in a class of its own, so that it is loaded at its first use, and the start of a
+  /// node does not wait for that.
   private static final class ThreadClock {
     static final ThreadMXBean BEAN = ManagementFactory.getThreadMXBean();
   }

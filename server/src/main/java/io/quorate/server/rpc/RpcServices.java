@@ -233,7 +233,8 @@ public final class RpcServices {
   private final class Arrival {
     final ArrivingRequest request;
 
-    /// Ends the call. The node loop sets it at the start, and so before any refusal reaches it.
+    /// Ends the call. The node loop sets this field when the call starts, which is before any
+    /// refusal reaches that loop.
     Consumer<RpcError> refusal = _ -> {};
 
     Arrival(ServerCall<?, ?> call, CallHead head) {

@@ -31,8 +31,9 @@ final class StreamCall extends ServerCall.Listener<InputStream> implements Strea
     default void onEnd() {}
   }
 
-  /// After this many events in a row, one is postponed. One read from a socket can bring tens of
-  /// thousands of requests, and the loop serves other sockets only between tasks.
+  /// After this many events in a row, the next one is postponed to a later task. One read from a
+  /// socket can bring tens of thousands of requests, and the loop serves other sockets only between
+  /// tasks.
   private static final int MAX_IMMEDIATE = 8;
 
   /// One task handles up to this many postponed events, so that their responses share a system

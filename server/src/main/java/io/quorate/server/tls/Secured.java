@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 /// logs one line if it is not.
 ///
 /// A resumed session skips the [Verifier], and the files may change during a handshake. So the
-/// certificate is verified again at its end.
+/// certificate is verified again at the end of the handshake.
 final class Secured extends ChannelInboundHandlerAdapter {
   private enum State {
     HANDSHAKE,
@@ -77,8 +77,9 @@ final class Secured extends ChannelInboundHandlerAdapter {
     verify();
   }
 
-  /// Prevents a second handshake. BoringSSL refuses one by itself. The JDK has a setting only for
-  /// the whole process, so this disables all protocols, without which it cannot begin one.
+  /// Prevents a second handshake. BoringSSL refuses one by itself. The JDK has a setting for that
+  /// only for the whole process. So this method disables all protocol versions of the connection's
+  /// engine, which then cannot begin a handshake.
   private void forbidRenegotiation() {
     if (!(tls.engine() instanceof ReferenceCountedOpenSslEngine)) {
       tls.engine().setEnabledProtocols(new String[0]);

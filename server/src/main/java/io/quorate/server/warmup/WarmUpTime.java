@@ -20,8 +20,8 @@ import java.util.concurrent.TimeUnit;
 public final class WarmUpTime {
   private static final Duration AUTOMATIC = Duration.ofMillis(1_500);
 
-  /// The least number of other nodes for an automatic warm-up. Fewer are no majority without this
-  /// node.
+  /// The least number of other nodes for an automatic warm-up. With fewer, the other nodes would
+  /// have no majority while this one warms up.
   private static final int MIN_OTHERS = 2;
 
   /// How long the node waits for the others to accept a connection, including their DNS lookups.

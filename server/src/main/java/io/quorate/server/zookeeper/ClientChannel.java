@@ -263,8 +263,8 @@ final class ClientChannel extends ChannelInboundHandlerAdapter implements Authen
   @Override
   public void channelWritabilityChanged(ChannelHandlerContext context) {
     if (channel.isWritable() && call != null) {
-      // The handler is told in a later task, because the change may happen within one of its own
-      // calls.
+      // The handler is told in a later task, because the writability may change within one of the
+      // handler's own calls.
       channel.eventLoop().execute(call::onResponsesRead);
     }
   }

@@ -42,7 +42,8 @@ final class MemoryTree {
   void put(Bytes path, Znode znode, @Nullable Bytes data) {
     var kept = znode.acl().equals(Acl.OPEN) ? znode.with(Acl.OPEN, znode.aversion()) : znode;
     znodes.put(path.compact(), new Stored(kept, data == null ? Bytes.EMPTY : data.compact()));
-    // The configuration znode has a version of its own in place of a zxid.
+    // The configuration znode is skipped, because it has a version number of its own in place of a
+    // zxid.
     if (!path.equals(BuiltIn.CONFIG)) {
       reach(Math.max(znode.content().mzxid(), znode.children().pzxid()));
     }

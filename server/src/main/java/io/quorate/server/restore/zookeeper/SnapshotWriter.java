@@ -13,8 +13,8 @@ import java.util.zip.CheckedOutputStream;
 
 /// Writes a snapshot of ZooKeeper ([SnapshotLayout]) without sessions.
 ///
-/// Nothing follows the seal. ZooKeeper reads such a file whatever its settings are. It would treat
-/// a digest after the seal as damage if it does not expect one.
+/// No digest follows the seal, so ZooKeeper reads the file whatever its settings are. A ZooKeeper
+/// that does not expect a digest would treat one as damage.
 final class SnapshotWriter {
   private static final int BUFFER_BYTES = 1 << 16;
 

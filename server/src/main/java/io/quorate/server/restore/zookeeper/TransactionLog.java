@@ -50,9 +50,9 @@ final class TransactionLog {
     return isIntact ? length : 0;
   }
 
-  /// Fails if data follow the stated end of a damaged record. Damage can span the end of one record
-  /// and the start of the last one. No intact record follows then, but the length of the first
-  /// shows that it was not the last.
+  /// Fails if data follow the stated end of a damaged record. This catches damage that spans the
+  /// end of one record and the start of the last one. No intact record follows the damaged one
+  /// then, but its length field shows that it was not the last.
   private static void requireNoRemainsAfter(MappedFile file, long record)
       throws MalformedException {
     int length = record + HEAD_BYTES > file.size() ? 0 : file.intAt(record + Long.BYTES);

@@ -110,10 +110,10 @@ final class TxnLogReplay {
     }
   }
 
-  /// Whether the transaction that closes a session lists its ephemerals. It has no list before
-  /// version 3.6, and with `closeSessionTxn.enabled=false`. The digest of the transaction may
-  /// follow instead. A digest begins with its version, which is at least 2, while a list of the
-  /// same length could hold only one path.
+  /// Whether the transaction that closes a session lists its ephemerals. It has no such list before
+  /// version 3.6, or with `closeSessionTxn.enabled=false`, and the digest of the transaction may
+  /// follow instead. The first number tells the two apart: a digest begins with its version, which
+  /// is at least 2, while a list of a digest's length can only have the count 1.
   private static boolean namesEphemerals(Bytes body) throws MalformedException {
     return !body.isEmpty() && (body.length() != DIGEST_BYTES || new WireReader(body).u32() == 1);
   }

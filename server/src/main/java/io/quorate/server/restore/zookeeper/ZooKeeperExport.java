@@ -128,8 +128,9 @@ public final class ZooKeeperExport {
 
     @Override
     public void change(Version version, Bytes key, Bytes value) {
-      // The first revision of a tree has its marker key. So a group that is no tree fails early,
-      // before it fills the heap.
+      // The marker key of a tree is in its first revision, so the kind of the group is checked
+      // right after that revision. A group that is not a tree then fails early, before it fills the
+      // heap.
       if (keys.isEmpty()) {
         firstRevision = version.mod();
       } else if (version.mod() > firstRevision) {

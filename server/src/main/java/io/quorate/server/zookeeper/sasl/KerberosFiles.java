@@ -86,7 +86,8 @@ final class KerberosFiles {
   private static void addLines(Path file, int nesting, List<String> lines) throws IOException {
     JaasSection.requireFile("the file", file);
     var text = new String(Files.readAllBytes(file), UTF_8);
-    // The JDK skips a first line with a byte order mark, which is harmless only for a comment.
+    // The JDK skips the first line if it begins with a byte order mark. That is harmless only if
+    // the line is a comment.
     if (text.contains("\uFFFD")
         || text.contains("\0")
         || text.matches("(?s)\uFEFF[ \\t]*[^#;\\s].*")) {

@@ -115,7 +115,8 @@ public final class SaslExchange {
                     "the client does not use DIGEST-MD5, and the JAAS file has no keytab for"
                         + " Kerberos"));
     subject = kerberos.subject();
-    // Without a host name, the JDK takes the principals of the subject, and asks no DNS.
+    // No host name is given, so the JDK takes the principals of the subject, and makes no DNS
+    // lookup.
     return Subject.callAs(
         subject,
         () -> Sasl.createSaslServer("GSSAPI", kerberos.service(), null, null, this::answer));
