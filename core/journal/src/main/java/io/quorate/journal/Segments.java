@@ -74,7 +74,8 @@ final class Segments {
     var unfinished = name + ".new";
     if (recycled != null) {
       disk.rename(recycled, unfinished);
-      // Otherwise a crash could leave the new header under the old name.
+      // The rename must be durable first. Otherwise a crash could leave the new header in a file
+      // with the old name.
       disk.forceDirectory(DIRECTORY);
     }
     try (var file = disk.open(unfinished)) {
@@ -93,9 +94,10 @@ final class Segments {
     return inUse.getLast();
   }
 
-  /// The oldest segment to keep, so that the completed segments from it on have at least `bytes`.
-  /// At least one completed segment is kept, and the small first segments count as one. If all
-  /// segments together are too small, this is the oldest one.
+  /// The oldest segment to keep, so that the completed segments from that one on have at least
+  /// `bytes` together. At least one completed segment is kept, and for this rule the small first
+  /// segments of a journal count as one. If all segments together are too small, the result is the
+  /// oldest segment.
   Segment oldestRecent(long bytes) {
     var newestFirst = inUse.descendingIterator();
     var oldest = newestFirst.next();

@@ -8,8 +8,9 @@ import org.jspecify.annotations.Nullable;
 /// Measures the age of log files without trusting the wall clock.
 ///
 /// It adds up the time that each file spans, and leaves out steps of the clock. A file that spans
-/// more than twice the usual time counts as 0, because a pause of the command cannot be told from a
-/// step. So an age is a lower bound: the time for which the archive was being written.
+/// more than twice the usual time counts as 0, because a pause of the backup command cannot be
+/// distinguished from a step of the clock. So an age is a lower bound: the time for which the
+/// archive was being written.
 public final class Ages {
   private final long maxSpanMillis;
 

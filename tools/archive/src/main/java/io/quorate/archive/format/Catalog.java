@@ -66,7 +66,8 @@ public record Catalog(
     long lastNumber = Math.max(scan.lastNumber, bases.isEmpty() ? 0 : bases.lastKey());
     long lastIndexed = index.isEmpty() ? 0 : index.lastKey();
     var lastName = archive.name(FileKind.LOG, lastIndexed);
-    // The index may be newer than the listing.
+    // The index may be newer than the listing of the files, so they are listed again before a file
+    // counts as missing.
     if (lastIndexed > lastNumber && !archive.files().list().containsKey(lastName)) {
       problems.add(missing(archive, FileKind.LOG, lastIndexed));
       lastNumber = lastIndexed;
@@ -74,7 +75,8 @@ public record Catalog(
     var unfinished = archive.among(listing, FileKind.PART);
     for (var head : scan.heads.values()) {
       long named = head.newestBase();
-      // The retention has deleted the bases before the first log file.
+      // A base from before the first log file is not reported as missing, because the retention has
+      // deleted it.
       if (named >= logs.firstKey() && !bases.containsKey(named) && !unfinished.containsKey(named)) {
         problems.add(missing(archive, FileKind.BASE, named));
       }

@@ -8,7 +8,8 @@ import java.util.TreeMap;
 
 /// For each group that has not ended, the log position up to which the marks of a chain reach.
 public final class Positions {
-  /// No group has this number. In a head, its entry stands for all groups that have ended.
+  /// A group number that no real group has. In the head of a log file, the entry with this number
+  /// stands for all groups that have ended.
   private static final int ENDED = 0;
 
   private final NavigableMap<Integer, Position> groups = new TreeMap<>();

@@ -20,7 +20,8 @@ public record Stretch(
   /// @param length its valid bytes
   public record File(FileHead head, long until, long length) {
     /// Version 0.7.0 sealed a file when the clock had moved by a minute in either direction. So the
-    /// times in such a file may lie up to this far outside the range that the heads show.
+    /// times in a file of that version may lie up to this far outside the range that the heads
+    /// show.
     private static final long OLD_RANGE_MILLIS = 120_000;
 
     /// Whether the file records a step of the clock: it has no marks, but the next head has another

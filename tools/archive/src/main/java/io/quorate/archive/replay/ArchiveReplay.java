@@ -138,9 +138,9 @@ public final class ArchiveReplay implements Closeable {
     }
   }
 
-  /// Fails if the base ends before its log begins. A base is saved after its first log file has
-  /// begun, so such a base is an older one that was copied in its place. Without this check, it
-  /// would pass for the state of a later moment.
+  /// Fails if the base ends before its log begins. A base is always saved after its first log file
+  /// has begun, so such a base must be an older one that was copied in its place. Without this
+  /// check, the old base would be mistaken for the state of a later moment.
   private void requireBaseMeetsLog() throws IOException, DamagedFileException, MalformedException {
     try (var head = new MarkReader(generation.archive(), generation.files(), point.file(), point)) {
       var _ = head.next();
@@ -230,7 +230,8 @@ public final class ArchiveReplay implements Closeable {
       if (mark == null) {
         return;
       }
-      // The marks that were written while the base was opened count as the time of the base.
+      // The marks that were written before the time of the base count as having the time of the
+      // base.
       isBeforeBase &= previous <= mark.time() && mark.time() < generation.from();
       var arrival = new Arrival(isBeforeBase ? time : mark.time(), time, before, reader.file());
       time = arrival.time;
@@ -294,8 +295,8 @@ public final class ArchiveReplay implements Closeable {
     }
   }
 
-  /// Applies the waiting entries whose causes are applied. An entry of one group may unblock an
-  /// entry of another, so this repeats until no entry can be applied.
+  /// Applies the waiting entries whose [causes][Causes] are applied. An entry of one group may
+  /// unblock an entry of another, so this repeats until no entry can be applied.
   private void applyWaiting(Causes causes) throws DamagedFileException {
     boolean hasMoved = true;
     while (hasMoved) {

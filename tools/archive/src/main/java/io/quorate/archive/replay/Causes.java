@@ -27,9 +27,10 @@ import org.jspecify.annotations.Nullable;
 /// Decides whether a replay may apply an entry: only after the entries of other groups that caused
 /// it.
 ///
-/// The groups are read at slightly different times, so a mark may have an effect without its cause.
-/// Such an entry waits for a later mark. So wherever a replay stops, [SurvivingDecisions] completes
-/// each transaction across groups or drops it whole.
+/// The groups are read at slightly different times, so a mark may contain an entry without the
+/// entry of another group that caused it. Such an entry waits for a later mark. This ensures that
+/// wherever a replay stops, [SurvivingDecisions] can complete each transaction across groups or
+/// drop it whole.
 ///
 /// | an entry that | waits until |
 /// | --- | --- |
@@ -100,9 +101,9 @@ final class Causes {
     return holds(number, group -> group.applied() >= MemtableFlusher.entryAt(position));
   }
 
-  /// Whether the coordinator has decided a transaction. The transaction's session knows that even
-  /// if the decision was forgotten before the base. The id of a session is the position of the
-  /// command that opened it.
+  /// Whether the coordinator has decided a transaction. The client's session in the coordinator
+  /// shows that, even if the decision itself was forgotten before the base. The session must have
+  /// been opened first, and its id is the position of the command that opened it.
   private boolean isDecided(TransactionId id) {
     return hasApplied(id.coordinator(), id.session())
         && holds(

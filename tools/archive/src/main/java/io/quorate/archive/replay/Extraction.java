@@ -124,8 +124,8 @@ public final class Extraction implements Closeable {
   private boolean reaches(@Nullable String group) throws IOException {
     boolean isOwnBase = generation.number() <= id.base();
     try {
-      // From an older base, the replay may need marks after the id's point to reach a revision that
-      // the id's own base already contains.
+      // The base that the id names may already contain the wanted revision. A replay from an older
+      // base may then need marks after the id's point to reach that revision.
       replay.advance(
           id.hasAllGroups() || generation.number() >= id.base() ? id.point() : LogPoint.END,
           () -> false);
@@ -241,7 +241,8 @@ public final class Extraction implements Closeable {
 
   /// The id of the extracted moment.
   public MomentId id() {
-    // A request for a revision knows neither the number of the group nor the mark.
+    // An id that comes from a request for a revision names neither the number of the group nor the
+    // mark, so they are taken from the replay.
     return id.group() == 0 && id.revision() != 0
         ? replay.id().ofGroup(replay.named().getFirst().number(), id.revision())
         : id;
@@ -320,8 +321,8 @@ public final class Extraction implements Closeable {
   private Meta.Revisions revisionsOf(ReplayedGroup group, OptionalLong bump) {
     var found = group.store().revisions();
     if (bump.isEmpty()) {
-      // The commits that endTransactions has appended got revisions that the cluster gave to other
-      // writes. So a gap follows the last archived revision.
+      // The commits that `endTransactions` has appended got revisions that the original cluster
+      // gave to other writes. So a revision gap is opened after the last archived revision.
       long archived = archivedRevisions.getOrDefault(group.number(), found.newest());
       return archived < found.newest() ? found.openGapAfter(archived) : found;
     }
@@ -330,8 +331,9 @@ public final class Extraction implements Closeable {
     return found.bumpedBy(by, group.store().kind() == GroupKind.MACHINE_LOG);
   }
 
-  /// The highest revision that clients of a group may have seen, as far as the archives know. Any
-  /// group that has ended, or was created after the moment, may have had the name of this one.
+  /// The highest revision that clients of a group may have seen, as far as the archives know. It
+  /// also covers each group that has ended, or was created after the extracted moment, because such
+  /// a group may have had the name of this one.
   public long highestRevision(ReplayedGroup group) {
     long highest = Math.max(group.store().revision(), othersRevision);
     highest = Math.max(highest, highestInBases(catalog, group.name()::equals));

@@ -103,7 +103,8 @@ public final class Moments {
 
   private void find(Generation generation, long time, List<Found> found) throws IOException {
     int earlier = found.size();
-    // The base may have writes from after the first marks of its log.
+    // The base may contain writes from after the first marks of its log, so those marks cannot be
+    // restored from it.
     boolean isBeforeBase = time < generation.from();
     for (var file : generation.files().values()) {
       if (file.mayOverlap(time, time)) {

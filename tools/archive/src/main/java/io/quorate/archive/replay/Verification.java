@@ -87,7 +87,8 @@ public final class Verification {
       if (replaysLog) {
         var end = successor == null ? LogPoint.END : successor.first().point();
         try {
-          // The log reaches the state of a base some marks after the base's first file has begun.
+          // The state of the next base is reached only some marks after that base's first log file
+          // has begun. So the replay continues until all groups have reached it.
           replay.advance(
               LogPoint.END, () -> !replay.point().isBefore(end) && comparison.expected.isEmpty());
         } finally {

@@ -22,9 +22,9 @@ import java.util.function.Consumer;
 
 /// Keeps a copy of an archive in a bucket, and expires the copy by generation.
 ///
-/// Its calls block. One thread repeats [#sendLog], and another one [#sendRest], so that a large
-/// base does not delay the newest marks. It never replaces a file with a shorter one, and never
-/// deletes a file from the bucket just because the directory has lost it.
+/// Its calls block. One thread calls [#sendLog] repeatedly, and another one calls [#sendRest], so
+/// that a large base does not delay the newest marks. It never replaces a file with a shorter one,
+/// and never deletes a file from the bucket just because the directory has lost it.
 public final class Upload {
   private final Archive local;
   private final Archive copy;
@@ -43,8 +43,8 @@ public final class Upload {
   /// [#sendLog] uploads the log files from this one on, and [#sendRest] those before it.
   private volatile long tail;
 
-  /// The newest base in the bucket from which the end of the archive has been restorable; 0 if
-  /// there is none.
+  /// The newest base in the bucket from which an upload has found the end of the archive to be
+  /// restorable; 0 if there is none.
   private volatile long restorableBase;
 
   private long indexed;
@@ -121,7 +121,7 @@ public final class Upload {
   }
 
   /// Puts an empty placeholder into the bucket for each base that is not uploaded yet. The log may
-  /// already name such a base, and readers must not take it for lost.
+  /// already name such a base, and readers must not conclude that it is lost.
   private void announce(Set<Long> bases) throws IOException {
     for (long number : bases) {
       if (sizeOf(FileKind.BASE, number) < 0 && sizeOf(FileKind.PART, number) < 0) {

@@ -255,7 +255,8 @@ public final class Archiver {
     require(readers.marked().areContinuedBy(mark), "a restore point does not continue the archive");
     long completeAt = loop.elapsed() - mark.lagMillis();
     try {
-      // A new chain needs no entries from before its base.
+      // Before a new chain has begun, the mark is not written, because the chain needs no entries
+      // from before its base.
       if (log.hasChain()) {
         if (log.isDue(settings.limits)) {
           roll();

@@ -38,8 +38,8 @@ final class Generations {
     this.files = files;
     this.loop = loop;
     for (var each : catalog.generations()) {
-      // The base was taken while its first log file was written. Dating it at the end of that file
-      // errs on the side of keeping the previous generation longer.
+      // The base was taken at some time while its first log file was written. It is dated at the
+      // end of that file, so that an error only keeps the previous generation longer.
       long ageMark = ages.beginningOf(each.number() + 1);
       bases.add(new Base(each.number(), each.from(), ageMark, each.baseBytes()));
       if (each.log() == null) {

@@ -15,8 +15,8 @@ final class GroupReader {
   /// its nodes less than many small ones.
   private static final long PAUSE_MILLIS = 200;
 
-  /// A call waits for new entries for as long as its group has been idle, within these limits. A
-  /// node that hangs is noticed only after that wait.
+  /// A call waits for new entries for as long as its group has already been idle, but within these
+  /// limits. The maximum is needed because a node that hangs is noticed only after that wait.
   private static final long MIN_WAIT_MILLIS = 1_000;
 
   private static final long MAX_WAIT_MILLIS = 10_000;
@@ -194,9 +194,9 @@ final class GroupReader {
     loop.after(isBehind && hasMoved ? 0 : PAUSE_MILLIS, this::poll);
   }
 
-  /// Whether two positions have the same index but different revisions, which reveals another log.
-  /// The checksum is not enough, because a node cannot compare it for an entry that its journal has
-  /// dropped.
+  /// Whether two positions have the same index but different revisions, which shows that they
+  /// belong to different logs. The checksum is not enough, because a node cannot compare it for an
+  /// entry that its journal has dropped.
   private static boolean contradicts(Position known, Position answered) {
     return known.index() == answered.index()
         && known.revision() != 0

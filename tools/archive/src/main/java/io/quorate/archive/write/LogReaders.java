@@ -113,8 +113,8 @@ final class LogReaders {
 
   /// Whether a base may begin now. The log position of each group must be known, because the reader
   /// of a large group would never catch up if it began after the base. And no group may be in the
-  /// middle of a restore, because the base would lack that group, whose first entries may be in
-  /// earlier log files.
+  /// middle of a restore, because the base would lack that group, and the group's first entries may
+  /// be in log files from before the base.
   boolean allowBase() {
     return directoryIndex > 0
         && !isRestoring

@@ -53,7 +53,8 @@ final class LogWriter {
     this.number = catalog.lastNumber();
     var open = catalog.open();
     if (open != null) {
-      // A command that was killed may have left its last mark in the page cache.
+      // A command that was killed may have left its last mark only in the page cache, so the file
+      // is forced to disk.
       files.force(archive.name(FileKind.LOG, number));
       open.files().forEach((each, known) -> lengths.put(each, known.length()));
       chain = open.files().lastEntry().getValue().head().chain();

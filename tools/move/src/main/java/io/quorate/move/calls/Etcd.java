@@ -115,8 +115,8 @@ public final class Etcd implements AutoCloseable {
     });
   }
 
-  /// Finds the compacted revision by bisection. A watch would name it, but would scan all history
-  /// if there is no compaction.
+  /// Finds the compacted revision by bisection. A watch from the first revision would report it
+  /// directly, but would make etcd scan all history if there is no compaction.
   ///
   /// @return 0 if etcd has not compacted
   public long compacted(long newest) {
@@ -164,7 +164,7 @@ public final class Etcd implements AutoCloseable {
 
   /// Fails unless the members that the operator has named belong to one etcd.
   public void requireOneEtcd() {
-    // Only Quorate names its disks in a header.
+    // Only Quorate puts disk ids into a response header, so they show that the server is not etcd.
     if (!members.atOne(member -> count(member, 0)).getHeader().getDisks().isEmpty()) {
       throw MoveException.usage("--from names a node of Quorate, not a member of etcd");
     }

@@ -12,9 +12,9 @@ import java.util.OptionalLong;
 
 /// Notices changes of etcd's users and roles. Its watches do not report them.
 ///
-/// etcd counts each change except `auth enable` in a metric. If a member shows no metrics, the
-/// users and roles are listed. That costs an entry of the Raft log for each, and misses new
-/// passwords.
+/// etcd has a metric that counts each change of users and roles, except `auth enable`. If a member
+/// shows no metrics, the users and roles are listed instead. That costs an entry of the Raft log
+/// for each of them, and misses new passwords.
 public final class EtcdUsers {
   private static final String REVISION = "etcd_debugging_auth_revision";
 
@@ -31,7 +31,8 @@ public final class EtcdUsers {
       if (revision.isEmpty()) {
         return new State(hashOfList(member), true);
       }
-      // `auth disable` is counted, so authentication is still on if the count is the same.
+      // The metric counts `auth disable`. So if authentication was on and the count is unchanged,
+      // it is still on, and no call is needed.
       boolean isEnabled = hash(true, revision) == known || isEnabled(member);
       return new State(hash(isEnabled, revision), false);
     });

@@ -22,11 +22,12 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.Function;
 
-/// The only way to call a member of etcd or Quorate. It logs in whenever the member asks for that,
-/// and keeps calls away from the wrong side, because both sides take turns at the same addresses.
+/// The only way to call a member of etcd or Quorate. It logs in whenever the member asks for that.
+/// It also keeps calls away from the wrong side, because etcd and Quorate serve at the same
+/// addresses, one after the other.
 ///
-/// The Java client does not fit here, because a move needs calls at one member, and fields that the
-/// client hides.
+/// The Java client is not suitable here, because a move needs calls at a particular member, and
+/// fields that the client hides.
 public final class MemberClient implements AutoCloseable {
   /// How often one call may log in. Once is not enough, because a new token may expire, or be
   /// outdated by a change of users, before its first use.
@@ -65,8 +66,8 @@ public final class MemberClient implements AutoCloseable {
     if (side.isEtcd) {
       requests.forEach(request -> EtcdCalls.require(method, request));
     } else if (method.getFullMethodName().startsWith("etcdserverpb.")) {
-      // If the URL led to etcd, the real call could change etcd's users. So a call that only
-      // Quorate accepts goes first.
+      // If the URL led to etcd instead of Quorate, this call of etcd's API could change etcd's
+      // users. So a call that only Quorate accepts is sent first.
       var _ = call(EtcdMoveGrpc.getStateMethod(), MoveStateRequest.getDefaultInstance());
     }
     return withLogin(token -> link.call(method, requests, headersWith(token), timeout));

@@ -13,8 +13,9 @@ import java.util.TreeMap;
 /// Stops the writes of etcd with the alarm `CORRUPT`, which also stops the expiry of leases, and
 /// survives restarts.
 ///
-/// Each attempt raises the alarm for a made-up member id of its own. So the alarm cannot be taken
-/// for a real one, and an attempt that ends late cannot lift the pause of the next one.
+/// Each attempt of a cut-over raises the alarm for a made-up member id of its own. So the alarm
+/// cannot be mistaken for a real one, and an attempt that ends late cannot lift the pause of the
+/// next one.
 public record Pause(Etcd etcd, long id) {
   /// The first half of each id: "quor" in ASCII.
   private static final long MARK = 0x71756f72L;
@@ -37,8 +38,8 @@ public record Pause(Etcd etcd, long id) {
     return type == AlarmType.CORRUPT && member >>> Integer.SIZE == MARK;
   }
 
-  /// Whether a member is paused, and has no other alarm. In 3.4 and 3.5, a change of the alarm
-  /// `NOSPACE` lets writes through again.
+  /// Whether a member is paused, and has no other alarm. Other alarms matter because in etcd 3.4
+  /// and 3.5, a change of the alarm `NOSPACE` lets writes through again.
   public static boolean holdsAt(StatusResponse member) {
     var alarms = Etcd.alarmsIn(member);
     return !alarms.isEmpty() && alarms.stream().allMatch(Pause::isPause);

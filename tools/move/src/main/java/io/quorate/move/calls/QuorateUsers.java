@@ -137,7 +137,7 @@ public record QuorateUsers(Members members, Clock clock) {
   }
 
   /// Gives a user the wanted password, or none. No call reports whether a user has a password, so a
-  /// user that should have none is deleted and added again. An administrator is spared that while
+  /// user that should have none is deleted and added again. An administrator is not deleted while
   /// authentication is on, because this command may be logged in as that user.
   private void setLogin(User user, boolean exists) {
     var name = user.name();

@@ -6,8 +6,8 @@ import io.quorate.store.cluster.directory.GroupEntry;
 public final class Serving {
   private Serving() {}
 
-  /// The message for a pause that has outlasted its cut-over, as after an undo that could not reach
-  /// etcd.
+  /// The message for a pause that is still active after its cut-over has ended, for example after
+  /// an undo that could not reach etcd.
   public static String describeLeftPause(Target target) {
     return "etcd refuses writes, because an earlier cut-over has paused it: repeat the cut-over, or run quorate move undo --keep-copy%s."
         .formatted(GroupEntry.option(target.group()));

@@ -33,7 +33,8 @@ public record TenantImport(List<User> users, List<Role> roles) {
     var roles = new TreeMap<String, Role>();
     for (var role : ofEtcd.roles()) {
       var name = Tenant.fullName(role.name(), group);
-      // A second role must not become the tenant's role root, nor merge with any other.
+      // A role of etcd that is named `root@GROUP` must not become the tenant's role `root`. Nor may
+      // two roles get the same full name.
       boolean becomesRoot = role.name().equals(Tenant.fullName(Role.ROOT, group));
       if (becomesRoot || roles.put(name, new Role(name, role.permissions(), SOME_NUMBER)) != null) {
         throw new MoveException(

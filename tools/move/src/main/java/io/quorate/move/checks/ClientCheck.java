@@ -65,8 +65,8 @@ record ClientCheck(
     compareAdmission(etcd, voters.stream().map(OldAddress::url).toList(), quorate, nodes, findings);
   }
 
-  /// Compares whether both sides admit clients without a certificate. etcd counts as demanding one
-  /// if any of its URLs does, because its other URLs may be local ones.
+  /// Compares whether both sides admit clients without a certificate. etcd counts as demanding a
+  /// certificate if any of its URLs does, because its other URLs may be reachable only locally.
   static void compareAdmission(
       Side etcd, List<Url> urls, Side quorate, List<NodeFacts> nodes, Findings findings) {
     boolean etcdAdmits = urls.stream().allMatch(url -> admitsStrangers(etcd, url));

@@ -18,7 +18,8 @@ import java.util.stream.Collectors;
 /// Accounts for each member of etcd by its id. Either the member was seen at an address, where a
 /// cut-over waits for it to stop, or the operator has declared that it can never serve again.
 ///
-/// The advertised URLs alone would not do. By default, all members advertise `localhost`.
+/// The advertised URLs alone would not be enough, because by default all members advertise
+/// `localhost`.
 public final class EtcdInventory implements AutoCloseable {
   /// The members and URLs that the operator has told the command to ignore.
   ///
@@ -32,7 +33,7 @@ public final class EtcdInventory implements AutoCloseable {
   /// @param member its name and id, for messages
   public record Watched(OldAddress address, long id, String member) {}
 
-  /// In the stored roster, it takes the place of the URL of an ignored member.
+  /// The placeholder for the URL of an ignored member in the stored list of members.
   private static final String NO_URL = "-";
 
   private final Migration migration;

@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param keys the number of equal keys before the first difference
 public record Comparison(long revision, long keys, Optional<String> difference) {
-  /// How often a compaction may overtake the comparison of one page.
+  /// How often the comparison of one page may fail because a compaction has discarded its revision.
   private static final int MAX_COMPACTIONS = 3;
 
   /// Compares both sides page by page. Each page is read from the group first, and its key range

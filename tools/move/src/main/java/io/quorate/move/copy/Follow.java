@@ -92,7 +92,8 @@ public final class Follow {
           }
         }
       } catch (MoveException e) {
-        // Being overtaken is harmless only if a cut-over did it. Two commands that both copy would
+        // The failure `OVERTAKEN` means that another process has changed the state of the move.
+        // That is harmless only if a cut-over did it, because two commands that both copy would
         // overtake each other endlessly.
         boolean isCutOver = e.is(Failure.OVERTAKEN) && target.state().phase() == Phase.FOLLOWING;
         if (e.isTransient() || e.is(Failure.COMPACTED)) {

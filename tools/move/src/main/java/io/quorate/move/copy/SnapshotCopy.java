@@ -21,15 +21,15 @@ import java.util.stream.LongStream;
 import java.util.zip.CRC32C;
 
 /// Brings a group to the state of a snapshot, from whichever earlier state of the same etcd it has.
-/// So the first copy, a copy that was killed, and a group that a compaction has overtaken all
-/// continue in the same way.
+/// So three cases are handled in the same way: the first copy, a copy that was killed, and a group
+/// that lacks changes which etcd has already compacted.
 ///
 /// It relies on etcd having continued the history that the group has, so [Follow] compares both
 /// sides afterwards.
 ///
 /// The snapshot has no trace of a key that was deleted before etcd's last compaction. So each key
-/// of the group whose version the snapshot lacks is deleted first, in a revision that the
-/// compaction hides from clients.
+/// of the group whose version the snapshot lacks is deleted first. These deletes get a revision
+/// that the compaction hides from clients.
 final class SnapshotCopy {
   private record Done(Bytes key, boolean isDelete) {}
 
@@ -108,7 +108,8 @@ final class SnapshotCopy {
     cutter.setMaxBytes(staysSmall ? PartWriter.Size.DEFAULT.bytes() : LARGE_PART_BYTES);
   }
 
-  /// @return false if no compaction has overtaken the group, so that there is nothing to delete
+  /// @return false if etcd has compacted no change that the group lacks, so that there is nothing
+  ///   to delete
   private boolean deleteSuperseded() {
     var kept = LongStream.builder();
     var content =

@@ -28,8 +28,8 @@ import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// Watches all keys of etcd in the background, and spools the changes. So a compaction of etcd
-/// cannot overtake a long copy or comparison.
+/// Watches all keys of etcd in the background, and spools the changes to disk. So a compaction of
+/// etcd during a long copy or comparison cannot discard changes that the group still needs.
 final class Tail implements AutoCloseable {
   /// The pause after a watch has ended, because the next one may end at once too.
   private static final Duration PAUSE = Duration.ofMillis(100);
@@ -140,9 +140,9 @@ final class Tail implements AutoCloseable {
       pieces.clear();
     }
 
-    /// Opens a watch at the last complete revision, and not after it. Up to etcd 3.4.33 and 3.5.15,
-    /// a compaction drops the deletes of its own revision, and a watch from there would miss them
-    /// without an error.
+    /// Opens a watch that starts at the last complete revision, instead of the one after it. Up to
+    /// etcd 3.4.33 and 3.5.15, a compaction drops the deletes of its own revision, and a watch that
+    /// starts at the compacted revision would miss them without an error.
     private Watch begin(MemberClient member) {
       long revision = etcd.revisionAt(member);
       var create =

@@ -70,16 +70,17 @@ public final class CutOver implements AutoCloseable {
     this.roster = new EtcdInventory(migration, ignored);
   }
 
-  /// Lets etcd accept writes again. The group leaves the cut-over first, so that no command can
-  /// open it afterwards. The pauses are listed before that, so that the pause of a later attempt is
-  /// not lifted.
+  /// Lets etcd accept writes again. The group returns to the phase `FOLLOWING` first, so that no
+  /// command can open the group afterwards. The pauses are listed even before that, so that the
+  /// pause of a later attempt is not lifted.
   public static void undo(Etcd etcd, Target target) {
     boolean mustFence = target.state().phase() != Phase.COPYING;
     List<Pause> pauses;
     try {
       pauses = Pause.all(etcd);
     } finally {
-      // The group leaves the cut-over even if etcd is down, because etcd needs its ports back.
+      // The group returns to `FOLLOWING` even if etcd is down, because etcd can start again only
+      // when Quorate has released its ports.
       if (mustFence) {
         target.change(Phase.FOLLOWING);
       }
@@ -174,7 +175,8 @@ public final class CutOver implements AutoCloseable {
       giveUp(pause);
       throw e;
     }
-    // If this fails, it may still have taken effect, so etcd stays paused.
+    // If this call fails, the change of phase may still have taken effect. So etcd stays paused in
+    // that case.
     target.change(Phase.STOPPING);
     return guard;
   }

@@ -47,7 +47,8 @@ final class PauseGuard {
     this.leases = leases;
   }
 
-  /// Looks for a breach at a member that knows all committed changes. Fails if there is none.
+  /// Looks for a breach at a member that knows all committed changes. Fails if there is no such
+  /// member.
   Optional<String> checkWithQuorum() {
     if (target.getsUsers()) {
       var users = EtcdUsers.read(etcd, copiedUsers());

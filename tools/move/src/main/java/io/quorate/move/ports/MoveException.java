@@ -32,7 +32,8 @@ public final class MoveException extends RuntimeException {
     QUORATE
   }
 
-  /// Each has a code that would otherwise make it final.
+  /// The failures that are transient, although each has a status code that would otherwise make it
+  /// final.
   private static final List<Failure> PASSING =
       List.of(
           Failure.INVALID_TOKEN,
@@ -125,7 +126,8 @@ public final class MoveException extends RuntimeException {
     return sign == Sign.ANSWER || sign == Sign.QUORATE;
   }
 
-  /// Which system serves, and what to do, if the phase of the move does not say that.
+  /// Advice for the operator on which system serves and what to do. It is present if the phase of
+  /// the move does not tell that.
   public Optional<String> advice() {
     return Optional.ofNullable(advice);
   }

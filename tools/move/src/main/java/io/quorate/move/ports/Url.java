@@ -33,7 +33,8 @@ public record Url(boolean isTls, String host, int port, String path) {
     return texts.stream().flatMap(text -> parse(text).stream()).toList();
   }
 
-  /// Whether the URL leads to another server on each host.
+  /// Whether the URL names a loopback or wildcard address, so that it leads to a different server
+  /// on each host.
   public boolean isLocal() {
     return host.matches("localhost|127\\.[0-9.]+|0\\.0\\.0\\.0|\\[::1?]");
   }
