@@ -111,8 +111,8 @@ final class PeerLinks implements Links {
 
   /// The lag of the link to a node. It counts as 0 if the link is full of the cluster's own data,
   /// because another leader would fill its links too, and the hand-over would send values twice. A
-  /// link that loses packets also builds up a backlog, but its lag does count. It is recognized by
-  /// its repeated stalls, whereas the acknowledgements on a full link keep coming.
+  /// link that loses packets also builds up a backlog, but its lag does count. Such a lossy link is
+  /// recognized by its repeated stalls, whereas the acknowledgements on a full link keep coming.
   private long lagOf(long now, long other) {
     long lag = network.lagNanos(other);
     if (backlogs.nanos(other) > FULL_TICKS * tickNanos) {

@@ -21,9 +21,9 @@ import org.jspecify.annotations.Nullable;
 /// already sick. So an operator can make a sick node the leader, but a request from before the
 /// sickness does not prolong an outage.
 final class SickLeader {
-  /// A new leader renews all short leases, so frequent moves could keep a lease from expiring.
-  /// Within this time, only one period of sickness may therefore move groups with a lease that is
-  /// running out.
+  /// Within this time, only one period of sickness may move groups that have a lease that is
+  /// running out. A new leader renews all short leases, so frequent moves could keep a lease from
+  /// ever expiring.
   private static final long RENEWAL_NANOS = 600_000_000_000L;
 
   /// A hand-over with its reason.

@@ -18,8 +18,8 @@ import org.jspecify.annotations.Nullable;
 ///
 /// - A founder begins its first era when the other founders have admitted it.
 /// - An empty node that meets a running cluster founds no other one, and asks to join instead.
-/// - A node with data first listens to the other voters. If its data directory is an older copy, it
-///   lacks the node's latest promises, and one of those voters may know that.
+/// - A node with data first listens to the other voters. If its data directory is an older copy,
+///   the directory lacks the node's latest promises, and one of those voters may know that.
 final class Startup {
   private final NodeSettings settings;
   private final GroupTable<?> groups;

@@ -205,7 +205,8 @@ final class CallChannel {
   }
 
   private void onPiece(Piece piece) {
-    // A repeated piece counts too, because its acknowledgement may have been lost.
+    // A repeated piece must be acknowledged too, because its first acknowledgement may have been
+    // lost.
     owedBytes += sizeOf(piece.bytes());
     if (piece.number() >= received) {
       early.put(piece.number(), piece);

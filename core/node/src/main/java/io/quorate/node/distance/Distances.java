@@ -26,11 +26,12 @@ public final class Distances implements Proximity {
   /// messages.
   private static final long FAR_NANOS = 2_000_000;
 
-  /// Above this round trip, small requests do not wait for each other.
+  /// If the round trip is longer than this, a small request is sent without waiting for the answer
+  /// to the previous one.
   private static final long PIPELINED_NANOS = 1_000_000;
 
-  /// The maximum number of small requests in one round trip. So the longer the round trip is, the
-  /// further apart they are sent.
+  /// The maximum number of small requests that are sent within one round trip. So the interval
+  /// between them grows with the round-trip time.
   private static final int MAX_PER_ROUND_TRIP = 32;
 
   /// The tolerance for noise when round trips are compared. The pauses of a busy host stay below
@@ -139,8 +140,8 @@ public final class Distances implements Proximity {
     return node == self.getAsLong() ? 0 : own.getOrDefault(node, longest);
   }
 
-  /// The shorter of the round trips that the two ends have measured. So all nodes agree on it, and
-  /// none hands a group to a node that would hand it back.
+  /// The shorter of the round trips that the two ends of a link have measured. So all nodes use the
+  /// same value, and no node hands a group to a node that would hand it back.
   public long between(long one, long other) {
     if (one == other) {
       return 0;
@@ -218,7 +219,8 @@ public final class Distances implements Proximity {
     }
     long leader = self.getAsLong();
     long toQuorum = toQuorum(leader, era);
-    // A node beside the leader gains too, if its routes to the other voters are much shorter.
+    // A node that is near the leader also gains from counting the acknowledgements itself, if its
+    // routes to the other voters are much shorter than the leader's.
     return isFar(toQuorum)
         && (isFar(to(node)) || isFar(to(node) + toQuorum - ofWrite(node, leader, era)));
   }
@@ -235,9 +237,9 @@ public final class Distances implements Proximity {
     return hasRival(node, era, best -> isMuchFarther(toQuorum(node, era), best));
   }
 
-  /// Whether a voter's distance from a quorum is less than halfway to making it
-  /// [remote][#isRemote]. A small change of the round trips then does not take its leaderships away
-  /// again.
+  /// Whether a voter is nearly as close to a quorum as the best one: within half of the tolerance
+  /// beyond which it would be [remote][#isRemote]. With that margin, a small change of the round
+  /// trips does not take its leaderships away again.
   public boolean isCentral(long node, Era era) {
     return !hasRival(node, era, best -> toQuorum(node, era) > best + tolerance(best) / 2);
   }

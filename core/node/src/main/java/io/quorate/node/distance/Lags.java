@@ -115,9 +115,9 @@ public final class Lags {
             .orElse(0);
   }
 
-  /// The lag of a voter's acknowledgement to a leader. The worse of the two nodes' views of their
-  /// link counts, because a node that runs only now and then sends its pings while it runs, and so
-  /// gets the answers at once.
+  /// The lag of a voter's acknowledgement to a leader. Both nodes measure their link, and the worse
+  /// result counts. A node that gets the CPU only now and then would miss its own lag, because it
+  /// sends its pings while it runs, and so gets the answers at once.
   private long toAcknowledgement(long leader, long voter) {
     if (leader == voter) {
       return 0;
@@ -125,8 +125,9 @@ public final class Lags {
     return Math.max(ofLink(leader, voter), ofLink(voter, leader)) + reportOf(voter).flushNanos();
   }
 
-  /// The lag of a link, which is at least the lateness of the sender's loop. A late loop delays all
-  /// its links. Pings may miss that for seconds, because they are rare until one of them is late.
+  /// The lag of a link, which is at least the lateness of the sender's loop, because a late loop
+  /// delays all links of its node. The pings alone may miss that for seconds, because they are sent
+  /// rarely until one of them is late.
   private long ofLink(long from, long to) {
     var report = reportOf(from);
     return Math.max(report.loopNanos(), report.links().getOrDefault(to, 0L));

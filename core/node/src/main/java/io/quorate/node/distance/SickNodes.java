@@ -46,8 +46,8 @@ public final class SickNodes {
 
   private static final int MISSING_TIMEOUTS = 3;
 
-  /// A lag that returns within this time has not ended. Lossy links also hold up the reports, so
-  /// their lag disappears for moments.
+  /// A lag that returns within this time counts as uninterrupted. A lossy link also delays the
+  /// reports about it, so its lag seems to disappear for moments.
   private static final long GAP_NANOS = 1_500_000_000;
 
   /// The first and the longest time for which a node still counts as lately slow after it has
@@ -91,7 +91,8 @@ public final class SickNodes {
   private long missingSince = NEVER;
   private boolean isHalfConnected;
 
-  /// How often in a row the slowness has gone from one node to another, and when it last did.
+  /// How many times in a row a node has become slow just after another one recovered, and when that
+  /// last happened.
   private int moves;
 
   private long movedAt;
@@ -218,7 +219,8 @@ public final class SickNodes {
     return patient != null && now < patient.laggedAt + SLOW_TIMEOUTS * timeoutNanos;
   }
 
-  /// Whether a node is slow, or was so lately. It may only look healthy because it leads nothing.
+  /// Whether a node is slow, or was so lately. A node that was slow lately may only look healthy
+  /// because it leads no group.
   public boolean wasSlowLately(long now, long node) {
     var patient = patients.get(node);
     return patient != null && patient.wasSlowWithin(now, pauseAfter(patient.bouts));

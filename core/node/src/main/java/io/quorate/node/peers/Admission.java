@@ -17,7 +17,7 @@ public final class Admission {
   private final Set<Long> unreachable = new TreeSet<>();
   private final Map<Long, String> refusedBy = new TreeMap<>();
 
-  /// The causes of those refusals that have one.
+  /// The cause of each refusal in `refusedBy` that has named one, by node.
   private final Map<Long, Hello.Answer.Cause> excludedBy = new TreeMap<>();
 
   /// @param replaces whether that node knew another disk of this node before

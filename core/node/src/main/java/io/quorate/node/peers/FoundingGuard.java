@@ -17,9 +17,9 @@ public final class FoundingGuard {
   /// It keeps the node out of service, also after a restart.
   public static final String FILE = "contested";
 
-  /// How long after its founding a cluster of several nodes can be contested. Such founders do not
-  /// wait for hellos before they begin, but the nodes of a cluster that ran at that moment connect
-  /// within this time.
+  /// How long after its founding a cluster of several nodes can be contested by a hello from
+  /// another cluster. The founders of such a cluster do not wait for hellos before they begin. But
+  /// if another cluster was running at that moment, its nodes connect within this time.
   private static final long CONTESTABLE_NANOS = 5_000_000_000L;
 
   private static final String END_OLD_CLUSTER =
@@ -94,9 +94,10 @@ public final class FoundingGuard {
       peers.onHello(hello.from(), hello.peerUrls());
       return true;
     }
-    // Only a founder of an empty cluster is guarded, and only against unknown senders. A restored
-    // node has data, and may meet the cluster that it is to replace. A node at an address in the
-    // flags answers this node's own hello, even after a new founder has taken that address over.
+    // Only a founder of an empty cluster is guarded, and only against senders that its flags do not
+    // name. A restored node is not guarded, because it has data, and may meet the cluster that it
+    // is to replace. A sender that the flags name needs no guard, because whichever node is at that
+    // address answers this node's own hello, even if a new founder has taken the address over.
     if (!node.isFounder() || node.era().origin() != 0 || peers.isConfigured(hello.peerUrls())) {
       return false;
     }

@@ -177,7 +177,8 @@ public final class Handshake {
 
   private void onHello(Hello hello, Network.Greeting greeting) throws OldPeerException {
     if (hello.understands() < FeatureLevel.OLDEST_PEER) {
-      // The sender is refused, but its cluster may expect a member at this address.
+      // The sender is too old, and is refused below. Its hello is still noted, because its cluster
+      // may expect a member at this address.
       var _ = node.isExpectedElsewhere(hello);
     }
     hello.requireRecentVersion();
@@ -270,8 +271,8 @@ public final class Handshake {
           "expected node %x at this address, but it is node %x: unless that member is being replaced, check --initial-cluster"
               .formatted(hello.to(), self));
     }
-    // An unknown node is welcome, because all nodes that this one knows may have left while it was
-    // down.
+    // A sender that this node does not know is welcome, because all nodes that this node knows may
+    // have left while it was down.
     return hello.from() == self
         ? new Refusal(
             "node %x is not another member of cluster %x: unless a member is being replaced, check --initial-cluster on both"
@@ -313,9 +314,10 @@ public final class Handshake {
                 .formatted(hello.from(), peers.self(), missing, cure(hello.from())));
   }
 
-  /// The data directory that belongs to the sender's id, if the sender has another one. A node that
-  /// joined later may have first met a founder after that founder's disk was wiped, so it trusts
-  /// only the directory of nodes.
+  /// The data directory that belongs to the sender's id, if the sender has a different one;
+  /// otherwise null. A founder also goes by the disk with which it first met the sender. A node
+  /// that joined later trusts only the directory of nodes, because it may have first met a founder
+  /// after that founder's disk was wiped.
   private @Nullable DiskId otherDisk(Hello hello) {
     var bound = peers.boundDisk(hello.from());
     if (bound != null && !bound.equals(hello.disk())) {

@@ -246,8 +246,9 @@ public final class PeerDiskIds {
     journal().release(NODE_GROUP, writeCheckpoint());
   }
 
-  /// Writes everything again within a segment. [#onDurable] then releases the older segments, which
-  /// a start otherwise keeps until the next segment begins.
+  /// Writes everything again in the middle of a journal segment. [#onDurable] then releases the
+  /// older segments. After a start of the node, they would otherwise be kept until the next segment
+  /// begins.
   public void checkpointNow() {
     unreleasedFrame = writeCheckpoint();
   }

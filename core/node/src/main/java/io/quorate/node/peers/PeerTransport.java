@@ -33,9 +33,9 @@ public final class PeerTransport implements Network.Listener {
   /// The segments of calls between nodes, in [PeerDiskIds#NODE_GROUP].
   public static final int CALL_LAYER = 4;
 
-  /// A frame of this size is sent at once, even within a turn. The receiver handles only whole
-  /// frames. If one frame held all the data that may be in flight, a narrow link would be idle
-  /// after it.
+  /// A frame that has reached this size is sent at once, even within a turn. The receiver handles
+  /// only whole frames. So if one frame held all the data that may be in flight, a narrow link
+  /// would be idle until that frame is acknowledged.
   static final int FULL_FRAME_BYTES = 256 << 10;
 
   private static final int HEADER_BYTES = 4;
@@ -149,7 +149,8 @@ public final class PeerTransport implements Network.Listener {
 
   private void send(long node, WireWriter frame) {
     if (handshake.isOutgrown(node)) {
-      // The feature level has risen since the node was welcomed. Its next hello will be refused.
+      // The feature level has risen above what the node supports since it was welcomed. So its link
+      // is dropped, and its next hello will be refused.
       frame.clear();
       network.drop(node);
       return;

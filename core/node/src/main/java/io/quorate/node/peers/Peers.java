@@ -191,8 +191,9 @@ public final class Peers {
     return isRemoved(node) ? List.of() : List.copyOf(urls);
   }
 
-  /// Whether a node has sent a hello, although the roster does not know that it has joined. It may
-  /// be the only one from which this node can learn that the node at its address was replaced.
+  /// Whether a node has sent a hello, although the roster does not know yet that it has joined.
+  /// Such a node keeps its URLs, because it may be the only source from which this node can learn
+  /// that the former node at that address was replaced.
   private boolean hasJoinedSince(Roster known, long node) {
     return rank(known, node) == 0 && fromHellos.containsKey(node);
   }

@@ -12,7 +12,8 @@ import java.util.TreeSet;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// Stops the old side after `--force-new-cluster`, once an operator has asked for that.
+/// Stops the remaining nodes of the old cluster after `--force-new-cluster`, once an operator has
+/// asked for that.
 ///
 /// The forced node keeps the data directories of the other old nodes in a file. Those nodes keep
 /// connecting to its address. It answers the hello of a retired one with an exclusion, which that

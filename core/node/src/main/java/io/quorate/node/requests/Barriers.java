@@ -10,8 +10,9 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// The linearizable reads that wait on this node for one group. The reads that have accumulated
-/// share one barrier: a request for the read index. A barrier always begins after the reads that it
-/// serves (R11). A read may proceed once this node has applied its read index.
+/// share one barrier: a request for the read index. A barrier always begins after the arrival of
+/// the reads that it serves, because an earlier confirmation of the leader proves nothing for them
+/// (R11). A read may proceed once this node has applied its read index.
 ///
 /// Usually one barrier is under way, and reads that arrive meanwhile wait for the next one. Over a
 /// long round trip, barriers do not wait for each other.
@@ -85,7 +86,8 @@ public final class Barriers {
   private long failures;
 
   /// @param incarnation the node's incarnation. It keeps the request numbers from before a restart
-  ///   from being used again, because the leader may still answer those requests (R11)
+  ///   from being used again. The leader may still answer those old requests, so the id of a read
+  ///   must never be reused (R11)
   public Barriers(
       long incarnation,
       long timeoutNanos,
@@ -168,9 +170,10 @@ public final class Barriers {
     }
   }
 
-  /// Begins a barrier for the reads that came before the turn began. Later ones wait for the next
-  /// barrier, because the leader may answer as of the turn's time. For the same reason, the barrier
-  /// has that time, even if the process has paused since.
+  /// Begins a barrier for the reads that arrived before the turn began. Later reads wait for the
+  /// next barrier, because the leader's answer may reflect only the time at which the turn began.
+  /// For the same reason, that time counts as the barrier's start, even if the process has paused
+  /// since.
   private void begin(long now) {
     int taken = collecting.size();
     while (taken > 0 && collecting.get(taken - 1).start > now) {
@@ -191,8 +194,9 @@ public final class Barriers {
     route.ask(now, leader.leadership().leader(), number, false);
   }
 
-  /// Begins the open barriers again. A read index may name an entry that is not decided, and that
-  /// the next leader lacks. The log might then never reach it.
+  /// Asks the new leader again for all barriers whose index is not known to be decided. A read
+  /// index may name an undecided entry that the next leader lacks, and the log might then never
+  /// reach that index.
   ///
   /// @param decided the index that is known here to be decided
   public void onLeaderChange(long now, long decided) {

@@ -8,12 +8,13 @@ import java.util.function.Supplier;
 /// `docs/decisions/0023-local-reads-wait-at-the-write.md`.
 ///
 /// The index of a barrier covers each entry that any replica knew as decided when the barrier
-/// began. So nobody knew the decision of the next entry then, and nobody applies that entry until
-/// its [delay][io.quorate.replica.apply.ApplyDelay] has passed. For that time, this replica's state
-/// includes all that any client has seen.
+/// began. So at that moment no replica knew the decision of the next entry, and no replica applies
+/// that entry until the [apply delay][io.quorate.replica.apply.ApplyDelay] has passed. During that
+/// delay, this replica's state includes everything that any client has seen.
 public final class LocalReads {
-  /// The part of the apply delay for which a barrier is valid, in percent. This clock may be 1 %
-  /// slow, and that of another replica 1 % fast, and 0.99 / 1.01 is above 0.98.
+  /// The part of the apply delay for which a barrier is valid, in percent. It allows for this
+  /// node's clock being 1 % slow while that of another replica is 1 % fast, because 0.99 / 1.01 is
+  /// above 0.98.
   private static final int VALID_PERCENT = 98;
 
   /// Barriers are renewed until no read has come for this time. Then the group can sleep.
@@ -87,8 +88,9 @@ public final class LocalReads {
     return current != null && current.until(arrival) < validNanos();
   }
 
-  /// For how long the latest barrier is valid. That depends on the era of the next entry, because
-  /// the replica may have entered a later era with a longer delay.
+  /// For how long the latest barrier is valid. It uses the delay of the era of the next entry to
+  /// apply, not of the replica's present era, because the replica may already have entered a later
+  /// era with a longer delay.
   public long validNanos() {
     var replica = reads.replica();
     return !replica.hasBegun() || replica.isWithheld()
@@ -122,7 +124,8 @@ public final class LocalReads {
     }
     renewAt = now + renewalNanos();
     barriers.renew(now);
-    // The later this replica learns of a decision, the longer its reads wait for that entry.
+    // The leader is asked to announce its decisions at once, because the later this replica learns
+    // of a decision, the longer its reads wait for that entry.
     reads.awaitDecisions();
   }
 

@@ -16,12 +16,13 @@ import org.jspecify.annotations.Nullable;
 ///
 /// - If all nodes are near, or the leader has a lease, the leader itself confirms the index and
 ///   answers.
-/// - Otherwise that takes two round trips, so the reader *polls*. The leader names its term and an
-///   index at once, and the voters name the highest term that they have promised. The index holds
-///   if the voters without a later term meet every electing quorum: then no later leader existed
-///   when the read began. This works with every protocol, and uses no clock.
-/// - With leaderless reads, the own replica of Multi-Paxos asks a quorum, if the leader is unknown
-///   or farther away than that quorum.
+/// - Otherwise the leader's confirmation would add a second long round trip, so the reader *polls*
+///   the leader and the voters at once. The leader names its term and an index without a
+///   confirmation, and each voter names the highest term that it has promised. The index is valid
+///   if the voters without a later term intersect every electing quorum, because then no later
+///   leader existed when the read began. This works with every protocol, and uses no clock.
+/// - With the leaderless reads of Multi-Paxos, this node's own replica asks a quorum, if the leader
+///   is unknown or farther away than that quorum.
 final class ReadRoute implements Barriers.Route {
   /// After a request has timed out, the node does not poll for this time. The leader may reach a
   /// quorum that this node does not reach.
@@ -91,7 +92,8 @@ final class ReadRoute implements Barriers.Route {
   public void ask(long now, @Nullable ReplicaId leader, long number, boolean isOverdue) {
     var era = group.replica().era();
     pausedUntil = isOverdue ? now + PAUSE_NANOS : pausedUntil;
-    // An overdue request takes the other way, because the leader or the quorum may be cut off.
+    // With leaderless reads, an overdue request switches from the leader to the quorum or the
+    // reverse, because the one that was asked first may be cut off.
     if (leader == null || (!needsLeader() && isBeyondQuorum(leader, era) != isOverdue)) {
       group.askMachine(self, number);
     } else if (now >= pausedUntil && isWorthPolling(leader, era)) {
@@ -128,7 +130,8 @@ final class ReadRoute implements Barriers.Route {
     onAnswer(self, answer(number));
   }
 
-  /// This replica's answer to a poll. An answer that must not count names no era.
+  /// This replica's answer to a poll. If the replica cannot give an answer that may count, the
+  /// answer has the era 0.
   GroupMessage.Term answer(long number) {
     var replica = group.replica();
     var standing = replica.standing();

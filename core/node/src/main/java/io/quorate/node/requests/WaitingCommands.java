@@ -14,7 +14,8 @@ import java.util.List;
 ///
 /// @param <R> the result of a command
 final class WaitingCommands<R> {
-  /// Up to this many batches are sent in one turn, so the order of their commands delays no caller.
+  /// Commands that fill at most this many batches need no backlog. Those batches are sent in one
+  /// turn, so the order of their commands delays no caller.
   private static final int FEW_BATCHES = 4;
 
   /// A waiting command. It is not a record, because equal commands of one caller must be different
