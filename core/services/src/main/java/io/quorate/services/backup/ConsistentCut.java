@@ -179,7 +179,7 @@ final class ConsistentCut {
     } else if (parts.size() == 1) {
       succeed();
     } else {
-      // `LOOK` comes first because it needs no barrier. So no barriers run if a group is already
+      // `LOOK` comes first because it only reads state. It saves the barriers if a group is already
       // known to have changed.
       ifConfirmed(Step.LOOK, () -> ifConfirmed(Step.BARRIER, this::succeed));
     }

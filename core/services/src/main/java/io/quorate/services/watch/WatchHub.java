@@ -445,8 +445,8 @@ public final class WatchHub {
   }
 
   private void onReplayed(ReplayQueue queue, Replay round, boolean isComplete) {
-    // The pending events of the synced watchers are sent first, because the replayed watchers are
-    // about to get the same changes from the recording.
+    // The recorded changes are also pending for the synced watchers. Those watchers get them first,
+    // before the replayed watchers get them from the recording.
     flush();
     for (var part : round.batches()) {
       var watcher = part.watcher;
