@@ -147,8 +147,8 @@ final class Scan {
       nextFrame = frame.number();
       previous = frame.previous();
     } else if (file.number() > 1) {
-      // A segment is deleted only when a frame of a later one is durable, so a journal without any
-      // frame must still have its first segment.
+      // The earlier segments are gone, and a segment is deleted only when a frame of a later one is
+      // durable. So an incomplete first frame is damage, not a torn tail.
       throw new DamageException(
           Segment.name(file.number()),
           Frame.SECTOR,

@@ -166,8 +166,8 @@ final class PaxosElection {
     onBallot(paxos.promised());
     paxos.stepDown(now, causeOfBid(paxos.self.id(), transfer), out);
     paxos.acceptor.promise(seen.next(paxos.place(paxos.self.id())), out);
-    // The timeout is extended, because both the proposer and the acceptors write to disk in phase
-    // 1. Waiting longer does no harm, because a proposer is told when it is outbid.
+    // The timeout is extended, because in phase 1 both the proposer and the acceptors write to
+    // disk. Waiting longer does no harm, because a proposer is told when it is outbid.
     timer.extend();
     var phase1 = new Phase1(paxos, suspected, transfer, now);
     paxos.role(phase1);
