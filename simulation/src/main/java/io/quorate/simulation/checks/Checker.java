@@ -48,7 +48,7 @@ public interface Checker {
 
   /// A node has ended a turn with this replica.
   ///
-  /// @param digest hashes the replica's state; empty if that holds a part of an entry
+  /// @param digest hashes the replica's state; empty if the state contains a partly applied entry
   default void onTurn(long node, long trueTime, Group<?> group, Supplier<OptionalLong> digest) {}
 
   /// The plan of a node after a turn, in a cluster that uses placement.

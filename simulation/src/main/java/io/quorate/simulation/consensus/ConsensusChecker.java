@@ -97,7 +97,8 @@ public abstract class ConsensusChecker<F extends Fold<F>> {
   /// A record was journaled. Called before it is added to the member's state.
   protected abstract void onJournal(Member<F> member, JournalRecord record);
 
-  /// A message is about to be sent. Its promises must be supported by the member's records (C8).
+  /// A message is about to be sent. The member's records must support each vote, acknowledgement
+  /// and term in it (C8).
   protected abstract void onSend(Member<F> member, ReplicaId to, Message message);
 
   /// The next entries are decided at this member.

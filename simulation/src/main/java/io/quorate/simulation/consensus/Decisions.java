@@ -17,7 +17,10 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
-/// Checks decided entries and applied states: C1 to C4, C11 and C12.
+/// Checks decided entries and applied states. Replicas apply the same entries in order (C1, C2). A
+/// quorum holds each decided entry durably, and so does some member of each electing quorum (C3,
+/// C4). An image never replaces a newer state (C11), and a member restarts at a decided entry
+/// (C12).
 ///
 /// @param <F> the state that follows from a member's records
 public final class Decisions<F extends Fold<F>> {
@@ -150,8 +153,8 @@ public final class Decisions<F extends Fold<F>> {
     of(member).isImage = true;
   }
 
-  /// A state machine has applied all entries up to an index. Checks C1 and C2, and C11 after an
-  /// image.
+  /// A state machine has applied all entries up to an index. Its state must equal that of the other
+  /// replicas at this index (C1), also after an image (C11), and the index must not go back (C2).
   void onApplied(Member<F> member, long index, long digest) {
     var ofMember = of(member);
     check(

@@ -106,8 +106,8 @@ public final class Members<F extends Fold<F>> {
     return era;
   }
 
-  /// Whether the era names a member as the leader of this term. Then all others begin as if they
-  /// had accepted it.
+  /// Whether the era names a member as the leader of this term. All other members then begin as if
+  /// they had accepted that leader.
   public boolean isNamedLeader(Member<F> member, long term) {
     var first = era().firstLeader();
     return first != null && first.node() == member.node && term == era().firstTerm();

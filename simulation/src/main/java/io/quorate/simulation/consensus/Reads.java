@@ -11,7 +11,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/// Checks linearizable reads: C7, unique ids, and R12 with leader leases.
+/// Checks linearizable reads. A read sees all that was decided before it began (C7), its id is
+/// unique, and a leader answers by its lease only while no other leader can have decided anything
+/// (R12).
 ///
 /// @param <F> the state that follows from a member's records
 public final class Reads<F extends Fold<F>> {
@@ -102,8 +104,9 @@ public final class Reads<F extends Fold<F>> {
     }
   }
 
-  /// An entry was decided for the first time. Checks R12 for leases whose reads were reported
-  /// earlier.
+  /// An entry was decided for the first time. No other node may have answered a read by its lease
+  /// after that time without this entry (R12). This checks the reads that were reported before the
+  /// decision.
   void onDecided(Member<F> decider, long index) {
     decidedBy.put(decider.time, index);
     decidedBy.tailMap(decider.time, false).replaceAll((time, upTo) -> index);

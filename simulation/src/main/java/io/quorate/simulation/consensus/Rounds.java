@@ -60,8 +60,8 @@ public abstract class Rounds<F extends Fold<F>> {
 
   /// A leader answers a read.
   ///
-  /// @param atOnce whether the read arrived in the same step; with leases, it then needs no round
-  ///   and R12 applies
+  /// @param atOnce whether the read arrived in the same step. With leases, it then needs no round,
+  ///   and [Reads] checks instead that the lease was safe (R12)
   public final void onReadReady(Member<F> member, ReadId id, boolean atOnce) {
     var leader = of(member);
     var asked = leader.open.remove(id);

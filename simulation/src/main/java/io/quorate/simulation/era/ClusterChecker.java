@@ -49,7 +49,7 @@ public final class ClusterChecker implements Checker {
   /// The latest plan of each node, with placement.
   private final Map<Long, ClusterPlan> plans = new TreeMap<>();
 
-  /// Whether a node may count as dead by now.
+  /// The nodes whose replicas may leave their groups for lack of space.
   private LongPredicate mayRejoin = _ -> false;
 
   private BooleanSupplier mayAnyBeDead = () -> true;
@@ -111,8 +111,9 @@ public final class ClusterChecker implements Checker {
     return released.contains(node);
   }
 
-  /// N1: the cluster has called a node removed, so that its disk may be wiped. An era that was
-  /// proposed before may still add it as a learner, which nothing waits for.
+  /// The cluster has reported a node as removed, so its disk may be wiped. The node must not be a
+  /// voter of any group (N1). An era that was proposed earlier may still add it as a learner, which
+  /// does no harm, because nothing waits for a learner.
   public void onRemoved(long node) {
     removed.add(node);
     lasting().forEach(group -> checkUnneeded(group, node, Era::voters, "N1", "is removed"));
@@ -249,8 +250,8 @@ public final class ClusterChecker implements Checker {
         || (group != Node.DEFAULT_GROUP && mayRejoin.test(voter.node()));
   }
 
-  /// F3: a voter goes before its successor votes only if it is dead or removed, or if its disk
-  /// cannot hold an image.
+  /// A voter may lose its vote before its successor has one only if it is dead or removed, or if
+  /// its disk cannot hold an image (F3).
   private void checkRedundancy(GroupChecker checked, Era before, Era era) {
     int needed = Math.min(before.voters().size(), checked.fewestPlannedVoters(before));
     long excused =
@@ -267,7 +268,8 @@ public final class ClusterChecker implements Checker {
         before.voters());
   }
 
-  /// N4: each voter of a group receives the directory.
+  /// A voter of any group must stay a member of `default`, from which it receives the directory
+  /// (N4).
   private void checkNoVoterElsewhere(ReplicaId dropped) {
     for (var group : lasting()) {
       check(
@@ -293,7 +295,8 @@ public final class ClusterChecker implements Checker {
     }
   }
 
-  /// E4: a node holds the past until an era without it has decided an entry.
+  /// A node must keep the entries of earlier eras until an era without that node has decided an
+  /// entry (E4).
   private static void checkUnneeded(
       GroupChecker group,
       long node,

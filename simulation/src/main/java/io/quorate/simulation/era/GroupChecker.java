@@ -67,7 +67,8 @@ final class GroupChecker implements Checker {
     /// The same for the latest replica that it has deleted; 0 if there is none.
     long deletedUpTo;
 
-    /// Only a replica that a later era has added may follow a deleted one. It inherits nothing.
+    /// Forgets the deleted replica. A new replica on this node must have been added by a later era,
+    /// and inherits nothing.
     void onDeleted() {
       deletedUpTo = Math.max(deletedUpTo, Math.max(1, addedIn));
       era = null;
@@ -374,7 +375,8 @@ final class GroupChecker implements Checker {
 
   // The network
 
-  /// E3: a message of an era needs the era's start and the complete past on the sender's disk.
+  /// A replica may send a message of an era only when the era's start and all earlier entries are
+  /// durable on its disk (E3).
   void onProtocolMessage(long from, long eraNumber, ReplicaId to, Bytes message)
       throws MalformedException {
     var holder = of(from);

@@ -29,7 +29,7 @@ public final class Cost {
     }
   }
 
-  /// Of one run.
+  /// The result of one run.
   ///
   /// @param delays median latency of a write in one-way delays
   /// @param messages messages between nodes per write

@@ -36,7 +36,8 @@ public enum ReadOption {
   public long ofGet(Regions voters, int node) {
     return switch (this) {
       case NONE -> voters.ofGet(node, 0, voters.count());
-      // The voter asks the nearest majority, as it would for a put if it led.
+      // The voter asks the nearest majority, which takes as long as a put would if this voter were
+      // the leader.
       case LEADERLESS ->
           Math.min(NONE.ofGet(voters, node), voters.ofPut(node, node, voters.count()));
       case LEASE -> voters.between(node, 0);

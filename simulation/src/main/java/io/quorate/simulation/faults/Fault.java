@@ -82,7 +82,8 @@ public sealed interface Fault {
   /// All links of the node lose packets with this probability, and TCP repeats them.
   record LossyLinks(Who who, double loss, long length) implements Fault {}
 
-  /// The kernels of the other nodes are wrong about the data that they send to this one.
+  /// The kernels of the other nodes report wrongly whether this node has acknowledged the data that
+  /// they send to it.
   record WrongAcknowledgements(Who who, SimulatedNetwork.Acknowledgements how, long length)
       implements Fault {}
 
@@ -115,8 +116,9 @@ public sealed interface Fault {
   /// A read from journal or storage fails once. The process must end, and restarts later.
   record FailingRead(Who who, int reads, long away) implements Fault {}
 
-  /// A bit of the journal flips in a frame that a later frame proves, and the process restarts.
-  /// From then on the node may have to stay out of service.
+  /// A bit flips in a journal frame, and the process restarts. A later frame follows the damaged
+  /// one, so the damage cannot pass for a torn tail. From then on the node may have to stay out of
+  /// service.
   record BitRot(Who who, long away) implements Fault {}
 
   /// The disk is replaced by an empty one. The node must stay out of service.

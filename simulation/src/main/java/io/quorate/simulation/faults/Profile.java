@@ -17,8 +17,8 @@ import java.util.List;
 public enum Profile {
   /// Nothing.
   CALM,
-  /// Each seed draws its own mix of faults with their frequency and duration. A mix without most
-  /// kinds finds bugs that a mix of all kinds hides.
+  /// Each seed draws its own mix of faults with their frequency and duration. A mix that leaves out
+  /// most kinds of faults finds bugs that a mix of all kinds hides.
   SWARM;
 
   /// Maximum clock drift in ppm.
@@ -254,8 +254,8 @@ public enum Profile {
       return draw.chance(0.7) ? length(100) : length(3_000);
     }
 
-    /// Sometimes long enough for the others to elect a leader and to trim the log that this node
-    /// needs.
+    /// Draws how long a node is absent. That is sometimes long enough for the other nodes to elect
+    /// a leader, and to trim the log that the absent node needs.
     private long apart() {
       return draw.chance(0.7) ? length(500) : length(5_000);
     }

@@ -65,7 +65,8 @@ public final class AlarmHistory {
   /// An alarm was active at all revisions from `after` (exclusive) to `to` (inclusive).
   private record Span(Kind kind, long after, long to) {
     private boolean forbids(Call call, KvAnswer answer) {
-      // A request without changes may have run after a later disarm at the same revision.
+      // A request that has changed nothing may have run after the alarm was disarmed, and still
+      // have the same revision.
       long last = answer.wrote() ? to : to - 1;
       return kind.forbids(call.request) && after < answer.revision() && answer.revision() <= last;
     }

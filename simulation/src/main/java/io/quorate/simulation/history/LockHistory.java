@@ -147,7 +147,8 @@ public final class LockHistory {
         each.tokenBefore);
   }
 
-  /// A first place shows that all earlier keys were missing.
+  /// A key that was the first of its queue at some revision proves that all older keys of that lock
+  /// were missing then.
   private void applyPlaces(Map<String, List<Acquisition>> locks) {
     for (var place : places) {
       for (var other : locks.getOrDefault(place.of.lock, List.of())) {

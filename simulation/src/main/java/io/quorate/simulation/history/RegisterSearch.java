@@ -185,7 +185,7 @@ public final class RegisterSearch {
     }
   }
 
-  /// The earliest end of the pending completed operations.
+  /// The earliest end among the answered operations that the search has not placed yet.
   private long firstOpenEnd() {
     for (int number : byEnd) {
       if (!done.get(number)) {
@@ -210,7 +210,8 @@ public final class RegisterSearch {
         candidates.add(number);
       }
     }
-    // Of operations that differ only in their calls, one is enough.
+    // Puts whose values nobody has read are interchangeable, and so are deletions, unless they
+    // observe the register. So only one of each kind is tried.
     boolean anyPut = false;
     boolean anyDeletion = false;
     for (int number : optional) {

@@ -270,7 +270,8 @@ public final class RevisionCheck {
     }
   }
 
-  /// The revision of one run of a node never decreases (C2). Forwarded calls show other nodes.
+  /// The revision of one run of a node never decreases (C2). Forwarded calls are left out, because
+  /// they show the revisions of other nodes.
   private void checkRuns() {
     var byLife = new TreeMap<Integer, List<Call>>();
     for (var call : calls) {
@@ -319,7 +320,8 @@ public final class RevisionCheck {
     return upTo > first && writes.subMap(first, false, upTo, true).size() < upTo - first;
   }
 
-  /// A wrong answer to a linearizable read is a stale read.
+  /// The invariant that a wrong answer to a call violates. For a linearizable read, that is a stale
+  /// read (C7). For any other call, it is a wrong result (C5).
   static String invariantOf(Call call) {
     return call.request.mayWrite() || call.request.mayBeStale() ? "C5" : "C7";
   }

@@ -49,7 +49,8 @@ final class Clients {
     }
   }
 
-  /// The requests for whose answers clients wait. A put needs no read.
+  /// The kinds of requests whose answers clients are waiting for. Puts are a kind of their own,
+  /// because a read that happens while only puts wait serves no client.
   enum Demand {
     NONE,
     PUTS,
@@ -256,7 +257,7 @@ final class Clients {
       end(
           request.answer.apply(response),
           !(response instanceof TxnResponse txn) || txn.getSucceeded());
-      // Not within the turn of the node.
+      // The callback runs as a later event, so that it does not run within the turn of the node.
       cluster.at(cluster.now(), () -> then.accept(response));
     }
 

@@ -137,7 +137,8 @@ final class ElectionScripts {
                 + " second split unlikely.");
   }
 
-  /// The notes are at fixed times, because the run of a mutant shares the clock.
+  /// The notes are at fixed times, because the page plays the run of a mutant beside this one, on
+  /// the same clock.
   static void vote(Stage stage) {
     var clients = stage.clients;
     stage

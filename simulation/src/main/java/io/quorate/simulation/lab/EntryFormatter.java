@@ -98,7 +98,8 @@ final class EntryFormatter {
       case TransactionCommands.Decide _ -> "decide T" + command.sequence();
       case TransactionCommands.Finish finish ->
           (finish.position() == 0 ? "abort T" : "commit T") + finish.id().number();
-      // The coordinator aborts a transaction if it is asked before it has decided.
+      // If the coordinator is asked for the outcome of a transaction that it has not decided yet,
+      // it aborts the transaction.
       case Bytes _
           when command.type() == SessionCommands.SETTLE
               && prepared.contains(List.of(command.session(), command.sequence())) ->

@@ -37,7 +37,7 @@ public final class LabCluster extends NumberedCluster {
 
   private static final long THROTTLE_PERIOD = 200_000_000;
 
-  /// What ends the limit of each slowed node.
+  /// For each slowed node, the action that ends its CPU limit.
   private final Map<Integer, Runnable> throttles = new TreeMap<>();
 
   /// Creates a cluster and starts its nodes.
@@ -51,7 +51,8 @@ public final class LabCluster extends NumberedCluster {
     world.network().begin(SimulatedNetwork.Conditions.IDEAL);
     world.network().apart(DELAY);
     world.network().measureAtMost(NEAR);
-    // The scenes show how the protocols themselves cope with faults.
+    // The nodes cannot detect silent hosts or lags, because the scenes show how the protocols
+    // themselves cope with faults.
     world.network().hideSilence();
     world.network().showLags(false);
     world.hosts().forEach(host -> host.begin(new SimulatedHost.Speed(FLUSH, 0, 0)));

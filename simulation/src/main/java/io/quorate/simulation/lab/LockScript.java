@@ -111,7 +111,8 @@ final class LockScript {
                 + " receiver of a write can, by checking the token. That check is the fence.");
   }
 
-  /// The notes are at fixed times, because the run of a mutant shares the clock.
+  /// The notes are at fixed times, because the page plays the run of a mutant beside this one, on
+  /// the same clock.
   void noFence() {
     stage
         .script

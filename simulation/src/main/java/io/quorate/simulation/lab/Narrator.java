@@ -66,7 +66,7 @@ final class Narrator {
     facts.emissions.forEach(this::addEffect);
   }
 
-  /// Whether the step keeps its leader, and serves no client.
+  /// Whether the step is mere upkeep: the replica keeps its leader, and serves no client.
   boolean isUpkeep() {
     var before = facts.before;
     long settled =
@@ -145,7 +145,8 @@ final class Narrator {
         : "which needs no answer";
   }
 
-  /// The reasons are written for the log of a node, and for all protocols.
+  /// Words the cause of an election event. Some causes get their own words here, because their
+  /// usual text is written for the log of a node, and in the same terms for all protocols.
   private String reason(ElectionEvent.Cause cause) {
     var subject = Names.of(replica.node);
     if (cause.reason() == ElectionEvent.Reason.VOTED && words instanceof PaxosFormatter) {

@@ -101,8 +101,9 @@ final class PaxosScripts {
                 + " slot, so n1 and n2 have applied it after blue.");
   }
 
-  /// The notes are at fixed times, because the run of a mutant shares the clock. That run must end
-  /// before n2 learns of both values, because an assertion then stops the node.
+  /// The notes are at fixed times, because the page plays the run of a mutant beside this one, on
+  /// the same clock. The mutant's run must end before n2 learns of both values, because an
+  /// assertion then stops the node.
   static void promise(Stage stage) {
     var clients = stage.clients;
     race(stage)

@@ -81,7 +81,8 @@ final class Quorums {
     }
   }
 
-  /// Shows the count of the oldest entry that was undecided. Without one, the last count continues.
+  /// Records which nodes hold the oldest entry of a client that was undecided before this step. If
+  /// there is no such entry, the count of the previous one continues.
   private void countHolders(
       long at, ReplicaView replica, Count count, long decided, List<Input> inputs) {
     var undecided = replica.ofClientsAfter(decided);

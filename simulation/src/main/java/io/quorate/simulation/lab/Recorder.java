@@ -67,12 +67,13 @@ final class Recorder implements Onlooker {
     this.maxSteps = maxSteps;
   }
 
-  /// Makes a step of each start and crash, for runs in which no action explains them.
+  /// Records each start and crash of a node as a step, for runs in which no action explains them.
   void tellLives() {
     tellsLives = true;
   }
 
-  /// Without the clients of a run, each step may be serving one.
+  /// Tells the recorder which clients wait. Without this call, it assumes that each step may be
+  /// serving a client.
   void knowClients(Clients clients) {
     demand = clients::demand;
   }
@@ -106,7 +107,8 @@ final class Recorder implements Onlooker {
     return Math.ceilDiv(nanos - origin, MICROSECOND);
   }
 
-  /// Whether events are kept now. The first that is kept finds the state of all replicas.
+  /// Whether events are recorded at this time. The first call that falls into the recorded period
+  /// also records the state of all replicas.
   private boolean isKeeping() {
     if (!hasBegun && now() >= from) {
       hasBegun = true;
@@ -249,7 +251,8 @@ final class Recorder implements Onlooker {
     }
   }
 
-  /// The time of the latest step may be a little ahead, because steps have distinct times.
+  /// The present time of the recording, or the time of the latest step if that is later. A step can
+  /// be a little ahead, because no two steps have the same time.
   long latestTime() {
     return steps.isEmpty() ? now() : Math.max(now(), steps.getLast().at());
   }
@@ -368,7 +371,7 @@ final class Recorder implements Onlooker {
         calls);
   }
 
-  /// The steps of Paxos then mention no leader.
+  /// Describes the steps of Paxos from now on without mentioning a leader.
   void tellOfProposersOnly() {
     hasProposersOnly = true;
   }

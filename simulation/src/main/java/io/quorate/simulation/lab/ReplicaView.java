@@ -156,7 +156,8 @@ final class ReplicaView {
     return now != null && now.entry.payload().equals(earlier.entry.payload());
   }
 
-  /// Leaves out the suspicions that the network only repeats.
+  /// Returns the inputs without the suspicions that are unchanged since the network last reported
+  /// them.
   List<Input> news(List<Input> inputs) {
     var news = new ArrayList<Input>();
     for (var input : inputs) {

@@ -12,7 +12,7 @@ import java.util.function.Supplier;
 /// A note follows a wait for the state that it describes. So it appears at the right time with each
 /// protocol and seed, and never if the run goes another way.
 final class Script {
-  /// Half of a delay, after which a message is in the middle of its way.
+  /// Half of the one-way delay, after which a message is halfway to its receiver.
   private static final long MID_FLIGHT_MILLIS = 5;
 
   private final Stage stage;

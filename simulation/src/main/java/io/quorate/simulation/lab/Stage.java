@@ -44,7 +44,8 @@ final class Stage {
     clients = new Clients(cluster, recorder);
     stores = new Stores(cluster, recorder);
     recorder.knowClients(clients);
-    // So that a fault of a node means the same for all protocols.
+    // The first node is made the leader, so that a fault of a given node has the same meaning for
+    // all protocols.
     cluster.at(ORIGIN / 2, cluster::leadFromFirstNode);
   }
 

@@ -11,7 +11,8 @@ import io.quorate.simulation.consensus.Member;
 import java.util.Map;
 import java.util.TreeMap;
 
-/// Checks the promises and acceptances of acceptors: C8, P2, P8 and P9.
+/// Checks the promises and acceptances of acceptors. Their messages follow from their records (C8),
+/// a promise never decreases (P2), and it reports all accepted values in its range (P8, P9).
 final class AcceptorChecks {
   private final PaxosProposals proposals;
 

@@ -21,7 +21,9 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
-/// Checks proposals and chosen values: P1, P3 to P6, P8 and P10.
+/// Checks proposals and chosen values. A ballot has one proposer (P1) and one value per slot (P3),
+/// which phase 1 determines (P4, P8). Only one value is chosen per slot (P5, P10), and only chosen
+/// values are executed (P6).
 final class PaxosProposals {
   /// The end of a promise that covers all slots.
   private static final long TO_THE_END = Long.MAX_VALUE;
@@ -89,7 +91,8 @@ final class PaxosProposals {
       if (covered == phase1.first && promise.next() != TO_THE_END) {
         coverage.record("promise in several runs");
       }
-      // A repeated promise does not take back the first one, although it may have compacted more.
+      // Only a promise that extends the covered slots counts. A repeated promise does not replace
+      // the first one, although its acceptor may have compacted more slots since.
       if (promise.from() <= covered && promise.next() > covered) {
         phase1.covered.put(from, promise.next());
         var proposals = phase1.proposals.computeIfAbsent(from, acceptor -> new TreeMap<>());

@@ -12,7 +12,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/// Checks how Raft's members decide entries: R6 to R8.
+/// Checks how Raft's members decide entries. A new leader holds all decided entries (R6), it counts
+/// replicas only for entries of its own term (R7), and a follower decides only entries that it has
+/// matched with its leader (R8).
 final class RaftDecisions {
   /// The index up to which a member's log is known to match its leader's.
   private static final class Follower {
@@ -53,7 +55,8 @@ final class RaftDecisions {
   void onDecided(Member<RaftFold> member, List<Entry> entries) {
     var last = entries.getLast();
     if (member.leads()) {
-      // The leader's own entry behind a stop-sign decides that, and is void itself.
+      // A leader decides a stop-sign of an earlier term by counting the replicas of its own entry
+      // after it. That entry is void, and is not reported as decided.
       var counted =
           last.payload() instanceof Payload.StopSign ? member.memory().last() : last.point();
       check(
@@ -77,7 +80,8 @@ final class RaftDecisions {
 
   /// R6: a new leader holds all decided entries.
   void onLeading(Member<RaftFold> member, long term) {
-    // Votes may arrive late, when a later term has already decided entries.
+    // Entries that were first decided in this term or a later one are exempt, because votes may
+    // arrive so late that a later term has already decided entries.
     decisions
         .after(member.decided())
         .forEach((index, decision) ->

@@ -20,7 +20,9 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
-/// Checks votes and leaders: R1 to R3, R10, R14, R16, and the part of R12 that binds voters.
+/// Checks votes and leaders: one elected leader per term (R1), one vote per term (R2), terms that
+/// never decrease (R3), votes only for an up-to-date log (R10), the roles of the era (R14),
+/// pre-votes (R16), and that voters respect a leader's lease (R12).
 final class RaftElections {
   /// The rounding error of simulated clocks in nanoseconds.
   private static final long CLOCK_ERROR = 1_000;
@@ -88,9 +90,9 @@ final class RaftElections {
     }
   }
 
-  /// R12 relies on this: a voter grants no vote within the lease duration after a message from its
-  /// leader, unless that leader transfers leadership. The duration is measured by the fastest clock
-  /// that the era allows.
+  /// A voter grants no vote within the lease duration after a message from its leader, unless that
+  /// leader transfers leadership. The safety of reads by a lease relies on that (R12). The duration
+  /// is measured by the fastest clock that the era allows.
   void checkLeasedVoters(Member<RaftFold> member, List<Emission> emissions) {
     var options = members.era().options();
     var voter = of(member);

@@ -30,7 +30,8 @@ final class RaftFold extends LogFold<RaftFold> {
     }
   }
 
-  /// A machine starts. A decided entry proves its term, even if no record has that term.
+  /// Raises the term to that of the last decided entry when a machine starts. That entry proves
+  /// that its term has begun, even if no record has that term.
   void adoptTermOf(Point decided) {
     if (decided.term() > term) {
       term = decided.term();

@@ -13,7 +13,9 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// Checks the logs of members: R4, R5, R9 and R15.
+/// Checks the logs of members: log matching (R4), that a leader never overwrites its own entries
+/// (R5), that a decided entry is never replaced (R9), and which entries remain after a catch-up
+/// (R15).
 final class RaftLogs {
   private final Coverage coverage;
   private final Map<Point, Point> entryBefore = new LinkedHashMap<>();

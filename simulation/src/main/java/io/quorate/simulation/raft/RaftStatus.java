@@ -11,8 +11,9 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
-/// Checks the status of each member: C12, R3, R13 to R15, and the part of R16 that a leader without
-/// a quorum steps down.
+/// Checks the status of each member. It agrees with the member's records (C12, R3), does not
+/// overestimate a follower (R13), names only members of the era (R14), and its decided index never
+/// decreases (R15). A leader without a quorum steps down (R16).
 final class RaftStatus {
   private final Members<RaftFold> members;
 
@@ -68,7 +69,8 @@ final class RaftStatus {
   /// decreases within a term.
   private void checkProgress(Member<RaftFold> leader, Status.Peer peer, long term) {
     var follower = members.of(peer.id());
-    // A later leader may have replaced entries that this leader has matched.
+    // The check applies only while the follower is in this leader's term, because a later leader
+    // may have replaced entries that this leader has matched.
     check(
         follower.durable().term != term || peer.matched() <= follower.durable().lastIndex(),
         "R13",

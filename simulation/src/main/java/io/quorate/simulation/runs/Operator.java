@@ -150,7 +150,8 @@ final class Operator {
       }
       world.run(SECOND / 2);
       unfinished = isIdle() ? cluster.unfinished() : "the operator is busy";
-      // The last command may have set zones while the members were asked.
+      // The zones are checked again, because the last command may have set some while the members
+      // were asked.
     } while (!unfinished.isEmpty() || !zoned.isEmpty());
     isOver = true;
     cluster.sites(Use.RETIRED).forEach(site -> site.host.switchOff());
@@ -313,7 +314,8 @@ final class Operator {
   private void loseDisk() {
     var site = anyMember();
     long node = site.host.nodeId();
-    // A joined node has the id of its flags until its start has read the disk.
+    // A node that has joined and is starting still has the id from its flags, until it has read its
+    // real id from the disk. Such a node is skipped.
     if (node == site.idByFlags || site.equals(moving) || !losses.mayLose(node)) {
       return;
     }
@@ -405,7 +407,7 @@ final class Operator {
     whenOver("group deleted", calls.delete(anyMember(), TEMPORARY, draw.chance(0.3)), () -> {});
   }
 
-  /// Reads the restored group, and restores it again. Some commands are killed on the way.
+  /// Reads the restored group, and restores it again. Some restores are killed before they finish.
   private void restoreGroup() {
     boolean mustExist = upload != null && upload.isRestored();
     var read = calls.readAll(anyMember(), RESTORED);

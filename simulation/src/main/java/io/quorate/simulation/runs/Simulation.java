@@ -256,7 +256,8 @@ public final class Simulation {
     awaitChanges();
     world.keepLeaders();
     if (cluster.groups().size() > 1) {
-      // A node may only be able to open the other groups when `default` has a leader.
+      // This wait is needed because a node may be unable to open the other groups until `default`
+      // has a leader.
       world.runUntil(cluster::hasBegunEverywhere, STEP, Profile.LEADER_WITHIN + SECOND);
     }
     var awaitedImage = new TreeSet<Integer>();

@@ -62,7 +62,7 @@ public final class Accounts {
 
   static void checkClientMemory(SimulatedCluster cluster, SimulatedHost host) {
     long held = cluster.machines.accounts(host).bytes();
-    // A stream may send one response beyond the limit.
+    // The margin is needed because a stream may send one response beyond the limit.
     check(
         held <= SimulatedStores.CLIENT_BYTES + (1 << 20),
         "F4",

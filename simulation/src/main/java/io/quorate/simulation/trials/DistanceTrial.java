@@ -10,15 +10,16 @@ import io.quorate.simulation.world.Draw;
 import io.quorate.simulation.world.Regions;
 import java.util.List;
 
-/// D1 to D3: across regions, calls are *prompt*, and an overloaded cluster is *frugal* and
-/// *recovers*. These invariants hold without faults and with the limits of a real node, so the
+/// Checks a cluster across regions. A call takes no longer than the round trip that it needs (D1).
+/// Under overload, each value crosses a link at most once (D2), and writes work again soon
+/// afterwards (D3). These invariants hold without faults and with the limits of a real node, so the
 /// trial has a cluster of its own.
 public final class DistanceTrial {
   private static final long MILLISECOND = 1_000_000;
   private static final long SECOND = 1_000 * MILLISECOND;
 
-  /// What a call may take beyond its messages: distances of up to 2 ms are not worth a shortcut,
-  /// and each of two may be on its way.
+  /// How much longer than its ideal path a call may take. Nodes take no shortcut to save a distance
+  /// of up to 2 ms, and a call's path may contain two such distances.
   private static final long SLACK = 5 * MILLISECOND;
 
   /// The bytes that a node may have proposed and not applied, and so the most that links must
@@ -41,7 +42,8 @@ public final class DistanceTrial {
     }
   }
 
-  /// D1, for one client and for several.
+  /// Checks that a call takes no longer than the round trip that it needs (D1), for one client and
+  /// for several.
   public static void checkPrompt(long seed, int nodes, Protocol protocol, Regions regions) {
     var cost = new RegionCost(seed, nodes, protocol, regions);
     for (int node = 0; node < nodes; node++) {
@@ -70,7 +72,8 @@ public final class DistanceTrial {
     }
   }
 
-  /// D2 and D3.
+  /// Checks that each value crosses a link at most once under overload (D2), and that writes work
+  /// again soon afterwards (D3).
   public static Overload.Result checkOverload(
       long seed, int nodes, Protocol protocol, Regions regions, Overload.Load load) {
     var result = Overload.measure(seed, nodes, protocol, regions, load);

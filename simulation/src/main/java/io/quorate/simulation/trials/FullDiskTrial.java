@@ -113,7 +113,8 @@ public final class FullDiskTrial {
     return false;
   }
 
-  /// The nodes may compact by themselves, and an earlier attempt may have taken effect.
+  /// Compacts a group, with retries. A revision that is already compacted counts as a success,
+  /// because the nodes may compact by themselves, and an earlier attempt may have taken effect.
   private void compact(String group, long revision) {
     for (int attempt = 0; attempt < 10; attempt++) {
       var call = cluster.calls.compact(serving(), group, revision);
@@ -151,7 +152,7 @@ public final class FullDiskTrial {
     }
   }
 
-  /// What shows that some node has not returned; empty if all have.
+  /// Describes a sign that some node is not back in service; empty if all are.
   private String obstacle(List<Site> victims) {
     for (var site : victims) {
       if (!hasRoom(site)) {

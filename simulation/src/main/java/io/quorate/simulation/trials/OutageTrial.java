@@ -74,7 +74,8 @@ public final class OutageTrial {
       world.run(SECOND / 4);
     }
     probe(victim, outage);
-    // With a full disk, a node follows `default` for longer, and forwards watches of other groups.
+    // A node with a full disk may keep its watches open, because it follows `default` for longer,
+    // and forwards the watches of other groups.
     check(
         outage == Outage.DISK_FULL || watches.stream().allMatch(each -> each.end() != null),
         "F1",
@@ -121,7 +122,8 @@ public final class OutageTrial {
     world.runUntil(
         () -> probes.stream().allMatch(each -> each.call.isOver()), SECOND / 20, CALL_NANOS);
     for (var probe : probes) {
-      // The trial's own puts may fill a small quota.
+      // A refusal for lack of space counts as an answer, because the trial's own puts may fill a
+      // small quota.
       boolean isAnswered =
           probe.call.isDone()
               || (cluster.machines.hasQuota()

@@ -15,9 +15,10 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
 
-/// N9: a placed group loses two of its three voters, and is recovered. When those return, no write
-/// that any node acknowledges is lost, and the writes that the survivor had applied stay. That also
-/// holds if they start before their links to the other nodes are back. A [FencedClient] checks N10.
+/// A placed group loses two of its three voters, and is recovered. When those voters return, no
+/// write that any node acknowledges is lost, and the writes that the survivor had applied stay
+/// (N9). That also holds if they start before their links to the other nodes are back. A
+/// [FencedClient] checks that no fencing token repeats or goes back (N10).
 public final class RecoveryTrial {
   private static final long MILLISECOND = 1_000_000;
   private static final long SECOND = 1_000 * MILLISECOND;

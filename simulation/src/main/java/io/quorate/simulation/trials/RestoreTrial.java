@@ -25,8 +25,9 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.OptionalLong;
 
-/// N10: one backup is restored twice, while faults strike and a [FencedClient] takes tokens. The
-/// trial replaces either a group or the whole cluster, so it has clusters of its own.
+/// One backup is restored twice, while faults strike and a [FencedClient] checks that no fencing
+/// token repeats or goes back (N10). The trial replaces either a group or the whole cluster, so it
+/// has clusters of its own.
 public final class RestoreTrial {
   private static final long MILLISECOND = 1_000_000;
   private static final long SECOND = 1_000 * MILLISECOND;

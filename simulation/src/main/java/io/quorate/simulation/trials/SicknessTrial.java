@@ -15,8 +15,9 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.function.BiConsumer;
 
-/// G1 and G2: a sick node is left, and leadership then comes to rest. The invariants need a fault
-/// that lasts and no other one, so the trial has a cluster of its own.
+/// Checks that a sick node soon loses its leaderships (G1), and that no term changes once the
+/// healthy nodes have spread the groups (G2). The invariants need one lasting fault and no other,
+/// so the trial has a cluster of its own.
 public final class SicknessTrial {
   private static final long MILLISECOND = 1_000_000;
   private static final long SECOND = 1_000 * MILLISECOND;
@@ -73,7 +74,8 @@ public final class SicknessTrial {
   private final String setting;
   private final Sickness sickness;
 
-  /// It varies, so that the sickness meets the pings and timers in any phase.
+  /// The time before the sickness begins. It varies, so that the sickness meets the pings and
+  /// timers in any phase.
   private final long onsetNanos;
 
   public SicknessTrial(long seed, int nodes, Protocol protocol, Sickness sickness) {

@@ -24,7 +24,8 @@ final class GrantedBacklogs implements Links {
         self.id(), self.incarnation(), self.random(), self.timing(), self.limits(), this);
   }
 
-  /// Forgets the backlogs that are a heartbeat old, because a leader has asked again by then.
+  /// Forgets the backlogs that were read a heartbeat interval ago or earlier, because a leader has
+  /// read them again by then.
   void onStep(long time) {
     now = time;
     grants.values().removeIf(grant -> now - grant.at >= Self.Timing.DEFAULT.heartbeatNanos());

@@ -159,7 +159,8 @@ public final class SimulatedCluster {
   /// The founders, then the spare hosts.
   public List<Site> sites() {
     for (var site : sites) {
-      // A node that has joined may have crashed before it could report it.
+      // A joining site becomes a member as soon as its node has an id, because the node may have
+      // crashed before it could report that it has joined.
       var node = site.host.node();
       if (site.use == Site.Use.JOINING && node != null && node.id() != site.idByFlags) {
         site.use = Site.Use.MEMBER;

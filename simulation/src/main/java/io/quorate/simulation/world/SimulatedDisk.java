@@ -75,7 +75,8 @@ public final class SimulatedDisk implements Disk {
     /// Unforced writes of earlier runs of the node.
     final List<Write> unforcedByOthers = new ArrayList<>();
 
-    /// Writes forced since then, while unforced ones remain.
+    /// The writes that were forced after those of [#unforcedByOthers], kept for as long as any of
+    /// those remain.
     final List<Write> forcedSince = new ArrayList<>();
 
     void write(Write write) {

@@ -19,7 +19,9 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
-/// Checks epochs and their leaders: Z1, Z9, Z13 and Z16.
+/// Checks epochs and their leaders. An epoch has one leader (Z1), begins with all earlier decided
+/// entries (Z9), and is established only when a quorum is synchronised (Z16). A member's epochs
+/// never decrease (Z13).
 final class ZabEpochs {
   private record Life(long node, int number) {}
 

@@ -13,7 +13,10 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/// Checks the histories of members: Z6, Z8, Z10, Z12, Z14, Z15 and Z17.
+/// Checks the histories of members. Zxids increase and determine their entries (Z6, Z17), and
+/// decided entries are never truncated (Z10). A leader sends only its own history, and proposes
+/// only after it has delivered earlier epochs (Z8, Z15). A follower holds its leader's history, and
+/// acknowledges only what it holds (Z12, Z14).
 final class ZabHistories {
   private final ZabEpochs epochs;
   private final Map<Point, Point> entryBefore = new LinkedHashMap<>();

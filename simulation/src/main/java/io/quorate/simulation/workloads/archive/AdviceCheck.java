@@ -94,7 +94,8 @@ final class AdviceCheck {
     return (isDelete ? "delete of " : "put of ") + key;
   }
 
-  /// The same transaction reads all keys first.
+  /// Makes a change, in a transaction that first reads all keys, to learn the state just before the
+  /// change.
   private void change(SimulatedHost host, String description, RequestOp.Builder change) {
     var any = ByteString.copyFrom(new byte[1]);
     var read = RangeRequest.newBuilder().setKey(any).setRangeEnd(any);

@@ -31,7 +31,8 @@ public final class ArchiveWorkload implements Workload {
   private static final int RESTORED_MARKS = 100;
   private static final long CALM = 8 * SECOND;
 
-  /// A base that has failed during the faults is repeated after a pause.
+  /// The time for the archive to catch up after the faults. It is long, because a base that has
+  /// failed during the faults is repeated only after a pause.
   private static final long REPAIR = 120 * SECOND;
 
   private final World world;
@@ -83,7 +84,8 @@ public final class ArchiveWorkload implements Workload {
     }
   }
 
-  /// The last event of a repetition comes after its end, when the backup must be left alone.
+  /// Strikes a random fault. It does nothing from `until` on, because the timeline runs a repeated
+  /// event once more after its end, when the backup must be left alone.
   private void strike(long until) {
     if (world.timeline().now() >= until) {
       return;
@@ -131,8 +133,9 @@ public final class ArchiveWorkload implements Workload {
   public void finish() {
     backup.killAfter(-1);
     restart();
-    // The faults leave few changes of one group in the archive. This time also suffices for the
-    // command to list its directory.
+    // The check of the advice makes its own changes, because the faults leave few changes of one
+    // group in the archive. The time that it takes also suffices for the backup command to list its
+    // directory.
     advice.begin(world.timeline().now() + CALM - SECOND);
     world.timeline().in(draw.below(CALM / 2), () -> backup.stepClock(-draw.below(10_000)));
     world.run(CALM);
@@ -199,7 +202,8 @@ public final class ArchiveWorkload implements Workload {
     }
   }
 
-  /// A state within a turn of a node has no digest.
+  /// Compares a replayed state with the digest that the replicas had at the same index, if there is
+  /// one. Digests are taken only at the end of a node's turn, so some indexes have none.
   private void checkState(ReplayedGroup group) {
     var expected = digests.getOrDefault(group.number(), new TreeMap<>()).get(group.applied());
     if (expected != null) {

@@ -178,7 +178,7 @@ public final class SimulatedBackup {
     return Archives.in(files, UNPACKED);
   }
 
-  /// That of the archive which was written last.
+  /// The catalog of the archive that was written last.
   public Catalog catalog() throws IOException {
     var all = archives();
     return Catalog.read(Archives.current(all).orElseGet(all::getFirst));

@@ -19,7 +19,8 @@ public final class SimulatedFiles implements ArchiveFiles, SimulatedDisk.Environ
 
   private final SimulatedDisk disk;
 
-  /// The command is killed before the operation that finds 0 here; never if it is negative.
+  /// The number of file operations that still succeed before the command is killed; negative for
+  /// never.
   private int operationsLeft = -1;
 
   SimulatedFiles(Draw draw) {
@@ -115,7 +116,7 @@ public final class SimulatedFiles implements ArchiveFiles, SimulatedDisk.Environ
     return disk.space().free() < FULL_BYTES;
   }
 
-  // The host of the disk. No file is appended to in the background.
+  // The callbacks of the disk to its host. No file is appended to in the background.
 
   @Override
   public void onWrite(String what) {

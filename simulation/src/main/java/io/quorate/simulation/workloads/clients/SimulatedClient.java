@@ -133,7 +133,8 @@ public final class SimulatedClient implements Loop {
     openCalls++;
     call.whenEnded(() -> openCalls--);
     if (nanos < FOREVER) {
-      // Two steps, so that a client whose deadline has passed during a pause gets a turn.
+      // The check waits in two steps, so that a client whose deadline has passed during a pause can
+      // first end the call.
       later(
           nanos,
           () ->

@@ -75,7 +75,8 @@ public final class ClientProgram {
       client.network().imitateEtcd();
     }
     if (draw.chance(0.5)) {
-      // It keeps the lease of the locks alive, and with it any key that the client forgets.
+      // The registered key keeps the lease of the locks alive. So a lock key that the client
+      // forgets to delete stays, and the checks find it.
       client.call(
           VIEW,
           task ->

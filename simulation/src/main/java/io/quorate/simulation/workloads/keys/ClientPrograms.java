@@ -40,7 +40,8 @@ final class ClientPrograms {
   /// The keys on leases that exist at the end.
   private final Set<String> remaining = new TreeSet<>();
 
-  /// @param others records that these programs write, too
+  /// @param others the history of the other clients, which must allow for the writes of these
+  ///   programs
   /// @param watched null in a run without watches
   /// @param hasSoundClocks whether no clock of a node jumps
   ClientPrograms(

@@ -29,7 +29,7 @@ final class ClientTraffic implements ClientNetwork.Tap {
   private final Map<Long, Renewal> renewals = new TreeMap<>();
   private long lastRevision;
 
-  /// @param others records that this client writes, too
+  /// @param others the history of the other clients, which must allow for the writes of this client
   ClientTraffic(Timeline timeline, KvHistory others) {
     this.timeline = timeline;
     this.others = others;
@@ -60,7 +60,8 @@ final class ClientTraffic implements ClientNetwork.Tap {
     }
   }
 
-  /// A key with a lease is also deleted.
+  /// Allows for a write of the key in the history. A key with a lease counts twice, because it is
+  /// also deleted.
   private void mayBeWritten(ByteString key, long lease) {
     others.mayBeWritten(key.toStringUtf8(), lease == 0 ? 1 : 2, timeline.now());
   }
@@ -80,7 +81,8 @@ final class ClientTraffic implements ClientNetwork.Tap {
       renewals.put(grant.getID(), new Renewal(sent, grant.getTTL() * Loop.SECOND));
     }
     delivery.run();
-    // Afterwards, because the client may find that this answer is too late.
+    // The renewal is recorded only after the delivery, because the client may find that this answer
+    // is too late, and report its lease as lost.
     if (response instanceof LeaseKeepAliveResponse renewal && renewal.getTTL() > 0) {
       renewals.put(renewal.getID(), new Renewal(sent, renewal.getTTL() * Loop.SECOND));
     }

@@ -227,7 +227,8 @@ public final class KvClients {
 
   /// Handles a response.
   private interface Reply {
-    /// The response is always valid.
+    /// Takes a response. The exception is only declared for the parser, because a response is
+    /// always valid.
     void onResponse(Bytes response) throws InvalidProtocolBufferException;
 
     /// @param certainly whether the call certainly never takes effect

@@ -96,7 +96,7 @@ final class LeaseClients {
       caller.call(host, "Lease/LeaseRevoke", request, answer -> onRevoked(lease));
     } else if (choice < 30) {
       var key = KEY + lease.id;
-      // Recorded now, and again when the lease ends.
+      // The key is written twice: by this put, and by its deletion when the lease ends.
       history.mayBeWritten(key, 2, host.trueTime());
       var request =
           PutRequest.newBuilder().setKey(ByteString.copyFromUtf8(key)).setLease(lease.id).build();

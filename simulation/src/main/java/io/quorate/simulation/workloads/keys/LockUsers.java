@@ -34,8 +34,8 @@ final class LockUsers {
 
   private static final int THREADS = 2;
 
-  /// The shares of a TTL in true time after which a lease may be lost and expired, with the
-  /// greatest drift of the clocks.
+  /// The earliest true time at which a client may report a lease as lost, and at which a node may
+  /// expire it, as shares of the TTL. Both allow for the greatest drift of the clocks.
   private static final double EARLIEST_LOSS = 0.87;
 
   private static final double EARLIEST_EXPIRY = 0.97;

@@ -77,7 +77,8 @@ final class SessionClients {
   private final Set<String> keys = new TreeSet<>();
   private int opened;
 
-  /// @param others records that these clients write, too
+  /// @param others the history of the other clients, which must allow for the writes of these
+  ///   clients
   SessionClients(World world, Caller caller, Draw draw, KvHistory others) {
     this.world = world;
     this.caller = caller;
@@ -153,7 +154,8 @@ final class SessionClients {
     var write = new Write(number, value, request);
     session.open.put(number, write);
     keys.add(session.key);
-    // Not the time of this host: it may be busy, and another node may get the write first.
+    // This uses the world's time. This host's time may be ahead while it is busy, and another node
+    // may get the write before that time.
     others.mayBeWritten(session.key, 1, world.timeline().now());
     attempt(host, session, write);
   }

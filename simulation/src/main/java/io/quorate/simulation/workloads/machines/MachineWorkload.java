@@ -109,7 +109,8 @@ public final class MachineWorkload<M extends Machine<C, A>, C, A extends @Nullab
     anyProgram().act();
   }
 
-  /// The last repetition comes after the end of the faults, perhaps during [#finish].
+  /// Strikes a program, unless the faults have ended. The timeline runs a repeated event once more
+  /// after its end, perhaps during [#finish].
   private void strike() {
     if (hasFaults()) {
       anyProgram().strike();
@@ -163,7 +164,8 @@ public final class MachineWorkload<M extends Machine<C, A>, C, A extends @Nullab
       lastFailure = null;
       programs.forEach(this::use);
       await("answers", () -> programs.stream().allMatch(MachineProgram::isIdle));
-      // A copy that lags may still skip its own command.
+      // A call may still fail as applied, because a copy that lags may load a snapshot that
+      // includes its own command, and so miss the answer.
       check(
           lastFailure == null || lastFailure.effect() == CallError.Effect.APPLIED,
           "Y4",
@@ -177,7 +179,8 @@ public final class MachineWorkload<M extends Machine<C, A>, C, A extends @Nullab
     }
   }
 
-  /// Their timeouts may be too short for this cluster, so they only have to follow the log.
+  /// Whether the programs that have survived the faults have applied the whole log. They need not
+  /// answer calls, because their timeouts may be too short for this cluster.
   private boolean survivorsCaughtUp() {
     programs.removeIf(MachineProgram::isGone);
     return programs.stream().allMatch(each -> each.position() == history.log().size());

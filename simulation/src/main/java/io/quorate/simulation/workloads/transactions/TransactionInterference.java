@@ -69,8 +69,9 @@ final class TransactionInterference implements ClientNetwork.Tap {
     }
   }
 
-  /// A client concludes that a write had no effect if its only attempt finds no session. A copy
-  /// stands for a further attempt, so the client has to make one.
+  /// Hides a missing session from a client whose commit was copied, by reporting a broken
+  /// connection. The client would conclude that its only attempt had no effect, although the copy
+  /// may have taken effect. After a broken connection, it allows for an earlier attempt.
   @Override
   public Status onClose(Rpc.Metadata metadata, Status status) {
     boolean wasCopied = copied.remove(metadata.sequence());

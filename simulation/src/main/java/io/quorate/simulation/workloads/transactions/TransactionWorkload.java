@@ -152,7 +152,8 @@ public final class TransactionWorkload implements Workload {
         client.later(draw.delay(5 * MILLISECOND), () -> client.network().disturb(SECOND));
       }
       if (draw.chance(0.25)) {
-        // The second read must not miss what the first one has shown.
+        // Reads two groups one after the other. The second read must not miss a transaction that
+        // the first read has shown.
         var two = bodies.someGroups(2);
         readLists(two.getFirst()).then(done -> readLists(two.getLast())).whenEnded(this::next);
       } else {

@@ -173,7 +173,7 @@ public final class AuthCalls {
 
   /// Repeats a call of root until it has an outcome, which may be an error.
   ///
-  /// @param then takes whether no earlier attempt can still take effect
+  /// @param then receives true if no earlier attempt can still take effect
   void asRoot(String method, String group, MessageLite.Builder request, Consumer<Boolean> then) {
     var used = rootToken;
     once(

@@ -203,7 +203,8 @@ final class AuthSubject {
     }
   }
 
-  /// A committed transaction still finishes, so only the coordinator's key is checked.
+  /// Commits a transaction across two groups. Only its key in the coordinator's group is checked,
+  /// because a committed transaction still finishes in the other group after the right is lost.
   private void commit() {
     if (session != null) {
       var request = CommitRequest.newBuilder();

@@ -45,7 +45,7 @@ final class OwnerSubject {
   private final AuthCalls calls;
   private final Draw draw;
 
-  /// @param name that of the home's owner, also for another user of that tenant
+  /// @param name the name of the home's owner, even if the subject is another user of that tenant
   OwnerSubject(
       String name,
       Credentials credentials,
@@ -80,7 +80,8 @@ final class OwnerSubject {
   private void act(SimulatedHost host) {
     var group = draw.chance(0.8) ? null : draw.pick(otherGroups);
     var metadata = Rpc.Metadata.NONE.in(group).with(credentials);
-    // A node that has not heard of authentication serves its old data to anybody.
+    // Local reads go only to a node that knows that authentication is on, because any other node
+    // serves its old data to anybody.
     var directory = cluster.machines.all(host).get(Node.DEFAULT_GROUP);
     boolean mayReadLocally = directory != null && directory.policy().isEnabled();
     switch (draw.below(mayReadLocally ? 6 : 3)) {
@@ -157,7 +158,8 @@ final class OwnerSubject {
         });
   }
 
-  /// The name of a deleted group is no longer known.
+  /// Checks that the answer comes from one of the subject's own groups. A deleted group passes,
+  /// because its name is no longer known.
   private void checkOrigin(ResponseHeader header) {
     int number = header.getGroup() == 0 ? Node.DEFAULT_GROUP : header.getGroup();
     for (var store : cluster.stores(GroupEntry.DEFAULT)) {

@@ -57,7 +57,8 @@ final class Owners {
     }
   }
 
-  /// A token from before the home lets a node that lags know the user, but not its home.
+  /// Chooses the user's credentials: a certificate or a token. The token is issued before the user
+  /// has a home, so a node that lags may know the user, but not its home.
   private void identify(String name, Runnable next) {
     if (draw.chance(0.5)) {
       settle(name, new Credentials(null, name, ""), next);

@@ -40,8 +40,8 @@ import java.util.stream.Stream;
 /// loses its role. Meanwhile the owner manages users and roles at random, and often names those of
 /// the neighbour or of the cluster (U6).
 ///
-/// All names that a tenant adds begin with the name of its owner. Its user and its role `guard`
-/// never change, because only the neighbour names them.
+/// All names that a tenant adds begin with the name of its owner. Each tenant has a user and a role
+/// called `guard`, which only the neighbouring tenant tries to change. So they must never change.
 final class TenantSubject {
   private static final long MILLISECOND = 1_000_000;
   private static final long ACTIVITY = 2_000 * MILLISECOND;
