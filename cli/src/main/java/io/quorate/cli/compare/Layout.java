@@ -30,7 +30,8 @@ record Layout(Demand demand, List<Integer> voters) {
         .orElseThrow();
   }
 
-  /// All ways to add voters in ascending regions, with a limit for each region.
+  /// All ways to extend a list of voters to `size`, with their regions in ascending order, and at
+  /// most `most` voters in each region.
   private static Stream<List<Integer>> spreads(
       List<Integer> voters, int size, int regions, int most) {
     if (voters.size() == size) {

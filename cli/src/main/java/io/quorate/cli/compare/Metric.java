@@ -11,7 +11,7 @@ import java.util.SequencedMap;
 /// @param of the figures by protocol, in display order
 public record Metric(Measure measure, int nodes, SequencedMap<String, Samples> of) {
   /// The best protocols: the one with the best median, and transitively all that do not differ
-  /// clearly from it. So each of them differs clearly from each of the others.
+  /// clearly from it. So each protocol in the result differs clearly from each protocol outside it.
   public List<String> best() {
     return first(ranking());
   }

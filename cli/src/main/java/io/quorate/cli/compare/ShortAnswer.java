@@ -120,9 +120,9 @@ public record ShortAnswer(
     return List.copyOf(reasons.subList(0, Math.min(reasons.size(), MAX_REASONS)));
   }
 
-  /// Compares in how many partitions writes always resumed. One run gives a reason, because a
-  /// failure to resume is not measurement noise. It does not show how often that happens, so it is
-  /// marked.
+  /// Compares the protocols by the number of partitions in which writes always resumed. A single
+  /// run is enough for a reason, because a failure to resume is not measurement noise. But one run
+  /// does not show how often that happens, so such a reason is marked.
   private static Optional<Reason> partitions(Figures figures, String protocol, boolean isStrength) {
     var possible =
         figures.partitions().stream()

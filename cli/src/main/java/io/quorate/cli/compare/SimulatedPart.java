@@ -143,7 +143,8 @@ public final class SimulatedPart {
 
   /// Plans runs of all clusters.
   ///
-  /// @param isNeeded whether fewer runs could not show a difference
+  /// @param isNeeded whether all seeds must run even after the time limit, because fewer runs could
+  ///   not show a difference
   /// @param most the maximum number of seeds
   private <T> Results<T> plan(boolean isNeeded, int most, Experiment<T> experiment) {
     var cases =

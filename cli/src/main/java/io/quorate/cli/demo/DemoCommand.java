@@ -106,7 +106,8 @@ public final class DemoCommand extends CommandGroup {
       int killed = -1;
       boolean isSwitched = false;
       boolean isBack = false;
-      // A slow check can last until the end, but the node is always started again.
+      // The loop runs beyond its time until the killed node is started again, because a slow check
+      // may have used up that time.
       for (double now = 0; now < seconds || !isBack; now = (System.nanoTime() - start) / 1e9) {
         if (!isSwitched && now >= seconds / 6.0) {
           isSwitched = true;

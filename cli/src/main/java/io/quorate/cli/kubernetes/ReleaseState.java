@@ -50,7 +50,7 @@ final class ReleaseState {
             "ca.crt", PemFiles.chainOf(issuer.ca()),
             "tls.crt", PemFiles.chainOf(peer),
             "tls.key", PemFiles.keyOf(peer));
-    // With the version, the patch fails if another job was faster.
+    // The patch names the resource version, so it fails if another job has filled the secret first.
     var version = Map.of("resourceVersion", found.text("metadata.resourceVersion"));
     api.patch(path, new Gson().toJson(Map.of("metadata", version, "stringData", files)));
   }

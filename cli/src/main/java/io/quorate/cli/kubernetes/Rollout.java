@@ -132,10 +132,11 @@ final class Rollout {
     var failing = containersOf(pod).filter(container -> !reasonOf(container).isEmpty()).findFirst();
     var reason = failing.map(Rollout::reasonOf).orElseGet(() -> whyUnready(pod));
     boolean isOutdated = !hasRevision(pod, revision);
-    // If a secret or the image was repaired in place, the pod may wait five minutes to notice.
+    // If a secret or the image was repaired in place, a pod in its backoff may take five minutes to
+    // try again, so it is replaced.
     boolean mayBeRepaired = earlierPods.containsKey(uid) && BACKOFFS.contains(reason);
-    // The scheduler takes five minutes to notice that an outdated pod no longer claims a whole
-    // host.
+    // An outdated pod may have kept this one off a host by its anti-affinity. The scheduler takes
+    // five minutes to notice that the outdated pod has gone, so this pod is replaced.
     boolean mayFitNow =
         areAllNew && reason.contains("existing pods anti-affinity") && rescheduled.add(name);
     if (!revision.isEmpty() && (isOutdated || mayBeRepaired || mayFitNow)) {

@@ -291,8 +291,8 @@ public final class DevCommand extends BaseCommand {
     try (var client = QuorateClient.connect(endpoints())) {
       if (client.groups().list().stream().noneMatch(group -> group.name().equals(TREE))) {
         client.groups().create(TREE);
-        // This read waits until the node knows the group's leader, because it refuses a session
-        // before that.
+        // This read waits until the node knows the group's leader. Until then, the node would
+        // refuse a ZooKeeper session.
         client.only(0).inGroup(TREE).get(TREE);
         openFirstSession();
       }

@@ -154,8 +154,8 @@ public final class ClusterOptions {
             "ETCDCTL_KEY",
             "ETCDCTL_USER",
             "ETCDCTL_PASSWORD"),
-        // ETCDCTL_ENDPOINT is no misspelling then: a shell profile may also set it, for etcdctl's
-        // API v2.
+        // If ETCDCTL_ENDPOINTS is set, ETCDCTL_ENDPOINT is no misspelling: a shell profile may set
+        // both, the latter for etcdctl's API v2.
         environment.containsKey("ETCDCTL_ENDPOINTS") ? List.of("ETCDCTL_ENDPOINT") : List.of());
   }
 

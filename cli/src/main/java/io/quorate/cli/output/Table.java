@@ -10,8 +10,8 @@ import java.util.stream.IntStream;
 public final class Table {
   private static final Pattern NUMBER = Pattern.compile("(-?[0-9.]+( ([KMG]i)?B)?)?");
 
-  /// A column is not made wider for longer cells. Otherwise, one long value would add as many
-  /// spaces to each line.
+  /// The greatest width of a column. Without this limit, one long value would pad every other line
+  /// to its length.
   private static final int MAX_WIDTH = 1_000;
 
   private final List<List<String>> rows = new ArrayList<>();

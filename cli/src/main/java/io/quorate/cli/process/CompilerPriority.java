@@ -16,7 +16,8 @@ import org.slf4j.LoggerFactory;
 ///
 /// `-XX:CompilerThreadPriority` would also slow the quick compiler, whose code is needed at once.
 ///
-/// Only running threads are changed. So the launcher lets the JVM start all of them at once.
+/// This class can only change compiler threads that already run. So the launcher makes the JVM
+/// start all of them at its start.
 public final class CompilerPriority {
   private static final Logger LOG = LoggerFactory.getLogger(CompilerPriority.class);
   private static final Path THREADS = Path.of("/proc/self/task");

@@ -11,8 +11,8 @@ final class ProcessTree extends Job {
 
   private static final Duration REAP_INTERVAL = Duration.ofSeconds(1);
 
-  /// The [Watchdog], and processes that the shell started before it became this JVM, such as `tee`
-  /// in `> >(tee log)`.
+  /// The descendants that do not belong to the job: the [Watchdog], and processes that the shell
+  /// started before it became this JVM, such as `tee` in `> >(tee log)`.
   private final List<ProcessHandle> inherited = ProcessHandle.current().descendants().toList();
 
   private final Subreaper subreaper;

@@ -27,7 +27,8 @@ public final class Supervisor implements LockListener {
   /// The last signal should come this long before the lease can expire.
   private static final Duration KILL_MARGIN = Duration.ofMillis(500);
 
-  /// Ctrl-C can end the command before the shutdown hook runs. This is the time allowed for that.
+  /// How long to wait for the shutdown hook if the command has ended and left processes behind.
+  /// Ctrl-C can end the command before that hook runs.
   private static final int SIGNAL_MILLIS = 500;
 
   private final String subject;
@@ -52,8 +53,8 @@ public final class Supervisor implements LockListener {
     this.messages = messages;
     var share = lease.dividedBy(GRACES_PER_LEASE);
     graceAfterLoss = share.compareTo(MAX_GRACE) < 0 ? share : MAX_GRACE;
-    // The head start is at most a quarter of the lease, because a renewal is due after a third of
-    // it, and must have time to arrive.
+    // With a short lease, the signals come earlier by a head start. It is at most a quarter of the
+    // lease, because a renewal is due after a third of the lease, and must have time to arrive.
     long missing = KILL_MARGIN.minus(share.dividedBy(2)).toNanos();
     headStart = Duration.ofNanos(Math.clamp(missing, 0, lease.toNanos() / 4));
   }
@@ -146,7 +147,8 @@ public final class Supervisor implements LockListener {
 
   @Override
   public void onExit() {
-    // Both the client and the shutdown hook call this. The second one waits for the first.
+    // Both the client and the shutdown hook call this method. The second caller waits for the
+    // first.
     synchronized (exiting) {
       stop(MAX_GRACE);
     }

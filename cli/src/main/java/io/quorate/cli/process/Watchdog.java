@@ -26,8 +26,9 @@ final class Watchdog {
     this.heldUntil = heldUntil;
   }
 
-  /// @param arguments the mark of the job, the grace period, the first time, the supervisor's
-  ///   process id, and the ids of its other children
+  /// @param arguments the environment variable that marks the job's processes, the grace period,
+  ///   the first time until which the lock is held, the supervisor's process id, and the ids of the
+  ///   supervisor's other children
   static void main(String[] arguments) throws InterruptedException {
     leaveProcessGroup();
     var numbers = Arrays.stream(arguments).skip(1).map(Long::valueOf).toList();

@@ -39,7 +39,8 @@ final class WatchdogLink {
   private final Process watchdog;
   private volatile long heldUntil;
 
-  /// @param environment that of the job, which gets a mark
+  /// @param environment the environment of the job, which gets a variable that marks the job's
+  ///   processes
   /// @param timeLeft for how long the lock is certainly held
   /// @param isTerminated whether the job has got SIGTERM
   /// @param onNoTimeLeft stops the job, on a thread of its own

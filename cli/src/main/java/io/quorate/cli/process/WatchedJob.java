@@ -9,8 +9,9 @@ import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
 
-/// A job as the [Watchdog] sees it. The death of its supervisor orphans its processes, so they are
-/// remembered. The youngest ones are found by a variable that they have inherited.
+/// A job as the [Watchdog] sees it. If the supervisor dies, the job's processes become orphans and
+/// are no longer its descendants, so this class remembers them in advance. Processes that began
+/// after the last look are found by an environment variable that they have inherited.
 final class WatchedJob extends Job {
   private final long supervisor;
   private final Set<Long> others;

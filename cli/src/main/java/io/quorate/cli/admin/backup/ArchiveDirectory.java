@@ -83,7 +83,7 @@ record ArchiveDirectory(Path root) implements ArchiveFiles {
       try {
         sizes.put(file.getFileName().toString(), Files.size(file));
       } catch (NoSuchFileException e) {
-        // A running command has renamed or deleted it.
+        // A running backup command has renamed or deleted the file since it was listed.
       }
     }
     return sizes;

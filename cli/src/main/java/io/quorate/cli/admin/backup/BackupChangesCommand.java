@@ -107,7 +107,8 @@ final class BackupChangesCommand extends ReplayCommand {
                   .formatted(group)
               : advice(chosen));
     }
-    // The search has left out what a damaged or missing file hides.
+    // The search has skipped the changes in damaged or missing files, so any damage makes the
+    // command fail.
     if (catalog.problems().isEmpty() && !hasSkippedDamage()) {
       return 0;
     }

@@ -189,9 +189,10 @@ final class BackupExtractCommand extends ReplayCommand {
     return new Written(chosen.name(), chosen.store().revision(), newRevision, out, sink.bytes);
   }
 
-  /// The bump to write into a snapshot; empty if the restore can choose the revision. The restore
-  /// does not know the revisions after the extracted moment. So if these are above the floor that
-  /// it takes from the clock, the snapshot itself must be bumped beyond them.
+  /// The revision bump to write into a snapshot; empty if the restore can choose the revision
+  /// itself. A restore continues at a floor that it derives from the clock, and does not know the
+  /// revisions after the extracted moment. If those revisions are above that floor, the snapshot
+  /// itself must be bumped beyond them.
   private OptionalLong bumpOf(ReplayedGroup group, Extraction extraction) {
     if (bump != null) {
       return OptionalLong.of(bump);

@@ -33,7 +33,8 @@ import picocli.CommandLine.Option;
       "2:wrong usage"
     })
 final class BackupListCommand extends ArchiveCommand {
-  /// The clocks of two hosts may differ by this much without notice.
+  /// A time in the archive may be this far ahead of this host's clock before the output points that
+  /// out, because the clocks of two hosts differ.
   private static final Duration CLOCK_TOLERANCE = Duration.ofSeconds(5);
 
   @Option(

@@ -58,8 +58,8 @@ final class BackupMetrics {
     server.start();
   }
 
-  /// The age of a restore point, independent of the wall clock. The restore points of an earlier
-  /// run do not count.
+  /// The age of a restore point in seconds, by the monotonic clock. It is infinite if this run of
+  /// the command has none yet, because those of an earlier run do not count.
   private double ageSeconds(Status.@Nullable End end) {
     return end == null ? Double.POSITIVE_INFINITY : (loop.elapsed() - end.elapsed()) / MILLIS;
   }

@@ -76,7 +76,7 @@ final class Rclone implements ReadableFiles {
           .filter(fields -> fields.length == 2 && fields[0].matches("\\d{1,18}"))
           .forEach(fields -> sizes.put(fields[1], Long.parseLong(fields[0])));
     } catch (UnreadableException e) {
-      // The first upload creates the directory.
+      // The directory does not exist until the first upload creates it, so the list is empty.
     }
     return sizes;
   }
@@ -172,7 +172,8 @@ final class Rclone implements ReadableFiles {
       try (var lines = process.errorReader(StandardCharsets.UTF_8)) {
         for (var line = lines.readLine(); line != null; line = lines.readLine()) {
           var text = line.replaceFirst("^[\\d/]+ [\\d:]+ ([A-Z]+ ?: )?", "").strip();
-          // Old versions print an error on several lines.
+          // Old versions of rclone print an error on several lines, so an indented line continues
+          // the previous one.
           lastError =
               Character.isWhitespace(line.isEmpty() ? ' ' : line.charAt(0))
                   ? (lastError + " " + text).strip()

@@ -101,7 +101,7 @@ final class GroupRestoreCommand extends ClusterCommand {
   @Mixin AcceptOption accepted = new AcceptOption();
   @Mixin RevisionOptions revisions = new RevisionOptions();
 
-  /// Verified data.
+  /// The verified data that the group is restored from.
   ///
   /// @param isImport whether they come from etcd or ZooKeeper, and are known to be complete
   /// @param reader passes them to a writer

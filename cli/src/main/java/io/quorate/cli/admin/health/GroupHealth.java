@@ -111,7 +111,8 @@ public final class GroupHealth {
             what);
   }
 
-  /// @param node 0 if no majority of the nodes agrees
+  /// @param node the node whose data differ from those of the majority; 0 if no majority of the
+  ///   nodes agrees
   private static String difference(long node, String option) {
     return node == 0
         ? "the nodes hold different data (compare them with quorate hashkv%s)".formatted(option)

@@ -58,8 +58,8 @@ public final class ChangeReport {
     int groups = all.changes().groupCount();
     int planned =
         all.node(node.member().nodeId()).map(Placement.Node::plannedGroups).orElse(groups);
-    // The total is estimated from the largest node, which is valid only for a node that gets all
-    // groups.
+    // The total is estimated as the size of the largest node. That estimate holds only if the
+    // joining node gets all groups.
     long total =
         planned < groups
             ? 0

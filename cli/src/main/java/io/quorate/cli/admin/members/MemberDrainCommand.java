@@ -71,7 +71,7 @@ final class MemberDrainCommand extends ClusterCommand {
     output.result(Json.object("node", Text.id(node), "drained", !undoes, "done", isDone), text);
   }
 
-  /// @return false if the node has lost its mark
+  /// @return false if the node is no longer marked as drained, because the drain was undone
   private boolean await(Membership membership, long node) throws InterruptedException {
     var farewell =
         new Thread(

@@ -25,7 +25,8 @@ import java.util.stream.Stream;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/// A command that calls both sides. After a failure, it names the system that serves.
+/// A command that calls both etcd and Quorate. After a failure, it says which of the two serves the
+/// clients.
 abstract class MoveStep extends ClusterCommand {
   @Mixin SourceOptions source = new SourceOptions();
 

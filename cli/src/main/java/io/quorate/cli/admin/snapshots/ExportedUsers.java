@@ -21,7 +21,7 @@ final class ExportedUsers {
   /// etcd's default.
   private static final int BCRYPT_COST = 10;
 
-  /// Ends the download of a snapshot after its users.
+  /// Thrown to end the download of a snapshot as soon as its users have arrived.
   private static final class Complete extends IOException {}
 
   private ExportedUsers() {}
@@ -94,7 +94,7 @@ final class ExportedUsers {
             }
           });
     } catch (Complete e) {
-      // The keys of `default` are not needed.
+      // The users have arrived, and the keys of `default` that follow them are not needed.
     }
     return users;
   }

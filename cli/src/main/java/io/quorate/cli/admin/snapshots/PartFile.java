@@ -52,7 +52,7 @@ final class PartFile implements Closeable {
     try {
       taken.delete();
     } catch (IOException e) {
-      // The next save takes the file over.
+      // The incomplete file stays, and the next save reuses it.
     }
   }
 

@@ -32,7 +32,8 @@ public final class RevisionOptions {
     }
   }
 
-  /// The number to add to the revision; empty to continue at the floor.
+  /// The number to add to the revision; empty to continue at the revision floor, which is derived
+  /// from the clock.
   ///
   /// @param isMigration whether the data are the last state of another system, so that no client
   ///   has seen a later revision

@@ -30,8 +30,8 @@ public final class SnapshotOptions {
           "Do not verify the SHA-256 of a file of etcd. A copy of member/snap/db has none.")
   boolean skipHashCheck;
 
-  /// Whether a file of etcd is a verified snapshot. A copy of its database may lack the last
-  /// writes.
+  /// Whether a file of etcd is a snapshot whose checksum is verified. Otherwise it may be a copy of
+  /// etcd's database, which may lack the last writes.
   public boolean isVerified() {
     return !skipHashCheck;
   }
@@ -51,9 +51,10 @@ public final class SnapshotOptions {
     return new SnapshotFile(file, skipHashCheck, progressOn(output));
   }
 
-  /// Requires the operator to accept the risk if the restore loses protection. A restored group
-  /// gets neither the users in the file nor the TLS settings of its old nodes. The users in a file
-  /// of Quorate usually are the cluster's own.
+  /// Requires the operator to accept the risk if the restored keys would be less protected than
+  /// they were. That can happen because a restored group gets neither the users in the file nor the
+  /// TLS settings of its old nodes. The loss of users counts as a risk only for a file of etcd,
+  /// because the users in a file of Quorate are usually this cluster's own.
   ///
   /// @param importsUsers whether the group gets the users of etcd after all
   public void checkProtection(

@@ -82,8 +82,9 @@ public final class HashKvCommand extends ClusterCommand {
       long at = revision > 0 ? revision : newestCommonRevision(client);
       rows = hashes(client, at, problems);
       if (rows.size() > 1 && Agreement.of(rows) == Agreement.INCOMPARABLE) {
-        // For the compacted revision, a node repeats an answer from before the compaction, if it
-        // has one. In an idle group, the newest state has the same revision, and is hashed anew.
+        // If the requested revision is the compacted one, a node that has a hash from before the
+        // compaction returns that hash again. In an idle group the newest state has the same
+        // revision, and asking for it makes each node compute a new hash.
         var newest = hashes(client, 0, new ArrayList<>());
         if (newest.size() == rows.size()
             && newest.stream().allMatch(row -> row.hash.revision() == at)) {
@@ -126,7 +127,7 @@ public final class HashKvCommand extends ClusterCommand {
       try {
         newest = Math.min(newest, client.only(i).get(REVISION).revision());
       } catch (QuorateException e) {
-        // Hashing fails as well, and reports it.
+        // The later call for this node's hash fails too, and reports the failure.
       }
     }
     return newest == Long.MAX_VALUE ? 0 : newest;

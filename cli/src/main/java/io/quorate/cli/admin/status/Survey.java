@@ -218,7 +218,8 @@ final class Survey {
     return new LocalReadsReport(all.stream().filter(each -> cluster.covers(each.group())).toList());
   }
 
-  /// Asks a node again that seems to lag. In a busy group, it may only have been asked earlier.
+  /// Asks a node again if it seems to lag. In a busy group, it may only seem so because it was
+  /// asked before the other nodes.
   private static Row caughtUp(QuorateClient client, Row row, long furthest) {
     if (row.replica().applied() >= furthest) {
       return row;
@@ -249,7 +250,8 @@ final class Survey {
             Optional.empty());
   }
 
-  /// Leaves out what a node says about groups that it lacks, if a node that has them has answered.
+  /// Leaves out what a node says about a group of which it has no replica, if a node with a replica
+  /// has answered.
   private static List<GroupStatus> firstHand(Answer answer, List<Long> asked, Placement placement) {
     var lacking =
         placement.groups().stream()

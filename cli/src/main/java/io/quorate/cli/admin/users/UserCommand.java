@@ -47,7 +47,8 @@ public final class UserCommand extends CommandGroup {
         throw new UsageException(
             "--no-password and --new-user-password exclude each other: use one of them");
       }
-      // With one of these options, a colon belongs to the name.
+      // If an option gives the password or says that there is none, a colon is part of the name,
+      // and does not separate a password.
       int colon = hasNoPassword || password.given != null ? -1 : argument.indexOf(':');
       var name = colon < 0 ? argument : argument.substring(0, colon);
       if (name.isEmpty()) {
