@@ -380,7 +380,7 @@ public enum Failure {
   REPLICA_DAMAGED(Code.DATA_LOSS, "quorate: the replica is damaged"),
   DEFRAGMENTATION_FAILED(Code.UNKNOWN, "quorate: the defragmentation has failed"),
 
-  // Calls without a result: no leader, a timeout or an overload (etcd-14, 16, 17)
+  // Calls without a result, for example for lack of a leader or after a timeout (etcd-14, 16, 17)
 
   NO_LEADER(Code.UNAVAILABLE, "etcdserver: no leader"),
   NO_LEADER_IN_TIME(Code.DEADLINE_EXCEEDED, "context deadline exceeded"),

@@ -52,6 +52,7 @@ public final class ClusterChecker implements Checker {
   /// The nodes whose replicas may leave their groups for lack of space.
   private LongPredicate mayRejoin = _ -> false;
 
+  /// Whether a node may count as dead by now.
   private BooleanSupplier mayAnyBeDead = () -> true;
 
   /// Groups from this number on may be deleted.

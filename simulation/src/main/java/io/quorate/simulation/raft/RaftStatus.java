@@ -11,9 +11,9 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
-/// Checks the status of each member. It agrees with the member's records (C12, R3), does not
-/// overestimate a follower (R13), names only members of the era (R14), and its decided index never
-/// decreases (R15). A leader without a quorum steps down (R16).
+/// Checks the status of each member. Its term and last index agree with the member's records (R3,
+/// C12), also after a catch-up (R15). It does not overestimate a follower (R13), and its role and
+/// peers are those of the era (R14). A leader without a quorum steps down (R16).
 final class RaftStatus {
   private final Members<RaftFold> members;
 

@@ -462,7 +462,8 @@ public final class SimulatedNetwork {
             int life = crashesOf(from);
             to.deliver(latency(from, to), asked -> asked.onHello(hello, new Greeting(link, life)));
           });
-      // In case the hello is lost. It needs three one-way delays.
+      // Dials again later, in case the hello is lost. The wait allows for the three one-way delays
+      // that the handshake needs.
       redial(link, 10 * REDIAL + 2 * roundTrip(from.id(), to.id()));
     }
   }
@@ -520,7 +521,7 @@ public final class SimulatedNetwork {
       this.host = host;
     }
 
-    /// Only the machine at the first known URL counts.
+    /// Connects only to the machine at the first of the URLs that the network knows.
     @Override
     public void connect(long node, List<String> urls) {
       var to = urls.stream().map(byUrl::get).filter(Objects::nonNull).findFirst().orElse(null);

@@ -27,8 +27,8 @@ final class ExpectedEvents {
     final Kind kind;
     final String path;
 
-    /// The events from this position on must arrive. Some watches begin at an unknown position
-    /// before it.
+    /// The position from which this watch must get its events. It may get earlier ones too, because
+    /// the exact position at which some watches begin is unknown.
     int due;
 
     Watch(Kind kind, String path, int due) {
@@ -108,11 +108,13 @@ final class ExpectedEvents {
     watches.removeIf(each -> each.kind.firesOnce() && fired.contains(each));
   }
 
-  /// An event of `setWatches`, which tells only the result of the missed changes.
+  /// Handles an event that answers `setWatches`. Such an event shows only the net result of the
+  /// changes that the client has missed.
   void onMissed(EventType type, String path) {
     var fired =
         watches.stream().filter(each -> each.kind.firesOnce() && each.firesOn(type, path)).toList();
-    // A deleted znode fires its data watch and its child watch in turn.
+    // A deleted znode sends one event for its data watch and one for its child watch. The first
+    // event removes both watches here, so the second may find none.
     check(
         fired.stream().anyMatch(this::hasMissed) || (fired.isEmpty() && type == EventType.DELETED),
         "ZK3",

@@ -71,7 +71,7 @@ final class ModelTree {
 
   private final TreeMap<String, Node> nodes;
 
-  /// An empty tree. Clients use only the root of the built-in znodes.
+  /// An empty tree. Of the built-in znodes, the clients use only the root.
   ModelTree() {
     zxid = 1;
     nodes = new TreeMap<>();

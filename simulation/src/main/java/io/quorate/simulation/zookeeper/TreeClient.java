@@ -44,7 +44,8 @@ public final class TreeClient {
     private final Deque<Pending> pending = new ArrayDeque<>();
     private final int number = ++links;
 
-    /// A forwarded reply has been under way for an unknown time.
+    /// Whether the connection may be forwarded to another node. The age of a forwarded reply is
+    /// unknown, so the client does not count as relying on its session.
     private boolean mayBeForwarded;
 
     private boolean isConnected;

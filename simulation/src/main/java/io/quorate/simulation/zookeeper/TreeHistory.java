@@ -100,7 +100,9 @@ public final class TreeHistory {
     isOver = true;
   }
 
-  /// @param isFull whether the alarm `NOSPACE` is raised. It may have overtaken the command
+  /// @param isFull whether the alarm `NOSPACE` is raised when the command is applied. The alarm may
+  ///   have been raised after the command was proposed, so the command's own flag for space is not
+  ///   enough
   private void onApplied(Action action, Bytes answer, long before, long after, boolean isFull) {
     var tree = at(before);
     switch (action) {
@@ -150,7 +152,8 @@ public final class TreeHistory {
     var sent = requireNonNull(session.writes.get(xid));
     var step = tree.write(sent.request, command.session(), command.timeMillis(), hasSpace);
     if (sent.reply == null) {
-      // As in ZooKeeper, a reconnect that arrives late can bring its writes along.
+      // A write on an abandoned connection may be applied late. As in ZooKeeper, a request to
+      // reconnect can arrive late, together with the writes that were sent behind it.
       if (sent.link.isAbandoned()) {
         coverage.record("write behind an abandoned reconnect applied");
       } else {

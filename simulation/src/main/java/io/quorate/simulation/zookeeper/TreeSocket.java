@@ -96,7 +96,8 @@ final class TreeSocket {
     world.timeline().at(nextRequest, () -> onLoop(event));
   }
 
-  /// A busy loop may take its tasks in another order, so each task takes the oldest event.
+  /// Runs an event on the node's loop, in order. A busy loop may run its tasks in another order, so
+  /// each task runs the oldest waiting event instead of its own.
   private void onLoop(Runnable event) {
     if (node != null && node.equals(host.node())) {
       end.events.addLast(event);

@@ -122,7 +122,8 @@ public final class TreeWorkload implements Workload {
             path(), data, draw.chance(0.7) ? Operation.ANY_VERSION : draw.below(3));
   }
 
-  /// Also finds the znodes with sequential names.
+  /// Draws a path. Some are taken from the existing znodes, so that znodes with sequential names
+  /// are used too.
   private String path() {
     var existing = draw.pick(history.newest().paths());
     return existing.equals("/") || draw.chance(0.5) ? draw.pick(PATHS) : existing;
@@ -135,7 +136,7 @@ public final class TreeWorkload implements Workload {
       case 2, 3 -> client.holdResponses(draw.below(SECOND));
       case 4, 5 -> client.holdRequests(draw.below(4 * SECOND));
       case 6, 7, 8 -> {
-        // These requests arrive when the client has reconnected.
+        // The requests are held back, so that they may arrive after the client has reconnected.
         client.holdRequests(draw.below(300 * MILLISECOND));
         act(client);
         client.disconnect();
@@ -188,7 +189,8 @@ public final class TreeWorkload implements Workload {
     return cluster.stores(GROUP).stream().allMatch(store -> store.leases().ttls().size() == count);
   }
 
-  /// The replies also prove that the client has got all its events.
+  /// Reads all znodes. The replies also prove that the client has got all its events, because
+  /// events precede the changed data.
   private void readAll(TreeClient client) {
     for (int attempt = 0; attempt < 10; attempt++) {
       await("a connection", client::isIdle);
