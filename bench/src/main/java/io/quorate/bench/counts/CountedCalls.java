@@ -40,7 +40,8 @@ final class CountedCalls {
 
   /// @param launcher the path of `quorate`
   static Counts of(Path launcher) throws Exception {
-    // The optimizing compiler removes allocations, at a moment that differs between runs.
+    // The nodes run without the optimizing compiler, because it removes allocations, from a moment
+    // on that differs between runs.
     var calls =
         new CountedCalls(
             List.of(

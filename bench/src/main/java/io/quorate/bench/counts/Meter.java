@@ -64,8 +64,9 @@ final class Meter implements AutoCloseable {
     }
   }
 
-  /// The work while some calls run, divided by their number. Reading one counter is work too, so
-  /// the counters that cost the nodes most are read outermost.
+  /// The work while some calls run, divided by their number. Reading a counter makes the nodes work
+  /// too. So the costliest counters are read first before the calls and last after them, and the
+  /// other counters do not count that work.
   Map<Work, Double> perCall(int count, Calls calls) throws Exception {
     long flushes = flushes();
     long allocated = allocated();

@@ -99,7 +99,8 @@ public final class Features {
     return row.name() + "; " + data.title();
   }
 
-  /// Each row gets the same time. etcd compiles nothing, so its turn only warms the clients.
+  /// Warms a system up, with the same time for each row. etcd has no JIT compiler, so its warm-up
+  /// is shorter, and only warms the clients.
   private void warmUp(Side side, Data data) throws Exception {
     System.err.println("warm-up of " + side.system().title);
     side.fill(data);

@@ -177,7 +177,8 @@ final class KeySide implements Side {
     }
   }
 
-  /// jetcd has no call for this.
+  /// Renews a lease through gRPC's own stub, because jetcd has no call for a series of renewals on
+  /// one stream.
   private void renew() throws Exception {
     var leases = LeaseGrpc.newBlockingV2Stub(channel);
     long id = leases.leaseGrant(LeaseGrantRequest.newBuilder().setTTL(60).build()).getID();

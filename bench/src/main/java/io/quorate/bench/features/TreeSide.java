@@ -119,7 +119,7 @@ final class TreeSide implements Side {
             () -> {
               var other = new ZooKeeper(address, SESSION_MILLIS, _ -> {});
               get(other, data);
-              // The client's close sleeps for 100 ms.
+              // The client is closed on another thread, because its `close` sleeps for 100 ms.
               Thread.startVirtualThread(() -> close(other));
             }));
   }

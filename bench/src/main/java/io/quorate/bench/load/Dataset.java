@@ -22,7 +22,8 @@ public final class Dataset {
   /// A prime above every number of keys. Its multiples reach each key once, without locality.
   private static final long STRIDE = 2_654_435_761L;
 
-  /// Its digits after the first give all numbers the same width.
+  /// Is added to the number of a key, and the leading 1 is then cut off. That pads all numbers with
+  /// zeros to the same width.
   private static final long PADDING = 10_000_000_000L;
 
   public final int keys;
@@ -41,7 +42,7 @@ public final class Dataset {
     this(PREFIX, keys, valueBytes);
   }
 
-  /// Objects outside of every [#range].
+  /// Creates objects under a prefix of their own, which no [#range] includes.
   public Dataset(String prefix, int keys, int valueBytes) {
     this.prefix = prefix;
     this.keys = keys;

@@ -69,8 +69,9 @@ public final class H2load {
     return run(kind, port, 1, inFlight, seconds);
   }
 
-  /// A failed call also has the HTTP status 200, but no body. So all answers must be as large as
-  /// that of a first call. Answers only grow, with their revision.
+  /// A failed gRPC call also has the HTTP status 200, but no body. So failures are detected by
+  /// size: all answers must be at least as large as the answer to a first call. A later answer can
+  /// only be larger, because its revision is higher.
   ///
   /// @param inFlight on each of the connections
   public Result run(Kind kind, int port, int connections, int inFlight, int seconds)

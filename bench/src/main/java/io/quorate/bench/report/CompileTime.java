@@ -5,8 +5,8 @@ import java.time.Duration;
 import java.util.Locale;
 import java.util.concurrent.Callable;
 
-/// The time that the compilers of this JVM take while rows are measured. The servers lose it,
-/// because the generator shares their cores.
+/// The time that the compilers of this JVM take while rows are measured. The servers lack that CPU
+/// time, because this JVM generates the load on the same cores.
 public final class CompileTime {
   private static final Duration POLL = Duration.ofMillis(500);
   private static final int IDLE_MILLIS = 10;

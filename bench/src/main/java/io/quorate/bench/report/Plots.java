@@ -50,7 +50,8 @@ public final class Plots {
   /// Draws how the time of a count depends on the number of keys in its range.
   static Svg counts(Table all, Column column) {
     var table = all.in(column);
-    // Each has ten times the keys of the one before, so equal distances make a logarithmic axis.
+    // Each row has ten times the keys of the one before, so equal distances between the rows make a
+    // logarithmic axis.
     var rows =
         table.rowNames().stream()
             .filter(row -> row.startsWith(Report.COUNT_OF_RANGE) && row.endsWith(MILLIS))

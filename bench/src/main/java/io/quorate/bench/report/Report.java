@@ -105,7 +105,8 @@ public final class Report {
     return titles;
   }
 
-  /// The two modes of etcd share one ratio, which follows the second.
+  /// Whether a ratio is printed after a peer. If both modes of etcd were measured, they share one
+  /// ratio, which is printed after the second mode.
   private static boolean hasRatio(Product peer, List<Product> peers) {
     return peer != Product.ETCD || !peers.contains(Product.ETCD_MLOCK);
   }

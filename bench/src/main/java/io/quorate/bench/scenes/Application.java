@@ -53,8 +53,8 @@ public final class Application implements Workload {
   /// delay only one request, and not show in the percentile.
   private static final Duration PACE_BESIDE_LIST = Duration.ofMillis(5);
 
-  /// Gets beside a list take this many times as long as other rows, so that 20 or more of them lie
-  /// above their p99.
+  /// The row of gets beside a list runs this many times as long as other rows, so that 20 or more
+  /// gets lie above its p99.
   private static final int BESIDE_LIST_FACTOR = 5;
 
   private interface Step {
@@ -96,7 +96,8 @@ public final class Application implements Workload {
     Batches.of(VALUE_BYTES).write(client, data.keys, (_, count) -> data.putMany(count));
   }
 
-  /// Writes go to other keys. Otherwise the faster system would get more old versions to skip.
+  /// The writes of the warm-up go to other keys than the measured ones. Otherwise the faster system
+  /// would have more old versions to skip in the measured reads.
   @Override
   public Map<String, Double> lap(Duration duration) throws InterruptedException {
     var queue = queue();
@@ -220,7 +221,8 @@ public final class Application implements Workload {
     return queue;
   }
 
-  /// The CPU time of the lists would count as the time of the calls, so the result has no count.
+  /// Measures calls while lists run. The result has a count of 0, so that no CPU time per call is
+  /// reported, because that figure would include the CPU time of the lists.
   private Result besideList(Duration duration, Supplier<Call<?, ?>> calls)
       throws InterruptedException {
     try (var other = new RoundRobin(addresses)) {

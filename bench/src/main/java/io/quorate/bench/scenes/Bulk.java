@@ -31,7 +31,7 @@ public final class Bulk {
   /// Lets a node accept the transactions that load it.
   public static final String TXN_FLAG = "--max-txn-ops=" + BATCHES.size();
 
-  /// The call may have taken effect, or may still do so.
+  /// The status codes after which a call may have taken effect, or may still do so.
   private static final Set<Status.Code> TIMED_OUT =
       Set.of(Status.Code.UNAVAILABLE, Status.Code.DEADLINE_EXCEEDED, Status.Code.UNKNOWN);
 

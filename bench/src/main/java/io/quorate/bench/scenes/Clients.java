@@ -224,7 +224,8 @@ public final class Clients implements Workload {
     };
   }
 
-  /// The calls of a lock that is free. Other calls in flight may change the same parent.
+  /// Makes the calls with which a client takes and releases a free lock: it creates a child, lists
+  /// the children, and deletes the child. Other calls in flight may change the same parent.
   private CompletableFuture<?> listChanged(StoreClient client) {
     var parent = anyOf(parents);
     var child = parent + "/changed" + ++changes;

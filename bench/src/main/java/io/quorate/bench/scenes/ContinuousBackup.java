@@ -34,7 +34,8 @@ public final class ContinuousBackup {
   private static final int LARGE_VALUE_BYTES = 20_000;
   private static final int PUTS_TOGETHER = 50;
 
-  /// After this time, the command's compiler is quiet, and its calls for idle groups wait longest.
+  /// The time for the backup command to reach a steady state. By then its JIT compiler is quiet,
+  /// and its calls for idle groups have reached their longest wait.
   private static final Duration SETTLING = Duration.ofSeconds(20);
 
   private final Contender contender;
@@ -97,7 +98,8 @@ public final class ContinuousBackup {
     replay(Math.max(before, after));
   }
 
-  /// An extraction of the first moment has the same work, except for the log.
+  /// Measures the speed of the log's replay, as the difference between extracting the last moment
+  /// and the first. Both extractions have the same work, except for the log.
   private void replay(double writesPerSecond) throws IOException, InterruptedException {
     var newest = run("list").getAsJsonArray("generations").asList().getLast().getAsJsonObject();
     long start = System.nanoTime();

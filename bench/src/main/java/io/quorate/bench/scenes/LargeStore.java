@@ -45,12 +45,14 @@ public final class LargeStore implements AutoCloseable {
   /// One of this many writes is that of a pod. The others renew leases.
   private static final int WRITES_PER_POD = 6;
 
-  /// Five times as often as Kubernetes compacts, unless the writes last less than two periods.
+  /// The time between compactions: a fifth of the period that Kubernetes uses. If the writes last
+  /// less than two periods, half of their time is used instead.
   private static final Duration COMPACTION_PERIOD = Duration.ofMinutes(1);
 
   private static final int OVERWRITES = 3;
 
-  /// While the data are overwritten, a compaction follows each time that this part was put.
+  /// The number of compactions while all data are overwritten. Each follows an equal share of the
+  /// puts.
   private static final int COMPACTIONS_PER_OVERWRITE = 20;
 
   private final Contender contender;

@@ -36,12 +36,14 @@ public final class MemberChanges {
   /// Starts the names of the rows of [#switches].
   public static final String SWITCH = "switch of protocol, %s writers: ".formatted(Writers.COUNT);
 
-  /// From Raft, these are all six directions.
+  /// The protocols to switch to. Starting from Raft, this order covers all six switches between two
+  /// protocols.
   private static final List<String> TOUR = List.of("paxos", "zab", "raft", "zab", "paxos", "raft");
 
   private static final int TOURS = 3;
 
-  /// A switch counts until this time after its answer. The same time without a switch precedes it.
+  /// The measurement of a switch lasts until this time after its answer. Before each switch, the
+  /// writers run for the same time without one.
   private static final Duration SETTLING = Duration.ofMillis(500);
 
   private static final int VALUE_BYTES = 10_000;

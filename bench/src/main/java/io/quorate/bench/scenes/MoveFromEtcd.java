@@ -31,7 +31,8 @@ public final class MoveFromEtcd {
   private static final int LEASES = 5_000;
   private static final int LEASE_SECONDS = 3_600;
 
-  /// The client connects again after this time, so the gap has none of gRPC's pauses.
+  /// The pause before each write. After a failure, the client makes a new channel, so that the
+  /// measured gap does not include gRPC's pauses between attempts to connect.
   private static final Duration WRITE_INTERVAL = Duration.ofMillis(20);
 
   private final Contender etcd;

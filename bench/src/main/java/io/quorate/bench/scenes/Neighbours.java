@@ -37,8 +37,9 @@ public final class Neighbours {
       }
     }
     if (!contender.system.isEtcd()) {
-      // Each flood takes paths that the JVM has not compiled yet. Stored answers would stay, and
-      // leave no room for those of the measurement.
+      // Each flood is run once as a warm-up, because it takes paths that the JVM has not compiled
+      // yet. The flood of stored answers is left out, because its answers would stay, and leave no
+      // room for those of the measurement.
       for (var flood : floods) {
         if (flood != Flood.STORED_ANSWERS) {
           beside(flood, length.dividedBy(2), new Table());

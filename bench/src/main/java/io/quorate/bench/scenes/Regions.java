@@ -166,8 +166,9 @@ public final class Regions {
     }
   }
 
-  /// The mean shows the few gets that wait for a put. They follow a timetable, so that a waiting
-  /// get does not hide those behind it. All regions read at once, and a takes the puts.
+  /// Measures the mean time of gets, which shows the few gets that wait for a put. The gets follow
+  /// a timetable, so that a waiting get does not hold back the next ones. All regions read at once,
+  /// and region a takes the puts.
   private void getsBesidePuts(List<String> inRegions, Setting setting, int putsPerSecond)
       throws Exception {
     var call = "mean linearizable get beside %s puts/s".formatted(putsPerSecond);

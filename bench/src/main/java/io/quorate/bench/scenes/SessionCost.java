@@ -12,7 +12,7 @@ import java.util.Locale;
 /// `writingPlainly()`. The two take turns every quarter of a second, because the speed of the
 /// machine varies more than they differ.
 public final class SessionCost {
-  /// The second number of calls in flight needs more than one session.
+  /// The numbers of calls in flight. The larger one needs more than one session.
   private static final List<Integer> THREADS = List.of(64, 256);
 
   private static final String VALUE = "v".repeat(256);

@@ -203,7 +203,8 @@ public final class Tenant implements AutoCloseable {
         PutRequest.newBuilder().setKey(key(suffix)).setValue(value).build());
   }
 
-  /// A write of a session that acknowledges nothing. Its stored answer has the previous value.
+  /// A write in a session that never acknowledges its answers, so the store has to keep them. Each
+  /// stored answer contains the previous value.
   public CompletableFuture<PutResponse> putNumbered(String session, int number, ByteString value) {
     var request = PutRequest.newBuilder().setKey(key("numbered")).setValue(value).setPrevKv(true);
     return call(
@@ -268,8 +269,9 @@ public final class Tenant implements AutoCloseable {
         .thenAccept(list -> Dataset.expect("listed keys", keys, list.getKvsCount()));
   }
 
-  /// The longest transaction that is allowed. Each replica has to sort a ninth of the keys for each
-  /// read. With all keys, it would not end within a call's timeout on a busy node.
+  /// Sends a transaction with the most operations that are allowed. For each of its reads, each
+  /// replica has to sort a ninth of the keys. If each read sorted all keys, the transaction would
+  /// not end within a call's timeout on a busy node.
   public CompletableFuture<TxnResponse> putWithSortedReads() {
     var request = TxnRequest.newBuilder();
     for (int i = 0; i < 127; i++) {

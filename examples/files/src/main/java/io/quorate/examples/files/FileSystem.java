@@ -41,7 +41,7 @@ public final class FileSystem {
   /// A request has at most 1.5 MiB.
   static final int CHUNK_BYTES = 1 << 20;
 
-  /// A client that is cut off for longer has to begin again.
+  /// The lease of an upload. A client that is cut off for longer has to begin its upload again.
   private static final int UPLOAD_SECONDS = 30;
 
   private static final int PAGE = 1_000;
@@ -212,7 +212,8 @@ public final class FileSystem {
       var id = each.key().toString().substring("unused/".length());
       var chunks = Delete.of(KeyRange.prefix(key("chunk", id, "")));
       var mark = Delete.of(KeyRange.single(each.key()));
-      // The upload may have been completed since the query: then the mark is gone as well.
+      // The mark `unused` is checked again, because the upload may have been completed since the
+      // query. A completed upload has removed its mark.
       when(List.of(exists("unused", id), isMissing("upload", id)), List.of(chunks, mark));
     }
   }

@@ -112,7 +112,8 @@ public final class Database implements Machine<String, Answer>, AutoCloseable {
     return new Answer.Rows(columns, rows);
   }
 
-  /// The details of a message name indexes and internal row numbers, which a snapshot may change.
+  /// The error message without its details. These name indexes and internal row numbers, which may
+  /// differ in a copy that has loaded a snapshot.
   private static String reason(SQLException e) {
     var message = e instanceof JdbcException h2 ? h2.getOriginalMessage() : e.getMessage();
     return message.split(": \"|; expected |\n", 2)[0];

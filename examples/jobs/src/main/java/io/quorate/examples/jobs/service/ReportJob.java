@@ -47,7 +47,8 @@ public class ReportJob {
     System.out.println("begins a report");
     Thread.sleep(WORK_MILLIS);
 
-    // A job can outlast its lock, for example on a suspended machine. The condition covers that.
+    // A job can outlast its lock, for example on a suspended machine. The condition then keeps it
+    // from writing a report that another instance has already written.
     var result =
         quorate
             .txn()
