@@ -2,6 +2,7 @@ package io.quorate.server.rocksdb;
 
 import io.quorate.base.Bytes;
 import io.quorate.store.storage.engine.Batch;
+import io.quorate.store.storage.mvcc.Layout;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
@@ -13,12 +14,9 @@ import org.rocksdb.LiveFileMetaData;
 /// Counts the long keys that an engine keeps in memory. Any thread may use it.
 ///
 /// RocksDB keeps the first and the last key of each file outside its cache, in several copies. No
-/// option changes that. So keys of 1 MB would take as much memory as disk space.
+/// option changes that. So keys of 1 MB would take as much memory as disk space. For keys that are
+/// not [long][Layout#LONG_KEY_BYTES], the copies take about 1 % of the size of their files.
 final class LongKeys {
-  /// The length above which a key counts as long. For shorter keys, RocksDB's copies take about 1 %
-  /// of the size of their files.
-  static final int MIN_BYTES = 32 << 10;
-
   /// A flush writes at least about this many bytes for each key that becomes the first or the last
   /// one of a file. It gives the estimated chance that a long key becomes such a key.
   private static final int BYTES_PER_FILE_END = 4 << 20;
@@ -43,7 +41,7 @@ final class LongKeys {
   void onWrite(Batch batch) {
     for (var change : batch.changes()) {
       long length = change.key().length();
-      if (length > MIN_BYTES) {
+      if (length > Layout.LONG_KEY_BYTES) {
         add(change.key().toArray(), length * length / BYTES_PER_FILE_END);
       }
     }
@@ -53,7 +51,7 @@ final class LongKeys {
     bytesByStart.clear();
     files.stream()
         .flatMap(file -> Stream.of(file.smallestKey(), file.largestKey()))
-        .filter(key -> key.length > MIN_BYTES)
+        .filter(key -> key.length > Layout.LONG_KEY_BYTES)
         .forEach(key -> add(key, key.length));
   }
 

@@ -9,6 +9,7 @@ import io.quorate.store.storage.engine.Engine;
 import io.quorate.store.storage.engine.EngineException;
 import io.quorate.store.storage.engine.Engines;
 import io.quorate.store.storage.engine.Folder;
+import io.quorate.store.storage.mvcc.Layout;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.FileVisitOption;
@@ -198,7 +199,7 @@ public final class RocksEngines implements Engines, AutoCloseable {
   /// group cannot take all of that memory from the others.
   @Override
   public boolean admitsKey(int length, BiPredicate<String, Bytes> isOwn) {
-    if (length <= LongKeys.MIN_BYTES) {
+    if (length <= Layout.LONG_KEY_BYTES) {
       return true;
     }
     long all = 0;

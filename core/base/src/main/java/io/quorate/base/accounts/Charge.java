@@ -126,6 +126,11 @@ public final class Charge {
     }
   }
 
+  /// The bytes that the call's connection has sent so far. They grow while its client reads.
+  public long sentBytesOfConnection() {
+    return client.sentBytes();
+  }
+
   /// Sets the memory that is reserved for a response which is not complete yet.
   public void reserveResponse(long size) {
     if (isOpen()) {

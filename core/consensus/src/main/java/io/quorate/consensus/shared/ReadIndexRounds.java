@@ -14,7 +14,7 @@ import java.util.function.Predicate;
 ///
 /// All waiting barriers share one round. New ones wait for the next round. Only answers to this
 /// round or a later one count, so the messages that confirm a barrier were sent after it arrived
-/// (R11, P12, Z8).
+/// (R11, P12).
 public final class ReadIndexRounds {
   private List<ReadId> collecting = new ArrayList<>();
   private List<ReadId> underWay = new ArrayList<>();

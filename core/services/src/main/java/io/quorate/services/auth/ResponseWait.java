@@ -9,20 +9,42 @@ import org.jspecify.annotations.Nullable;
 /// its earlier responses. This is needed because a node that was stalled answers many reads at
 /// once, faster than even a healthy client takes them.
 final class ResponseWait {
-  private static final long MAX_NANOS = 5_000_000_000L;
+  /// The wait ends if the client reads nothing for this time.
+  private static final long STALL_NANOS = 5_000_000_000L;
+
+  private final Node<?> node;
+  private final Charge charge;
 
   /// Null once the wait is over, so that the timer does not keep the request in memory.
   private @Nullable Consumer<Boolean> then;
 
-  private ResponseWait(Consumer<Boolean> then) {
+  private ResponseWait(Node<?> node, Charge charge, Consumer<Boolean> then) {
+    this.node = node;
+    this.charge = charge;
     this.then = then;
   }
 
   /// @param then learns whether the response has room now
   static void begin(Node<?> node, Charge charge, long bytes, Consumer<Boolean> then) {
-    var wait = new ResponseWait(then);
+    var wait = new ResponseWait(node, charge, then);
     charge.awaitResponse(bytes, () -> wait.end(charge.hasRoom(bytes)));
-    node.after(Math.min(MAX_NANOS, charge.patience()), () -> wait.end(false));
+    wait.continueWhileClientReads(charge.patience());
+  }
+
+  /// @param patience the time for which the call may still wait
+  private void continueWhileClientReads(long patience) {
+    long sentBytes = charge.sentBytesOfConnection();
+    node.after(
+        Math.min(STALL_NANOS, patience),
+        () -> {
+          if (then != null
+              && patience > STALL_NANOS
+              && charge.sentBytesOfConnection() > sentBytes) {
+            continueWhileClientReads(patience - STALL_NANOS);
+          } else {
+            end(false);
+          }
+        });
   }
 
   private void end(boolean hasRoom) {

@@ -174,6 +174,17 @@ class BusyConnectionTest {
   }
 
   @Test
+  void readsWaitLongerForAClientThatReadsSlowly() {
+    burst(60, "KV/Range", GET);
+    for (int i = 0; i < 20; i++) {
+      scenario.world.run(3 * SECOND);
+      run(() -> connection.onSent(50_000));
+      run(this::read);
+    }
+    assertThat(answers).hasSize(60).containsOnly(OK);
+  }
+
+  @Test
   void writeWithALargeResponseIsNeverRepeated() {
     var put = PutRequest.newBuilder().setKey(ByteString.copyFromUtf8("other"));
     var txn =

@@ -11,8 +11,8 @@ public sealed interface RestoreStep {
   /// @param group its name is the one that the group gets when the restore finishes
   /// @param setup takes effect together with the name
   /// @param replaces whether a group that has this name by then is deleted
-  /// @param recovered in a recovery, the number of the only group that may be replaced; otherwise
-  ///   0. A recovery needs [io.quorate.base.FeatureLevel#PLACEMENT]
+  /// @param recovered in a recovery, the number of the only group that may be replaced; zero
+  ///   otherwise. A recovery needs [io.quorate.base.FeatureLevel#PLACEMENT]
   /// @param tenant if a tenant's administrator restores the group, the number of the tenant's
   ///   group, which is the only one that may be replaced; otherwise 0. It is stored negated in
   ///   place of `recovered`, and needs [io.quorate.base.FeatureLevel#REVISION_FLOOR]

@@ -26,7 +26,7 @@ public final class ApplyGate {
   /// Progress of fetching the data for the next batch.
   private Fetching fetching = Fetching.NOTHING;
 
-  /// Whether a command of the batch scans ranges or the keys of leases.
+  /// Whether a command of the batch scans ranges or the keys of leases, or reads a long key.
   private boolean scansKeys;
 
   private boolean isPreparing;
@@ -84,7 +84,7 @@ public final class ApplyGate {
       return canBeApplied(first, responseNeeded, ready);
     }
     var missing = readSetOf(commands);
-    scansKeys = missing.hasScans();
+    scansKeys = missing.hasScans() || missing.hasLongKey();
     if (missing.isEmpty()) {
       fetching = Fetching.NOTHING;
       return true;
@@ -109,14 +109,16 @@ public final class ApplyGate {
     return hasRoom(next, ready) && canBeApplied(next, responseNeeded, ready);
   }
 
-  /// Whether a command can be applied on the loop. If it would scan too many keys, its preparation
-  /// starts.
+  /// Whether a command can be applied on the loop. If it would scan too many keys, or look a long
+  /// key up, its preparation starts.
   private boolean canBeApplied(Bytes next, boolean responseNeeded, Runnable ready) {
     if (isPrepared() || !scansKeys) {
       return true;
     }
     var scans = readSetOf(List.of(next));
-    if (!new ScanBudget(layers, limits.loopKeys()).isExceededBy(scans)) {
+    boolean readsLongKey =
+        scans.hasLongKey() && CommandTable.requestOf(next) instanceof KeyCommands.KeyWrite;
+    if (!readsLongKey && !new ScanBudget(layers, limits.loopKeys()).isExceededBy(scans)) {
       return true;
     }
     if (scans.seen().isEmpty()) {

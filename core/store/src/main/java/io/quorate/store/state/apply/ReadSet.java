@@ -12,6 +12,7 @@ import io.quorate.store.etcd.request.TransactionPart;
 import io.quorate.store.etcd.watch.WriteObserver;
 import io.quorate.store.storage.memtable.LayeredKeys;
 import io.quorate.store.storage.mvcc.KeyRange;
+import io.quorate.store.storage.mvcc.Layout;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -42,6 +43,8 @@ public final class ReadSet implements Action.Reads {
   /// The number of commands whose reads have been added.
   private int commands;
 
+  private boolean hasLongKey;
+
   private ReadSet(LayeredKeys inMemory, @Nullable WriteObserver observer) {
     this.inMemory = inMemory;
     this.observer = observer;
@@ -50,7 +53,7 @@ public final class ReadSet implements Action.Reads {
   /// The read set of some keys whose values are not in memory.
   public static ReadSet values(LayeredKeys inMemory, List<Bytes> keys) {
     var readSet = new ReadSet(inMemory, null);
-    keys.forEach(readSet::valueOf);
+    keys.forEach(key -> readSet.fetch(key, true));
     return readSet;
   }
 
@@ -75,12 +78,18 @@ public final class ReadSet implements Action.Reads {
   }
 
   boolean isEmpty() {
-    return keys.isEmpty() && ranges.isEmpty() && leases.isEmpty();
+    return keys.isEmpty() && !hasScans() && !hasLongKey;
   }
 
   /// Whether it contains ranges or leases, not only single keys.
   boolean hasScans() {
     return !ranges.isEmpty() || !leases.isEmpty();
+  }
+
+  /// Whether a command reads a [long key][Layout#LONG_KEY_BYTES]. Such keys are not among the
+  /// [#keys], because no cache would keep them.
+  boolean hasLongKey() {
+    return hasLongKey;
   }
 
   public Map<Bytes, Boolean> keys() {
@@ -195,6 +204,14 @@ public final class ReadSet implements Action.Reads {
   }
 
   private void key(Bytes key, boolean withValue) {
+    if (key.length() > Layout.LONG_KEY_BYTES) {
+      hasLongKey = true;
+    } else {
+      fetch(key, withValue);
+    }
+  }
+
+  private void fetch(Bytes key, boolean withValue) {
     if (!inMemory.isInMemory(key, withValue)) {
       keys.merge(key, withValue, Boolean::logicalOr);
     }

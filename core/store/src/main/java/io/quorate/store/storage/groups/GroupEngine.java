@@ -9,6 +9,7 @@ import io.quorate.store.storage.engine.Batch;
 import io.quorate.store.storage.engine.Engine;
 import io.quorate.store.storage.engine.EngineException;
 import io.quorate.store.storage.engine.Folder;
+import io.quorate.store.storage.mvcc.Layout;
 import io.quorate.store.storage.mvcc.Meta;
 import java.util.List;
 import java.util.Optional;
@@ -22,6 +23,10 @@ final class GroupEngine implements Engine {
   /// The size of the entries is measured again each time the bytes written reach the size limit for
   /// a migration divided by this number.
   private static final int MEASUREMENTS = 16;
+
+  /// A group migrates this many times sooner if it writes [long keys][Layout#LONG_KEY_BYTES],
+  /// because they slow the reads and flushes of all groups in the shared engine.
+  private static final int LONG_KEY_WEIGHT = 16;
 
   private final Location location;
   private final Part part;
@@ -46,6 +51,9 @@ final class GroupEngine implements Engine {
 
   private long measuredBytes;
   private long unmeasuredBytes;
+
+  /// The length of the long keys that were written since the engine was opened.
+  private long longKeyBytes;
 
   /// @param inUse the locations of the open engines. This engine's location is in it until it is
   ///   closed
@@ -87,7 +95,8 @@ final class GroupEngine implements Engine {
   private void noteWhetherDue() {
     boolean isDue =
         !isDamaged
-            && measuredBytes >= separate.limits().largeBytes()
+            && Math.max(measuredBytes, LONG_KEY_WEIGHT * longKeyBytes)
+                >= separate.limits().largeBytes()
             && FeatureLevel.SEPARATE_ENGINES.isReachedAt(Meta.featureLevel(part));
     if (isDue && dueBytes == 0 && separate.isFull()) {
       separate.log(
@@ -97,7 +106,7 @@ final class GroupEngine implements Engine {
     } else if (isDue && dueBytes == 0 && !fits(measuredBytes)) {
       separate.log(location, "waits for room on the disk");
     }
-    dueBytes = isDue ? measuredBytes : 0;
+    dueBytes = isDue ? Math.max(1, measuredBytes) : 0;
   }
 
   private void onWritten(Batch batch) {
@@ -108,6 +117,7 @@ final class GroupEngine implements Engine {
     }
     for (var change : batch.changes()) {
       unmeasuredBytes += EngineCopy.bytesOf(change);
+      longKeyBytes += change.key().length() > Layout.LONG_KEY_BYTES ? change.key().length() : 0;
     }
     if (unmeasuredBytes >= separate.limits().largeBytes() / MEASUREMENTS) {
       unmeasuredBytes = 0;

@@ -24,6 +24,10 @@ public final class Layout {
   /// The length of a key in `REV`.
   public static final int REVISION_LENGTH = 12;
 
+  /// A longer key counts as *long*. Such keys make the indexes of an engine's files so large that
+  /// they take much memory, and that a single lookup can take a tenth of a second.
+  public static final int LONG_KEY_BYTES = 32 << 10;
+
   static final int FORMAT = 1;
 
   /// The format of a store with a feature level. Versions without feature levels refuse it.

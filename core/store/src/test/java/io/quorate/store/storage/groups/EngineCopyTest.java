@@ -14,6 +14,7 @@ import io.quorate.store.storage.engine.Engine.Family;
 import io.quorate.store.storage.engine.EngineException;
 import io.quorate.store.storage.engine.EngineView;
 import io.quorate.store.storage.engine.HeapEngines;
+import io.quorate.store.storage.mvcc.Layout;
 import io.quorate.store.storage.mvcc.Meta;
 import java.util.ArrayList;
 import java.util.List;
@@ -100,6 +101,24 @@ class EngineCopyTest {
     engine.write(batch);
     engine.sync();
     return engine;
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void smallGroupMigratesIfItWritesLongKeys(boolean isLong) {
+    var limits = new GroupEngines.Limits(1 << 20, 1 << 20, 2);
+    var engine = filled(new GroupEngines(engines, limits, log::add).of(7).open("1"), LEVEL);
+    var batch = new Batch();
+    for (int i = 0; i < 2; i++) {
+      var key = "k".repeat(Layout.LONG_KEY_BYTES - (isLong ? 0 : 1)) + i;
+      batch.put(Family.IDX, Bytes.utf8(key), Bytes.EMPTY);
+    }
+    engine.write(batch);
+
+    while (engine.needsTidying()) {
+      engine.tidy();
+    }
+    assertThat(engines.list().contains(SEPARATE)).isEqualTo(isLong);
   }
 
   private static Batch changes(Random random, int count) {
