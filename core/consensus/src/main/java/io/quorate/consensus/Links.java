@@ -25,8 +25,9 @@ public interface Links {
   /// The round trip to a node on idle links. An unknown one counts as the longest known one.
   long roundTripNanos(long node);
 
-  /// How long a message to a node and its answer may wait behind other data. It is 0 unless the
-  /// links with that node carry data now, so it drops to 0 soon after the node has failed.
+  /// How long a message to a node and its answer may wait behind other data or work. It is 0 unless
+  /// the links with that node carry data now, or the node has just reported an overload. So it
+  /// drops to 0 soon after the node has failed.
   long backlogNanos(long node);
 
   /// The longest backlog towards one of these members.

@@ -60,7 +60,7 @@ final class Connections {
     this.node = node;
     this.network = ports.network();
     this.health = new PeerHealth(node, this, network);
-    this.detector = new FailureDetector(settings.timing(), this::onLiveness);
+    this.detector = new FailureDetector(settings.timing(), this::isOverloaded, this::onLiveness);
     this.links = new PeerLinks(node, ports, detector.intervalNanos());
     this.silentHosts = new SilentHosts(network, settings.timing(), links::probe);
     this.peers = new Peers(settings.self(), settings.members(), ports.network(), detector::add);
@@ -131,6 +131,10 @@ final class Connections {
           .filter(each -> !silent.contains(each))
           .forEach(links.cutLinks::onSilent);
     }
+  }
+
+  private boolean isOverloaded(long other) {
+    return links.lags.isOverloaded(other);
   }
 
   private void onLiveness(long other, boolean isDown) {

@@ -9,7 +9,7 @@ import io.quorate.node.peers.Network;
 ///
 /// | state | begins when | ends when | sensor |
 /// | --- | --- | --- | --- |
-/// | `DOWN` | no message has arrived for a second | a message arrives | `FailureDetector` |
+/// | `DOWN` | no message has arrived for a second, or for two from an overloaded node | a message arrives | `FailureDetector` |
 /// | `UNLINKED` | a link breaks or is refused, or the node is removed | a link opens | `FailureDetector`, `Peers` |
 /// | `SILENT` | its host acknowledges no probe while it leads | a message arrives | `SilentHosts` |
 /// | `ONE_WAY` | only the link from that node is open | the link to it has carried a ping | `Network` |

@@ -22,6 +22,9 @@ public final class Lags {
   /// A node lags only if it takes this many times as long as another.
   private static final int FACTOR = 4;
 
+  /// The mean lateness of a loop above which its node counts as overloaded.
+  private static final long OVERLOADED_NANOS = 10_000_000;
+
   private static final long REPORT_NANOS = 400_000_000;
 
   /// The report of a node that has died expires before [SickNodes] would call the node slow.
@@ -87,6 +90,12 @@ public final class Lags {
   private static boolean isNotable(GroupMessage.Delays delays) {
     return Math.max(delays.loopNanos(), delays.flushNanos()) > NOTABLE_NANOS
         || delays.links().values().stream().anyMatch(lag -> lag > NOTABLE_NANOS);
+  }
+
+  /// Whether a node has lately reported that its loop is always late. Such a node gets little CPU
+  /// time, so a garbage collection can stop it for a second.
+  public boolean isOverloaded(long node) {
+    return reportOf(node).loopNanos() > OVERLOADED_NANOS;
   }
 
   public boolean hasReported(long node) {

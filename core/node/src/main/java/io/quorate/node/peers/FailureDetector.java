@@ -4,6 +4,7 @@ import io.quorate.consensus.Input.Suspicion;
 import io.quorate.consensus.Self;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.LongPredicate;
 
 /// Finds the nodes that are down, for the groups that sleep. Nodes with such groups send heartbeats
 /// to each other, and any other message counts as well.
@@ -24,9 +25,12 @@ public final class FailureDetector {
 
   private final Map<Long, Peer> peers = new TreeMap<>();
   private final Self.Timing timing;
+  private final LongPredicate isOverloaded;
   private final Listener listener;
 
-  public FailureDetector(Self.Timing timing, Listener listener) {
+  /// @param isOverloaded whether a node may be silent for a second election timeout
+  public FailureDetector(Self.Timing timing, LongPredicate isOverloaded, Listener listener) {
+    this.isOverloaded = isOverloaded;
     this.timing = timing;
     this.listener = listener;
   }
@@ -43,7 +47,8 @@ public final class FailureDetector {
 
   public void tick() {
     peers.forEach((node, peer) -> {
-      boolean isSilent = peer.silentTicks++ * intervalNanos() >= timing.electionNanos();
+      long patience = (isOverloaded.test(node) ? 2 : 1) * timing.electionNanos();
+      boolean isSilent = peer.silentTicks++ * intervalNanos() >= patience;
       if (isSilent && !peer.isDown) {
         peer.isDown = true;
         listener.onChange(node, true);

@@ -15,7 +15,9 @@ class FailureDetectorTest {
   private final List<String> changes = new ArrayList<>();
   private final FailureDetector detector =
       new FailureDetector(
-          Self.Timing.DEFAULT, (node, isDown) -> changes.add(node + (isDown ? " down" : " up")));
+          Self.Timing.DEFAULT,
+          _ -> false,
+          (node, isDown) -> changes.add(node + (isDown ? " down" : " up")));
 
   @BeforeEach
   void link() {

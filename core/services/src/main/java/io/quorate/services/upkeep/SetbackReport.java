@@ -122,7 +122,7 @@ public final class SetbackReport {
     } else if (group.replica().isInstalling()) {
       return "this node needs a snapshot transfer first";
     } else if (node.links().backlogNanos(era.voters()) > node.timing().heartbeatNanos()) {
-      return "the votes wait behind other data on the links";
+      return "the votes wait behind other data on the links, or for an overloaded node";
     }
     return "the voters that this node reaches do not elect one, or their leader's messages do not"
         + " reach this node: see their logs";

@@ -56,7 +56,11 @@ class SickLeaderTest {
   }
 
   private void begin() {
-    scenario.cluster.found(new TreeMap<>(Map.of("default", protocol.name())));
+    begin(Map.of("default", protocol.name()));
+  }
+
+  private void begin(Map<String, String> groups) {
+    scenario.cluster.found(new TreeMap<>(groups));
     world.run(3 * SECOND);
     scenario.lead(first, Node.DEFAULT_GROUP);
     every(100 * MILLISECOND, () -> scenario.calls.put(client, "default", "key", ""));
@@ -101,6 +105,25 @@ class SickLeaderTest {
     // Lost packets also delay the reports, and the hand-over itself.
     long lost = sickness == Sickness.LOSSY_LINKS ? 2 * SECOND : 0;
     assertThat(isLeftWithin(first.host, IN_TIME + lost)).isTrue();
+  }
+
+  /// All nodes lack CPU time, so none is sick. A collection stops the leader again and again.
+  @Test
+  void overloadedLeaderOutlastsPausesAboveTheElectionTimeout() {
+    begin(Map.of("default", protocol.name(), "sleeping", protocol.name()));
+    scenario.lead(first, ChangeScenario.GROUP_A);
+    world.hosts().forEach(host -> host.throttle(100 * MILLISECOND));
+    checkNobodyMoves(6 * SECOND);
+
+    for (int i = 0; i < 5; i++) {
+      first.host.pause(1_600 * MILLISECOND);
+      checkNobodyMoves(5 * SECOND);
+    }
+    first.host.pause(5 * SECOND);
+    world.run(4_500 * MILLISECOND);
+    assertThat(List.of(client, scenario.site(3)))
+        .as("a longer pause ends its leadership")
+        .anyMatch(site -> nodeOf(site.host).group().isLeader());
   }
 
   /// The values pile up behind each lost packet, so the links look full.
