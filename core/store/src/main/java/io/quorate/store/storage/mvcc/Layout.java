@@ -25,7 +25,7 @@ public final class Layout {
   public static final int REVISION_LENGTH = 12;
 
   /// A longer key counts as *long*. Such keys make the indexes of an engine's files so large that
-  /// they take much memory, and that a single lookup can take a tenth of a second.
+  /// they take much memory, and slow each lookup.
   public static final int LONG_KEY_BYTES = 32 << 10;
 
   static final int FORMAT = 1;
