@@ -6,6 +6,7 @@ import io.netty.channel.IoEventLoop;
 import io.netty.channel.IoHandlerFactory;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.ServerChannel;
+import io.netty.channel.ServerChannelRecvByteBufAllocator;
 import io.netty.channel.SingleThreadIoEventLoop;
 import io.netty.channel.epoll.Epoll;
 import io.netty.channel.epoll.EpollIoHandler;
@@ -26,6 +27,10 @@ import java.util.concurrent.Executor;
 enum Sockets {
   EPOLL(EpollSocketChannel.class, EpollServerSocketChannel.class),
   NIO(NioSocketChannel.class, NioServerSocketChannel.class);
+
+  /// With Netty's default of 16, a probe would wait for seconds behind a thousand new connections
+  /// while the loop is overloaded.
+  private static final int ACCEPTS_PER_ITERATION = 64;
 
   /// A loop reads its sockets again after it has run tasks for this time. Netty's default is a
   /// second, for which one client with many buffered requests would keep all others waiting.
@@ -57,7 +62,11 @@ enum Sockets {
           ? new EpollServerDomainSocketChannel()
           : new NioServerDomainSocketChannel();
     }
-    return this == EPOLL ? new EpollServerSocketChannel() : new NioServerSocketChannel();
+    ServerChannel listener =
+        this == EPOLL ? new EpollServerSocketChannel() : new NioServerSocketChannel();
+    var accepts = new ServerChannelRecvByteBufAllocator().maxMessagesPerRead(ACCEPTS_PER_ITERATION);
+    listener.config().setRecvByteBufAllocator(accepts);
+    return listener;
   }
 
   /// An event loop with one thread.

@@ -70,6 +70,31 @@ class ShortReadsTest {
         .isEqualTo(10);
   }
 
+  /// In each round, the worker runs all tasks that it has, before the loop takes their results.
+  @Test
+  void workerHasTwoBatchesWhileReadsPileUp() {
+    var answers = new ArrayList<Outcome>();
+    for (int pass = 0; pass < 2; pass++) {
+      for (int i = 0; i < 200; i++) {
+        var list = StoreHarness.parsed(StoreHarness.rangeOf("k000100", "k000150"));
+        store.store.reads().range(list, answers::add);
+      }
+      var batches = new ArrayList<Integer>();
+      while (!store.reader.isIdle()) {
+        int tasks = 0;
+        while (store.reader.work()) {
+          tasks++;
+        }
+        batches.add(tasks);
+        while (store.reader.handOver()) {
+          assertThat(answers).isNotEmpty();
+        }
+      }
+      assertThat(batches).startsWith(1).containsOnly(1, 2);
+    }
+    assertThat(answers).hasSize(400);
+  }
+
   @Test
   void writesDoNotWait() throws Exception {
     var put = StoreHarness.putOf("k000007", "new").setPrevKv(true);

@@ -142,6 +142,10 @@ final class SnapshotReads {
     /// reads that are left over become [#due], and a new read cannot overtake them.
     private int batchSize;
 
+    /// A worker that may have two batches at a time, because its last batch has ended early. It
+    /// would otherwise idle until a busy loop has taken the answers, and the reads would pile up.
+    private @Nullable Worker doubled;
+
     /// @param steps the work that a read may do
     /// @param next takes the reads that need more; null if there is no limit
     Lane(List<Worker> workers, int batchSize, long steps, @Nullable Lane next) {
@@ -212,9 +216,21 @@ final class SnapshotReads {
       }
     }
 
-    private void onAnswered(Worker worker, List<Read<?>> reads, List<Attempt> attempts) {
+    private void release(Worker worker, boolean hasEndedEarly) {
+      if (!hasEndedEarly && worker.equals(doubled)) {
+        doubled = null;
+        return;
+      }
       idle.addFirst(worker);
+      if (hasEndedEarly && doubled == null) {
+        doubled = worker;
+        idle.addLast(worker);
+      }
+    }
+
+    private void onAnswered(Worker worker, List<Read<?>> reads, List<Attempt> attempts) {
       int done = attempts.size();
+      release(worker, done < reads.size());
       for (int i = 0; i < done; i++) {
         if (attempts.get(i).price > 1) {
           waiting.surcharge(reads.get(i).requester.charge(), attempts.get(i).price - 1);
