@@ -74,8 +74,8 @@ public final class CacheChange implements AutoCloseable {
       if (expires) {
         begin = task -> protocol.beginExpiringChange(task, key);
       } else {
-        var owner =
-            ProcessName.THIS; // its first use can take seconds, which the loop must not wait
+        // The first use of the name can take seconds, so it must not happen on the loop.
+        var owner = ProcessName.THIS;
         begin = task -> protocol.beginLastingChange(task, key, owner);
       }
       holds.put(key, Optional.of(cache.evict(key, begin)));

@@ -202,13 +202,14 @@ public final class RocksEngines implements Engines, AutoCloseable {
     if (length <= Layout.LONG_KEY_BYTES) {
       return true;
     }
-    long all = 0;
+    long others = 0;
     long own = 0;
     for (var engine : opened) {
-      all += engine.longKeyBytes((_, _) -> true);
-      own += engine.isOpenIn(root) ? engine.longKeyBytes(isOwn) : 0;
+      long ownHere = engine.isOpenIn(root) ? engine.longKeyBytes(isOwn) : 0;
+      others += engine.longKeyBytes((_, _) -> true) - ownHere;
+      own = Math.max(own, ownHere); // a migration briefly keeps the same keys in two engines
     }
-    return own < settings.longKeyBytes() - all;
+    return own < settings.longKeyBytes() - others - own;
   }
 
   /// The durations of all engines.

@@ -10,6 +10,7 @@ import io.quorate.store.storage.groups.GroupEngines;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Optional;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
@@ -96,6 +97,20 @@ class RocksCacheTest {
 
       assertThat(groups.of(3).admitsKey(length, (_, _) -> true)).isTrue();
       assertThat(engines.admitsKey(length, (_, _) -> true)).as("the group default").isTrue();
+    }
+  }
+
+  @Test
+  void longKeysThatAMigrationHasCopiedCountOnce(@TempDir Path root) {
+    int length = 200_000;
+    try (var engines = new RocksEngines(root, RocksEngines.OPEN_FILES, 16 * MIB)) {
+      var both = List.of(engines.open("1"), engines.open("2"));
+      for (int i = 0; i < 40; i++) {
+        var batch = new Batch();
+        batch.put(Family.IDX, longKey(length, i), Bytes.EMPTY);
+        both.forEach(engine -> engine.write(batch));
+      }
+      assertThat(engines.admitsKey(length, (_, _) -> true)).isTrue();
     }
   }
 

@@ -16,7 +16,7 @@ public enum Scene {
   WRITE("Raft: a write", 3, 1_000),
   MINORITY("Raft: a leader in the minority", 5, 10_000),
   VOTE("Raft: a careless vote", 3, 1_350),
-  PAXOS("Paxos: one value", 3, 1_600),
+  PAXOS("Paxos: one value", 3, 2_600),
   PROMISE("Paxos: a broken promise", 3, 130),
   MULTI_PAXOS("Multi-Paxos: a log of values", 3, 2_000),
   ZAB("Zab: synchronize, then broadcast", 3, 1_000),
