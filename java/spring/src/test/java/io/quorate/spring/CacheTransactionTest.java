@@ -415,9 +415,9 @@ class CacheTransactionTest extends Applications {
                         .prices
                         .putMono(north.reactive.transactional(Mono.fromSupplier(write)))
                         .block();
-            default -> () -> allMethods().get(name).accept(write);
+            default -> () -> requireNonNull(allMethods().get(name)).accept(write);
           };
-      catchThrowable(change::run); // the eviction after the method may fail
+      var unused = catchThrowable(change::run); // the eviction after the method may fail
       assertThat(stored()).as(name).isEqualTo(101);
       assertThat(wrongAnswers).as(name).isEmpty();
     }

@@ -25,7 +25,7 @@ final class Container implements AutoCloseable {
     var own =
         Files.readAllLines(Path.of("/proc/self/cgroup")).stream()
             .map(line -> line.split(":", 3))
-            .filter(fields -> List.of(fields[1].split(",")).contains(controller))
+            .filter(fields -> List.of(fields[1].split(",", -1)).contains(controller))
             .findFirst()
             .orElseThrow(() ->
                 new IOException(
