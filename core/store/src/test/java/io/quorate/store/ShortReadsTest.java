@@ -70,29 +70,25 @@ class ShortReadsTest {
         .isEqualTo(10);
   }
 
-  /// In each round, the worker runs all tasks that it has, before the loop takes their results.
   @Test
-  void workerHasTwoBatchesWhileReadsPileUp() {
-    var answers = new ArrayList<Outcome>();
+  void batchesDoTwiceTheWorkWhileReadsPileUp() {
     for (int pass = 0; pass < 2; pass++) {
+      var answers = new ArrayList<Outcome>();
       for (int i = 0; i < 200; i++) {
         var list = StoreHarness.parsed(StoreHarness.rangeOf("k000100", "k000150"));
         store.store.reads().range(list, answers::add);
       }
       var batches = new ArrayList<Integer>();
-      while (!store.reader.isIdle()) {
-        int tasks = 0;
-        while (store.reader.work()) {
-          tasks++;
-        }
-        batches.add(tasks);
-        while (store.reader.handOver()) {
-          assertThat(answers).isNotEmpty();
-        }
+      while (store.reader.work()) {
+        int before = answers.size();
+        store.reader.handOver();
+        batches.add(answers.size() - before);
       }
-      assertThat(batches).startsWith(1).containsOnly(1, 2);
+      int usual = batches.get(1); // the first read was alone
+      assertThat(batches.subList(2, 5))
+          .allSatisfy(size -> assertThat(size).isBetween(2 * usual - 1, 2 * usual));
+      assertThat(answers).hasSize(200);
     }
-    assertThat(answers).hasSize(400);
   }
 
   @Test

@@ -142,9 +142,9 @@ final class SnapshotReads {
     /// reads that are left over become [#due], and a new read cannot overtake them.
     private int batchSize;
 
-    /// A worker that may have two batches at a time, because its last batch has ended early. It
-    /// would otherwise idle until a busy loop has taken the answers, and the reads would pile up.
-    private @Nullable Worker doubled;
+    /// Whether reads have waited ever since a batch ended early. A batch may then do twice the
+    /// work, because the worker idles until a busy loop has taken the answers.
+    private boolean isBehind;
 
     /// @param steps the work that a read may do
     /// @param next takes the reads that need more; null if there is no limit
@@ -176,9 +176,13 @@ final class SnapshotReads {
           break;
         }
         var worker = idle.removeFirst();
+        int shares = isBehind ? 2 : 1;
         layers
             .engine()
-            .run(worker, from -> answers(from, reads), done -> onAnswered(worker, reads, done));
+            .run(
+                worker,
+                from -> answers(from, reads, shares),
+                done -> onAnswered(worker, reads, done));
       }
       late.forEach(read -> read.giveUp.run());
     }
@@ -186,7 +190,9 @@ final class SnapshotReads {
     /// Answers a prefix of these reads, at least the first one. A batch ends once it has done as
     /// much work as a single read may do, so that the fetches for commands, which use the same
     /// worker, do not wait long.
-    private List<Attempt> answers(Engine from, List<Read<?>> reads) {
+    ///
+    /// @param shares multiplies the work and the bytes of the batch
+    private List<Attempt> answers(Engine from, List<Read<?>> reads, int shares) {
       var answers = new ArrayList<Attempt>();
       try (var snapshot = from.snapshot()) {
 
@@ -194,7 +200,9 @@ final class SnapshotReads {
         var state = layers.spans().view(limited);
         long bytes = 0;
         long done = 0;
-        for (int i = 0; i < reads.size() && bytes < MAX_BATCH_BYTES && done < steps; i++) {
+        for (int i = 0;
+            i < reads.size() && bytes / shares < MAX_BATCH_BYTES && done / shares < steps;
+            i++) {
           limited.allow(steps, reads.get(i).requester::isCancelled);
           var answer = attempt(reads.get(i), state);
           long used = steps - limited.stepsLeft();
@@ -216,21 +224,10 @@ final class SnapshotReads {
       }
     }
 
-    private void release(Worker worker, boolean hasEndedEarly) {
-      if (!hasEndedEarly && worker.equals(doubled)) {
-        doubled = null;
-        return;
-      }
-      idle.addFirst(worker);
-      if (hasEndedEarly && doubled == null) {
-        doubled = worker;
-        idle.addLast(worker);
-      }
-    }
-
     private void onAnswered(Worker worker, List<Read<?>> reads, List<Attempt> attempts) {
+      idle.addFirst(worker);
       int done = attempts.size();
-      release(worker, done < reads.size());
+      isBehind = done < reads.size() || (isBehind && !(waiting.isEmpty() && due.isEmpty()));
       for (int i = 0; i < done; i++) {
         if (attempts.get(i).price > 1) {
           waiting.surcharge(reads.get(i).requester.charge(), attempts.get(i).price - 1);
