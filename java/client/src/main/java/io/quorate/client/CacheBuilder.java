@@ -1,6 +1,7 @@
 package io.quorate.client;
 
 import java.time.Duration;
+import org.jspecify.annotations.Nullable;
 
 /// The settings of a [SharedCache]. Programs that share a cache need the same name and compatible
 /// codecs. All other settings may differ.
@@ -16,6 +17,7 @@ public final class CacheBuilder<V> {
   long maxLocalBytes = 16L << 20;
   Duration lookupTimeout = Duration.ofSeconds(2);
   Duration loadWait = Duration.ofSeconds(30);
+  @Nullable Duration changeTimeout;
   boolean failsWhenUnavailable;
 
   CacheBuilder(Calls calls, String name, Codec<V> codec) {
@@ -80,6 +82,17 @@ public final class CacheBuilder<V> {
   /// loads the value itself; 30 seconds by default.
   public CacheBuilder<V> loadWait(Duration time) {
     loadWait = positive("wait for a load", time);
+    return this;
+  }
+
+  /// Lets this cache end each [CacheChange] of any program that has been open for longer than this
+  /// time, by the wall clocks of both hosts. By default it ends none, so the keys of a program that
+  /// dies within a change stay uncached until an operator ends that change.
+  ///
+  /// If the other program is only slow or cut off, and changes the source after this time, hits can
+  /// return the old value until that program has closed its change, or the value has expired.
+  public CacheBuilder<V> changeTimeout(Duration time) {
+    changeTimeout = positive("change timeout", time);
     return this;
   }
 

@@ -1,8 +1,6 @@
 package io.quorate.client;
 
 import io.quorate.client.core.Done;
-import io.quorate.client.core.Promise;
-import io.quorate.client.core.Task;
 import io.quorate.client.core.cache.CacheProtocol;
 import io.quorate.client.core.cache.ChangeHold;
 import io.quorate.client.core.cache.Reading;
@@ -12,19 +10,17 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /// Keeps keys out of a [SharedCache] while their source changes. Evict them before the commit, and
 /// close this object after it. No program then gets an old value after the commit, even if this one
-/// dies. [SharedCache#change] and [SharedCache#expiringChange] differ in when the keys of a dead
-/// program are cached again.
+/// dies or is cut off. The keys of a dead program stay out until an operator ends its change, or
+/// another program does so after its [CacheBuilder#changeTimeout].
 ///
 /// It is not thread-safe.
 public final class CacheChange implements AutoCloseable {
   private final SharedCache<?> cache;
   private final CacheProtocol<?> protocol;
-  private final boolean expires;
 
   /// The hold on each evicted key. The key null stands for all keys. The hold is empty if the
   /// eviction has failed.
@@ -33,10 +29,9 @@ public final class CacheChange implements AutoCloseable {
   /// The miss that [#expectPut] has recorded for each key. The key null stands for all keys.
   private final Map<@Nullable String, Reading<?>> misses = new HashMap<>();
 
-  CacheChange(SharedCache<?> cache, CacheProtocol<?> protocol, boolean expires) {
+  CacheChange(SharedCache<?> cache, CacheProtocol<?> protocol) {
     this.cache = cache;
     this.protocol = protocol;
-    this.expires = expires;
   }
 
   /// Removes the value of a key. No program stores another one until [#close].
@@ -68,32 +63,10 @@ public final class CacheChange implements AutoCloseable {
   }
 
   private void begin(@Nullable String key) {
-    var known = holds.computeIfAbsent(key, each -> Optional.empty());
-    if (known.filter(ChangeHold::outlastsACommit).isEmpty()) {
-      Function<Task, Promise<ChangeHold>> begin;
-      if (expires) {
-        begin = task -> protocol.beginExpiringChange(task, key);
-      } else {
-        // The first use of the name can take seconds, so it must not happen on the loop.
-        var owner = ProcessName.THIS;
-        begin = task -> protocol.beginLastingChange(task, key, owner);
-      }
-      holds.put(key, Optional.of(cache.evict(key, begin)));
-      known.ifPresent(old -> cache.start(old::release));
-    }
-  }
-
-  /// Makes sure that the evicted keys stay out of the cache for a commit that follows at once. It
-  /// calls no node, unless the change expires and this program has been cut off for about 40
-  /// seconds. It then evicts the keys again.
-  ///
-  /// @throws QuorateException if other programs may get the old values, so the caller should roll
-  ///   its change back
-  public void confirm() {
-    for (var key : new ArrayList<>(holds.keySet())) {
-      if (Objects.requireNonNull(holds.get(key)).isPresent()) {
-        begin(key);
-      }
+    if (holds.computeIfAbsent(key, each -> Optional.empty()).isEmpty()) {
+      // The first use of the name can take seconds, so it must not happen on the loop.
+      var owner = ProcessName.THIS;
+      holds.put(key, Optional.of(cache.evict(key, task -> protocol.beginChange(task, key, owner))));
     }
   }
 

@@ -6,9 +6,10 @@ import io.quorate.client.core.Loop;
 import io.quorate.client.core.Promise;
 import io.quorate.client.core.Task;
 import io.quorate.client.core.cache.CacheProtocol;
-import io.quorate.client.core.cache.LastingChange;
 import io.quorate.client.core.cache.LocalCopies;
+import io.quorate.client.core.cache.OpenChange;
 import io.quorate.client.core.cache.Reading;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.Objects;
 import java.util.Optional;
@@ -34,7 +35,7 @@ public final class SharedCache<V> implements AutoCloseable {
   private static final long WARNING_PAUSE = 60 * Loop.SECOND;
 
   /// A change that has been open for this long probably belongs to a program that has died.
-  private static final long ABANDONED_MILLIS = 60_000;
+  private static final Duration ABANDONED = Duration.ofMinutes(1);
 
   private final String name;
   private final Codec<V> codec;
@@ -42,6 +43,7 @@ public final class SharedCache<V> implements AutoCloseable {
   private final Calls writes;
   private final Calls lookups;
   private final long loadWait;
+  private final @Nullable Duration changeTimeout;
   private final boolean failsWhenUnavailable;
   private final LocalCopies<V> copies;
   private final CacheProtocol<V> protocol;
@@ -58,6 +60,7 @@ public final class SharedCache<V> implements AutoCloseable {
     writes = settings.calls;
     lookups = writes.with(writes.view().within(Shell.nanos(settings.lookupTimeout)).retryingFor(0));
     loadWait = Shell.nanos(settings.loadWait);
+    changeTimeout = settings.changeTimeout;
     failsWhenUnavailable = settings.failsWhenUnavailable;
     copies = new LocalCopies<>(new ConcurrentHashMap<>(), settings.maxLocalBytes);
     protocol =
@@ -165,7 +168,7 @@ public final class SharedCache<V> implements AutoCloseable {
       var found =
           unlessUnavailable(() -> lookups.run(task -> protocol.read(task, key))).orElse(null);
       if (found != null) {
-        found.oldestChange().ifPresent(this::warnIfAbandoned);
+        found.oldestChange().ifPresent(this::checkAge);
       }
       return new CacheLookup<>(this, key, found, decode(found));
     } catch (QuorateException e) {
@@ -174,8 +177,19 @@ public final class SharedCache<V> implements AutoCloseable {
     }
   }
 
-  private void warnIfAbandoned(LastingChange change) {
-    if (System.currentTimeMillis() - change.beganMillis() > ABANDONED_MILLIS) {
+  /// Ends or reports the change of a program that has probably died. The current lookup stores no
+  /// value in either case.
+  private void checkAge(OpenChange change) {
+    var began = Instant.ofEpochMilli(change.beganMillis());
+    var age = Duration.between(began, Instant.now());
+    if (changeTimeout != null && age.compareTo(changeTimeout) > 0) {
+      if (unlessUnavailable(() -> lookups.run(task -> protocol.endAbandoned(task, change)))
+          .orElse(false)) {
+        warn(
+            "has ended a change after its timeout",
+            () -> "the process \"%s\" began that change at %s".formatted(change.owner(), began));
+      }
+    } else if (age.compareTo(ABANDONED) > 0) {
       counters.failures.increment();
       var namespace = writes.view().namespace();
       warn(
@@ -184,7 +198,7 @@ public final class SharedCache<V> implements AutoCloseable {
               "the process \"%s\" began that change at %s. If that process has ended, run: quorate del --group %s -- '%s'"
                   .formatted(
                       change.owner(),
-                      Instant.ofEpochMilli(change.beganMillis()),
+                      began,
                       writes.view().group(),
                       ((namespace == null ? "" : namespace.prefix().toStringUtf8()) + change.key())
                           .replace("'", "'\\''")));
@@ -327,17 +341,9 @@ public final class SharedCache<V> implements AutoCloseable {
     counters.evictions.increment();
   }
 
-  /// Returns a change that has no keys yet. It calls no node. Its keys stay out of the cache until
-  /// it is closed, however long this program is cut off. If this program dies before that, they
-  /// stay out until an operator deletes the key that the other programs name in their logs.
+  /// Returns a change that has no keys yet. It calls no node.
   public CacheChange change() {
-    return new CacheChange(this, protocol, false);
-  }
-
-  /// Returns a change whose keys are cached again a minute after this program has died or was cut
-  /// off. It suits a transaction: call [CacheChange#confirm] right before the commit.
-  public CacheChange expiringChange() {
-    return new CacheChange(this, protocol, true);
+    return new CacheChange(this, protocol);
   }
 
   /// Runs a write to the cache. An interrupt does not prevent it, because the source has already

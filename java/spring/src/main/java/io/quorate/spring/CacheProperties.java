@@ -24,6 +24,9 @@ import org.springframework.util.unit.DataSize;
  * @param maxLocalSize Limit of the local copies of each cache.
  * @param lookupTimeout Longest time that a lookup waits for the cluster.
  * @param loadWait Longest time that a method with sync = true waits for the load of another caller.
+ * @param changeTimeout Time after which the keys of an open change are cached again, because its
+ *     instance has probably died. By default there is none. A change that takes longer can leave an
+ *     old value in the cache.
  * @param failWhenUnavailable Whether a lookup throws if it cannot keep its level. Otherwise it is a
  *     miss.
  * @param caches Settings of single caches, by name.
@@ -37,6 +40,7 @@ public record CacheProperties(
     @DefaultValue("16MB") DataSize maxLocalSize,
     @DefaultValue("2s") @DurationUnit(ChronoUnit.SECONDS) Duration lookupTimeout,
     @DefaultValue("30s") @DurationUnit(ChronoUnit.SECONDS) Duration loadWait,
+    @DurationUnit(ChronoUnit.SECONDS) @Nullable Duration changeTimeout,
     boolean failWhenUnavailable,
     @DefaultValue Map<String, Single> caches) {
 
@@ -90,6 +94,9 @@ public record CacheProperties(
         () -> builder.maxLocalBytes(size.toBytes()));
     set("lookup-timeout", lookupTimeout, () -> builder.lookupTimeout(lookupTimeout));
     set("load-wait", loadWait, () -> builder.loadWait(loadWait));
+    if (changeTimeout != null) {
+      set("change-timeout", changeTimeout, () -> builder.changeTimeout(changeTimeout));
+    }
     if (Objects.requireNonNullElse(own.failWhenUnavailable, failWhenUnavailable)) {
       builder.failingWhenUnavailable();
     }

@@ -39,25 +39,8 @@ final class CacheTransaction {
   private final Map<Entry, Addition> additions = new HashMap<>();
   private boolean hasEnded;
 
-  /// Whether Spring calls [#beforeCommit] before each change of the source. Only then may the
-  /// change expire, so that its keys are cached again while this instance is cut off.
-  private volatile boolean guardsCommits;
-
-  /// Creates the object for a Spring transaction, whose commit [#beforeCommit] can refuse.
-  static CacheTransaction guardingCommits() {
-    var transaction = new CacheTransaction();
-    transaction.guardCommits();
-    return transaction;
-  }
-
-  /// Declares that each change of the source is a commit that this object can refuse.
-  void guardCommits() {
-    guardsCommits = true;
-  }
-
   private CacheChange changeOf(SharedCache<?> cache) {
-    return changes.computeIfAbsent(
-        cache, guardsCommits ? SharedCache::expiringChange : SharedCache::change);
+    return changes.computeIfAbsent(cache, SharedCache::change);
   }
 
   /// The transaction of this thread; null if it has none.
@@ -131,11 +114,6 @@ final class CacheTransaction {
     var addition = new Addition(value, store);
     var earlier = locked(() -> additions.putIfAbsent(new Entry(cache, key), addition));
     return earlier == null ? null : earlier.value;
-  }
-
-  /// Throws if the evicted keys may be cached during the commit. Spring then rolls back.
-  void beforeCommit() {
-    runLocked(() -> changes.values().forEach(CacheChange::confirm));
   }
 
   void onPartialRollback() {

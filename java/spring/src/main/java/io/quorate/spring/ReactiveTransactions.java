@@ -1,13 +1,24 @@
 package io.quorate.spring;
 
+import java.lang.reflect.Method;
 import org.springframework.transaction.NoTransactionException;
+import org.springframework.transaction.annotation.AnnotationTransactionAttributeSource;
 import org.springframework.transaction.reactive.TransactionSynchronization;
 import org.springframework.transaction.reactive.TransactionSynchronizationManager;
 import reactor.core.publisher.Mono;
 
 /// Connects the caches to the transactions that Spring binds to a subscriber's context.
 final class ReactiveTransactions {
+  private static final AnnotationTransactionAttributeSource ANNOTATIONS =
+      new AnnotationTransactionAttributeSource(false);
+
   private ReactiveTransactions() {}
+
+  /// Whether the `@Transactional` of a method lets it write.
+  static boolean isTransactional(Method method, Class<?> bean) {
+    var attribute = ANNOTATIONS.getTransactionAttribute(method, bean);
+    return attribute != null && !attribute.isReadOnly();
+  }
 
   /// Empty if the subscriber has no transaction.
   static Mono<CacheTransaction> current() {
@@ -23,18 +34,13 @@ final class ReactiveTransactions {
         return own.transaction;
       }
     }
-    var added = CacheTransaction.guardingCommits();
+    var added = new CacheTransaction();
     manager.registerSynchronization(new Synchronization(added));
     return added;
   }
 
   private record Synchronization(CacheTransaction transaction)
       implements TransactionSynchronization {
-    @Override
-    public Mono<Void> beforeCommit(boolean isReadOnly) {
-      return Publishers.WithReactor.blocking(transaction::beforeCommit);
-    }
-
     @Override
     public Mono<Void> afterCompletion(int status) {
       return Publishers.WithReactor.blocking(() -> transaction.end(status == STATUS_COMMITTED));

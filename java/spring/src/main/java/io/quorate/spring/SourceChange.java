@@ -1,9 +1,5 @@
 package io.quorate.spring;
 
-import static io.quorate.spring.DeclaredTransaction.ALWAYS;
-import static io.quorate.spring.DeclaredTransaction.INHERITED;
-import static io.quorate.spring.DeclaredTransaction.NEVER;
-
 import io.quorate.client.SharedCache;
 import java.lang.reflect.Method;
 import java.util.List;
@@ -36,16 +32,12 @@ record SourceChange(AnnotatedCall call, List<Key> keys, Supplier<CacheErrorHandl
     var change = call.change();
     var outer = call.transaction();
     boolean isFuture = CompletionStage.class.isAssignableFrom(type);
-    var declared = keys.isEmpty() ? INHERITED : DeclaredTransaction.of(method, bean);
     boolean endsNow = true;
     try {
       if (Publishers.adapterOf(type) == null && !Publishers.isSuspending(method)) {
-        if (declared == ALWAYS && !isFuture) {
-          change.guardCommits();
-        }
         evict(outer != null ? outer : change);
-        if (outer != null && (isFuture || declared == NEVER)) {
-          evict(change); // the method may write outside the transaction of its caller
+        if (outer != null && isFuture) {
+          evict(change); // the future may outlast the transaction
         }
       }
       var result =
@@ -62,7 +54,8 @@ record SourceChange(AnnotatedCall call, List<Key> keys, Supplier<CacheErrorHandl
       var adapter = Publishers.adapterOf(result.getClass());
       if (adapter == null) {
         return result;
-      } else if (declared == ALWAYS) {
+      } else if (CacheTransaction.IS_POSSIBLE
+          && ReactiveTransactions.isTransactional(method, bean)) {
         call.onCommit();
       }
       return Publishers.WithReactor.evicting(adapter, result, call::nextChange, this::evict);

@@ -31,7 +31,7 @@ final class ThreadTransactions {
         return own.transaction;
       }
     }
-    var added = CacheTransaction.guardingCommits();
+    var added = new CacheTransaction();
     TransactionSynchronizationManager.registerSynchronization(new Synchronization(added));
     return added;
   }
@@ -41,11 +41,6 @@ final class ThreadTransactions {
     @Override
     public void savepointRollback(Object savepoint) {
       transaction.onPartialRollback();
-    }
-
-    @Override
-    public void beforeCommit(boolean isReadOnly) {
-      transaction.beforeCommit();
     }
 
     @Override

@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.quorate.client.QuorateClient;
-import io.quorate.client.QuorateException;
 import io.r2dbc.h2.H2ConnectionConfiguration;
 import io.r2dbc.h2.H2ConnectionFactory;
 import io.r2dbc.spi.ConnectionFactory;
@@ -258,13 +257,12 @@ class CacheTransactionTest extends Applications {
   @EnableTransactionManagement(order = 0)
   static class CacheInside extends Shop {}
 
-  private Instance instance(Class<?> beans) {
-    var context =
-        start(
-            beans,
-            "spring.cache.quorate.enabled=true",
-            "spring.cache.quorate.lookup-timeout=30s",
-            "quorate.namespace=" + tests + "/");
+  private Instance instance(Class<?> beans, String... more) {
+    var properties = new ArrayList<>(List.of(more));
+    properties.add("spring.cache.quorate.enabled=true");
+    properties.add("spring.cache.quorate.lookup-timeout=30s");
+    properties.add("quorate.namespace=" + tests + "/");
+    var context = start(beans, properties.toArray(String[]::new));
     return new Instance(
         context.getBean(Prices.class),
         requireNonNull(context.getBean(CacheManager.class).getCache("prices")),
@@ -357,70 +355,78 @@ class CacheTransactionTest extends Applications {
     return all;
   }
 
-  /// Closing the client ends its lease, as a long loss of the connection does.
-  @ParameterizedTest
-  @ValueSource(strings = {"around the method", "within the method", "reactive"})
-  void transactionIsRolledBackIfItsKeysAreCachedAgain(String place) {
-    Runnable loseLease =
+  /// Nothing prevents a late write, not even in a transaction, so its keys must not return to the
+  /// cache. Closing the client ends all its leases, as a long loss of the connection does.
+  @Test
+  void keysStayOutWhileTheirInstanceIsCutOff() {
+    Supplier<Integer> write =
+        () -> {
+          north.client.close();
+          return raiseBetweenReads();
+        };
+    Supplier<Integer> writeOutside = () -> CompletableFuture.supplyAsync(write).join();
+    var changes = new TreeMap<String, Runnable>();
+    for (var name : allMethods().keySet()) {
+      changes.put(name, () -> requireNonNull(allMethods().get(name)).accept(write));
+    }
+    changes.put("own transaction", () -> north.prices.evictInOwnTransaction(write));
+    changes.put("outside its transaction", () -> north.prices.evictInOwnTransaction(writeOutside));
+    changes.put(
+        "suspended transaction",
+        () -> inTransaction(status -> north.prices.evictOutsideTransactions(write)));
+    changes.put(
+        "reactive operator",
+        () -> north.prices.putMono(north.reactive.transactional(Mono.fromSupplier(write))).block());
+    changes.put(
+        "right before the commit",
+        () ->
+            inTransaction(status -> {
+              north.prices.evict(CacheTransactionTest::raise);
+              cutOffAtTheCommit();
+            }));
+    changes.put(
+        "right before a reactive commit",
+        () ->
+            Mono.defer(north.prices::evictLater)
+                .then(Mono.fromRunnable(this::cutOffAtTheCommit))
+                .as(north.reactive::transactional)
+                .block());
+
+    changes.forEach((name, change) -> {
+      begin();
+      var unused = catchThrowable(change::run); // the eviction after the method may fail
+      assertThat(stored()).as(name).isEqualTo(101);
+      assertThat(wrongAnswers).as(name).isEmpty();
+    });
+  }
+
+  private void cutOffAtTheCommit() {
+    aroundCommit =
         () -> {
           north.client.close();
           readElsewhere();
         };
-    Runnable change =
-        switch (place) {
-          case "around the method" ->
-              () ->
-                  inTransaction(status -> {
-                    north.prices.evict(CacheTransactionTest::raise);
-                    loseLease.run();
-                  });
-          case "within the method" ->
-              () ->
-                  north.prices.evictInOwnTransaction(() -> {
-                    loseLease.run();
-                    return raise();
-                  });
-          default ->
-              () ->
-                  Mono.defer(north.prices::evictLater)
-                      .then(Mono.fromRunnable(loseLease))
-                      .as(north.reactive::transactional)
-                      .block();
-        };
-
-    assertThatThrownBy(change::run).isInstanceOf(QuorateException.class);
-    assertThat(stored()).isEqualTo(100);
-    assertRight(place);
   }
 
-  /// The cache cannot prevent these writes, so their keys must not return to the cache.
   @Test
-  void keysOfAWriteInAutoCommitModeStayOutWhileItsInstanceIsCutOff() {
-    var names = new ArrayList<>(allMethods().keySet());
-    names.addAll(List.of("suspended transaction", "reactive operator"));
-    for (var name : names) {
-      begin();
-      Supplier<Integer> write =
-          () -> {
-            north.client.close();
-            return raiseBetweenReads();
-          };
-      Runnable change =
-          switch (name) {
-            case "suspended transaction" ->
-                () -> inTransaction(status -> north.prices.evictOutsideTransactions(write));
-            case "reactive operator" ->
-                () ->
-                    north
-                        .prices
-                        .putMono(north.reactive.transactional(Mono.fromSupplier(write)))
-                        .block();
-            default -> () -> requireNonNull(allMethods().get(name)).accept(write);
-          };
-      var unused = catchThrowable(change::run); // the eviction after the method may fail
-      assertThat(stored()).as(name).isEqualTo(101);
-      assertThat(wrongAnswers).as(name).isEmpty();
-    }
+  void instanceWithAChangeTimeoutCachesTheKeysOfADeadOneAgain() {
+    var impatient = instance(CacheOutside.class, "spring.cache.quorate.change-timeout=1ms");
+    var unused =
+        catchThrowable(() ->
+            north.prices.evictInOwnTransaction(() -> {
+              north.client.close();
+              return raise();
+            }));
+    south.prices.load(CacheTransactionTest::stored);
+    south.prices.load(CacheTransactionTest::stored);
+    assertThat(south.cache.get("tea")).isNull();
+
+    soon()
+        .until(() -> {
+          impatient.prices.load(CacheTransactionTest::stored);
+          return south.cache.get("tea") != null;
+        });
+    assertRight("the timeout");
   }
 
   private int raiseBetweenReads() {

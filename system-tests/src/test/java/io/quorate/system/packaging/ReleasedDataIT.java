@@ -573,6 +573,11 @@ class ReleasedDataIT {
         .as(
             "removed or changed since %s, each with its upgrade step in the changelog",
             Releases.last())
-        .containsExactly("property quorate.writing-once: Boolean, default false");
+        .satisfiesExactly(
+            line -> assertThat(line).startsWith("spring.CacheProperties: components ["),
+            line -> assertThat(line).startsWith("spring.CacheProperties: new("),
+            line ->
+                assertThat(line)
+                    .isEqualTo("property quorate.writing-once: Boolean, default false"));
   }
 }

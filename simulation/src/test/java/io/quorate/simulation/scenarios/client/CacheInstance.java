@@ -9,6 +9,7 @@ import io.quorate.client.core.View;
 import io.quorate.client.core.cache.CacheProtocol;
 import io.quorate.client.core.cache.ChangeHold;
 import io.quorate.client.core.cache.LocalCopies;
+import io.quorate.client.core.cache.OpenChange;
 import io.quorate.client.core.cache.Reading;
 import io.quorate.client.core.recipes.Hold;
 import io.quorate.simulation.scenarios.fixtures.Scenario;
@@ -70,11 +71,11 @@ final class CacheInstance {
   }
 
   Promise<ChangeHold> beginChange(@Nullable String key) {
-    return client.call(view, task -> protocol.beginExpiringChange(task, key));
+    return client.call(view, task -> protocol.beginChange(task, key, "a host"));
   }
 
-  Promise<ChangeHold> beginLastingChange(@Nullable String key) {
-    return client.call(view, task -> protocol.beginLastingChange(task, key, "a host"));
+  Promise<Boolean> endAbandoned(OpenChange change) {
+    return client.call(view, task -> protocol.endAbandoned(task, change));
   }
 
   Promise<Done> endChange(@Nullable String key, ChangeHold hold) {

@@ -113,7 +113,7 @@ class ClientCacheTest extends ClientScenario {
   void keyIsNotStoredUntilItsLastChangeHasEnded(@Nullable String key) {
     result(south.put("tea", 3));
     var early = result(south.lookup("tea"));
-    var own = result(north.beginLastingChange(key));
+    var own = result(north.beginChange(key));
     var foreign = result(south.beginChange(key));
     assertThat(result(south.store(early, 3))).isFalse();
     assertThat(loads(south, "tea/green")).isEqualTo(key != null);
@@ -129,24 +129,19 @@ class ClientCacheTest extends ClientScenario {
   }
 
   @Test
-  void loadDuringTheChangeOfADeadClientIsNeverStored() {
+  void loadDuringAnAbandonedChangeIsNeverStored() {
     result(north.beginChange("tea"));
     var miss = result(south.lookup("tea"));
-    client.pause(600 * SECOND);
-    run(50 * SECOND);
-    assertThat(loads(south, "tea")).isFalse();
-    run(15 * SECOND);
+    assertThat(result(south.endAbandoned(miss.oldestChange().orElseThrow()))).isTrue();
     assertThat(result(south.store(miss, 3))).isFalse();
     assertThat(loads(south, "tea")).isTrue();
   }
 
   @Test
-  void changeThatHasLostItsLeaseEvictsAtItsEnd() {
+  void changeThatAnotherClientHasEndedEvictsAtItsEnd() {
     var hold = result(north.beginChange("tea"));
-    client.pause(65 * SECOND);
-    run(64 * SECOND);
+    result(south.endAbandoned(result(south.lookup("tea")).oldestChange().orElseThrow()));
     assertThat(loads(south, "tea")).isTrue();
-    run(2 * SECOND);
     result(north.endChange("tea", hold));
     assertThat(get(south, "tea")).isNull();
   }
@@ -154,13 +149,13 @@ class ClientCacheTest extends ClientScenario {
   @ParameterizedTest
   @NullSource
   @ValueSource(strings = "tea")
-  void lastingChangeOutlastsAnyPauseAndLaterChanges(@Nullable String key) {
+  void changeOutlastsAnyPauseAndLaterChanges(@Nullable String key) {
     var early = result(south.lookup("tea"));
-    var hold = result(north.beginLastingChange(key));
+    var hold = result(north.beginChange(key));
     assertThat(result(south.store(early, 3))).isFalse();
     client.pause(200 * SECOND);
     run(190 * SECOND);
-    result(south.endChange(key, result(south.beginLastingChange(key))));
+    result(south.endChange(key, result(south.beginChange(key))));
     result(south.clear());
     assertThat(loads(south, "tea")).isFalse();
     assertThat(result(south.lookup("tea")).oldestChange().orElseThrow().owner())
@@ -174,9 +169,9 @@ class ClientCacheTest extends ClientScenario {
   /// @param micros the time from the begin of a change until the outage
   @ParameterizedTest
   @ValueSource(ints = {0, 200, 400, 600, 800})
-  void lastingChangesThatEndOrFailInAnOutageAreReleasedAfterIt(int micros) {
-    var hold = result(north.beginLastingChange("tea"));
-    var interrupted = north.beginLastingChange("rum");
+  void changesThatEndOrFailInAnOutageAreReleasedAfterIt(int micros) {
+    var hold = result(north.beginChange("tea"));
+    var interrupted = north.beginChange("rum");
     run(micros * MILLISECOND / 1_000);
     scenario.world.hosts().forEach(SimulatedHost::switchOff);
     var end = north.endChange("tea", hold);

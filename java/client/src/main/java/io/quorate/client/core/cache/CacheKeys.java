@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import io.quorate.api.Compare;
 import io.quorate.api.DeleteRangeRequest;
 import io.quorate.api.PutRequest;
+import io.quorate.api.RangeRequest;
 import io.quorate.api.RequestOp;
 import io.quorate.api.TxnRequest;
 import io.quorate.client.core.recipes.Keys;
@@ -78,26 +79,20 @@ final class CacheKeys {
     return new LockQueue(directory + "loads/" + escaped(key) + "/", false);
   }
 
-  /// @param key null for the changes that concern all keys
-  LockQueue changes(@Nullable String key) {
-    return new LockQueue(directory + changeFolder(key) + "/", true);
-  }
-
-  /// The key of a hold without a lease. It has the prefix of a shared attempt in a [LockQueue], so
-  /// that the holds on leases do not wait for it.
+  /// The key of a new [ChangeHold].
   ///
   /// @param key null for a change of all keys
   /// @param id a random number
-  Keys lastingHold(@Nullable String key, long id) {
-    return Keys.single(
-        ByteString.copyFromUtf8(changes(key).keyPrefix() + "lasting-" + Long.toHexString(id)));
+  ByteString hold(@Nullable String key, long id) {
+    return single(changeFolder(key) + "/" + Long.toHexString(id)).key();
   }
 
-  /// Creates a hold without a lease, and evicts its keys.
+  /// Creates a hold, and evicts its keys.
   ///
   /// @param key null for a change of all keys
-  TxnRequest beginLasting(@Nullable String key, Keys hold, ByteString value) {
-    return (key == null ? clear() : evict(key)).toBuilder().addSuccess(put(hold, value, 0)).build();
+  TxnRequest beginChange(@Nullable String key, ByteString hold, ByteString value) {
+    var eviction = key == null ? clear() : evict(key);
+    return eviction.toBuilder().addSuccess(put(Keys.single(hold), value, 0)).build();
   }
 
   private static String changeFolder(@Nullable String key) {
@@ -114,18 +109,26 @@ final class CacheKeys {
   /// Like [#unlessChanging], but a failure returns the oldest hold on the key, and the oldest one
   /// on all keys.
   TxnRequest readChanges(String key) {
-    return unlessChanging(key)
-        .addFailure(RequestOp.newBuilder().setRequestRange(changes(key).head()))
-        .addFailure(RequestOp.newBuilder().setRequestRange(changes(null).head()))
-        .build();
+    return unlessChanging(key).addFailure(oldestHold(key)).addFailure(oldestHold(null)).build();
   }
 
-  /// A transaction that succeeds if the change with this token is the only open change of its keys.
+  private RequestOp oldestHold(@Nullable String key) {
+    var oldest =
+        below(changeFolder(key))
+            .range()
+            .setSortTarget(RangeRequest.SortTarget.CREATE)
+            .setSortOrder(RangeRequest.SortOrder.ASCEND)
+            .setLimit(1);
+    return RequestOp.newBuilder().setRequestRange(oldest).build();
+  }
+
+  /// A transaction that succeeds if this hold shows the only open change of its keys.
   ///
   /// @param key null for all keys
-  TxnRequest ifOnlyChange(@Nullable String key, long token) {
+  TxnRequest ifOnlyChange(@Nullable String key, ChangeHold hold) {
     return TxnRequest.newBuilder()
-        .addCompare(isEmpty(below(changeFolder(key))).toBuilder().setCreateRevision(token))
+        .addCompare(
+            isEmpty(below(changeFolder(key))).toBuilder().setCreateRevision(hold.revision()))
         .addCompare(isEmpty(below(key == null ? "changes" : changeFolder(null))))
         .build();
   }

@@ -36,16 +36,12 @@ public final class CacheProtocol<V> {
   /// wait until this lease has expired.
   private static final Acquirable.Claim LOAD = new Acquirable.Claim(ByteString.EMPTY, 10);
 
-  /// The claim for a change that expires. The client can still commit the change after it has been
-  /// cut off for most of this lease. If the client dies, lookups of the change's keys miss until
-  /// this lease has expired.
-  private static final Acquirable.Claim CHANGE = new Acquirable.Claim(ByteString.EMPTY, 60);
-
   private final CacheKeys keys;
   private final DataStamp stamp;
   private final EntryLeases leases;
   private final Invalidator<V> invalidator;
-  private final OwedEvictions owed = new OwedEvictions(this::evictOnce, this::clearOnce);
+  private final OwedEvictions owed =
+      new OwedEvictions(this::evictOnce, this::clearOnce, CacheProtocol::releaseOnce);
   private final boolean keepsCopies;
   private final ReadLevel levelOfReads;
 
@@ -108,8 +104,8 @@ public final class CacheProtocol<V> {
 
   /// Turns a response into a reading. After a miss, it checks whether a change of the source is
   /// open. A change that begins later writes a marker, which prevents storing the loaded value.
-  /// Checking only when the value is stored would be too late, because a change that expires writes
-  /// no marker.
+  /// Checking only when the value is stored would be too late, because a change can end without
+  /// writing a marker.
   private Promise<Reading<V>> reading(
       Task task, String key, RangeResponse found, boolean isOutdated) {
     var history = task.group().history();
@@ -123,8 +119,8 @@ public final class CacheProtocol<V> {
           miss.oldestChange =
               holds.getResponsesList().stream()
                   .flatMap(each -> each.getResponseRange().getKvsList().stream())
-                  .flatMap(each -> LastingChange.of(each).stream())
-                  .min(Comparator.comparingLong(LastingChange::beganMillis))
+                  .flatMap(each -> OpenChange.of(each).stream())
+                  .min(Comparator.comparingLong(OpenChange::beganMillis))
                   .orElse(null);
           return miss;
         });
@@ -219,50 +215,22 @@ public final class CacheProtocol<V> {
     return result;
   }
 
-  /// Evicts a key, and keeps all clients from storing it until [#endChange], or until the lease of
-  /// this client ends. Even if the change cannot begin, the key is evicted, if necessary in the
-  /// background.
-  ///
-  /// @param key null for all keys
-  public Promise<ChangeHold> beginExpiringChange(Task task, @Nullable String key) {
-    Promise<Hold> hold =
-        stamp
-            .check(task)
-            .then(history -> keys.changes(key).acquire(task, CHANGE, 0))
-            .then(held ->
-                held.map(Promise::of)
-                    .orElseGet(() -> Promise.failed(CallError.late("the cluster"))));
-    var result = hold.ended().then(done -> evictOrClear(task, key)).then(done -> hold);
-    result.handle(begun -> {}, why -> hold.map(Hold::release));
-    return result.map(ChangeHold.Expiring::new);
-  }
-
   /// Evicts a key, and keeps all clients from storing it until [#endChange], however long that
   /// takes. Even if the change cannot begin, the key is evicted, if necessary in the background.
   ///
   /// @param key null for all keys
   /// @param owner the host and process of this client, which others report if it dies
-  public Promise<ChangeHold> beginLastingChange(Task task, @Nullable String key, String owner) {
+  public Promise<ChangeHold> beginChange(Task task, @Nullable String key, String owner) {
     var loop = task.core().loop();
-    var hold = keys.lastingHold(key, loop.random(Long.MAX_VALUE));
-    var request = keys.beginLasting(key, hold, LastingChange.encode(loop.wallMillis(), owner));
-    OwedEvictions.Release release =
-        attempt ->
-            attempt
-                .call(
-                    Call.Kind.IDEMPOTENT_WRITE,
-                    KVGrpc.getDeleteRangeMethod(),
-                    CacheKeys.deletion(hold))
-                .start()
-                .map(response -> response.getDeleted() > 0);
+    var hold = keys.hold(key, loop.random(Long.MAX_VALUE));
+    var request = keys.beginChange(key, hold, OpenChange.encode(loop.wallMillis(), owner));
     var begun =
         discarding(key, stamp.check(task).then(history -> once(task.persistent(), request)));
     return begun.then(
-        response ->
-            Promise.of(new ChangeHold.Lasting(response.getHeader().getRevision(), release, owed)),
+        response -> Promise.of(new ChangeHold(hold, response.getHeader().getRevision())),
         why -> {
           if (why.effect() != CallError.Effect.NONE) {
-            owed.addRelease(release);
+            owed.addRelease(hold);
           }
           return evictOrClear(task, key).ended().then(done -> Promise.failed(why));
         });
@@ -278,7 +246,7 @@ public final class CacheProtocol<V> {
     return stamp
         .check(latest)
         .then(history ->
-            KeyValueCalls.txn(latest, keys.ifOnlyChange(key, hold.token()))
+            KeyValueCalls.txn(latest, keys.ifOnlyChange(key, hold))
                 .map(alone ->
                     new Reading<>(
                         "",
@@ -291,17 +259,41 @@ public final class CacheProtocol<V> {
   /// Ends a change without writing a marker, because a marker would keep the client from storing
   /// its own result. If the hold was lost, it evicts the key after all.
   public Promise<Done> endChangeQuietly(Task task, @Nullable String key, ChangeHold hold) {
-    return hold.release(task).then(wasHeld -> wasHeld ? Promise.done() : evictOrClear(task, key));
+    return release(task, hold).then(wasHeld -> wasHeld ? Promise.done() : evictOrClear(task, key));
   }
 
   /// Ends a change. It evicts the key again, because the hold may have been lost.
   public Promise<Done> endChange(Task task, @Nullable String key, Optional<ChangeHold> hold) {
     var eviction = evictOrClear(task, key);
-    return hold.map(held -> held.release(task).then(wasHeld -> eviction)).orElse(eviction);
+    return hold.map(held -> release(task, held).then(wasHeld -> eviction)).orElse(eviction);
+  }
+
+  /// Ends the change of another client, which is presumed dead. If that client lives, it evicts its
+  /// keys again when it ends the change.
+  public Promise<Boolean> endAbandoned(Task task, OpenChange change) {
+    return releaseOnce(task, ByteString.copyFromUtf8(change.key()));
+  }
+
+  /// Deletes a hold. If that fails, it is repeated in the background, so the result never fails.
+  ///
+  /// @return whether the hold is known to have existed until now
+  private Promise<Boolean> release(Task task, ChangeHold hold) {
+    return releaseOnce(task.persistent(), hold.key())
+        .recover(why -> {
+          owed.addRelease(hold.key());
+          return Promise.of(false);
+        });
+  }
+
+  private static Promise<Boolean> releaseOnce(Task task, ByteString hold) {
+    var deletion = CacheKeys.deletion(Keys.single(hold));
+    return task.call(Call.Kind.IDEMPOTENT_WRITE, KVGrpc.getDeleteRangeMethod(), deletion)
+        .start()
+        .map(response -> response.getDeleted() > 0);
   }
 
   /// @param key null for all keys
-  public Promise<Done> evictOrClear(Task task, @Nullable String key) {
+  private Promise<Done> evictOrClear(Task task, @Nullable String key) {
     return key == null ? clear(task) : evict(task, key);
   }
 

@@ -1,5 +1,6 @@
 package io.quorate.client.core.cache;
 
+import com.google.protobuf.ByteString;
 import io.quorate.client.core.Done;
 import io.quorate.client.core.Loop;
 import io.quorate.client.core.Promise;
@@ -13,15 +14,9 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /// The evictions that the cluster has not confirmed. They are repeated, one at a time, until it
-/// does. Until then, this client must not trust the entries of their keys. The releases of lasting
-/// holds are repeated in the same way, after the evictions.
+/// does. Until then, this client must not trust the entries of their keys. The releases of holds
+/// are repeated in the same way, after the evictions.
 final class OwedEvictions {
-  /// Deletes the key of a lasting hold.
-  interface Release {
-    /// @return whether the key existed
-    Promise<Boolean> attempt(Task task);
-  }
-
   /// Beyond this many keys, the whole cache is cleared instead.
   static final int MAX_KEYS = 1_000;
 
@@ -29,8 +24,9 @@ final class OwedEvictions {
 
   private final BiFunction<Task, String, Promise<Done>> evict;
   private final Function<Task, Promise<Done>> clear;
+  private final BiFunction<Task, ByteString, Promise<Boolean>> release;
   private final Set<String> keys = new LinkedHashSet<>();
-  private final Queue<Release> releases = new ArrayDeque<>();
+  private final Queue<ByteString> holds = new ArrayDeque<>();
   private boolean owesClear;
 
   // The attempt in flight is tracked separately, because it does not cover the evictions that are
@@ -42,9 +38,12 @@ final class OwedEvictions {
   private boolean isRepeating;
 
   OwedEvictions(
-      BiFunction<Task, String, Promise<Done>> evict, Function<Task, Promise<Done>> clear) {
+      BiFunction<Task, String, Promise<Done>> evict,
+      Function<Task, Promise<Done>> clear,
+      BiFunction<Task, ByteString, Promise<Boolean>> release) {
     this.evict = evict;
     this.clear = clear;
+    this.release = release;
   }
 
   /// Repeats evictions until the task is cancelled.
@@ -72,14 +71,14 @@ final class OwedEvictions {
     repeatSoon();
   }
 
-  void addRelease(Release release) {
-    releases.add(release);
+  void addRelease(ByteString hold) {
+    holds.add(hold);
     repeatSoon();
   }
 
   private void repeatSoon() {
     var task = life;
-    if (task != null && !isRepeating && (owesClear || !keys.isEmpty() || !releases.isEmpty())) {
+    if (task != null && !isRepeating && (owesClear || !keys.isEmpty() || !holds.isEmpty())) {
       isRepeating = true;
       task.after(PAUSE, () -> repeat(task));
     }
@@ -95,9 +94,9 @@ final class OwedEvictions {
       keys.remove(key);
       evicting = key;
       follow(task, evict.apply(task.restarted(), key), () -> add(key));
-    } else if (!releases.isEmpty()) {
-      var release = releases.remove();
-      follow(task, release.attempt(task.restarted()), () -> addRelease(release));
+    } else if (!holds.isEmpty()) {
+      var hold = holds.remove();
+      follow(task, release.apply(task.restarted(), hold), () -> addRelease(hold));
     } else {
       isRepeating = false;
     }

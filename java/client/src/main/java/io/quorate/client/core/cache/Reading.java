@@ -20,8 +20,8 @@ public final class Reading<V> {
   private final boolean isChanging;
   private volatile @Nullable V value;
 
-  /// The oldest open change of the key that never expires; null if there is none.
-  @Nullable LastingChange oldestChange;
+  /// The oldest open change of the key; null if there is none.
+  @Nullable OpenChange oldestChange;
 
   /// Whether this copy has had a hit since [LocalCopies] last checked. The field is not
   /// synchronized, because a lost update can only displace the copy early, which costs one read
@@ -43,8 +43,8 @@ public final class Reading<V> {
     return isChanging;
   }
 
-  /// The oldest open change that keeps the key out of the cache, and that never expires.
-  public Optional<LastingChange> oldestChange() {
+  /// The oldest open change that keeps the key out of the cache.
+  public Optional<OpenChange> oldestChange() {
     return Optional.ofNullable(oldestChange);
   }
 
