@@ -145,7 +145,7 @@ final class FirstBytes implements InternalProtocolNegotiator.ProtocolNegotiator 
         }
         var channel = context.channel();
         connections.add(channel);
-        context.pipeline().addFirst(new OutputTurns());
+        context.pipeline().addFirst(new OutputTurns(), new CancelTurns(grpcHandler));
         channel.closeFuture().addListener(_ -> connections.remove(channel));
         context.pipeline().addAfter(context.name(), null, grpc.newHandler(grpcHandler));
         context.fireUserEventTriggered(withFacts(context, isMarked));

@@ -1,0 +1,104 @@
+package io.quorate.server.rpc;
+
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.netty.channel.SingleThreadEventLoop;
+import io.netty.handler.codec.http2.Http2ConnectionHandler;
+import io.netty.handler.codec.http2.Http2Error;
+import io.netty.handler.codec.http2.Http2Exception;
+import io.netty.handler.codec.http2.Http2Stream;
+import io.netty.util.concurrent.FastThreadLocal;
+import java.util.ArrayDeque;
+import java.util.Queue;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Cancels the calls of a closed connection in turns, between which the loop reads its sockets.
+///
+/// gRPC would cancel them all in one task. That takes 20 µs for each call, so a client that has
+/// leaked many streams would stop a busy node for so long that the others elect new leaders.
+final class CancelTurns extends ChannelInboundHandlerAdapter {
+  /// The calls that a loop cancels in one iteration, for all its connections together.
+  static final int TURN_CALLS = 512;
+
+  /// gRPC itself cancels the calls of a connection that has no more than this.
+  private static final int FEW_CALLS = 32;
+
+  private static final Logger LOG = LoggerFactory.getLogger(CancelTurns.class);
+
+  /// The closed connections of each loop that still have calls.
+  private static final FastThreadLocal<Queue<Closed>> CLOSED =
+      new FastThreadLocal<>() {
+        @Override
+        protected Queue<Closed> initialValue() {
+          return new ArrayDeque<>();
+        }
+      };
+
+  private final Http2ConnectionHandler grpc;
+
+  CancelTurns(Http2ConnectionHandler grpc) {
+    this.grpc = grpc;
+  }
+
+  @Override
+  public void channelInactive(ChannelHandlerContext context) throws Http2Exception {
+    if (grpc.connection().numActiveStreams() <= FEW_CALLS
+        || !(context.executor() instanceof SingleThreadEventLoop loop)
+        || loop.isShuttingDown()) {
+      context.fireChannelInactive();
+      return;
+    }
+    var streams = new ArrayDeque<Http2Stream>();
+    grpc.connection().forEachActiveStream(streams::add);
+    var waiting = CLOSED.get();
+    waiting.add(new Closed(grpc, context.pipeline().context(grpc), streams));
+    if (waiting.size() == 1) {
+      planTurn(loop);
+    }
+  }
+
+  /// A task that another task submits would run before the sockets are read again.
+  private static void planTurn(SingleThreadEventLoop loop) {
+    if (!loop.isShutdown()) {
+      loop.executeAfterEventLoopIteration(() -> loop.execute(() -> takeTurn(loop)));
+    }
+  }
+
+  private static void takeTurn(SingleThreadEventLoop loop) {
+    var waiting = CLOSED.get();
+    for (int i = 0; i < TURN_CALLS && !waiting.isEmpty(); i++) {
+      var closed = waiting.element();
+      try {
+        if (closed.streams.isEmpty()) {
+          waiting.remove().finish();
+        } else {
+          closed.cancel(closed.streams.remove());
+        }
+      } catch (Exception e) {
+        LOG.warn("cannot cancel a call of a closed connection", e); // the others must still end
+      }
+    }
+    if (!waiting.isEmpty()) {
+      planTurn(loop);
+    }
+  }
+
+  /// Netty has removed gRPC's handler from the pipeline by now, so this record calls it directly.
+  private record Closed(
+      Http2ConnectionHandler grpc, ChannelHandlerContext context, Queue<Http2Stream> streams) {
+    void cancel(Http2Stream stream) {
+      stream.resetSent(); // so that Netty does not try to send a reset
+      // gRPC logs a warning for each other error code.
+      var why = Http2Exception.streamError(stream.id(), Http2Error.STREAM_CLOSED, "disconnected");
+      grpc.onError(context, false, why);
+      stream.close();
+    }
+
+    void finish() throws Exception {
+      grpc.channelInactive(context);
+      grpc.encoder().close();
+      grpc.decoder().close();
+    }
+  }
+}
