@@ -60,7 +60,7 @@ final class Connections {
     this.node = node;
     this.network = ports.network();
     this.health = new PeerHealth(node, this, network);
-    this.detector = new FailureDetector(settings.timing(), this::isOverloaded, this::onLiveness);
+    this.detector = new FailureDetector(settings.timing(), this::overloadNanos, this::onLiveness);
     this.links = new PeerLinks(node, ports, detector.intervalNanos());
     this.silentHosts = new SilentHosts(network, settings.timing(), links::probe);
     this.peers = new Peers(settings.self(), settings.members(), ports.network(), detector::add);
@@ -133,8 +133,8 @@ final class Connections {
     }
   }
 
-  private boolean isOverloaded(long other) {
-    return links.lags.isOverloaded(other);
+  private long overloadNanos(long other) {
+    return links.overloadNanos(other);
   }
 
   private void onLiveness(long other, boolean isDown) {

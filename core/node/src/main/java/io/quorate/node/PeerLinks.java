@@ -158,12 +158,15 @@ final class PeerLinks implements Links {
     return distances.to(other);
   }
 
+  @Override
+  public long backlogNanos(long other) {
+    return backlogs.nanos(other) + overloadNanos(other);
+  }
+
   /// Messages to an overloaded node wait behind its other work, so it gets a further election
   /// timeout. An election would only add to the load. Its death is noticed as quickly as usual,
   /// because its connections close, or its host falls silent.
-  @Override
-  public long backlogNanos(long other) {
-    boolean isOverloaded = other != node.id() && lags.isOverloaded(other);
-    return backlogs.nanos(other) + (isOverloaded ? node.timing().electionNanos() : 0);
+  long overloadNanos(long other) {
+    return other != node.id() && lags.isOverloaded(other) ? node.timing().electionNanos() : 0;
   }
 }

@@ -4,7 +4,7 @@ import io.quorate.consensus.Input.Suspicion;
 import io.quorate.consensus.Self;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.function.LongPredicate;
+import java.util.function.LongUnaryOperator;
 
 /// Finds the nodes that are down, for the groups that sleep. Nodes with such groups send heartbeats
 /// to each other, and any other message counts as well.
@@ -25,12 +25,12 @@ public final class FailureDetector {
 
   private final Map<Long, Peer> peers = new TreeMap<>();
   private final Self.Timing timing;
-  private final LongPredicate isOverloaded;
+  private final LongUnaryOperator extraNanos;
   private final Listener listener;
 
-  /// @param isOverloaded whether a node may be silent for a second election timeout
-  public FailureDetector(Self.Timing timing, LongPredicate isOverloaded, Listener listener) {
-    this.isOverloaded = isOverloaded;
+  /// @param extraNanos how long a node may be silent beyond the election timeout
+  public FailureDetector(Self.Timing timing, LongUnaryOperator extraNanos, Listener listener) {
+    this.extraNanos = extraNanos;
     this.timing = timing;
     this.listener = listener;
   }
@@ -47,7 +47,7 @@ public final class FailureDetector {
 
   public void tick() {
     peers.forEach((node, peer) -> {
-      long patience = (isOverloaded.test(node) ? 2 : 1) * timing.electionNanos();
+      long patience = timing.electionNanos() + extraNanos.applyAsLong(node);
       boolean isSilent = peer.silentTicks++ * intervalNanos() >= patience;
       if (isSilent && !peer.isDown) {
         peer.isDown = true;

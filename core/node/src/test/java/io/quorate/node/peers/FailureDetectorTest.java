@@ -16,7 +16,7 @@ class FailureDetectorTest {
   private final FailureDetector detector =
       new FailureDetector(
           Self.Timing.DEFAULT,
-          _ -> false,
+          _ -> 0,
           (node, isDown) -> changes.add(node + (isDown ? " down" : " up")));
 
   @BeforeEach

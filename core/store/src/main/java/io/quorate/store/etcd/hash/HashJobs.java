@@ -33,6 +33,9 @@ public final class HashJobs {
   /// They are in memory only.
   private static final int MAX_KEPT = 10;
 
+  /// The threads of a job: the background reader, and a worker for scans.
+  private static final int WORKERS = 2;
+
   private record Step(HashWalk walk, boolean hasMore) {}
 
   /// The computation of one hash, over the state at its creation. It is divided into walks over
@@ -43,7 +46,6 @@ public final class HashJobs {
     private final BooleanSupplier isAbandoned;
     private final Consumer<List<HashWalk>> then;
     private final ArrayDeque<Worker> idle = new ArrayDeque<>();
-    private int running;
 
     /// The walks that have ended, by their first revision.
     private final TreeMap<Long, HashWalk> finished = new TreeMap<>();
@@ -70,12 +72,7 @@ public final class HashJobs {
         hold.end();
       }
       idle.add(readers.scans().getFirst());
-      beginWalk(piece, readers.background());
-    }
-
-    private void beginWalk(Piece part, Worker worker) {
-      running++;
-      step(part, null, worker);
+      step(piece, null, readers.background());
     }
 
     /// @param begun null before the first step of the part
@@ -90,7 +87,7 @@ public final class HashJobs {
             if (done.hasMore) {
               var half = idle.isEmpty() ? null : done.walk.giveAwayHalf();
               if (half != null) {
-                beginWalk(half, idle.remove());
+                step(half, null, idle.remove());
               }
               step(part, done.walk, worker);
             } else {
@@ -103,7 +100,7 @@ public final class HashJobs {
       walk.close();
       finished.put(part.mod(), walk);
       idle.add(worker);
-      if (--running == 0) {
+      if (idle.size() == WORKERS) {
         end(isAbandoned.getAsBoolean() ? List.of() : List.copyOf(finished.values()));
       }
     }

@@ -1,7 +1,5 @@
 package io.quorate.store.etcd.query;
 
-import static io.quorate.base.InvariantException.require;
-
 import io.quorate.base.Bytes;
 import io.quorate.base.proto.ProtoWriter;
 import io.quorate.store.etcd.request.Request;
@@ -115,8 +113,7 @@ public final class ResponseRecords {
     }
     return out -> {
       done.forEach(batch -> batch.accept(out));
-      var keyValues = keys.keyValues(deferred, places::get).iterator();
-      places.forEach(place -> complete(place, keyValues.next()));
+      keys.keyValues(deferred, places::get);
     };
   }
 
@@ -148,21 +145,6 @@ public final class ResponseRecords {
         deferred
             .subList(first, end)
             .forEach(found -> places.add(out.reserve(field, found.version().size())));
-  }
-
-  /// Copies a record to its place in the response. A record from the engine is in its place
-  /// already.
-  @SuppressWarnings("ReferenceEquality") // asks for the same memory, not for equal bytes
-  private static void complete(Bytes place, Bytes keyValue) {
-    if (keyValue.array() != place.array()) {
-      require(
-          keyValue.length() == place.length(),
-          "a record has %s bytes instead of %s",
-          keyValue.length(),
-          place.length());
-      System.arraycopy(
-          keyValue.array(), keyValue.offset(), place.array(), place.offset(), place.length());
-    }
   }
 
   private Consumer<ProtoWriter> readPart() {

@@ -116,9 +116,7 @@ public final class ApplyGate {
       return true;
     }
     var scans = readSetOf(List.of(next));
-    boolean readsLongKey =
-        scans.hasLongKey() && CommandTable.requestOf(next) instanceof KeyCommands.KeyWrite;
-    if (!readsLongKey && !new ScanBudget(layers, limits.loopKeys()).isExceededBy(scans)) {
+    if (!new ScanBudget(layers, limits.loopKeys()).isExceededBy(scans)) {
       return true;
     }
     if (scans.seen().isEmpty()) {

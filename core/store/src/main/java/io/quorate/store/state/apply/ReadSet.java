@@ -4,6 +4,7 @@ import io.quorate.base.Bytes;
 import io.quorate.base.MalformedException;
 import io.quorate.store.etcd.command.Action;
 import io.quorate.store.etcd.commit.ReadCheck;
+import io.quorate.store.etcd.keys.KeyCommands;
 import io.quorate.store.etcd.keys.Transaction;
 import io.quorate.store.etcd.request.Compare;
 import io.quorate.store.etcd.request.Request;
@@ -43,6 +44,9 @@ public final class ReadSet implements Action.Reads {
   /// The number of commands whose reads have been added.
   private int commands;
 
+  /// Whether the command that is being added is a plain write, which a worker can prepare.
+  private boolean isKeyWrite;
+
   private boolean hasLongKey;
 
   private ReadSet(LayeredKeys inMemory, @Nullable WriteObserver observer) {
@@ -67,7 +71,9 @@ public final class ReadSet implements Action.Reads {
       try {
         var command = CommandTable.decode(encoded);
         if (!command.type().is(Action.Naming.class)) {
-          command.action().declareReads(readSet);
+          var request = command.decodedRequest();
+          readSet.isKeyWrite = request instanceof KeyCommands.KeyWrite;
+          Action.of(request).declareReads(readSet);
         }
       } catch (MalformedException e) {
         // The command will fail without reading anything.
@@ -86,7 +92,7 @@ public final class ReadSet implements Action.Reads {
     return !ranges.isEmpty() || !leases.isEmpty();
   }
 
-  /// Whether a command reads a [long key][Layout#LONG_KEY_BYTES]. Such keys are not among the
+  /// Whether a plain write reads a [long key][Layout#LONG_KEY_BYTES]. Such keys are not among the
   /// [#keys], because no cache would keep them.
   boolean hasLongKey() {
     return hasLongKey;
@@ -204,7 +210,7 @@ public final class ReadSet implements Action.Reads {
   }
 
   private void key(Bytes key, boolean withValue) {
-    if (key.length() > Layout.LONG_KEY_BYTES) {
+    if (isKeyWrite && key.length() > Layout.LONG_KEY_BYTES) {
       hasLongKey = true;
     } else {
       fetch(key, withValue);

@@ -27,6 +27,9 @@ final class ScanBudget {
 
   /// Whether the scans of a command exceed the budget. Takes no longer than the budget allows.
   boolean isExceededBy(ReadSet readSet) {
+    if (readSet.hasLongKey()) {
+      return true; // its lookup may read megabytes, because no cache keeps such a key
+    }
     readSet.ranges().forEach(this::scan);
     readSet.leases().forEach(this::scan);
     return keysLeft <= 0;

@@ -1,5 +1,7 @@
 package io.quorate.store.storage.mvcc;
 
+import static io.quorate.base.InvariantException.require;
+
 import io.quorate.base.Bytes;
 import io.quorate.store.storage.engine.Engine.Family;
 import io.quorate.store.storage.engine.EngineException;
@@ -8,7 +10,6 @@ import io.quorate.store.storage.engine.LimitedView;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
-import java.util.Objects;
 import java.util.function.IntFunction;
 import org.jspecify.annotations.Nullable;
 
@@ -205,7 +206,8 @@ public class EngineKeys implements Keys {
   public List<Bytes> keyValues(List<Found> found, IntFunction<Bytes> places) {
     var keyValues = new Bytes[found.size()];
     for (int i = 0; i < keyValues.length; i++) {
-      keyValues[i] = Objects.requireNonNullElse(found.get(i).keyValue(), Bytes.EMPTY);
+      var known = found.get(i).keyValue();
+      keyValues[i] = known == null ? Bytes.EMPTY : movedTo(places.apply(i), known);
     }
     var order = StoredOrder.ofUnread(found);
 
@@ -228,12 +230,19 @@ public class EngineKeys implements Keys {
     return Arrays.asList(keyValues);
   }
 
-  /// Copies a value to its place if it fits, so that a long read holds each value only once.
+  /// Copies a value to its place unless it is there already, so that a long read holds each value
+  /// only once.
   @SuppressWarnings("ReferenceEquality") // asks for the same memory, not for equal bytes
   private static Bytes movedTo(Bytes place, Bytes value) {
-    if (place.length() != value.length()) {
+    if (place.isEmpty()) {
       return value;
-    } else if (place.array() != value.array()) {
+    }
+    require(
+        value.length() == place.length(),
+        "a record has %s bytes instead of %s",
+        value.length(),
+        place.length());
+    if (place.array() != value.array()) {
       System.arraycopy(
           value.array(), value.offset(), place.array(), place.offset(), place.length());
     }

@@ -1,8 +1,6 @@
 package io.quorate.store.storage.mvcc;
 
 import io.quorate.base.Bytes;
-import io.quorate.store.storage.engine.Engine;
-import io.quorate.store.storage.engine.EngineView;
 import java.util.Iterator;
 import java.util.List;
 import java.util.function.IntFunction;
@@ -62,8 +60,9 @@ public interface Keys {
     return keyValues(found, _ -> Bytes.EMPTY);
   }
 
-  /// Reads the key-values of many versions. They may be read straight into buffers that the caller
-  /// provides: see [EngineView#getAll(Engine.Family, List, IntFunction)].
+  /// Reads the key-values of many versions. Each is written into its place, unless that is empty.
+  ///
+  /// @param places the caller's buffer for the version at an index, with the size of that version
   List<Bytes> keyValues(List<Found> found, IntFunction<Bytes> places);
 
   /// Aborts a short read at once if reading these values would exceed its limit.
