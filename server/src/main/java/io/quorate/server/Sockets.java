@@ -28,9 +28,9 @@ enum Sockets {
   EPOLL(EpollSocketChannel.class, EpollServerSocketChannel.class),
   NIO(NioSocketChannel.class, NioServerSocketChannel.class);
 
-  /// With Netty's default of 16, a probe would wait for seconds behind a thousand new connections
-  /// while the loop is overloaded.
-  private static final int ACCEPTS_PER_ITERATION = 64;
+  /// The iterations of an overloaded loop are long. If each accepted only one connection, a probe
+  /// would wait for many seconds behind a thousand new ones.
+  static final int ACCEPTS_PER_ITERATION = 32;
 
   /// A loop reads its sockets again after it has run tasks for this time. Netty's default is a
   /// second, for which one client with many buffered requests would keep all others waiting.
@@ -57,15 +57,17 @@ enum Sockets {
   }
 
   ServerChannel newListener(SocketAddress at) {
-    if (!(at instanceof InetSocketAddress)) {
-      return this == EPOLL
-          ? new EpollServerDomainSocketChannel()
-          : new NioServerDomainSocketChannel();
+    ServerChannel listener;
+    if (at instanceof InetSocketAddress) {
+      listener = this == EPOLL ? new EpollServerSocketChannel() : new NioServerSocketChannel();
+    } else {
+      listener =
+          this == EPOLL ? new EpollServerDomainSocketChannel() : new NioServerDomainSocketChannel();
     }
-    ServerChannel listener =
-        this == EPOLL ? new EpollServerSocketChannel() : new NioServerSocketChannel();
-    var accepts = new ServerChannelRecvByteBufAllocator().maxMessagesPerRead(ACCEPTS_PER_ITERATION);
-    listener.config().setRecvByteBufAllocator(accepts);
+    // With epoll, Netty guesses from the number of the accepted descriptor whether more connections
+    // wait. That guess is always no, so it must be ignored.
+    var accepts = new ServerChannelRecvByteBufAllocator().respectMaybeMoreData(false);
+    listener.config().setRecvByteBufAllocator(accepts.maxMessagesPerRead(ACCEPTS_PER_ITERATION));
     return listener;
   }
 
