@@ -7,7 +7,6 @@ import io.netty.channel.IoHandlerFactory;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.ServerChannel;
 import io.netty.channel.ServerChannelRecvByteBufAllocator;
-import io.netty.channel.SingleThreadIoEventLoop;
 import io.netty.channel.epoll.Epoll;
 import io.netty.channel.epoll.EpollIoHandler;
 import io.netty.channel.epoll.EpollServerDomainSocketChannel;
@@ -18,7 +17,6 @@ import io.netty.channel.socket.nio.NioServerDomainSocketChannel;
 import io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.netty.channel.socket.nio.NioSocketChannel;
 import io.netty.util.concurrent.DefaultThreadFactory;
-import io.netty.util.concurrent.RejectedExecutionHandlers;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
 import java.util.concurrent.Executor;
@@ -31,10 +29,6 @@ enum Sockets {
   /// The iterations of an overloaded loop are long. If each accepted only one connection, a probe
   /// would wait for many seconds behind a thousand new ones.
   static final int ACCEPTS_PER_ITERATION = 32;
-
-  /// A loop reads its sockets again after it has run tasks for this time. Netty's default is a
-  /// second, for which one client with many buffered requests would keep all others waiting.
-  private static final long TASK_MILLIS = 2;
 
   private final Class<? extends Channel> clientType;
   private final Class<? extends ServerChannel> serverType;
@@ -84,13 +78,7 @@ enum Sockets {
       @Override
       protected IoEventLoop newChild(
           Executor executor, IoHandlerFactory handlers, Object... unused) {
-        return new SingleThreadIoEventLoop(
-            this,
-            executor,
-            handlers,
-            Integer.MAX_VALUE,
-            RejectedExecutionHandlers.reject(),
-            TASK_MILLIS);
+        return new BalancedLoop(this, executor, handlers);
       }
     };
   }

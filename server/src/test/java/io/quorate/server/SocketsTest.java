@@ -12,6 +12,7 @@ import io.netty.channel.SingleThreadEventLoop;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
+import java.util.Collections;
 import java.util.EnumSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -76,14 +77,35 @@ class SocketsTest {
     }
   }
 
-  /// Netty looks at the clock after each 64 tasks.
+  @Test
+  void tasksThatWaitAtTheStartOfAnIterationAllRunInIt() throws Exception {
+    var group = Sockets.ofThisMachine().newLoop("test");
+    try {
+      var loop = (SingleThreadEventLoop) group.next();
+      Runnable task =
+          () -> {
+            if (tasks++ == 0) {
+              loop.executeAfterEventLoopIteration(() -> tasksOfOneIteration.complete(tasks));
+            }
+            Uninterruptibles.sleepUninterruptibly(1, TimeUnit.MILLISECONDS);
+          };
+      loop.executeAfterEventLoopIteration(
+          () -> Collections.nCopies(200, task).forEach(loop::execute));
+      loop.execute(() -> {});
+      assertThat(tasksOfOneIteration.get(PATIENCE_SECONDS, SECONDS)).isEqualTo(200);
+    } finally {
+      var _ = group.shutdownGracefully(0, 0, SECONDS);
+    }
+  }
+
+  /// The first task has waited. Netty then looks at the clock after each 64 tasks.
   @Test
   void chainOfTasksDoesNotKeepALoopFromItsSockets() throws Exception {
     var group = Sockets.ofThisMachine().newLoop("test");
     try {
       var loop = (SingleThreadEventLoop) group.next();
       loop.execute(() -> chain(loop));
-      assertThat(tasksOfOneIteration.get(PATIENCE_SECONDS, SECONDS)).isLessThanOrEqualTo(64);
+      assertThat(tasksOfOneIteration.get(PATIENCE_SECONDS, SECONDS)).isLessThanOrEqualTo(1 + 64);
     } finally {
       var _ = group.shutdownGracefully(0, 0, SECONDS);
     }
