@@ -23,6 +23,7 @@ final class NodeTurns {
   private boolean hasNewDurable;
 
   private long lastRound;
+  private long lastGapBetweenTurns;
   private long flushBeganAt;
   private long count;
 
@@ -55,7 +56,11 @@ final class NodeTurns {
     count++;
     for (int round = 0; round < MAX_ROUNDS; round++) {
       long now = node.now();
-      if (hasStalled(now)) {
+      long gap = now - lastRound;
+      boolean hasStalled = isStall(gap);
+      lastRound = now;
+      lastGapBetweenTurns = round == 0 ? gap : lastGapBetweenTurns;
+      if (hasStalled) {
         return true;
       }
       if (!round(now)) {
@@ -69,10 +74,11 @@ final class NodeTurns {
   /// the machine. Then messages of other nodes are still unread in the sockets, and must be handled
   /// before any timeout. Otherwise a leader that has its followers' answers would step down, and a
   /// follower would leave a leader that was never silent.
-  private boolean hasStalled(long now) {
-    boolean stalled = now - lastRound > node.timing().heartbeatNanos();
-    lastRound = now;
-    return stalled;
+  ///
+  /// A gap that is about as long as the last one is no stall, but the pace of an overloaded loop.
+  /// Such a loop would otherwise skip all its turns, and send no heartbeats.
+  private boolean isStall(long gap) {
+    return gap > Math.max(node.timing().heartbeatNanos(), 2 * lastGapBetweenTurns);
   }
 
   private boolean round(long now) {

@@ -57,6 +57,7 @@ public final class SimulatedHost implements SimulatedNetwork.Host, SimulatedDisk
   private int life;
   private int run;
   private boolean turnPlanned;
+  private long readingNanos;
   private long wakeAt = Long.MAX_VALUE;
   private long busyUntil;
   private int readingsUntilPause = NEVER;
@@ -380,6 +381,11 @@ public final class SimulatedHost implements SimulatedNetwork.Host, SimulatedDisk
     fixedFlushNanos = nanos;
   }
 
+  /// From now on, the loop reads its sockets for this time before each turn, as under a flood.
+  public void slowIterations(long nanos) {
+    readingNanos = nanos;
+  }
+
   /// Tasks of storage and readers do not end before this time.
   public void hangStorage(long nanos) {
     disk().uncrowd();
@@ -453,7 +459,7 @@ public final class SimulatedHost implements SimulatedNetwork.Host, SimulatedDisk
   private void planTurn() {
     if (!turnPlanned) {
       turnPlanned = true;
-      plan(trueTime() + 1 + draw.below(20 * MICROSECOND), this::turn);
+      plan(trueTime() + readingNanos + 1 + draw.below(20 * MICROSECOND), this::turn);
     }
   }
 

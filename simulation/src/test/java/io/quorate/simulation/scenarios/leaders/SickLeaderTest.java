@@ -126,6 +126,17 @@ class SickLeaderTest {
         .anyMatch(site -> nodeOf(site.host).group().isLeader());
   }
 
+  /// Each iteration of each loop takes longer than the interval between heartbeats.
+  @Test
+  void nodesWhoseLoopsAreAlwaysSlowKeepTheirLeaderAndCommit() {
+    begin();
+    world.hosts().forEach(host -> host.slowIterations(150 * MILLISECOND));
+
+    checkNobodyMoves(6 * SECOND);
+    scenario.calls.await(scenario.calls.put(client, "default", "late", ""));
+    assertThat(world.leader()).isEqualTo(first.host);
+  }
+
   /// The values pile up behind each lost packet, so the links look full.
   @Test
   void lossyLeaderUnderLoadCountsAsSlow() {
