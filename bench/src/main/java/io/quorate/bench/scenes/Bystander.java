@@ -14,20 +14,26 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 ///
 /// @param errors the failed calls, and the loss of the lease
 public record Bystander(double p50Millis, double p99Millis, List<String> errors) {
-  private static final int PER_SECOND = 100;
+  public static final int PER_SECOND = 100;
 
   /// @param tenant must be [filled][Tenant#fill]
   public static Bystander observe(Tenant tenant, Duration length) throws InterruptedException {
+    return observe(tenant, length, PER_SECOND);
+  }
+
+  /// @param perSecond the number of its puts and lists in each second
+  public static Bystander observe(Tenant tenant, Duration length, int perSecond)
+      throws InterruptedException {
     var errors = new ConcurrentLinkedQueue<String>();
     var renew = tenant.lease(5, () -> errors.add("the lease was lost"));
     var logins = new ArrayList<CompletableFuture<?>>();
-    long requests = length.toSeconds() * PER_SECOND;
+    long requests = length.toSeconds() * perSecond;
     var result =
-        new Generator(PER_SECOND * 30, Duration.ofSeconds(1).dividedBy(PER_SECOND))
+        new Generator(perSecond * 30, Duration.ofSeconds(1).dividedBy(perSecond))
             .run(
                 number -> number < requests,
                 number -> {
-                  if (number % PER_SECOND == 0) {
+                  if (number % perSecond == 0) {
                     renew.run();
                   }
                   if (number == requests / 2) {
