@@ -255,11 +255,13 @@ class SickLeaderTest {
     assertThat(nodeOf(learner).group().leadership().leader()).isNotNull();
   }
 
+  /// A pause and the heartbeat interval before it must stay below the election timeout. Otherwise
+  /// the leader has heard no quorum for that time, and has to step down (R16).
   @Test
   void singlePausesMoveNobody() {
     begin();
     for (int i = 0; i < 10; i++) {
-      first.host.pause(900 * MILLISECOND);
+      first.host.pause(880 * MILLISECOND);
       checkNobodyMoves(5_300 * MILLISECOND);
     }
   }
