@@ -10,7 +10,7 @@ import java.util.concurrent.Executor;
 ///
 /// After it has read its sockets, it runs all tasks that wait. With only a time limit for tasks,
 /// many busy connections would submit tasks faster than they run. The node's heartbeats would then
-/// wait behind them for seconds.
+/// be late by seconds.
 final class BalancedLoop extends SingleThreadIoEventLoop {
   /// The time for the tasks that other tasks submit. Netty's default is a second, for which one
   /// client with many buffered requests would keep all others waiting.
