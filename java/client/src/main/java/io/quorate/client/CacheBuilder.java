@@ -1,6 +1,7 @@
 package io.quorate.client;
 
 import java.time.Duration;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /// The settings of a [SharedCache]. Programs that share a cache need the same name and compatible
@@ -97,7 +98,8 @@ public final class CacheBuilder<V> {
   }
 
   private static Duration positive(String what, Duration time) {
-    if (time.isNegative() || time.isZero()) {
+    if (Objects.requireNonNull(time, "the %s is null".formatted(what)).compareTo(Duration.ZERO)
+        <= 0) {
       throw new IllegalArgumentException("the %s must be positive: %s".formatted(what, time));
     }
     return time;

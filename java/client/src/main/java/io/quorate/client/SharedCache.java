@@ -185,9 +185,11 @@ public final class SharedCache<V> implements AutoCloseable {
     if (changeTimeout != null && age.compareTo(changeTimeout) > 0) {
       if (unlessUnavailable(() -> lookups.run(task -> protocol.endAbandoned(task, change)))
           .orElse(false)) {
-        warn(
+        // Each is logged, because it may explain an old value.
+        log(
             "has ended a change after its timeout",
-            () -> "the process \"%s\" began that change at %s".formatted(change.owner(), began));
+            "the process \"%s\" began the change %s at %s"
+                .formatted(change.owner(), change.key(), began));
       }
     } else if (age.compareTo(ABANDONED) > 0) {
       counters.failures.increment();
@@ -396,11 +398,13 @@ public final class SharedCache<V> implements AutoCloseable {
     long now = writes.shell().now();
     long due = nextWarning.get();
     if (now >= due && nextWarning.compareAndSet(due, now + WARNING_PAUSE)) {
-      System.getLogger("io.quorate.client")
-          .log(
-              System.Logger.Level.WARNING,
-              "cache \"%s\" %s: %s".formatted(name, what, reason.get()));
+      log(what, reason.get());
     }
+  }
+
+  private void log(String what, @Nullable String reason) {
+    System.getLogger("io.quorate.client")
+        .log(System.Logger.Level.WARNING, "cache \"%s\" %s: %s".formatted(name, what, reason));
   }
 
   private static void requireValid(String key) {

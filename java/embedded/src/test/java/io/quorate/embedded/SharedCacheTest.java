@@ -17,6 +17,7 @@ import io.quorate.client.QuorateException;
 import io.quorate.client.SharedCache;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executors;
@@ -89,6 +90,29 @@ class SharedCacheTest {
 
     second.delete(hold.key().toString());
     assertThat(cache.lookup("tea").store("new")).isTrue();
+  }
+
+  @Test
+  void eachChangeThatTheTimeoutEndsIsLogged() {
+    cache(first).build().change().evict("young");
+    var keys = List.of("tea", "rum");
+    keys.forEach(
+        key -> second.put("quorate/cache/%s/changes/%s/1".formatted(name, key), "0 host 7"));
+    var cache = cache(second).changeTimeout(Duration.ofHours(1)).build();
+    var warnings = new ArrayList<String>();
+    var log = Logger.getLogger("io.quorate.client");
+    log.setFilter(record -> !warnings.add(record.getMessage()));
+    try {
+      keys.forEach(key -> assertThat(cache.lookup(key).store("old")).isFalse());
+      cache.get("young");
+    } finally {
+      log.setFilter(null);
+    }
+
+    assertThat(warnings)
+        .zipSatisfy(keys, (warning, key) -> assertThat(warning).contains("timeout", "host 7", key));
+    keys.forEach(key -> assertThat(cache.lookup(key).store("new")).isTrue());
+    assertThat(cache.lookup("young").store("old")).isFalse();
   }
 
   @Test
