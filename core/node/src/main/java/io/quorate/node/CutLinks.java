@@ -5,7 +5,9 @@ import io.quorate.node.PeerHealth.State;
 import io.quorate.node.messages.GroupMessage;
 import io.quorate.node.peers.Network;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.LongPredicate;
 
 /// Lets a leader find out within a few heartbeats that its link to a follower is cut.
@@ -41,6 +43,9 @@ final class CutLinks {
   /// As a leader: when the last report of each follower was accepted.
   private final Map<Long, Long> acceptedAt = new TreeMap<>();
 
+  /// As a leader: the followers whose accepted report still holds.
+  private final Set<Long> cut = new TreeSet<>();
+
   CutLinks(Node<?> node, Network network, PeerLinks links) {
     this.node = node;
     this.network = network;
@@ -63,6 +68,7 @@ final class CutLinks {
       var last = acceptedAt.get(report.follower());
       if (last == null || node.now() - last >= PAUSE_NANOS) {
         acceptedAt.put(report.follower(), node.now());
+        cut.add(report.follower());
       }
       links.judge(node.now());
     }
@@ -85,8 +91,15 @@ final class CutLinks {
   boolean isCut(long other) {
     var at = acceptedAt.get(other);
     return at != null
+        && cut.contains(other)
         && node.now() - at < VALID_TIMEOUTS * node.timing().electionNanos()
         && isStalled(other);
+  }
+
+  /// Ends the reports whose links have recovered. A link that loses packets stalls again and again,
+  /// and each stall would otherwise move the groups that the other nodes have just handed back.
+  void forgetRecovered() {
+    cut.removeIf(other -> !isCut(other));
   }
 
   private boolean isStalled(long other) {

@@ -84,6 +84,7 @@ final class PeerLinks implements Links {
       }
     }
     lags.onMeasured(now, now - dueAt, lagging);
+    cutLinks.forgetRecovered();
     judge(now);
   }
 

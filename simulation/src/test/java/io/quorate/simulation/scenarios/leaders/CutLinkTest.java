@@ -19,6 +19,8 @@ import java.util.TreeMap;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedClass;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// A leader whose link to one follower is cut hands over to the voter that reaches both.
 @ParameterizedClass
@@ -80,12 +82,14 @@ class CutLinkTest {
     assertThat(scenario.cluster.checker.highestTerms()).isEqualTo(terms);
   }
 
-  @Test
-  void secondCutWaitsForTheTimeout() {
+  /// @param healthySeconds with 2, the report of the first cut has not expired at the second one
+  @ParameterizedTest
+  @ValueSource(ints = {2, 20})
+  void secondCutWaitsForTheTimeout(int healthySeconds) {
     cut(leader);
     timeOfPut();
     world.network().heal();
-    world.run(20 * SECOND);
+    world.run(healthySeconds * SECOND);
     lead();
 
     cut(leader);
