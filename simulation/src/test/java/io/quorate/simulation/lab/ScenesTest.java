@@ -218,7 +218,8 @@ class ScenesTest {
     assertThat(run.board()).containsExactly("prepared", "commit", "committed");
     int survivor = run.leaders().getFirst();
     assertThat(run.log(survivor)).startsWith("abort T1", "decide T2").doesNotContain("abort T2");
-    assertThat(run.log(survivor, STOCK))
+    // The group may log the decision twice, if it asks for it while the coordinator repeats it.
+    assertThat(run.log(survivor, STOCK).stream().distinct())
         .containsExactly("prepare T1", "abort T1", "prepare T2", "commit T2");
     assertThat(run.answers())
         .containsExactly("fails", "not found", "not found", "fails", "“1”", "“1”");
