@@ -101,6 +101,11 @@ public final class WireWriter {
     length = at;
   }
 
+  /// The number of bytes that [#varint] writes for a value.
+  public static int varintLength(long value) {
+    return 1 + (63 - Long.numberOfLeadingZeros(value | 1)) / 7;
+  }
+
   /// Writes the bytes without a length.
   public void raw(Bytes bytes) {
     raw(bytes.array(), bytes.offset(), bytes.length());

@@ -3,6 +3,7 @@ package io.quorate.base.proto;
 import static io.quorate.base.InvariantException.require;
 
 import io.quorate.base.Bytes;
+import io.quorate.base.WireWriter;
 
 /// Encodes a protobuf message into an array of exactly the right size, which the caller computes
 /// first.
@@ -19,12 +20,8 @@ public final class ProtoWriter {
     array = new byte[size];
   }
 
-  static int sizeOfVarint(long value) {
-    return 1 + (63 - Long.numberOfLeadingZeros(value | 1)) / 7;
-  }
-
   public static int sizeOfNumber(long value) {
-    return value == 0 ? 0 : 1 + sizeOfVarint(value);
+    return value == 0 ? 0 : 1 + WireWriter.varintLength(value);
   }
 
   public static int sizeOfBytes(Bytes value) {
@@ -33,7 +30,7 @@ public final class ProtoWriter {
 
   /// The size of a field with a message of `length` bytes.
   public static long sizeOfMessage(long length) {
-    return 1 + sizeOfVarint(length) + length;
+    return 1 + WireWriter.varintLength(length) + length;
   }
 
   private void varint(long value) {

@@ -14,6 +14,7 @@ import io.quorate.store.storage.mvcc.Layout;
 import io.quorate.store.storage.mvcc.Meta;
 import io.quorate.store.storage.mvcc.Meta.PurgeProgress;
 import io.quorate.store.storage.mvcc.Version;
+import io.quorate.store.storage.mvcc.VersionSum;
 import io.quorate.store.storage.space.RemovalPacer;
 import io.quorate.store.storage.space.SpaceAccount;
 import java.util.ArrayList;
@@ -234,7 +235,12 @@ final class CompactionPurger extends BackgroundJob {
       batch.remove(Family.REV, Layout.revision(version.mod(), version.sub()));
     });
     Meta.putPurgeProgress(batch, now);
-    account.write(batch, -discarded.values().stream().mapToLong(Version::countedBytes).sum());
+    account.write(
+        batch,
+        discarded.values().stream()
+            .map(VersionSum::of)
+            .reduce(VersionSum.NONE, VersionSum::plus)
+            .negated());
     return new Step(now, batch, discarded.size(), kept);
   }
 

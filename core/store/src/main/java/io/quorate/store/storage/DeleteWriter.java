@@ -242,7 +242,7 @@ public final class DeleteWriter extends BackgroundJob {
     var state = layers.spans().view(to);
     var slice = DeleteSlice.of(state, new DeleteRules.Slice(size.keys(), maxBytes), isCompacted);
     layers.spans().beforeWrite(slice.newest().values(), state.revisions().newest());
-    space.account.write(slice.batch(), slice.countedBytes());
+    space.account.write(slice.batch(), slice.sum());
     return slice;
   }
 

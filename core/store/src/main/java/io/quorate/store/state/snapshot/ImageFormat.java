@@ -28,7 +28,7 @@ import java.util.List;
 /// session, number, answer; each transaction across groups as 05, record; each record about users
 /// and roles as 06, key, value; each change as 01, revision, position, encoded `mvccpb.KeyValue`;
 /// finally 00 and the number of changes. The keys attached to a lease follow from the changes. No
-/// item is split between pieces.
+/// item is split between pieces, and a piece may be empty.
 final class ImageFormat {
   static final int VERSION = 1;
 

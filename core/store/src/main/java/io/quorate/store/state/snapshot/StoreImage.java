@@ -20,6 +20,7 @@ import io.quorate.store.etcd.request.Outcome.Settled;
 import io.quorate.store.etcd.session.SessionState;
 import io.quorate.store.etcd.session.StoredAnswer;
 import io.quorate.store.storage.engine.Engine;
+import io.quorate.store.storage.engine.EngineException;
 import io.quorate.store.storage.engine.EngineView;
 import io.quorate.store.storage.memtable.RecordType;
 import io.quorate.store.storage.mvcc.Keys;
@@ -27,6 +28,7 @@ import io.quorate.store.storage.mvcc.LivePositions;
 import io.quorate.store.storage.mvcc.Meta;
 import io.quorate.store.storage.mvcc.RetainedChanges;
 import io.quorate.store.storage.mvcc.StoreView;
+import io.quorate.store.storage.mvcc.VersionSum;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
@@ -37,14 +39,22 @@ public final class StoreImage extends EngineImage {
   private Records records;
   private RetainedChanges content;
 
-  private boolean begun;
-  private boolean ended;
+  /// The sum over the changes of the image, if the store knows it without reading them.
+  private final @Nullable VersionSum knownChanges;
+
+  private final PieceChain chain = new PieceChain();
+
+  /// The number of the changes, and the length of all items, that were read or skipped.
   private long count;
 
-  /// The length of the values that the present piece leaves out.
-  private int skippedBytes;
+  private long position;
 
-  private PieceChain chain = new PieceChain();
+  /// The present piece ends with the first item that reaches this position. So the number of pieces
+  /// follows from the length of all items.
+  private long pieceEnd;
+
+  /// The position of the end mark, once it is measured; -1 before.
+  private long measuredEnd = -1;
 
   /// @param raise maps the store's revisions to those of the image. The image leaves out the
   ///   versions that are compacted according to the new revisions
@@ -71,6 +81,8 @@ public final class StoreImage extends EngineImage {
     this.records = new Records(snapshot);
     this.content = content(state);
     this.live = new LivePositions(state.keys(), head.revisions().compacted());
+    boolean isAsStored = content.retainsAllStored() && state.keys().pending().isEmpty();
+    this.knownChanges = isAsStored ? Meta.versionSum(snapshot) : null;
   }
 
   private RetainedChanges content(StoreView state) {
@@ -86,73 +98,100 @@ public final class StoreImage extends EngineImage {
     return head;
   }
 
-  /// Starts again with the first piece. The pieces will be the same. Must not be called on the
-  /// loop.
-  synchronized void rewind() {
-    if (isClosed()) {
-      return;
-    }
-    records.close();
-    content.close();
-    records = new Records(snapshot);
-    content = content(StoreView.of(snapshot));
-    begun = false;
-    ended = false;
-    count = 0;
-    chain = new PieceChain();
-  }
-
   @Override
   public Durable at() {
     return head.at();
   }
 
-  @Override
-  public synchronized @Nullable Bytes next(int bytes) {
-    return ended || isClosed() ? null : chain.end(nextItems(bytes, false), ended);
-  }
-
-  /// Skips the piece that [#next] would return, without reading its values from their files. Call
-  /// [#rewind] before reading a piece again.
+  /// Takes a step to measure the image, before its first piece is read. It reads no value from its
+  /// file, and no change at all if the store knows their sum. Must not be called on the loop.
   ///
-  /// @return its length; 0 at the end
-  synchronized int skip(int bytes) {
-    return ended || isClosed() ? 0 : nextItems(bytes, true).length() + skippedBytes;
+  /// @param stepBytes about how much of the image the step skips
+  /// @param pieceBytes the argument of each later call of [#next]
+  /// @return null if further steps are needed
+  synchronized @Nullable Length measure(long stepBytes, int pieceBytes) {
+    if (isClosed()) {
+      return null;
+    }
+    var out = new WireWriter();
+    addHeadIfFirst(out);
+    for (long end = position + stepBytes; position < end; ) {
+      if (out.length() > 0 || records.writeNext(out)) {
+        position += out.length();
+        out.clear();
+      } else if (knownChanges != null) {
+        long changes = knownChanges.count();
+        return endMeasuring(position + changes + knownChanges.listedBytes(), changes, pieceBytes);
+      } else if (content.next(live)) {
+        count++;
+        position += 1 + VersionSum.listedBytes(content.mod(), content.sub(), content.length());
+      } else {
+        return endMeasuring(position, count, pieceBytes);
+      }
+    }
+    return null;
   }
 
-  private WireWriter nextItems(int bytes, boolean skipsValues) {
-    var out = chain.begin(skipsValues ? 0 : bytes);
-    skippedBytes = 0;
-    if (!begun) {
-      begun = true;
+  /// The number of the pieces, and the sum of their lengths.
+  record Length(long pieces, long bytes) {}
+
+  private Length endMeasuring(long end, long changes, int pieceBytes) {
+    records.close();
+    records = new Records(snapshot);
+    if (knownChanges == null) {
+      content.close();
+      content = content(StoreView.of(snapshot));
+    }
+    count = 0;
+    position = 0;
+    measuredEnd = end;
+    long pieces = end / pieceBytes + 1;
+    return new Length(
+        pieces, pieces * PieceChain.HEAD + end + 1 + WireWriter.varintLength(changes));
+  }
+
+  private void addHeadIfFirst(WireWriter out) {
+    if (position == 0) {
       ImageFormat.Head.CODEC.write(head, out);
     }
-    do {
-      addItem(out, skipsValues);
-    } while (!ended && out.length() + skippedBytes < bytes);
-    return out;
   }
 
-  private void addItem(WireWriter out, boolean skipsValue) {
-    if (records.writeNext(out)) {
-      return;
+  /// A piece is empty if an earlier item has already passed its end.
+  @Override
+  public synchronized @Nullable Bytes next(int bytes) {
+    if (chain.hasEnded() || isClosed()) {
+      return null;
     }
-    if (content.next(live)) {
-      count++;
-      out.u8(ImageFormat.CHANGE);
-      out.varint(content.mod());
-      out.varint(content.sub());
-      if (skipsValue) {
-        out.varint(content.length());
-        skippedBytes += content.length();
-      } else {
-        out.bytes(content.keyValue());
-      }
-    } else {
-      ended = true;
+    pieceEnd += bytes;
+    var out = chain.begin((int) Math.max(0, pieceEnd - position));
+    long start = position - PieceChain.HEAD;
+    addHeadIfFirst(out);
+    boolean hasMore = true;
+    while (hasMore && start + out.length() < pieceEnd) {
+      hasMore = records.writeNext(out) || addChange(out);
+    }
+    position = start + out.length();
+    if (measuredEnd >= 0 && (hasMore ? position > measuredEnd : position != measuredEnd)) {
+      throw EngineException.damage("the versions of the store differ from their recorded length");
+    }
+    if (!hasMore) {
       out.u8(ImageFormat.END);
       out.varint(count);
     }
+    return chain.end(out, !hasMore);
+  }
+
+  /// @return false if no change is left
+  private boolean addChange(WireWriter out) {
+    if (!content.next(live)) {
+      return false;
+    }
+    count++;
+    out.u8(ImageFormat.CHANGE);
+    out.varint(content.mod());
+    out.varint(content.sub());
+    out.bytes(content.keyValue());
+    return true;
   }
 
   /// The records of the subjects, in the order of an image.

@@ -18,8 +18,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// A snapshot of a store in the file format ([SnapshotFormat]), read in chunks. The size of the
-/// file is measured first, from the lengths of the values. Its methods are called on the loop. The
-/// reader thread does the work, and reads ahead while the caller sends.
+/// file is measured first. Its methods are called on the loop. The reader thread does the work, and
+/// reads ahead while the caller sends.
 public final class StoreSnapshot {
   /// Size of a chunk in bytes (etcd-M13).
   static final int PART = 32 << 10;
@@ -118,17 +118,12 @@ public final class StoreSnapshot {
 
   /// @return whether the size is complete
   private boolean measureSome() {
-    long end = size + MEASURED_TOGETHER;
-    while (size < end) {
-      int length = image.skip(PIECE);
-      if (length == 0) {
-        size += SnapshotFormat.end(size).length();
-        image.rewind();
-        return true;
-      }
-      size += 4 + length;
+    var length = image.measure(MEASURED_TOGETHER, PIECE);
+    if (length != null) {
+      size += length.pieces() * Integer.BYTES + length.bytes();
+      size += SnapshotFormat.end(size).length();
     }
-    return false;
+    return length != null;
   }
 
   /// Size of the file in bytes, without the trailer.

@@ -15,6 +15,7 @@ import io.quorate.store.storage.mvcc.Layout;
 import io.quorate.store.storage.mvcc.PendingDelete;
 import io.quorate.store.storage.mvcc.StoreView;
 import io.quorate.store.storage.mvcc.Version;
+import io.quorate.store.storage.mvcc.VersionSum;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -30,7 +31,7 @@ public final class DeleteSlice {
   private final boolean isCompacted;
   private final Batch batch = new Batch();
   private final TreeMap<Bytes, Change> newest = new TreeMap<>();
-  private long countedBytes;
+  private VersionSum sum = VersionSum.NONE;
   private boolean isLast;
   private int uncountedKeys;
   private int discardedVersions;
@@ -99,7 +100,7 @@ public final class DeleteSlice {
     if (isCompacted && old.version().mod() < delete.mod()) {
       discard(escaped, old.version(), isNewest);
     } else {
-      countedBytes += version.countedBytes();
+      sum = sum.plus(VersionSum.of(version));
       batch.put(Family.REV, Layout.revision(version.mod(), version.sub()), keyValue);
       if (isNewest) {
         Memtable.supersede(escaped, old.version(), batch);
@@ -120,7 +121,7 @@ public final class DeleteSlice {
 
   private void discard(Bytes escaped, Version old, boolean isNewest) {
     discardedVersions++;
-    countedBytes -= old.countedBytes();
+    sum = sum.minus(VersionSum.of(old));
     batch.remove(Family.REV, Layout.revision(old.mod(), old.sub()));
     if (!isNewest) {
       batch.remove(Family.IDX, Layout.history(escaped, old.mod(), old.sub()));
@@ -136,10 +137,9 @@ public final class DeleteSlice {
     return newest;
   }
 
-  /// The sum of [Version#countedBytes] over its changes, less the size of the versions that it
-  /// removes.
-  public long countedBytes() {
-    return countedBytes;
+  /// The sum over its changes, minus the versions that it removes.
+  public VersionSum sum() {
+    return sum;
   }
 
   /// The number of its keys, if their delete has not counted them; otherwise 0.

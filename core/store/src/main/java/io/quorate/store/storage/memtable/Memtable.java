@@ -10,6 +10,7 @@ import io.quorate.store.storage.mvcc.Layout;
 import io.quorate.store.storage.mvcc.Meta;
 import io.quorate.store.storage.mvcc.PendingDelete;
 import io.quorate.store.storage.mvcc.Version;
+import io.quorate.store.storage.mvcc.VersionSum;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.LinkedHashMap;
@@ -54,7 +55,7 @@ public final class Memtable {
   private long featureLevel;
 
   private long bytes;
-  private long countedBytes;
+  private VersionSum sum = VersionSum.NONE;
 
   /// Adds a change, which has to be later than all others here.
   ///
@@ -70,7 +71,7 @@ public final class Memtable {
     attach(change);
     changes.add(change);
     bytes += CHANGE_OVERHEAD + keyValue.length();
-    countedBytes += version.countedBytes();
+    sum = sum.plus(VersionSum.of(version));
   }
 
   /// Adds the delete of a key, see [#add].
@@ -139,7 +140,7 @@ public final class Memtable {
     while (changes.size() > size) {
       var change = changes.removeLast();
       bytes -= CHANGE_OVERHEAD + change.keyValue().length();
-      countedBytes -= change.version().countedBytes();
+      sum = sum.minus(VersionSum.of(change.version()));
       detach(change);
       if (change.before() == null) {
         newest.remove(change.key());
@@ -155,9 +156,9 @@ public final class Memtable {
     return bytes;
   }
 
-  /// The sum of [Version#countedBytes] over its changes.
-  public long countedBytes() {
-    return countedBytes;
+  /// The sum over its changes.
+  public VersionSum sum() {
+    return sum;
   }
 
   /// The last change of a key; null if there is none.

@@ -148,7 +148,7 @@ public final class MemtableFlusher {
 
   /// The counted size of the versions that are not added to the `SpaceAccount` yet.
   public long unflushedBytes() {
-    return memtables.active().countedBytes() + sealedBytes;
+    return memtables.active().sum().countedBytes() + sealedBytes;
   }
 
   /// Whether the engine contains all memtables.
@@ -241,7 +241,7 @@ public final class MemtableFlusher {
     commands = 0;
     dirty = false;
     flushRequested = false;
-    sealedBytes = memtable.countedBytes();
+    sealedBytes = memtable.sum().countedBytes();
     var takers = List.copyOf(snapshotTakers);
     snapshotTakers.clear();
     Consumer<List<Engine.Snapshot>> then =
@@ -258,7 +258,7 @@ public final class MemtableFlusher {
           var changes = HiddenVersions.replace(memtable, to, batch);
           spans.beforeFlush(changes, memtable.pendingDeletes(), now.newest());
           sealedBytes = 0;
-          account.write(batch, memtable.countedBytes());
+          account.write(batch, memtable.sum());
           return takers.stream().map(_ -> to.snapshot()).toList();
         },
         then);

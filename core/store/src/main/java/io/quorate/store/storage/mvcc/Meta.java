@@ -206,6 +206,12 @@ public final class Meta {
     return stored == null ? OptionalLong.empty() : OptionalLong.of(decode(stored, NUMBER_CODEC));
   }
 
+  /// The sum of all versions; null if it is not stored.
+  public static @Nullable VersionSum versionSum(EngineView view) {
+    var stored = view.get(Family.META, MetaKey.VERSION_SUM.key());
+    return stored == null ? null : decode(stored, VersionSum.CODEC);
+  }
+
   /// The files with live values, by number.
   public static Map<Long, ValueFile> valueFiles(EngineView view) {
     var files = new TreeMap<Long, ValueFile>();
@@ -291,6 +297,11 @@ public final class Meta {
   /// earlier version would write to it without updating the count.
   public static void putCountedBytes(Batch batch, long bytes) {
     batch.put(Family.META, MetaKey.COUNTED_BYTES.key(), NUMBER_CODEC.encode(bytes));
+  }
+
+  /// Like [#putCountedBytes], but needs the level [FeatureLevel#REVISION_FLOOR].
+  public static void putVersionSum(Batch batch, VersionSum sum) {
+    batch.put(Family.META, MetaKey.VERSION_SUM.key(), VersionSum.CODEC.encode(sum));
   }
 
   public static void putApplied(Batch batch, Durable applied) {

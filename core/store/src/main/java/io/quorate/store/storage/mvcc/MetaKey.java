@@ -56,7 +56,9 @@ public enum MetaKey {
   /// The state of a migration from etcd; absent unless the group follows an etcd, or has done so.
   FOLLOWING(0x16),
   /// Present if the group is a tree that has had a restricting ACL. The value is empty.
-  RESTRICTED_TREE(0x17);
+  RESTRICTED_TREE(0x17),
+  /// The [VersionSum] of all versions; absent if they have to be summed up.
+  VERSION_SUM(0x18);
 
   static {
     int next = 0;

@@ -13,6 +13,10 @@ public final class RetainedChanges implements AutoCloseable {
   private final boolean isRemoved;
   private final long end;
 
+  // The position is decoded once, because a reader asks for it several times.
+  private long mod;
+  private int sub;
+
   /// @param removed the purge progress in this state
   /// @param from the first revision
   /// @param end the last revision
@@ -63,27 +67,37 @@ public final class RetainedChanges implements AutoCloseable {
   ///
   /// @return false at the end
   public boolean nextStored() {
-    return changes.next() && changes.mod() <= end;
+    if (!changes.next()) {
+      return false;
+    }
+    mod = changes.mod();
+    sub = changes.sub();
+    return mod <= end;
+  }
+
+  /// Whether the engine holds no change that a compaction has discarded.
+  public boolean retainsAllStored() {
+    return isRemoved;
   }
 
   public boolean isRetained() {
-    return isRemoved || changes.mod() > compacted || isKept();
+    return isRemoved || mod > compacted || isKept();
   }
 
   private boolean isKept() {
     var last = keys.last(KeyValues.key(changes.keyValue()), compacted);
     return last != null
-        && last.mod() == changes.mod()
-        && last.sub() <= changes.sub() // see PendingDeletes.last
+        && last.mod() == mod
+        && last.sub() <= sub // see PendingDeletes.last
         && (!last.isDelete() || last.mod() == compacted);
   }
 
   public long mod() {
-    return changes.mod();
+    return mod;
   }
 
   public int sub() {
-    return changes.sub();
+    return sub;
   }
 
   public Bytes keyValue() {

@@ -8,6 +8,7 @@ import io.quorate.store.storage.engine.BackgroundJob;
 import io.quorate.store.storage.engine.Engine;
 import io.quorate.store.storage.engine.SharedEngine;
 import io.quorate.store.storage.mvcc.Version;
+import io.quorate.store.storage.mvcc.VersionSum;
 import org.jspecify.annotations.Nullable;
 
 /// Counts the versions of a store that an earlier release or an import has written. It reads the
@@ -25,9 +26,9 @@ public final class Recount extends BackgroundJob {
   /// Where the next step begins; null at the end.
   private @Nullable Bytes next = Bytes.EMPTY;
 
-  /// The size that this job has counted so far, minus the size that the account had already counted
-  /// when the snapshot was taken.
-  private long missingBytes;
+  /// The versions that this job has counted so far, minus those that the account had already
+  /// counted when the snapshot was taken.
+  private VersionSum missing = VersionSum.NONE;
 
   public Recount(SharedEngine engine, Worker storage, SpaceAccount account) {
     this.engine = engine;
@@ -37,7 +38,7 @@ public final class Recount extends BackgroundJob {
 
   @Override
   protected boolean isNeeded() {
-    return !account.sizes().isCounted();
+    return !account.isSummed();
   }
 
   @Override
@@ -56,16 +57,16 @@ public final class Recount extends BackgroundJob {
   private Engine step(Engine in) {
     if (snapshot == null) {
       snapshot = in.snapshot();
-      missingBytes = -account.sizes().counted();
+      missing = account.sum().negated();
     }
     try (var index = snapshot.cursor(Engine.Family.IDX, requireNonNull(next), null)) {
       for (int i = 0; index.isValid() && i < STEP; index.next(), i++) {
-        missingBytes += Version.ofStored(index.value()).countedBytes();
+        missing = missing.plus(VersionSum.of(Version.ofStored(index.value())));
       }
       next = index.isValid() ? index.key() : null;
     }
     if (next == null) {
-      account.onCounted(missingBytes);
+      account.onCounted(missing);
     }
     return in;
   }

@@ -6,6 +6,7 @@ import io.quorate.base.FeatureLevel;
 import io.quorate.store.storage.engine.Batch;
 import io.quorate.store.storage.engine.Engine;
 import io.quorate.store.storage.mvcc.Meta;
+import io.quorate.store.storage.mvcc.VersionSum;
 
 /// The sizes of the data in an engine. Only the thread that writes to the engine may change them,
 /// because a measurement may read the disk. Any thread may ask for them.
@@ -37,7 +38,12 @@ public final class SpaceAccount {
 
   private volatile Sizes sizes;
   private long unmeasuredBytes;
-  private boolean mayStoreCount;
+  private long featureLevel;
+
+  /// The sum over all versions if [#isSummed]. Otherwise it lacks those from before the opening.
+  private VersionSum sum;
+
+  private volatile boolean isSummed;
 
   /// @param unmeasuredLimit the disk is measured again when this many bytes were written
   public SpaceAccount(Engine engine, long unmeasuredLimit) {
@@ -45,6 +51,9 @@ public final class SpaceAccount {
     this.unmeasuredLimit = unmeasuredLimit;
     var stored = Meta.countedBytes(engine);
     boolean isEmpty = Meta.revisions(engine).newest() == 1;
+    var storedSum = Meta.versionSum(engine);
+    this.sum = storedSum == null ? VersionSum.NONE : storedSum;
+    this.isSummed = storedSum != null || isEmpty;
     this.sizes = measured(stored.isPresent() || isEmpty, stored.orElse(0), 0, 0);
   }
 
@@ -54,9 +63,11 @@ public final class SpaceAccount {
 
   /// Writes a batch together with the new count.
   ///
-  /// @param change the counted size of the versions that it adds; negative if it purges them
-  public void write(Batch batch, long change) {
+  /// @param versions those that it adds, minus those that it purges
+  public void write(Batch batch, VersionSum versions) {
     var before = sizes;
+    sum = sum.plus(versions);
+    long change = versions.countedBytes();
     long counted = before.counted + change;
     if (before.isCounted) {
       require(counted >= 0, "the store purges %s bytes, but has only %s", -change, before.counted);
@@ -82,9 +93,14 @@ public final class SpaceAccount {
   }
 
   private void addCount(Batch batch, long counted) {
-    mayStoreCount = mayStoreCount || FeatureLevel.ACCOUNTS.isReachedAt(Meta.featureLevel(engine));
-    if (mayStoreCount) {
+    if (!FeatureLevel.REVISION_FLOOR.isReachedAt(featureLevel)) {
+      featureLevel = Meta.featureLevel(engine);
+    }
+    if (FeatureLevel.ACCOUNTS.isReachedAt(featureLevel)) {
       Meta.putCountedBytes(batch, counted);
+    }
+    if (isSummed && FeatureLevel.REVISION_FLOOR.isReachedAt(featureLevel)) {
+      Meta.putVersionSum(batch, sum);
     }
   }
 
@@ -99,12 +115,22 @@ public final class SpaceAccount {
     return new Sizes(isCounted, counted, disk.all(), disk.held(), disk.live(), changed, purged);
   }
 
+  boolean isSummed() {
+    return isSummed;
+  }
+
+  VersionSum sum() {
+    return sum;
+  }
+
   /// Completes the count.
   ///
-  /// @param missing the counted size of the versions that the engine had before this account
-  void onCounted(long missing) {
+  /// @param missing the versions that the engine had before this account
+  void onCounted(VersionSum missing) {
     var before = sizes;
-    sizes = measured(true, before.counted + missing, before.changed, before.purged);
-    write(new Batch(), 0);
+    sum = sum.plus(missing);
+    isSummed = true;
+    sizes = measured(true, sum.countedBytes(), before.changed, before.purged);
+    write(new Batch(), VersionSum.NONE);
   }
 }

@@ -11,8 +11,9 @@
 /// compaction lowers the counted size at once, and the size on disk only when the space is
 /// reclaimed.
 ///
-/// [SpaceAccount] keeps these sizes. [Recount] counts a store that has no stored sum. [PrefixTally]
-/// divides the counted size among the prefixes of the keys.
+/// [SpaceAccount] keeps these sizes, and the length of the versions in a snapshot file. [Recount]
+/// counts a store that has no stored sum. [PrefixTally] divides the counted size among the prefixes
+/// of the keys.
 @NullMarked
 package io.quorate.store.storage.space;
 
