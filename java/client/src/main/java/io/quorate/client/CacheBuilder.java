@@ -98,8 +98,8 @@ public final class CacheBuilder<V> {
   }
 
   private static Duration positive(String what, Duration time) {
-    if (Objects.requireNonNull(time, "the %s is null".formatted(what)).compareTo(Duration.ZERO)
-        <= 0) {
+    Objects.requireNonNull(time, () -> "the %s is null".formatted(what));
+    if (time.isZero() || time.isNegative()) {
       throw new IllegalArgumentException("the %s must be positive: %s".formatted(what, time));
     }
     return time;

@@ -4,7 +4,6 @@ import com.google.protobuf.ByteString;
 import io.quorate.api.Compare;
 import io.quorate.api.DeleteRangeRequest;
 import io.quorate.api.PutRequest;
-import io.quorate.api.RangeRequest;
 import io.quorate.api.RequestOp;
 import io.quorate.api.TxnRequest;
 import io.quorate.client.core.recipes.Keys;
@@ -113,13 +112,7 @@ final class CacheKeys {
   }
 
   private RequestOp oldestHold(@Nullable String key) {
-    var oldest =
-        below(changeFolder(key))
-            .range()
-            .setSortTarget(RangeRequest.SortTarget.CREATE)
-            .setSortOrder(RangeRequest.SortOrder.ASCEND)
-            .setLimit(1);
-    return RequestOp.newBuilder().setRequestRange(oldest).build();
+    return RequestOp.newBuilder().setRequestRange(below(changeFolder(key)).oldest()).build();
   }
 
   /// A transaction that succeeds if this hold shows the only open change of its keys.

@@ -28,6 +28,15 @@ public record Keys(ByteString key, ByteString end) {
     return RangeRequest.newBuilder().setKey(key).setRangeEnd(end);
   }
 
+  /// Reads the key that was created first.
+  public RangeRequest oldest() {
+    return range()
+        .setSortTarget(RangeRequest.SortTarget.CREATE)
+        .setSortOrder(RangeRequest.SortOrder.ASCEND)
+        .setLimit(1)
+        .build();
+  }
+
   WatchCreateRequest.Builder changesAfter(long revision) {
     return WatchCreateRequest.newBuilder()
         .setKey(key)

@@ -59,12 +59,7 @@ public record LockQueue(String directory, boolean isShared) implements Acquirabl
 
   /// Reads the oldest key.
   public RangeRequest head() {
-    return Keys.below(directory)
-        .range()
-        .setSortTarget(RangeRequest.SortTarget.CREATE)
-        .setSortOrder(RangeRequest.SortOrder.ASCEND)
-        .setLimit(1)
-        .build();
+    return Keys.below(directory).oldest();
   }
 
   @Override
