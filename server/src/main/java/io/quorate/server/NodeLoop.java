@@ -2,6 +2,7 @@ package io.quorate.server;
 
 import io.netty.channel.SingleThreadEventLoop;
 import io.netty.util.concurrent.ScheduledFuture;
+import io.quorate.server.rpc.NextIteration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -157,9 +158,7 @@ final class NodeLoop {
         planWake();
       } else if (!turnPlanned) {
         turnPlanned = true;
-        // The next turn is queued only after this iteration of the event loop. If this task
-        // submitted it directly, it would run before the sockets are read again.
-        loop.executeAfterEventLoopIteration(() -> loop.execute(this::turn));
+        NextIteration.run(loop, this::turn);
       }
     } catch (Throwable e) {
       fail(e);

@@ -16,18 +16,24 @@ import java.util.Collections;
 import java.util.EnumSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 
 class SocketsTest {
   private final CompletableFuture<Integer> tasksOfOneIteration = new CompletableFuture<>();
   private int tasks;
 
-  /// Each task takes at least a millisecond and submits the next, as buffered requests do.
-  private void chain(SingleThreadEventLoop loop) {
+  /// A task that takes at least a millisecond, and is counted.
+  private void work(SingleThreadEventLoop loop) {
     if (tasks++ == 0) {
       loop.executeAfterEventLoopIteration(() -> tasksOfOneIteration.complete(tasks));
     }
     Uninterruptibles.sleepUninterruptibly(1, TimeUnit.MILLISECONDS);
+  }
+
+  /// Each task submits the next, as buffered requests do.
+  private void chain(SingleThreadEventLoop loop) {
+    work(loop);
     if (!tasksOfOneIteration.isDone()) {
       loop.execute(() -> chain(loop));
     }
@@ -77,37 +83,32 @@ class SocketsTest {
     }
   }
 
-  @Test
-  void tasksThatWaitAtTheStartOfAnIterationAllRunInIt() throws Exception {
+  private int tasksInFirstIteration(Consumer<SingleThreadEventLoop> submit) throws Exception {
     var group = Sockets.ofThisMachine().newLoop("test");
     try {
-      var loop = (SingleThreadEventLoop) group.next();
-      Runnable task =
-          () -> {
-            if (tasks++ == 0) {
-              loop.executeAfterEventLoopIteration(() -> tasksOfOneIteration.complete(tasks));
-            }
-            Uninterruptibles.sleepUninterruptibly(1, TimeUnit.MILLISECONDS);
-          };
-      loop.executeAfterEventLoopIteration(
-          () -> Collections.nCopies(200, task).forEach(loop::execute));
-      loop.execute(() -> {});
-      assertThat(tasksOfOneIteration.get(PATIENCE_SECONDS, SECONDS)).isEqualTo(200);
+      submit.accept((SingleThreadEventLoop) group.next());
+      return tasksOfOneIteration.get(PATIENCE_SECONDS, SECONDS);
     } finally {
       var _ = group.shutdownGracefully(0, 0, SECONDS);
     }
   }
 
+  @Test
+  void tasksThatWaitAtTheStartOfAnIterationAllRunInIt() throws Exception {
+    int done =
+        tasksInFirstIteration(loop -> {
+          Runnable task = () -> work(loop);
+          loop.executeAfterEventLoopIteration(
+              () -> Collections.nCopies(200, task).forEach(loop::execute));
+          loop.execute(() -> {});
+        });
+    assertThat(done).isEqualTo(200);
+  }
+
   /// The first task has waited. Netty then looks at the clock after each 64 tasks.
   @Test
   void chainOfTasksDoesNotKeepALoopFromItsSockets() throws Exception {
-    var group = Sockets.ofThisMachine().newLoop("test");
-    try {
-      var loop = (SingleThreadEventLoop) group.next();
-      loop.execute(() -> chain(loop));
-      assertThat(tasksOfOneIteration.get(PATIENCE_SECONDS, SECONDS)).isLessThanOrEqualTo(1 + 64);
-    } finally {
-      var _ = group.shutdownGracefully(0, 0, SECONDS);
-    }
+    assertThat(tasksInFirstIteration(loop -> loop.execute(() -> chain(loop))))
+        .isLessThanOrEqualTo(1 + 64);
   }
 }

@@ -58,10 +58,9 @@ final class CancelTurns extends ChannelInboundHandlerAdapter {
     }
   }
 
-  /// A task that another task submits would run before the sockets are read again.
   private static void planTurn(SingleThreadEventLoop loop) {
     if (!loop.isShutdown()) {
-      loop.executeAfterEventLoopIteration(() -> loop.execute(() -> takeTurn(loop)));
+      NextIteration.run(loop, () -> takeTurn(loop));
     }
   }
 

@@ -37,9 +37,7 @@ final class OutputTurns extends ChannelOutboundHandlerAdapter {
     if (bytesLeft <= 0 && !isPaused && context.executor() instanceof SingleThreadEventLoop loop) {
       long pausedAt = System.nanoTime();
       setPaused(context, true);
-      // The pause ends after this iteration of the loop, because a task that another task submits
-      // would run before the sockets are read again.
-      loop.executeAfterEventLoopIteration(() -> loop.execute(() -> resume(context, pausedAt)));
+      NextIteration.run(loop, () -> resume(context, pausedAt));
     }
   }
 

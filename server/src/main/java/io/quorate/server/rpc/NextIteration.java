@@ -1,0 +1,14 @@
+package io.quorate.server.rpc;
+
+import io.netty.channel.SingleThreadEventLoop;
+
+/// Lets a long job on an event loop pause, so that the loop can read its sockets.
+public final class NextIteration {
+  private NextIteration() {}
+
+  /// Runs a task after the loop has read its sockets again. If a task submitted it directly, it
+  /// would run before that.
+  public static void run(SingleThreadEventLoop loop, Runnable task) {
+    loop.executeAfterEventLoopIteration(() -> loop.execute(task));
+  }
+}
