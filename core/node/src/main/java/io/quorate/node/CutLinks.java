@@ -5,9 +5,7 @@ import io.quorate.node.PeerHealth.State;
 import io.quorate.node.messages.GroupMessage;
 import io.quorate.node.peers.Network;
 import java.util.Map;
-import java.util.Set;
 import java.util.TreeMap;
-import java.util.TreeSet;
 import java.util.function.LongPredicate;
 
 /// Lets a leader find out within a few heartbeats that its link to a follower is cut.
@@ -40,11 +38,11 @@ final class CutLinks {
   /// As a witness: the reports that wait until a probe of their follower returns, by follower.
   private final Map<Long, Map<Long, GroupMessage.CutOff>> probed = new TreeMap<>();
 
-  /// As a leader: when the last report of each follower was accepted.
-  private final Map<Long, Long> acceptedAt = new TreeMap<>();
+  /// As a leader: the last report that was accepted from each follower.
+  private final Map<Long, Accepted> accepted = new TreeMap<>();
 
-  /// As a leader: the followers whose accepted report still holds.
-  private final Set<Long> cut = new TreeSet<>();
+  /// @param holds false once the link has recovered
+  private record Accepted(long at, boolean holds) {}
 
   CutLinks(Node<?> node, Network network, PeerLinks links) {
     this.node = node;
@@ -65,10 +63,9 @@ final class CutLinks {
       probed.computeIfAbsent(from, _ -> new TreeMap<>()).put(report.leader(), report);
       links.probe(from);
     } else if (report.leader() == node.id() && isStalled(report.follower())) {
-      var last = acceptedAt.get(report.follower());
-      if (last == null || node.now() - last >= PAUSE_NANOS) {
-        acceptedAt.put(report.follower(), node.now());
-        cut.add(report.follower());
+      var last = accepted.get(report.follower());
+      if (last == null || node.now() - last.at >= PAUSE_NANOS) {
+        accepted.put(report.follower(), new Accepted(node.now(), true));
       }
       links.judge(node.now());
     }
@@ -89,17 +86,17 @@ final class CutLinks {
 
   /// Whether a witness has confirmed that the link to a node is cut, and it still is.
   boolean isCut(long other) {
-    var at = acceptedAt.get(other);
-    return at != null
-        && cut.contains(other)
-        && node.now() - at < VALID_TIMEOUTS * node.timing().electionNanos()
+    var report = accepted.get(other);
+    return report != null
+        && report.holds
+        && node.now() - report.at < VALID_TIMEOUTS * node.timing().electionNanos()
         && isStalled(other);
   }
 
   /// Ends the reports whose links have recovered. A link that loses packets stalls again and again,
   /// and each stall would otherwise move the groups that the other nodes have just handed back.
   void forgetRecovered() {
-    cut.removeIf(other -> !isCut(other));
+    accepted.replaceAll((other, report) -> new Accepted(report.at, isCut(other)));
   }
 
   private boolean isStalled(long other) {
