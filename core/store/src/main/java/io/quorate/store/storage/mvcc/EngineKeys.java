@@ -230,8 +230,8 @@ public class EngineKeys implements Keys {
     return Arrays.asList(keyValues);
   }
 
-  /// Copies a value to its place unless it is there already, so that a long read holds each value
-  /// only once.
+  /// Copies a value into its buffer in the response, so that a long read holds each value only
+  /// once. A value that was read straight into that buffer is not copied.
   @SuppressWarnings("ReferenceEquality") // asks for the same memory, not for equal bytes
   private static Bytes movedTo(Bytes place, Bytes value) {
     if (place.isEmpty()) {

@@ -8,11 +8,19 @@ import io.quorate.api.Compare;
 import io.quorate.api.RequestOp;
 import io.quorate.api.TxnRequest;
 import io.quorate.api.errors.Failure;
+import io.quorate.base.Bytes;
 import io.quorate.store.ReadCounter;
 import io.quorate.store.StoreHarness;
+import io.quorate.store.etcd.command.Command;
+import io.quorate.store.etcd.commit.TransactionCommands;
+import io.quorate.store.etcd.commit.TransactionCommands.Prepare;
+import io.quorate.store.etcd.request.TransactionId;
+import io.quorate.store.etcd.request.TransactionPart;
 import io.quorate.store.storage.StoreLimits;
 import io.quorate.store.storage.engine.HeapEngines;
 import io.quorate.store.storage.mvcc.Layout;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
 
 /// A lookup of a long key can take so long that the loop must leave it to a worker.
@@ -45,5 +53,23 @@ class LongKeyTest {
 
     assertThat(readsOnLoop).isZero();
     assertThat(store.all(0)).containsExactly("short=swapped");
+  }
+
+  /// No worker prepares this command, so the fetch must bring the key into the engine's cache.
+  @Test
+  void transactionAcrossGroupsFetchesItsLongKey() throws Exception {
+    store.put(KEY, "first");
+    store.flush();
+    var writes = TxnRequest.newBuilder();
+    writes.addSuccessBuilder().setRequestPut(putOf(KEY, "second").setPrevKv(true));
+    var part = TransactionPart.of(List.of(), Bytes.of(writes.build().toByteArray()));
+    var prepare = Prepare.CODEC.encode(new Prepare(new TransactionId(2, 3, 4), 0, part));
+    var readsAhead = new AtomicLong();
+    engine.steps = 0;
+    store.beforeCommand = () -> readsAhead.set(engine.steps);
+
+    store.entry(List.of(Command.of(TransactionCommands.PREPARE, prepare).encode()));
+
+    assertThat(readsAhead).hasPositiveValue();
   }
 }
