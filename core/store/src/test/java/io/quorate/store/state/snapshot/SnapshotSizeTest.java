@@ -1,5 +1,6 @@
 package io.quorate.store.state.snapshot;
 
+import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.base.FeatureLevel;
@@ -129,7 +130,8 @@ class SnapshotSizeTest {
     store.flush();
     try (var stored = store.engines.open("1")) {
       var batch = new Batch();
-      Meta.putVersionSum(batch, Meta.versionSum(stored).plus(new VersionSum(0, 0, error)));
+      var sum = requireNonNull(Meta.versionSum(stored));
+      Meta.putVersionSum(batch, sum.plus(new VersionSum(0, 0, error)));
       stored.write(batch);
       stored.sync();
     }
