@@ -46,6 +46,9 @@ final class RecordedTransactions implements AutoCloseable {
   private static final int WRITERS = 5;
   private static final String ALL_KEYS = "k";
 
+  /// Only the two crossing writers use this key, so they abort no other transaction.
+  private static final String CROSSED_KEY = "x";
+
   enum Outcome {
     COMMITTED,
     ABORTED,
@@ -70,12 +73,20 @@ final class RecordedTransactions implements AutoCloseable {
   private volatile boolean isStopping;
   private volatile boolean isReadOnly;
 
-  /// Starts writers that call any node, and a reader at each node.
+  /// Starts writers that call any node, and a reader at each node. Two further writers cross: each
+  /// reads the key that the other one writes. Random transactions meet in that way too rarely to
+  /// show a write skew in each run.
   RecordedTransactions(Cluster cluster, Random random) {
     for (int i = 0; i < WRITERS; i++) {
       var writer = add(cluster.connect(), random);
       repeat(writer::runAny);
     }
+    // The slow writer has its read checked in b, and then waits for c before the coordinator a
+    // decides. Only its shared lock keeps the fast writer from committing in that time.
+    var slow = add(cluster.connect(), random);
+    repeat(() -> slow.cross("b", List.of("a", "c")));
+    var fast = add(cluster.connect(), random);
+    repeat(() -> fast.cross("a", List.of("b")));
     for (var endpoint : cluster.runningEndpoints()) {
       var reader = add(QuorateClient.builder().endpoints(List.of(endpoint)).build(), random);
       repeat(() -> reader.record(reader::get));
@@ -153,6 +164,20 @@ final class RecordedTransactions implements AutoCloseable {
         case 4 -> record(this::updateUntilCommitted);
         default -> writingCommits.addAndGet(record(this::updateOnce) ? 1 : 0);
       }
+    }
+
+    void cross(String readGroup, List<String> writtenGroups) {
+      if (isReadOnly) {
+        return;
+      }
+      record(() -> {
+        var transaction = client.begin();
+        read(transaction, readGroup, CROSSED_KEY);
+        for (var group : writtenGroups) {
+          transaction.in(group).put(CROSSED_KEY, noteNewValue(group, CROSSED_KEY));
+        }
+        return transaction.commit();
+      });
     }
 
     /// @param transaction returns whether it was committed, and so does this method
