@@ -101,10 +101,14 @@ final class ClientListeners {
       BooleanSupplier turnsAway)
       throws IOException {
     var toWatch =
-        HttpPages.toWatch(health, probes, () -> metrics.get() + groupMetrics.get())
+        HttpPages.toWatch(
+                health,
+                probes,
+                () -> metrics.get() + groupMetrics.get(),
+                loop::submitForNextIteration)
             .with(browserRules(List.of()));
     var all =
-        HttpPages.toWatch(health, probes, metrics)
+        HttpPages.toWatch(health, probes, metrics, loop::submitForNextIteration)
             .withVersion(health, Version.QUORATE, Version.ETCD_API)
             .with(browserRules(config.gateway().hostWhitelist()));
 

@@ -108,6 +108,11 @@ final class NodeLoop {
     loop.execute(() -> take(event));
   }
 
+  /// Queues an input handler that runs after the sockets have been read again. Called on the loop.
+  void submitForNextIteration(Runnable event) {
+    NextIteration.run(loop, () -> take(event));
+  }
+
   /// Asks a question on the loop and waits for the answer. Called outside the loop.
   ///
   /// An exception stops the node, and is thrown here too.

@@ -192,7 +192,7 @@ class FaultsTest {
             nodeLoop.take(() -> result.onResult(null)); // as in a turn
           }
         };
-    var pages = HttpPages.toWatch(health, new HealthCounts(), () -> "");
+    var pages = HttpPages.toWatch(health, new HealthCounts(), () -> "", Runnable::run);
     var open = new DefaultChannelGroup(loop);
     var port =
         new ClientPort(

@@ -4,6 +4,7 @@ import io.netty.handler.codec.http.HttpResponseStatus;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.concurrent.Executor;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -59,14 +60,13 @@ public final class HttpPages {
   ///
   /// @param counts counts the results of the probes
   /// @param metrics writes all metrics in the Prometheus format
-  public static HttpPages toWatch(Health health, HealthCounts counts, Supplier<String> metrics) {
+  /// @param nextIteration runs a task on the node loop, after the loop has read its sockets again
+  public static HttpPages toWatch(
+      Health health, HealthCounts counts, Supplier<String> metrics, Executor nextIteration) {
     var pages = new TreeMap<String, Page>();
     pages.put("/health", new HealthPage(health, counts));
     new ReadyPages(health, counts).addTo(pages);
-    pages.put(
-        "/metrics",
-        (query, reader) ->
-            reader.answer(Answer.ok("text/plain; version=0.0.4; charset=utf-8", metrics.get())));
+    pages.put("/metrics", new MetricsPage(metrics, nextIteration));
     return new HttpPages(pages);
   }
 

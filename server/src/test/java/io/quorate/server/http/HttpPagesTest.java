@@ -6,6 +6,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.netty.handler.codec.http.QueryStringDecoder;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -74,27 +76,48 @@ class HttpPagesTest {
 
   private final Node node = new Node();
   private final HealthCounts counts = new HealthCounts();
-  private final HttpPages toWatch = HttpPages.toWatch(node, counts, () -> "metrics");
+  private final HttpPages toWatch = HttpPages.toWatch(node, counts, () -> "metrics", Runnable::run);
   private final HttpPages all = toWatch.withVersion(node, "0.1.0", "3.7.0");
+
+  private static HttpPages.Reader readerInto(List<HttpPages.Answer> answers) {
+    return new HttpPages.Reader() {
+      @Override
+      public void answer(HttpPages.Answer answer) {
+        answers.add(answer);
+      }
+
+      @Override
+      public void take(Runnable step) {
+        step.run();
+      }
+    };
+  }
 
   private HttpPages.Answer get(String url) {
     var query = new QueryStringDecoder(url);
     var answers = new ArrayList<HttpPages.Answer>();
-    var reader =
-        new HttpPages.Reader() {
-          @Override
-          public void answer(HttpPages.Answer answer) {
-            answers.add(answer);
-          }
-
-          @Override
-          public void take(Runnable step) {
-            step.run();
-          }
-        };
-    requireNonNull(all.at(query.path()), url).show(query.parameters(), reader);
+    requireNonNull(all.at(query.path()), url).show(query.parameters(), readerInto(answers));
     assertThat(answers).hasSize(1);
     return answers.getFirst();
+  }
+
+  @Test
+  void metricsAreWrittenOnceInEachIterationOfTheLoop() {
+    var texts = new AtomicInteger();
+    var later = new ArrayList<Runnable>();
+    var pages = HttpPages.toWatch(node, counts, () -> "text " + texts.incrementAndGet(), later::add);
+    var page = requireNonNull(pages.at("/metrics"));
+
+    for (var expected : List.of("text 1", "text 2")) {
+      var answers = new ArrayList<HttpPages.Answer>();
+      for (int i = 0; i < 100; i++) {
+        page.show(Map.of(), readerInto(answers));
+      }
+      later.removeFirst().run();
+
+      assertThat(later).isEmpty();
+      assertThat(answers).hasSize(100).extracting(HttpPages.Answer::body).containsOnly(expected);
+    }
   }
 
   private void says(String url, int status, String body) {
