@@ -199,7 +199,9 @@ class HostileClientIT {
   private Memory measure() throws Exception {
     var jcmd = Path.of(System.getProperty("java.home"), "bin", "jcmd").toString();
     Cluster.run(List.of(jcmd, Long.toString(cluster.pid(1)), "GC.run")).success();
-    var metrics = Cluster.run(List.of("curl", "-s", cluster.endpoint(1) + "/metrics")).success();
+    // The scrape comes from another address, because the account of the hostile one may be full.
+    var url = cluster.endpoint(1) + "/metrics";
+    var metrics = Cluster.run(List.of("curl", "-fsS", "--interface", "127.0.0.2", url)).success();
     return new Memory(
         gauge(metrics, "jvm_heap_used_bytes"),
         gauge(metrics, "quorate_netty_direct_bytes"),
