@@ -105,7 +105,8 @@ class HttpPagesTest {
   void metricsAreWrittenOnceInEachIterationOfTheLoop() {
     var texts = new AtomicInteger();
     var later = new ArrayList<Runnable>();
-    var pages = HttpPages.toWatch(node, counts, () -> "text " + texts.incrementAndGet(), later::add);
+    var pages =
+        HttpPages.toWatch(node, counts, () -> "text " + texts.incrementAndGet(), later::add);
     var page = requireNonNull(pages.at("/metrics"));
 
     for (var expected : List.of("text 1", "text 2")) {
