@@ -1,5 +1,6 @@
 package io.quorate.server.http;
 
+import com.google.protobuf.ByteString;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import java.util.List;
 import java.util.Map;
@@ -69,7 +70,9 @@ final class ConsoleFiles {
 
   static void addTo(Map<String, HttpPages.Page> pages) {
     // The target is relative, so that it also works behind a proxy that adds a prefix.
-    var moved = new HttpPages.Answer(HttpResponseStatus.FOUND, HttpPages.TEXT, "", "console/");
+    var moved =
+        new HttpPages.Answer(
+            HttpResponseStatus.FOUND, HttpPages.TEXT, ByteString.EMPTY, "console/");
     pages.put("/", (query, reader) -> reader.answer(moved));
     pages.put("/console", (query, reader) -> reader.answer(moved));
     pages.put(PATH, own("index.html"));

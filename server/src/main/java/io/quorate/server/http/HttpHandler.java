@@ -1,7 +1,5 @@
 package io.quorate.server.http;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelDuplexHandler;
 import io.netty.channel.ChannelFuture;
@@ -308,7 +306,7 @@ public final class HttpHandler extends ChannelDuplexHandler {
     @Override
     public void answer(HttpPages.Answer answer) {
       var client = exchange.channel().attr(CLIENT).get();
-      int bytes = answer.body().length();
+      int bytes = answer.body().size();
       if (client == null || bytes <= Prices.SMALL_RESPONSE_BYTES) {
         onConnectionLoop(() -> HttpHandler.answer(exchange, answer));
         return;
@@ -358,7 +356,8 @@ public final class HttpHandler extends ChannelDuplexHandler {
     if (answer.location() != null) {
       exchange.headers().set(HttpHeaderNames.LOCATION, answer.location());
     }
-    return exchange.respond(answer.status(), Unpooled.wrappedBuffer(answer.body().getBytes(UTF_8)));
+    return exchange.respond(
+        answer.status(), Unpooled.wrappedBuffer(answer.body().asReadOnlyByteBuffer()));
   }
 
   @Override

@@ -1,5 +1,6 @@
 package io.quorate.server.http;
 
+import com.google.protobuf.ByteString;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import java.util.List;
 import java.util.Map;
@@ -13,12 +14,13 @@ public final class HttpPages {
   static final String TEXT = "text/plain; charset=utf-8";
   static final String JSON = "application/json";
 
-  /// An HTTP response.
+  /// An HTTP response. Its body is encoded already, so that many readers can share it.
   ///
   /// @param location the target of a redirection
-  record Answer(HttpResponseStatus status, String type, String body, @Nullable String location) {
+  record Answer(
+      HttpResponseStatus status, String type, ByteString body, @Nullable String location) {
     Answer(HttpResponseStatus status, String type, String body) {
-      this(status, type, body, null);
+      this(status, type, ByteString.copyFromUtf8(body), null);
     }
 
     static Answer ok(String type, String body) {

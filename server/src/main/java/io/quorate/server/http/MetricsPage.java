@@ -34,9 +34,9 @@ final class MetricsPage implements HttpPages.Page {
     var readers = List.copyOf(waiting);
     waiting.clear();
     // The text is written within a reader's step, so that an exception fails only the requests.
-    var text = Suppliers.memoize(metrics::get);
+    var answer = Suppliers.memoize(() -> HttpPages.Answer.ok(TYPE, metrics.get()));
     for (var reader : readers) {
-      reader.take(() -> reader.answer(HttpPages.Answer.ok(TYPE, text.get())));
+      reader.take(() -> reader.answer(answer.get()));
     }
   }
 }

@@ -1,11 +1,16 @@
 package io.quorate.server.http;
 
+import com.google.common.primitives.Ints;
 import io.netty.handler.codec.http.HttpResponseStatus;
+import io.quorate.api.errors.WriteLimits;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -24,6 +29,9 @@ final class ReadyPages {
 
   private final Map<String, Check> alive = new LinkedHashMap<>();
   private final Map<String, Check> ready = new LinkedHashMap<>();
+
+  /// The latest run of each shared check. It completes with the error message, if any.
+  private final Map<String, CompletableFuture<Optional<String>>> latestRuns = new HashMap<>();
 
   private final Health health;
   private final HealthCounts counts;
@@ -64,16 +72,38 @@ final class ReadyPages {
   private Map<String, Check> readyChecks(Map<String, List<String>> query) {
     var checks = new LinkedHashMap<>(ready);
     if (query.containsKey(ROLLOUT)) {
-      checks.put(ROLLOUT, health::checkRollout);
+      checks.put(ROLLOUT, shared(ROLLOUT, health::checkRollout));
     }
     for (var nodes : query.getOrDefault(NODES, List.of())) {
-      checks.put(
-          NODES,
-          nodes.matches("[0-9]{1,9}")
-              ? result -> health.checkSize(Integer.parseInt(nodes), result)
-              : result -> result.onResult("give a number, as in /readyz?nodes=3"));
+      checks.put(NODES, sizeCheck(Ints.tryParse(nodes)));
     }
     return checks;
+  }
+
+  private Check sizeCheck(@Nullable Integer nodes) {
+    if (nodes == null || nodes < 0 || nodes > WriteLimits.MAX_NODES) {
+      return result ->
+          result.onResult(
+              "give a number up to %s, as in /readyz?nodes=3".formatted(WriteLimits.MAX_NODES));
+    }
+    return shared(NODES + nodes, result -> health.checkSize(nodes, result));
+  }
+
+  /// Lets a request wait for the result of the same check, if that is running already. These checks
+  /// make all nodes examine all their groups, so a client with many connections could otherwise
+  /// keep the whole cluster busy.
+  private Check shared(String key, Check check) {
+    return result -> {
+      var run = latestRuns.get(key);
+      // A run may never end if the node has gone out of service in the meantime.
+      if (run == null || run.isDone() || health.outOfService() != null) {
+        var started = new CompletableFuture<Optional<String>>();
+        check.run(error -> started.complete(Optional.ofNullable(error)));
+        latestRuns.put(key, started);
+        run = started;
+      }
+      var _ = run.thenAccept(error -> result.onResult(error.orElse(null)));
+    };
   }
 
   /// Gives each check a page of its own.

@@ -7,6 +7,7 @@ import io.netty.handler.codec.http.QueryStringDecoder;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
@@ -26,6 +27,7 @@ class HttpPagesTest {
     @Nullable String local;
     @Nullable String rollout;
     int rolloutChecks;
+    Executor surveys = Runnable::run;
 
     @Override
     public boolean hasLeader() {
@@ -60,12 +62,12 @@ class HttpPagesTest {
     @Override
     public void checkRollout(Result result) {
       rolloutChecks++;
-      result.onResult(rollout);
+      surveys.execute(() -> result.onResult(rollout));
     }
 
     @Override
     public void checkSize(int nodes, Result result) {
-      result.onResult(nodes > 3 ? "too small" : null);
+      surveys.execute(() -> result.onResult(nodes > 3 ? "too small" : null));
     }
 
     @Override
@@ -117,13 +119,15 @@ class HttpPagesTest {
       later.removeFirst().run();
 
       assertThat(later).isEmpty();
-      assertThat(answers).hasSize(100).extracting(HttpPages.Answer::body).containsOnly(expected);
+      var body = answers.getFirst().body();
+      assertThat(body.toStringUtf8()).isEqualTo(expected);
+      assertThat(answers).hasSize(100).allMatch(each -> each.body() == body);
     }
   }
 
   private void says(String url, int status, String body) {
     var answer = get(url);
-    assertThat(answer.body()).as(url).isEqualTo(body);
+    assertThat(answer.body().toStringUtf8()).as(url).isEqualTo(body);
     assertThat(answer.status().code()).as(url).isEqualTo(status);
   }
 
@@ -135,14 +139,47 @@ class HttpPagesTest {
     says(url, 503, "{\"health\":\"false\",\"reason\":\"%s\"}\n".formatted(reason));
   }
 
+  @ParameterizedTest
+  @ValueSource(strings = {"rollout", "nodes"})
+  void concurrentRequestsShareOneSurveyOfTheCluster(String check) {
+    var surveys = new ArrayList<Runnable>();
+    node.surveys = surveys::add;
+    var page = requireNonNull(all.at("/readyz"));
+
+    for (int round = 0; round < 2; round++) {
+      var answers = new ArrayList<HttpPages.Answer>();
+      for (int i = 0; i < 100; i++) {
+        page.show(Map.of(check, List.of("3")), readerInto(answers));
+      }
+      assertThat(answers).isEmpty();
+      surveys.removeFirst().run();
+
+      assertThat(surveys).isEmpty();
+      assertThat(answers).hasSize(100).allMatch(each -> each.status().code() == 200);
+    }
+  }
+
+  @Test
+  void requestForAnotherNumberOfNodesGetsItsOwnSurvey() {
+    node.surveys = _ -> {};
+    requireNonNull(all.at("/readyz"))
+        .show(Map.of("nodes", List.of("3")), readerInto(new ArrayList<>()));
+    node.surveys = Runnable::run;
+
+    assertThat(get("/readyz?nodes=5").status().code()).isEqualTo(503);
+  }
+
   @Test
   void checksOfTheClusterRunOnlyOnRequest() {
     node.rollout = "n2 is down";
     says("/readyz", 200, "ok\n");
     says("/readyz?nodes=3", 200, "ok\n");
-    assertThat(get("/readyz?rollout").body()).endsWith("[-]rollout failed: n2 is down\n");
-    assertThat(get("/readyz?nodes=5").body()).endsWith("[-]nodes failed: too small\n");
-    assertThat(get("/readyz?nodes=three").body()).contains("give a number");
+    assertThat(get("/readyz?rollout").body().toStringUtf8())
+        .endsWith("[-]rollout failed: n2 is down\n");
+    assertThat(get("/readyz?nodes=5").body().toStringUtf8())
+        .endsWith("[-]nodes failed: too small\n");
+    assertThat(get("/readyz?nodes=three").body().toStringUtf8()).contains("give a number");
+    assertThat(get("/readyz?nodes=65").body().toStringUtf8()).contains("up to 64");
     node.linearizable = "etcdserver: request timed out";
     assertThat(get("/readyz?rollout").status().code()).isEqualTo(503);
     assertThat(node.rolloutChecks).as("not without a quorum").isOne();
