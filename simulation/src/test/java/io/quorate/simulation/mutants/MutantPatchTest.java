@@ -9,12 +9,24 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/// Checks that the sources still contain the text that each mutant replaces.
+/// Checks that the sources still contain the text that each mutant replaces, and the tests that it
+/// names.
 class MutantPatchTest {
   @ParameterizedTest
   @MethodSource("io.quorate.simulation.mutants.Mutant#all")
   void fits(Mutant mutant) throws Exception {
     assertThat(mutant.applied(ROOT)).isNotEmpty();
+  }
+
+  @ParameterizedTest
+  @MethodSource("io.quorate.simulation.mutants.Mutant#all")
+  void namesExistingTests(Mutant mutant) throws Exception {
+    for (var script : mutant.scripts()) {
+      boolean namesTranscript = script.name().endsWith(".txt");
+      assertThat(MutantTest.ORIGINAL.hasMethodFor(script) || namesTranscript)
+          .as("%s exists", script)
+          .isTrue();
+    }
   }
 
   @ParameterizedTest

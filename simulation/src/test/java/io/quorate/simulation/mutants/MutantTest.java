@@ -43,7 +43,7 @@ class MutantTest {
   static final Path ROOT = Path.of(System.getProperty("basedir", "."), "..");
 
   /// All mutants share the original code, so that the JVM compiles it once.
-  private static final Scripts ORIGINAL = new Scripts(new MutantLoader(ROOT, Map.of()));
+  static final Scripts ORIGINAL = new Scripts(new MutantLoader(ROOT, Map.of()));
 
   /// A bug may show with only one protocol. The scenarios run without the invariant checks, because
   /// their own assertions must fail.

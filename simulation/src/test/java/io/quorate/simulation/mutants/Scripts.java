@@ -61,6 +61,13 @@ final class Scripts {
     return run(methods.isEmpty() ? original.findArgument(script) : methods);
   }
 
+  /// Whether a test method has the name that a script gives. Nothing runs.
+  boolean hasMethodFor(Mutant.Script script) throws ClassNotFoundException {
+    return methodsNamed(loader.loadClass(OURS + script.test()), script.name())
+        .findAny()
+        .isPresent();
+  }
+
   /// Runs a test again that has run with another loader.
   List<Played> repeat(Played test) {
     return run(List.of(selectUniqueId(test.id())));

@@ -414,8 +414,7 @@ class GroupRecoveryTest {
     var apart = with(GROUP_A).subList(0, 2);
     cutOff(apart);
     if (restarts) {
-      scenario.cluster.machines.placeWith(
-          host -> new PlacerTask.Settings(scenario.cluster.zoneOf(host), 600 * SECOND, true));
+      serveWithoutDefault();
       apart.forEach(site -> site.host.switchOff());
       apart.forEach(site -> site.host.switchOn());
     }
@@ -424,11 +423,22 @@ class GroupRecoveryTest {
     assertThat(ended(calls.put(apart.getFirst(), "a", "k", "")).isDone()).isTrue();
   }
 
-  @Test
-  void oldVotersThatRestartServeNothingOld() {
+  /// Gives the flag `--serve-without-default` to the nodes that start from now on.
+  private void serveWithoutDefault() {
+    scenario.cluster.machines.placeWith(
+        host -> new PlacerTask.Settings(scenario.cluster.zoneOf(host), 600 * SECOND, true));
+  }
+
+  /// With the flag, only the hellos of the other nodes keep the old voters from serving.
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void oldVotersThatRestartServeNothingOld(boolean hasFlag) {
     place(3, 3);
     var old = lose(GROUP_A, 1);
     recover("a");
+    if (hasFlag) {
+      serveWithoutDefault();
+    }
     running().forEach(site -> scenario.withhold(site, Node.DEFAULT_GROUP));
     old.forEach(site -> site.host.switchOn());
     assertOldVotersServeNothingOld(old);

@@ -28,7 +28,12 @@ import org.junit.jupiter.params.provider.MethodSource;
 @Tag(Variants.TAG)
 class PartialConnectivityTest {
   private static final int NODES = 5;
-  private static final int SEEDS = Variants.isFull() ? 4 : 1;
+  private static final int SEEDS = Variants.isFull() ? 5 : 1;
+
+  /// With this seed, only timeouts notice a cut link, as behind a proxy. With the other seeds, a
+  /// leader often hands over before it would have to step down.
+  private static final long SEED_WITH_ONLY_TIMEOUTS = 5;
+
   private static final long ELECTION = Self.Timing.DEFAULT.electionNanos();
   private static final long FOUR_TIMEOUTS = 4 * ELECTION;
   private static final long LONG = 30 * ELECTION;
@@ -80,6 +85,9 @@ class PartialConnectivityTest {
       world = scenario.world;
       // Otherwise a leader would hand over to a node with more links: see SickLeaderTest.
       world.network().showLags(false);
+      if (seed == SEED_WITH_ONLY_TIMEOUTS) {
+        world.network().hideSilence();
+      }
       scenario.begin();
       world.run(3 * SECOND);
       handOver(leader);

@@ -106,7 +106,7 @@ class StarvationTest extends TransactionScenario {
 
   /// The readers begin at several times, because the expiry may find a gap between them by chance.
   @ParameterizedTest
-  @ValueSource(ints = {0, 7, 19})
+  @ValueSource(ints = {0, 7, 12, 19})
   void leaseExpiresAmongReaders(int delayMillis) {
     leased("alive", 2);
     world.run(delayMillis * SECOND / 1_000);
