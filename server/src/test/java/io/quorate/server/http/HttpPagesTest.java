@@ -121,7 +121,7 @@ class HttpPagesTest {
       assertThat(later).isEmpty();
       var body = answers.getFirst().body();
       assertThat(body.toStringUtf8()).isEqualTo(expected);
-      assertThat(answers).hasSize(100).allMatch(each -> each.body() == body);
+      assertThat(answers).hasSize(100).allSatisfy(each -> assertThat(each.body()).isSameAs(body));
     }
   }
 
