@@ -132,9 +132,10 @@ public final class ElectionTimer {
     deadline = timeout;
   }
 
-  /// Resumes the current attempt at this time, or at its timeout if that is earlier.
+  /// Resumes the current attempt at this time, or at its timeout if that is earlier. It never
+  /// resumes while a leader lease may rely on this member.
   public void resumeAt(long time) {
-    deadline = Math.min(timeout, time);
+    deadline = Math.min(timeout, Math.max(time, boundUntil));
   }
 
   /// Schedules a repetition of the attempt's requests if a broken connection caused the attempt,

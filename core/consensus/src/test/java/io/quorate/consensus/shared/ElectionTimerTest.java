@@ -1,6 +1,7 @@
 package io.quorate.consensus.shared;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Named.named;
 
 import io.quorate.consensus.Era;
 import io.quorate.consensus.Input.Suspicion;
@@ -10,8 +11,13 @@ import io.quorate.consensus.Self;
 import java.util.List;
 import java.util.LongSummaryStatistics;
 import java.util.Random;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Named;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /// Times are in milliseconds. The election timeout is 1,000 ms.
 final class ElectionTimerTest {
@@ -100,6 +106,29 @@ final class ElectionTimerTest {
     assertThat(millis(leased)).isGreaterThanOrEqualTo(3_000);
     leased.onLeaderMessage(nanos(5_000), LEADER);
     leased.onSuspicion(nanos(5_100), LEADER, Suspicion.BROKEN, LEADER);
+    assertThat(millis(leased)).isGreaterThanOrEqualTo(8_000);
+  }
+
+  static Stream<Named<Consumer<ElectionTimer>>> changesOfTheDeadline() {
+    long now = nanos(5_100);
+    return Stream.of(
+        named("restart", timer -> timer.restart(now)),
+        named("expire", timer -> timer.expire(now)),
+        named("resume", timer -> timer.resumeAt(now)),
+        named("backlog", timer -> timer.awaitBacklog(now, LEADER)),
+        named("withdrawal", timer -> timer.onSuspicion(now, LEADER, Suspicion.WITHDRAWN, LEADER)));
+  }
+
+  @ParameterizedTest
+  @MethodSource("changesOfTheDeadline")
+  void noDeadlineIsBeforeTheEndOfALease(Consumer<ElectionTimer> change) {
+    var leased = timerOf(3, Era.Options.DEFAULT.withLeases(3_000, 100));
+    leased.start(0, false);
+    leased.onLeaderMessage(nanos(5_000), LEADER);
+    leased.onSuspicion(nanos(5_050), LEADER, Suspicion.BROKEN, LEADER);
+
+    change.accept(leased);
+
     assertThat(millis(leased)).isGreaterThanOrEqualTo(8_000);
   }
 }
