@@ -92,7 +92,8 @@ class MoveJudgeIT {
   void etcdThatIsLeftServingIsWrong() throws Exception {
     try (var move = new Move("move-judge-control", "3.7", 1, "default").start();
         var _ = move.follow()) {
-      move.run("cut-over", "--stop=true", "--ignore-url=http://" + move.oldEndpoints()).success();
+      var ignore = "--ignore-url=http://" + move.oldEndpoints();
+      move.run("cut-over", "--stop=true", ignore, "--accept=unchecked").success();
       move.etcdctl("alarm", "disarm").success();
 
       try (var judge =
