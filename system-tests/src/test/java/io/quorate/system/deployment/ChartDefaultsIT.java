@@ -16,12 +16,8 @@ class ChartDefaultsIT {
       "kubectl get secret quorate-generated-tls -o 'jsonpath={.data.tls\\.crt}'";
 
   private static void loseVolumes(Namespace shop, String ordinals) throws Exception {
-    shop.run(
-        """
-        kubectl delete pvc data-quorate-%1$s --wait=false
-        kubectl delete pod quorate-%1$s --grace-period=1
-        """
-            .formatted(ordinals));
+    shop.run("kubectl delete pvc data-quorate-%s --wait=false".formatted(ordinals));
+    shop.deletePods("quorate-" + ordinals, "--grace-period=1");
   }
 
   private static void expectNoNewCluster(Namespace shop) throws Exception {

@@ -56,7 +56,8 @@ class ChartRepairIT {
       load.expectNoFailure(
           "deleted-secret",
           () -> {
-            shop.run("kubectl delete secret settings; kubectl delete pod quorate-0");
+            shop.run("kubectl delete secret settings");
+            shop.deletePods("quorate-0");
             shop.await(isWaiting("quorate-0", "CreateContainerConfigError"));
             shop.run(UPGRADE + "--set-json 'envFrom=[]'");
           });
@@ -67,11 +68,8 @@ class ChartRepairIT {
   void upgradeIsRefusedWhileAPodIsDownForAnotherReason() throws Exception {
     try (var shop = Namespace.create("pod-down")) {
       shop.install("replicas=3");
-      shop.run(
-          """
-          kubectl exec quorate-0 -- sh -c 'echo damaged >/data/node/identity'
-          kubectl delete pod quorate-0
-          """);
+      shop.run("kubectl exec quorate-0 -- sh -c 'echo damaged >/data/node/identity'");
+      shop.deletePods("quorate-0");
       shop.await("kubectl get pod quorate-0 -o 'jsonpath={..started}' | grep true");
       var before = shop.nodePods();
       assertThat(shop.refused(UPGRADE + "--set podLabels.a=b")).contains("quorate-0 is not ready");

@@ -101,7 +101,6 @@ class ChartUpgradeIT {
       assertThat(shop.follow("--create-namespace")).contains("quorate-0", "quorate-1", "quorate-2");
       shop.quorate("quorate-0", "group create orders --protocol zab");
       var load = new Load(shop, false);
-      var nodes = "--selector app.kubernetes.io/component=node";
 
       var before = shop.nodePods();
       load.expectNoFailure(
@@ -111,13 +110,15 @@ class ChartUpgradeIT {
       assertThat(shop.nodePods()).as("Helm has waited").doesNotContainAnyElementsOf(before);
 
       before = shop.nodePods();
-      load.expectNoFailure(
-          "all-deleted", () -> shop.run("kubectl delete pods " + nodes + "; helm test quorate"));
+      load.expectNoFailure("all-deleted", () -> deleteNodesAndTest(shop));
       assertThat(shop.nodePods()).doesNotContainAnyElementsOf(before);
 
-      load.failuresDuring(
-          "all-killed",
-          () -> shop.run("kubectl delete pods --grace-period=1 " + nodes + "; helm test quorate"));
+      load.failuresDuring("all-killed", () -> deleteNodesAndTest(shop, "--grace-period=1"));
     }
+  }
+
+  private static void deleteNodesAndTest(Namespace shop, String... options) throws Exception {
+    shop.deletePods(Namespace.NODES, options);
+    shop.run("helm test quorate");
   }
 }

@@ -16,6 +16,9 @@ final class Namespace extends Terminal implements AutoCloseable {
   static final String IMAGE =
       Objects.requireNonNullElse(System.getenv("QUORATE_TEST_IMAGE"), "quorate");
 
+  /// Selects the pods of the nodes in a command of kubectl.
+  static final String NODES = "--selector app.kubernetes.io/component=node";
+
   final String name = "quorate-test-" + UUID.randomUUID().toString().substring(0, 8);
 
   private Namespace(String test, List<String> runner) throws IOException, InterruptedException {
@@ -111,8 +114,31 @@ final class Namespace extends Terminal implements AutoCloseable {
 
   /// The uids of the nodes' pods, which change when a pod is replaced.
   List<String> nodePods() throws IOException, InterruptedException {
-    var select = "kubectl get pods --selector app.kubernetes.io/component=node";
-    return List.of(run(select + " -o 'jsonpath={.items[*].metadata.uid}'").split(" ", -1));
+    return podUids(NODES);
+  }
+
+  private List<String> podUids(String selection) throws IOException, InterruptedException {
+    return run("kubectl get pods %s --no-headers -o custom-columns=:metadata.uid"
+            .formatted(selection))
+        .lines()
+        .toList();
+  }
+
+  /// Deletes pods, and waits until their uids are gone. kubectl's own wait can hang if the
+  /// StatefulSet quickly creates a new pod with the same name.
+  ///
+  /// @param selection names of pods, or a selector
+  /// @param options of `kubectl delete`
+  void deletePods(String selection, String... options) throws IOException, InterruptedException {
+    var uids = podUids(selection);
+    assertThat(uids).as(selection).isNotEmpty();
+    run("kubectl delete pods %s --wait=false %s".formatted(selection, String.join(" ", options)));
+    await(
+        """
+        uids=$(kubectl get pods -o custom-columns=:metadata.uid)
+        ! grep -E '%s' <<<"$uids"
+        """
+            .formatted(String.join("|", uids)));
   }
 
   /// Leaves the pods' states and logs in the transcript. It kills the pods, because otherwise the
