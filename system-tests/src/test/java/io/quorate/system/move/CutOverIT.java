@@ -376,7 +376,6 @@ class CutOverIT {
       try (var cutOver = new Follow(move.line("cut-over", stop))) {
         cutOver.await("Stopping etcd");
         move.etcdctl("alarm", "disarm").success();
-        move.etcdctl("put", "a", "1").success();
         Awaitility.await()
             .atMost(PATIENCE)
             .until(() ->
@@ -384,6 +383,8 @@ class CutOverIT {
                     .command("status")
                     .err()
                     .contains("finish with quorate move cut-over"));
+        // The cut-over reports the first breach that it sees, which could be an earlier write.
+        move.etcdctl("put", "a", "1").success();
         Files.createFile(go);
 
         assertThat(cutOver.exit()).isOne();
