@@ -35,7 +35,7 @@ class ChartProceduresIT {
 
       var log =
           shop.run(
-              "kubectl logs --follow --selector app.kubernetes.io/component=node & sleep 2\n"
+              "kubectl logs --follow %s & sleep 2\n".formatted(Namespace.NODES)
                   + shop.manual("--for delete")
                   + "\nwait");
       assertThat(log).contains("no longer in DNS").doesNotContain("--stop-wait is over");

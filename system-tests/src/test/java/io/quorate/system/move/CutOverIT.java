@@ -383,7 +383,8 @@ class CutOverIT {
                     .command("status")
                     .err()
                     .contains("finish with quorate move cut-over"));
-        // The cut-over reports the first breach that it sees, which could be an earlier write.
+        // The write comes only after the cut-over has noticed the disarmed alarm, because the
+        // cut-over could otherwise report the write instead of the alarm.
         move.etcdctl("put", "a", "1").success();
         Files.createFile(go);
 
